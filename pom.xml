@@ -19,13 +19,15 @@
     <module>checks/bench/micro</module>
   </modules>
 
-  <!-- Versions are properties, not managed dependencies: the checks run Apache Kafka with the libraries that it names itself. -->
+  <!-- Versions are properties, not managed dependencies, so that the checks run Apache Kafka with its own library
+       versions. -->
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <kafka.version>4.4.0</kafka.version>
-    <!-- The newest release that is on Maven Central as a whole: 4.4.0 lacks the file connectors, and older ones do not run in it. -->
+    <!-- The latest release that is complete on Maven Central: 4.4.0 lacks the file connectors, and older ones are
+         incompatible with it. -->
     <kafka.complete.version>4.3.1</kafka.complete.version>
     <!-- dure-test works with these versions and later ones. -->
     <kafka.oldest.version>3.9.1</kafka.oldest.version>
@@ -49,9 +51,9 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <!-- javac is done with a small module before the JVM's optimizing compiler pays off. -->
+    <!-- javac finishes a small module before the JVM's optimizing compiler pays off. -->
     <javac.jit.level>1</javac.jit.level>
-    <!-- Matters of taste, not of mistakes. -->
+    <!-- Checks that concern style rather than bugs. -->
     <errorprone.taste>-Xep:MissingSummary:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF -Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:BoxingComparator:OFF -Xep:StringSplitter:OFF -Xep:LongDoubleConversion:OFF -Xep:EnumOrdinal:OFF</errorprone.taste>
   </properties>
 
@@ -114,7 +116,7 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
-          <!-- A module that names this plugin gets its libraries in target/lib. -->
+          <!-- A module that declares this plugin gets its libraries in target/lib. -->
           <executions>
             <execution>
               <id>runtime-libraries</id>
@@ -273,7 +275,8 @@
         <module>checks/acceptance/suites/kafka</module>
       </modules>
     </profile>
-    <!-- What needs the artifacts of ./dev package maven. The examples are users' projects, so they do not have this parent. -->
+    <!-- Modules that require the artifacts of ./dev package maven. The examples are standalone projects and do
+         not have this parent. -->
     <profile>
       <id>packaged</id>
       <modules>

@@ -12,10 +12,10 @@
 
   <artifactId>dure</artifactId>
   <name>Dure</name>
-  <description>A cluster of brokers that speaks the Kafka protocol and keeps its promises</description>
+  <description>A Kafka-compatible broker cluster</description>
 
   <properties>
-    <!-- How many seeds each simulation test runs; ./dev soak and ./dev sim run more. -->
+    <!-- The number of seeds per simulation test; ./dev soak and ./dev sim run more. -->
     <sim.seeds>25</sim.seeds>
     <javac.jit.level>4</javac.jit.level>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
@@ -30,7 +30,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- kafka-clients asks for 1.7.36, with which logback is not found. -->
+      <!-- Overrides version 1.7.36 from kafka-clients, which cannot find logback. -->
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
@@ -103,13 +103,13 @@
       <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Checks the tokens of logins by OAUTHBEARER. -->
+    <!-- Validates OAUTHBEARER tokens. -->
     <dependency>
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
       <version>${jose4j.version}</version>
     </dependency>
-    <!-- What kafka-clients reads messages from JSON with (./dev compare). -->
+    <!-- Used by kafka-clients to parse messages from JSON (./dev compare). -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
@@ -124,7 +124,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Short-lived: the cheapest compiler and collector start fastest. -->
+          <!-- Test JVMs are short-lived, so use the compiler and collector that start fastest. -->
           <argLine>-XX:+UseSerialGC ${test.jit} -Xmx1500m --enable-native-access=ALL-UNNAMED -Ddure.fork=${surefire.forkNumber}</argLine>
           <systemPropertyVariables>
             <sim.seeds>${sim.seeds}</sim.seeds>
@@ -158,7 +158,7 @@
   </build>
 
   <profiles>
-    <!-- Tests with the tag soak run only where they are selected: by -Dtest, or by ./dev soak. -->
+    <!-- Tests tagged soak run only when selected with -Dtest or by ./dev soak. -->
     <profile>
       <id>without-soak</id>
       <activation>

@@ -10,20 +10,20 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
-  <!-- Users get this library with packaging/dure-test.pom, which has no parent and adds the brokers' program. -->
+  <!-- Users get this library with packaging/dure-test.pom, which has no parent and adds the broker runtime. -->
   <artifactId>dure-test</artifactId>
   <name>dure-test</name>
-  <description>A cluster of real Dure brokers inside tests</description>
+  <description>Runs a cluster of real Dure brokers in tests</description>
 
   <properties>
-    <!-- Projects test on this one and later ones. -->
+    <!-- The oldest Java version on which projects can use the library. -->
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The tests start the packaged program: ./dev package check maven runs them. -->
+    <!-- The tests start the packaged runtime: ./dev package check maven runs them. -->
     <skipTests>true</skipTests>
   </properties>
 
   <dependencies>
-    <!-- The project's own, whichever version it is. -->
+    <!-- Supplied by the user's project, in any version. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
@@ -39,7 +39,7 @@
   </dependencies>
 
   <profiles>
-    <!-- Runs the tests with the program that ./dev package maven has made. -->
+    <!-- Runs the tests against the runtime built by ./dev package maven. -->
     <profile>
       <id>packaged</id>
       <properties>

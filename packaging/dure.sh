@@ -1,12 +1,12 @@
 #!/bin/sh
-# Dure, installed: dure help. The folder above this one holds the program (app) and its own Java runtime.
-# DURE_JVM_OPTS adds JVM flags. Every command replaces this shell, so the pid is the JVM's.
+# The launcher of an installed Dure; see dure help. The parent directory contains the application (app) and a bundled
+# Java runtime. DURE_JVM_OPTS adds JVM flags. The JVM replaces this shell, so it keeps the PID.
 set -eu
 script=$0
 [ ! -L "$script" ] || script=$(readlink -f -- "$script")
 home=$(CDPATH='' cd -P -- "${script%/*}/.." && pwd)
 
-# The JVM reads arguments and names of files by the locale. Containers and cron jobs have none.
+# The JVM decodes arguments and file names according to the locale, which is unset in containers and cron jobs.
 case "${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" in
   '' | C | POSIX) export LC_ALL=C.UTF-8 ;;
 esac
@@ -14,7 +14,7 @@ esac
 colour=
 case "${1:-}" in
   start)
-    # A broker needs no parser of commands.
+    # The broker does not need the command-line parser.
     shift
     main=@BROKER_MAIN@ flags='@BROKER_FLAGS@' cache=broker
     ;;
@@ -35,6 +35,6 @@ export DURE_LAUNCHER="$home/bin/dure"
 set -- -Ddure.command=dure -cp "$home/app/dure.jar" "$main" "$@"
 [ -z "$cache" ] || [ ! -f "$home/app/$cache.aot" ] \
   || set -- "-XX:AOTCache=$home/app/$cache.aot" -Xlog:disable -Xlog:all=error:stderr "$@"
-# Flags have no spaces in them.
+# The flags contain no spaces.
 # shellcheck disable=SC2086
 exec "$home/runtime/bin/java" $flags $colour ${DURE_JVM_OPTS:-} "$@"

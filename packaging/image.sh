@@ -1,21 +1,22 @@
-# The container image, made without a container engine: an archive that docker load, podman load and skopeo read. Sourced by packaging/build.
+# Builds the container image without a container engine, as an archive for docker load, podman load or skopeo.
+# Sourced by packaging/build.
 
-# All that the Java runtime needs of a system, and a shell for the entry point.
+# The system packages that the Java runtime requires, plus a shell for the entry point.
 readonly IMAGE_SYSTEM=(libc6 busybox-static)
 
-# The user of the broker; numbers, so that Kubernetes sees that it is not root.
+# The broker's user ID. It is numeric so that Kubernetes can verify that it is not root.
 readonly IMAGE_USER=1000
 
 # make_image FILE
 make_image() {
   local work base program blobs
   command -v dpkg-deb > /dev/null && command -v apt-get > /dev/null \
-    || die 'an image takes its system libraries from Debian or Ubuntu packages: make it on one of these'
+    || die 'the image must be built on Debian or Ubuntu, whose packages provide its system libraries'
   work="$(mktemp -d)"
   base="$work/base" program="$work/program" blobs="$work/image/blobs/sha256"
   mkdir -p "$base" "$program/opt" "$program/usr/bin" "$blobs"
-  say 'the system of the image'
-  system_of_image "$base" "$work"
+  say 'downloading the base system'
+  install_base_system "$base" "$work"
   cp -a "$PROGRAM" "$program/opt/dure"
   ln -s /opt/dure/bin/dure "$program/usr/bin/dure"
   cp "$ROOT"/packaging/image/{entrypoint,healthy,kafka-probe} "$program/opt/dure/bin/"
@@ -23,14 +24,14 @@ make_image() {
   chmod 755 "$program"/opt/dure/bin/*
   mkdir -p "$program/etc/dure"
   cp "$ROOT/packaging/image/dure.properties" "$program/etc/dure/"
-  say 'its layers'
+  say 'packing the layers'
   describe_image "$work" "$blobs" "$(layer "$base" "$blobs")" "$(layer "$program" "$blobs")"
-  tar -c --sort=name --owner=0 --group=0 --numeric-owner "--mtime=$OF_TIME" -C "$work/image" \
+  tar -c --sort=name --owner=0 --group=0 --numeric-owner "--mtime=$BUILD_TIMESTAMP" -C "$work/image" \
     oci-layout index.json manifest.json blobs > "$1"
   rm -rf "$work"
 }
 
-# link_kafka_tools DIRECTORY: the tools that health checks call, at the paths that Kafka's images have.
+# link_kafka_tools DIRECTORY: links the tools that health checks call at the same paths as in Kafka images.
 link_kafka_tools() {
   local tool path
   mkdir -p "$1/opt/kafka/bin" "$1/opt/bitnami/kafka/bin"
@@ -45,38 +46,39 @@ fetch_packages() {
   apt-get -q download "${IMAGE_SYSTEM[@]}"
 }
 
-# system_of_image FOLDER WORK
-system_of_image() {
-  local folder="$1" package
+# install_base_system DIRECTORY WORK
+install_base_system() {
+  local directory="$1" package
   mkdir -p "$2/debs"
   (cd "$2/debs" && { fetch_packages || { apt-get -q update && fetch_packages; }; }) > /dev/null 2>&1 \
-    || die 'apt-get could not fetch the system libraries'
+    || die 'apt-get could not download the system libraries'
   for package in "$2"/debs/*.deb; do
-    dpkg-deb -x "$package" "$folder"
+    dpkg-deb -x "$package" "$directory"
   done
-  rm -rf "$folder/usr/share/man" "$folder/usr/share/lintian" "$folder"/usr/lib/*-linux-gnu/gconv
-  mkdir -p "$folder"/{etc,tmp,proc,sys,dev,opt,usr/bin,var/lib/dure,var/lib/kafka/data,bitnami/kafka,kafka}
-  [[ -x "$folder/bin/busybox" ]] || die 'busybox is missing in its package'
+  rm -rf "$directory/usr/share/man" "$directory/usr/share/lintian" "$directory"/usr/lib/*-linux-gnu/gconv
+  mkdir -p "$directory"/{etc,tmp,proc,sys,dev,opt,usr/bin,var/lib/dure,var/lib/kafka/data,bitnami/kafka,kafka}
+  [[ -x "$directory/bin/busybox" ]] || die 'the busybox package does not contain /bin/busybox'
   local name
   for name in sh cat ls grep sed readlink wget mkdir ps kill sleep env id df du head tail rm nc hostname awk cut tr; do
-    ln -sf busybox "$folder/bin/$name"
+    ln -sf busybox "$directory/bin/$name"
   done
-  printf 'root:x:0:0:root:/:/bin/sh\ndure:x:%d:%d:dure:/var/lib/dure:/bin/sh\n' "$IMAGE_USER" "$IMAGE_USER" > "$folder/etc/passwd"
-  printf 'root:x:0:\ndure:x:%d:\n' "$IMAGE_USER" > "$folder/etc/group"
-  printf 'hosts: files dns\n' > "$folder/etc/nsswitch.conf"
-  chmod 1777 "$folder/tmp"
+  printf 'root:x:0:0:root:/:/bin/sh\ndure:x:%d:%d:dure:/var/lib/dure:/bin/sh\n' "$IMAGE_USER" "$IMAGE_USER" > "$directory/etc/passwd"
+  printf 'root:x:0:\ndure:x:%d:\n' "$IMAGE_USER" > "$directory/etc/group"
+  printf 'hosts: files dns\n' > "$directory/etc/nsswitch.conf"
+  chmod 1777 "$directory/tmp"
 }
 
-# layer FOLDER BLOBS: packs it, and tells "DIGEST SIZE DIFF-ID". The folders for data are the broker's.
+# layer DIRECTORY BLOBS: packs a layer and prints "DIGEST SIZE DIFF-ID". The data directories are owned by the
+# broker's user.
 layer() {
   local file diff digest
   file="$(mktemp -p "$2")"
   {
-    tar -c --sort=name --owner=0 --group=0 --numeric-owner "--mtime=$OF_TIME" --exclude=./var/lib/dure --exclude=./var/lib/kafka \
+    tar -c --sort=name --owner=0 --group=0 --numeric-owner "--mtime=$BUILD_TIMESTAMP" --exclude=./var/lib/dure --exclude=./var/lib/kafka \
       --exclude=./bitnami --exclude=./kafka -C "$1" .
   } > "$file.tar"
   if [[ -d "$1/bitnami" ]]; then
-    tar -r --owner="$IMAGE_USER" --group="$IMAGE_USER" --numeric-owner --sort=name "--mtime=$OF_TIME" -f "$file.tar" -C "$1" \
+    tar -r --owner="$IMAGE_USER" --group="$IMAGE_USER" --numeric-owner --sort=name "--mtime=$BUILD_TIMESTAMP" -f "$file.tar" -C "$1" \
       ./var/lib/dure ./var/lib/kafka ./bitnami ./kafka
   fi
   diff="$(sha256sum < "$file.tar" | cut -d' ' -f1)"
@@ -88,7 +90,7 @@ layer() {
   printf '%s %s %s' "$digest" "$(stat -c %s "$2/$digest")" "$diff"
 }
 
-# blob BLOBS: stores standard input, and tells "DIGEST SIZE".
+# blob BLOBS: stores standard input and prints "DIGEST SIZE".
 blob() {
   local file digest
   file="$(mktemp -p "$1")"
@@ -99,7 +101,7 @@ blob() {
   printf '%s %s' "$digest" "$(stat -c %s "$1/$digest")"
 }
 
-# describe_image WORK BLOBS LAYER…: configuration, manifest, and the lists by which engines find them.
+# describe_image WORK BLOBS LAYER…: writes the configuration, the manifest and the index files.
 describe_image() {
   local image="$1/image" blobs="$2" each digest size diff diffs='' layers='' paths='' config manifest tag
   tag="dure:$(version)"
@@ -109,7 +111,7 @@ describe_image() {
     layers+="${layers:+,}{\"mediaType\":\"application/vnd.oci.image.layer.v1.tar+gzip\",\"digest\":\"sha256:$digest\",\"size\":$size}"
     paths+="${paths:+,}\"blobs/sha256/$digest\""
   done
-  config="$(sed -e "s/@ARCH@/$DEB_ARCH/" -e "s/@USER@/$IMAGE_USER/g" -e "s/@TIME@/$OF_TIME/g" -e "s/@VERSION@/$(version)/g" \
+  config="$(sed -e "s/@ARCH@/$DEB_ARCH/" -e "s/@USER@/$IMAGE_USER/g" -e "s/@TIME@/$BUILD_TIMESTAMP/g" -e "s/@VERSION@/$(version)/g" \
     -e "s/@DIFFS@/$diffs/" "$ROOT/packaging/image/config.json" | blob "$blobs")"
   manifest="$(printf '{"schemaVersion":2,"mediaType":"application/vnd.oci.image.manifest.v1+json","config":{"mediaType":"application/vnd.oci.image.config.v1+json","digest":"sha256:%s","size":%s},"layers":[%s]}' \
     "${config% *}" "${config#* }" "$layers" | blob "$blobs")"

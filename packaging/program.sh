@@ -1,13 +1,15 @@
-# The program as it is installed: with its own Java runtime, start-up caches, manual page and completion. Sourced by packaging/build.
+# Builds the distribution: the application, a Java runtime, startup caches, the man page and shell completion.
+# Sourced by packaging/build.
 
-# What jdeps names for the program and its libraries, the loggers of logback, and letters of older locales.
+# The modules that jdeps reports for Dure and its libraries, plus those for logback and legacy character sets.
 readonly MODULES=java.base,java.logging,java.management,java.naming,java.security.jgss,java.security.sasl,java.xml,jdk.httpserver,jdk.management,jdk.net,jdk.unsupported,jdk.charsets
 
-# Two builds of the same sources differ in nothing but the start-up caches, which hold what a JVM measured. So every file is of this time,
-# and DURE_AOT=off makes packages without caches that are the same to the byte (./dev package check same).
-readonly OF_TIME=2026-11-23T00:00:00Z
+# The timestamp of every packaged file. Two builds of the same sources differ only in the startup caches, which
+# contain JVM profiles. With DURE_AOT=off, packages have no caches and are byte-for-byte reproducible (./dev package
+# check same).
+readonly BUILD_TIMESTAMP=2026-11-23T00:00:00Z
 
-# Tells a step of the work.
+# Prints a progress message.
 say() {
   printf '  %s\n' "$*" >&2
 }
@@ -16,48 +18,49 @@ version() {
   sed -n 's:^  <version>\(.*\)</version>$:\1:p' "$ROOT/pom.xml" | sed 's/-SNAPSHOT$//'
 }
 
-# Names of this machine's processor: for archives, in Debian and images, and in the paths of native libraries.
+# Sets the names of this machine's architecture as used in archives, in Debian and images, and in native library
+# paths.
 processor() {
   case "$(uname -m)" in
     x86_64) ARCH=x64 DEB_ARCH=amd64 NATIVE='amd64|x86_64' ;;
     aarch64) ARCH=arm64 DEB_ARCH=arm64 NATIVE='aarch64' ;;
-    *) die "packages are made on x86_64 and aarch64, and this is $(uname -m)" ;;
+    *) die "packages can be built only on x86_64 and aarch64, not on $(uname -m)" ;;
   esac
 }
 
-# make_program FOLDER
+# make_program DIRECTORY
 make_program() {
   local to="$1" jar
   processor
   rm -rf "$to"
   mkdir -p "$to/app/lib" "$to/bin" "$to/licences" "$to/share"
-  say 'the Java runtime'
+  say 'linking the Java runtime'
   "$JDK/bin/jlink" --add-modules "$MODULES" --strip-debug --no-header-files --no-man-pages --output "$to/runtime"
   if command -v strip > /dev/null; then
     find "$to/runtime/lib" -name '*.so' -exec strip --strip-unneeded {} +
   fi
-  say 'the program and its libraries'
+  say 'packing Dure and its libraries'
   repack "$ROOT/target/app/dure.jar" "$to/app/dure.jar"
   for jar in "$ROOT"/target/app/lib/*.jar; do
-    has_licence "${jar##*/}" || die "packaging/licences/third-party.txt does not name ${jar##*/}"
+    has_licence "${jar##*/}" || die "packaging/licences/third-party.txt does not list ${jar##*/}"
     repack "$jar" "$to/app/lib/${jar##*/}"
   done
   unzip_notice "$to/licences/kafka-clients.NOTICE"
   cp "$ROOT/LICENSE" "$ROOT"/packaging/licences/*.txt "$to/licences/"
   launcher > "$to/bin/dure"
   chmod 755 "$to/bin/dure"
-  find "$to" -exec touch -h -d "$OF_TIME" {} +
+  find "$to" -exec touch -h -d "$BUILD_TIMESTAMP" {} +
   if [[ "${DURE_AOT:-on}" != off ]]; then
-    say 'the start-up caches'
+    say 'training the startup caches'
     (JDK="$to/runtime" && train_start_caches "$to/app") || warn_of_missing_caches
   fi
-  say 'the manual page'
+  say 'generating the man page'
   "$to/bin/dure" completion > "$to/share/dure.bash"
   manual_page "$to/bin/dure" > "$to/share/dure.1"
-  find "$to" -exec touch -h -d "$OF_TIME" {} +
+  find "$to" -exec touch -h -d "$BUILD_TIMESTAMP" {} +
 }
 
-# Whether the list of licences knows a library, by the name of its file.
+# Succeeds if the license list includes the library with the given file name.
 has_licence() {
   local name="${1%%-[0-9]*}"
   grep -Eq "(^|, )($name|${name%%-*}-metrics-\\*)[, ]" "$ROOT/packaging/licences/third-party.txt"
@@ -71,7 +74,8 @@ unzip_notice() {
   rm -rf "$work"
 }
 
-# Uncompressed, as the archive around it is compressed as a whole, and without native libraries of other systems.
+# Repacks a jar without native libraries for other platforms, and uncompressed because the enclosing archive is
+# compressed.
 repack() {
   local work list
   work="$(mktemp -d)"
@@ -81,7 +85,7 @@ repack() {
     find . -type f | grep -E '\.(so|dll|dylib|jnilib|a)$' | grep -Ev "/[Ll]inux/($NATIVE)/" | xargs -r rm || true
     list="$(find . -type f ! -path './META-INF/MANIFEST.MF' | sed 's:^\./::' | LC_ALL=C sort)"
     printf '%s\n' "$list" > "$work.files"
-    "$JDK/bin/jar" --create --no-compress --date "$OF_TIME" --manifest META-INF/MANIFEST.MF --file "$2" "@$work.files"
+    "$JDK/bin/jar" --create --no-compress --date "$BUILD_TIMESTAMP" --manifest META-INF/MANIFEST.MF --file "$2" "@$work.files"
   )
   rm -rf "$work" "$work.files"
 }
@@ -91,17 +95,17 @@ launcher() {
     -e "s|@BROKER_FLAGS@|${BROKER_FLAGS[*]}|" -e "s|@COMMAND_FLAGS@|${COMMAND_FLAGS[*]}|" "$ROOT/packaging/dure.sh"
 }
 
-# manual_page DURE: its own help, command by command.
+# manual_page DURE: generates the man page from the help of each command.
 manual_page() {
   local dure="$1" command
-  printf '.TH DURE 1 "" "Dure %s"\n.SH NAME\ndure \\- a cluster of brokers that speaks the Kafka protocol\n' "$(version)"
+  printf '.TH DURE 1 "" "Dure %s"\n.SH NAME\ndure \\- a Kafka-compatible broker cluster\n' "$(version)"
   printf '.SH SYNOPSIS\n.B dure\n.I COMMAND\n[\\fIOPTION\\fR ...]\n.SH COMMANDS\n'
   "$dure" help | roff
   for command in $("$dure" help | sed -n '/^Commands:/,$s/^  \([a-z][a-z-]*\) .*/\1/p' | grep -v '^help$'); do
     printf '.SH DURE %s\n' "${command^^}"
     "$dure" "$command" --help | roff
   done
-  printf '.SH FILES\n.TP\n.I /etc/dure/dure.properties\nSettings of the service, where Dure was installed as a package.\n'
+  printf '.SH FILES\n.TP\n.I /etc/dure/dure.properties\nThe service configuration, if Dure was installed from the Debian package.\n'
 }
 
 roff() {

@@ -19,12 +19,12 @@ import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 
 /**
- * Writes the classes of a jar anew in today's format, the code as it is: {@code ModernClasses JAR}.
- * The JVM's start-up cache takes no classes older than Java 6, since they have no stack maps, and
- * those of the command line's parser (Java 5) are most of what a command has to load.
+ * Rewrites the classes of a jar in the current class file format without changing their code:
+ * {@code ModernClasses JAR}. The JVM's startup cache rejects classes older than Java 6, which have
+ * no stack maps, and picocli's Java 5 classes are most of what a command loads.
  */
 final class ModernClasses {
-  /** From here on classes have stack maps. */
+  /** The first class file version that requires stack maps. */
   private static final int JAVA_7_VERSION = 51;
 
   private ModernClasses() {}
@@ -43,14 +43,14 @@ final class ModernClasses {
       for (JarEntry entry : from.stream().toList()) {
         byte[] bytes = from.getInputStream(entry).readAllBytes();
         to.putNextEntry(new JarEntry(entry.getName()));
-        to.write(entry.getName().endsWith(".class") ? anew(bytes, format) : bytes);
+        to.write(entry.getName().endsWith(".class") ? upgrade(bytes, format) : bytes);
         to.closeEntry();
       }
     }
     Files.move(modern, old, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private static byte[] anew(byte[] bytes, ClassFile format) {
+  private static byte[] upgrade(byte[] bytes, ClassFile format) {
     ClassModel model = format.parse(bytes);
     if (model.majorVersion() >= JAVA_7_VERSION) {
       return bytes;

@@ -1,13 +1,14 @@
-# Shared by ./dure and ./dev: finding a JDK, and building when something changed. Sourced, never run.
+# Functions shared by ./dure and ./dev for finding a JDK and rebuilding after changes. Source this file; do not run
+# it.
 
-readonly LEAST_JAVA=25
+readonly MIN_JAVA=25
 
 die() {
   printf '%s\n' "$*" >&2
   exit 1
 }
 
-# Sets JAVA_MAJOR from a JDK's own release file. No JVM is started for it, and no other process: every command comes by here.
+# Sets JAVA_MAJOR from the JDK's release file. Starts no JVM or other process, because every command calls this.
 java_major() {
   local release="$1/release" line version
   [[ -x "$1/bin/java" && -r "$release" ]] || return 1
@@ -26,19 +27,19 @@ java_major() {
   return 1
 }
 
-# Sets JDK to the first fitting one: DURE_JAVA_HOME, JAVA_HOME, the one that built the program (its start-up caches fit no other),
-# java on the PATH, then where systems keep theirs.
+# Sets JDK to the first suitable candidate: DURE_JAVA_HOME, JAVA_HOME, the JDK that built Dure (the startup caches
+# work with no other), java on the PATH, then the usual installation directories.
 find_jdk() {
   local candidate built path_java seen=""
   if [[ -n "${DURE_JAVA_HOME:-}" ]]; then
-    java_major "$DURE_JAVA_HOME" || die "DURE_JAVA_HOME=$DURE_JAVA_HOME holds no JDK (no bin/java and release file there)."
-    ((JAVA_MAJOR >= LEAST_JAVA)) || die "DURE_JAVA_HOME=$DURE_JAVA_HOME is Java $JAVA_MAJOR; Dure needs $LEAST_JAVA or newer."
+    java_major "$DURE_JAVA_HOME" || die "DURE_JAVA_HOME=$DURE_JAVA_HOME is not a JDK (bin/java or the release file is missing)."
+    ((JAVA_MAJOR >= MIN_JAVA)) || die "DURE_JAVA_HOME=$DURE_JAVA_HOME is Java $JAVA_MAJOR; Dure requires $MIN_JAVA or newer."
     JDK="$DURE_JAVA_HOME"
     return 0
   fi
   if [[ -r "$ROOT/target/app/jdk" ]] && read -r built < "$ROOT/target/app/jdk"; then
     for candidate in "${JAVA_HOME:-}" "$built"; do
-      if [[ -n "$candidate" ]] && java_major "$candidate" && ((JAVA_MAJOR >= LEAST_JAVA)) \
+      if [[ -n "$candidate" ]] && java_major "$candidate" && ((JAVA_MAJOR >= MIN_JAVA)) \
         && [[ -z "${1:-}" || -x "$candidate/bin/javac" ]]; then
         JDK="$candidate"
         return 0
@@ -54,19 +55,20 @@ find_jdk() {
     "$HOME"/.sdkman/candidates/java/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
     [[ -n "$candidate" ]] || continue
     java_major "$candidate" || continue
-    if ((JAVA_MAJOR >= LEAST_JAVA)) && [[ -z "${1:-}" || -x "$candidate/bin/javac" ]]; then
+    if ((JAVA_MAJOR >= MIN_JAVA)) && [[ -z "${1:-}" || -x "$candidate/bin/javac" ]]; then
       JDK="$candidate"
       return 0
     fi
     seen+="  Java $JAVA_MAJOR in $candidate"$'\n'
   done
-  die "Dure needs a JDK $LEAST_JAVA or newer and found none.
-${seen:+Looked at:
-$seen}Install one (for example Temurin $LEAST_JAVA, https://adoptium.net) or point DURE_JAVA_HOME at it."
+  die "Dure requires JDK $MIN_JAVA or newer, but none was found.
+${seen:+Checked:
+$seen}Install one (for example Temurin $MIN_JAVA, https://adoptium.net) or set DURE_JAVA_HOME to an existing one."
 }
 
-# The JVM reads arguments and names of files by the locale. Containers and cron jobs have none, or one that is not installed, and every
-# letter beyond ASCII would be lost. A locale with another alphabet of its own stays.
+# The JVM decodes arguments and file names according to the locale. In containers and cron jobs the locale is often
+# unset or not installed, so non-ASCII characters would be lost. A locale with another character set is left
+# unchanged.
 read_utf8() {
   local letter='안'
   ((${#letter} != 1)) || return 0
@@ -76,11 +78,12 @@ read_utf8() {
 }
 
 find_maven() {
-  command -v mvn > /dev/null || die "Dure builds with Maven (3.8.6 or newer) and found no mvn on the PATH.
+  command -v mvn > /dev/null || die "Building Dure requires Maven 3.8.6 or newer, but mvn is not on the PATH.
 On Debian or Ubuntu: apt-get install maven"
 }
 
-# maven DIRECTORY [ARGS…]: runs Maven on the JDK that was found; a JAVA_HOME of 17 would do as well, by its toolchains plugin.
+# maven DIRECTORY [ARGS…]: runs Maven on the selected JDK. A JAVA_HOME of Java 17 also works, through the toolchains
+# plugin.
 maven() {
   JAVA_HOME="$JDK" MAVEN_OPTS="${MAVEN_OPTS:--XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED}" \
     mvn -B -f "$1/pom.xml" "${@:2}"
@@ -105,17 +108,17 @@ build_module() {
   maven "$ROOT" -q -Dquick -Dmaven.test.skip=true -pl "$1" -am package >&2
 }
 
-# Flags of both kinds of process. The start-up caches fit these and no others.
+# Flags for both brokers and commands. The startup caches are valid only with these flags.
 readonly COMMON_FLAGS=(-XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:-UsePerfData --enable-native-access=ALL-UNNAMED)
-# A broker keeps its records in the page cache, not on the heap. Its time goes to the kernel, its code is wide and runs little of each:
-# with the JVM's own 325 bytes, inlining makes the compiler work for seconds on what it then hardly needs (docs/performance.md).
-# Its objects last for a request or for good: the JVM would copy the latter in 15 collections, 10 ms each time.
-# The last two flags shorten a start: the JVM neither compiles at once all that the training run used, nor generates a class for each
-# field that io.dure.codec reads by reflection.
+# A broker keeps records in the page cache, not on the heap. It spends most of its time in the kernel and has few hot
+# methods, so with the default FreqInlineSize of 325 bytes the compiler spends seconds on inlining that brings little
+# benefit. Its objects live either for one request or permanently; by default the JVM would copy the latter in 15
+# collections of 10 ms each. The last two flags shorten startup: the JVM neither eagerly compiles everything that the
+# training run used, nor generates a class for each field that io.dure.codec reads by reflection.
 readonly BROKER_FLAGS=("${COMMON_FLAGS[@]}" -Xss512k -XX:FreqInlineSize=100 -XX:MaxTenuringThreshold=1
   -XX:+ExitOnOutOfMemoryError -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -Djdk.reflect.useNativeAccessorOnly=true)
-# A command is over in a quarter of a second, of which it would spend a tenth on getting its memory in small pages.
-# Nor is there time to compile all that was worth it in the training run.
+# A command takes about 250 ms, a tenth of which would be spent faulting in small pages. It is also too short to
+# benefit from compiling the methods that were hot in the training run.
 readonly COMMAND_FLAGS=("${COMMON_FLAGS[@]}" -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages
   -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining --add-opens=java.management/java.lang.management=ALL-UNNAMED)
 readonly BROKER_MAIN=io.dure.server.Main
@@ -126,7 +129,8 @@ app_is_current() {
   is_current "$ROOT/target/app/dure.jar" broker
 }
 
-# Builds target/app if sources are newer. Several processes may start at once: one builds, the others wait for it.
+# Builds target/app if the sources are newer. If several processes start concurrently, one builds and the others
+# wait.
 build_app() {
   app_is_current && return 0
   find_jdk with-compiler
@@ -138,20 +142,20 @@ build_app() {
       app_is_current && exit 0
     fi
     started=$SECONDS
-    printf 'building Dure (once; a few seconds, some minutes when libraries must be fetched)\n' >&2
+    printf 'building Dure (this takes a few seconds, or a few minutes if dependencies must be downloaded)\n' >&2
     : > "$ROOT/target/build.log"
-    tell_progress "$ROOT/target/build.log" "$started" "$BASHPID" &
-    teller=$!
+    report_progress "$ROOT/target/build.log" "$started" "$BASHPID" &
+    reporter=$!
     if ! is_current "$ROOT/broker/target/dure.jar" broker \
       && ! maven_broker -Dquick -Dmaven.test.skip=true package > "$ROOT/target/build.log" 2>&1; then
-      stop_telling "$teller"
-      printf 'the build failed; its log, %s, ends with:\n' "$ROOT/target/build.log" >&2
+      stop_reporting "$reporter"
+      printf 'the build failed; last lines of %s:\n' "$ROOT/target/build.log" >&2
       tail -n 40 "$ROOT/target/build.log" >&2
       exit 1
     fi
-    # First of all: with a cache from before, the JVM runs the classes from before, whatever the new jar holds.
+    # Delete the caches first: with a stale cache the JVM runs the old classes, regardless of the new jar.
     rm -f "$ROOT"/target/app/*.aot
-    # A running broker keeps the jar it has mapped: a new one takes its place, it is never written over.
+    # A running broker has its jars mapped, so replace them by renaming and never overwrite them in place.
     mkdir -p "$ROOT/target/app/lib"
     for lib in "$ROOT"/broker/target/lib/*.jar; do
       [[ -f "$ROOT/target/app/lib/${lib##*/}" ]] || add_library "$lib"
@@ -165,41 +169,42 @@ build_app() {
     printf '\nTRAINING\n' >> "$ROOT/target/build.log"
     trained=true
     [[ "${DURE_AOT:-on}" == off ]] || train_start_caches "$ROOT/target/app" || trained=false
-    stop_telling "$teller"
+    stop_reporting "$reporter"
     $trained || warn_of_missing_caches
     printf 'built in %d s\n' "$((SECONDS - started))" >&2
   ) 9> "$ROOT/target/.build.lock"
 }
 
-# Files that Maven fetches for this build when it has none yet.
+# The approximate number of files that Maven downloads for this build into an empty repository.
 readonly LIBRARY_FILES=440
 
-# Tells what a build does and how far it is, by its log: on a terminal in one line, else every ten seconds.
-tell_progress() {
-  local log="$1" started="$2" builder="$3" step fetched told=$SECONDS
+# Reports build progress from the log: on one line on a terminal, otherwise every ten seconds.
+report_progress() {
+  local log="$1" started="$2" builder="$3" step fetched reported=$SECONDS
   while sleep 0.5 && kill -0 "$builder" 2> /dev/null; do
     step='step 1 of 3, compiling'
     ! grep -q -- '--- .*jar.*:jar ' "$log" || step='step 2 of 3, packaging'
-    ! grep -q '^TRAINING' "$log" || step='step 3 of 3, training the start-up caches'
+    ! grep -q '^TRAINING' "$log" || step='step 3 of 3, training the startup caches'
     fetched="$(grep -c '^\(\[INFO\] \)\?Downloaded from' "$log" || true)"
     ((fetched == 0)) || [[ "$step" != *compiling && "$step" != *packaging ]] \
-      || step+="; $fetched of some $LIBRARY_FILES files fetched"
+      || step+="; $fetched of about $LIBRARY_FILES files downloaded"
     if [[ -t 2 ]]; then
       printf '\r\033[K  %s (%d s)' "$step" "$((SECONDS - started))" >&2
-    elif ((SECONDS - told >= 10)); then
-      told=$SECONDS
+    elif ((SECONDS - reported >= 10)); then
+      reported=$SECONDS
       printf '  %s (%d s)\n' "$step" "$((SECONDS - started))" >&2
     fi
   done
 }
 
-stop_telling() {
+stop_reporting() {
   kill "$1" 2> /dev/null || true
   wait "$1" 2> /dev/null || true
   [[ ! -t 2 ]] || printf '\r\033[K' >&2
 }
 
-# The parser of commands gets its classes into a format that the start-up cache takes; with the old one it works as well, only slower.
+# Converts picocli's classes to a class file version that the startup cache accepts. The original jar also works, but
+# loads more slowly.
 add_library() {
   local new="$ROOT/target/app/lib/.${1##*/}"
   cp "$1" "$new"
@@ -208,13 +213,13 @@ add_library() {
 }
 
 readonly TRAINING_LOGS="$ROOT/target/training-logs"
-# A JVM that records a training run starts slowly, above all on a busy machine.
+# A JVM that records a training run starts slowly, especially on a busy machine.
 readonly TRAINING_READY_S=60
 
-# Lets a broker and a command run once and keeps what the JVM learned (JEP 483, 514): later starts take a third of the time.
-# A second broker gives the first one a follower and a leader to talk to. Without the caches everything works, only slower, so
-# callers only warn if this fails; the logs are then in TRAINING_LOGS. DURE_AOT=off leaves it out.
-# train_start_caches FOLDER, which holds dure.jar
+# train_start_caches DIRECTORY: runs a broker and a command from DIRECTORY/dure.jar once to create AOT caches (JEP
+# 483, 514), which reduce startup time to a third. A second broker exercises the leader and follower code of the
+# first. The caches are optional, so callers only warn on failure; the logs are then in TRAINING_LOGS. DURE_AOT=off
+# skips this step.
 train_start_caches() {
   local app="$1" work address pid other cache status=0
   rm -rf "$TRAINING_LOGS"
@@ -233,7 +238,7 @@ train_start_caches() {
     wait "$other" 2> /dev/null || true
     kill -TERM "$pid" 2> /dev/null || true
   else
-    printf 'The training broker ended, or was not ready within %d s.\n' "$TRAINING_READY_S" > "$work/training.log"
+    printf 'The training broker exited or was not ready within %d s.\n' "$TRAINING_READY_S" > "$work/training.log"
     kill -KILL "$pid" 2> /dev/null || true
   fi
   wait "$pid" 2> /dev/null || true
@@ -248,11 +253,11 @@ train_start_caches() {
 }
 
 warn_of_missing_caches() {
-  printf 'warning: the start-up caches could not be made; Dure works without them, but starts more slowly.\n' >&2
+  printf 'warning: the startup caches could not be created; Dure works without them, but starts more slowly.\n' >&2
   printf 'The logs are in %s. DURE_AOT=off skips this step.\n' "$TRAINING_LOGS" >&2
 }
 
-# Tells the address at which a broker says that it serves; fails when it ends, or does not say so in time.
+# Prints the address in a broker's ready line. Fails if the broker exits or is not ready in time.
 await_ready() {
   local address
   for _ in $(seq $((TRAINING_READY_S * 10))); do
@@ -267,7 +272,7 @@ await_ready() {
   return 1
 }
 
-# Sets CACHE_FLAGS to what uses a start-up cache, if there is one; the JVM goes without, and says nothing of it, when it does not fit.
+# Sets CACHE_FLAGS to use a startup cache, if one exists. The JVM silently ignores an incompatible cache.
 find_start_cache() {
   local cache="$ROOT/target/app/$1.aot"
   CACHE_FLAGS=()

@@ -1,4 +1,4 @@
-// Started by scripts/console-test. Each check prints a line; the first that fails ends it with status 1.
+// Started by scripts/console-test. Each check prints a line. The first failure exits with status 1.
 
 import {spawn, spawnSync} from 'node:child_process';
 import fs from 'node:fs';
@@ -11,9 +11,9 @@ const brokers = [];
 let consumer = null;
 let failed = false;
 
-function check(what, holds) {
-  console.log((holds ? '  ok     ' : '  FAILS  ') + what);
-  if (!holds) { failed = true; throw new Error(what); }
+function check(what, passed) {
+  console.log((passed ? '  ok     ' : '  FAILED ') + what);
+  if (!passed) { failed = true; throw new Error(what); }
 }
 
 const freePort = () => new Promise((done) => {
@@ -36,7 +36,7 @@ function launch(i, settings, consoleAddress = '127.0.0.1:0') {
       const ready = /ready .*console=(\S+)/.exec(out);
       if (ready) { brokers[i].console = 'http://' + ready[1]; done(); }
     });
-    child.on('exit', () => fail(new Error(`broker ${i + 1} ended; see ${data}/${i}.log`)));
+    child.on('exit', () => fail(new Error(`broker ${i + 1} exited; see ${data}/${i}.log`)));
   });
 }
 
@@ -49,10 +49,10 @@ async function until(what, milliseconds, condition) {
   check(`${what} within ${milliseconds} ms`, false);
 }
 
-/** The first answer comes late, as over a slow line: what is shown fits what was typed last all the same. */
-async function typedFasterThanAnswered(page, question, shown) {
+/** Delays the first response, as on a slow network, and checks that the results still match the latest input. */
+async function filterWithSlowResponse(page, endpoint, shown) {
   let first = true;
-  await page.route(`**/api/${question}?*`, async (route) => {
+  await page.route(`**/api/${endpoint}?*`, async (route) => {
     const late = first;
     first = false;
     if (late) await new Promise((later) => setTimeout(later, 500));
@@ -61,13 +61,13 @@ async function typedFasterThanAnswered(page, question, shown) {
   const filter = page.getByLabel('Filter');
   await filter.pressSequentially('ox', {delay: 20});
   await page.waitForTimeout(1_000);
-  check(`${question}: what was typed last is what is shown`, await shown() === 0);
+  check(`${endpoint}: the results match the latest filter`, await shown() === 0);
   await filter.fill('');
-  await until(`${question}: all are back`, 2_000, async () => await shown() > 0);
-  await page.unroute(`**/api/${question}?*`);
+  await until(`${endpoint}: clearing the filter restores the results`, 2_000, async () => await shown() > 0);
+  await page.unroute(`**/api/${endpoint}?*`);
 }
 
-/** A broker with users and access lists: who logs in is offered what he may do. */
+/** Checks that a broker with users and ACLs offers each user only the permitted operations. */
 async function logins(browser) {
   const port = await freePort();
   const login = (user, more = '') => `org.apache.kafka.common.security.plain.PlainLoginModule required username="${user}" password="secret"${more};`;
@@ -86,10 +86,10 @@ async function logins(browser) {
     await page.keyboard.press('Enter');
   };
   await page.goto(base + '/#/topics');
-  await until('a login is asked for, and nothing else shown', 5_000, async () => await page.getByRole('button', {name: 'Log in'}).isVisible() && await page.locator('#nav a').count() === 0);
+  await until('only the login form is shown', 5_000, async () => await page.getByRole('button', {name: 'Log in'}).isVisible() && await page.locator('#nav a').count() === 0);
   await page.screenshot({path: 'login.png'});
   await enter('admin', 'wrong');
-  await until('a wrong password is no login', 5_000, () => page.getByText('The name or the password is wrong.').isVisible());
+  await until('a wrong password is rejected', 5_000, () => page.getByText('Invalid user name or password.').isVisible());
   await enter('admin', 'secret');
   for (const topic of ['orders', 'secrets']) {
     await page.getByRole('button', {name: 'Create a topic'}).click();
@@ -102,61 +102,61 @@ async function logins(browser) {
 
   fs.writeFileSync(`${data}/admin.properties`, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${login('admin')}\n`);
   const given = spawnSync(DURE, ['acl', 'add', 'ann', '--read', 'orders', '-b', '127.0.0.1:' + port, '--command-config', `${data}/admin.properties`, '--timeout', '60000'], {encoding: 'utf8'});
-  check('a user is given a right' + given.stderr, given.status === 0);
+  check('a permission is granted to a user' + given.stderr, given.status === 0);
 
   await page.getByRole('button', {name: 'Log out'}).click();
-  await until('who logs out sees nothing more', 5_000, async () => await page.getByLabel('Password').isVisible() && await page.getByText('secrets').count() === 0);
+  await until('logging out hides all data', 5_000, async () => await page.getByLabel('Password').isVisible() && await page.getByText('secrets').count() === 0);
   await enter('ann', 'other');
-  await until('a user sees the topic that he may read', 5_000, () => page.getByRole('link', {name: 'orders'}).isVisible());
-  check('and no other', await page.getByText('secrets').count() === 0);
-  check('he is not offered to create one', !await page.getByRole('button', {name: 'Create a topic'}).isVisible());
-  check('nor views of the whole cluster', (await page.locator('#nav a').allTextContents()).length === 3);
+  await until('a user sees a permitted topic', 5_000, () => page.getByRole('link', {name: 'orders'}).isVisible());
+  check('other topics are hidden', await page.getByText('secrets').count() === 0);
+  check('topic creation is not offered', !await page.getByRole('button', {name: 'Create a topic'}).isVisible());
+  check('cluster-wide views are not offered', (await page.locator('#nav a').allTextContents()).length === 3);
   await page.getByRole('link', {name: 'orders'}).click();
-  await until('he may read', 5_000, () => page.getByText('Nothing has been written to this topic yet.').isVisible());
-  check('and is not offered to write or delete', !await page.getByText('Write a record').isVisible() && !await page.getByRole('button', {name: 'Delete topic'}).isVisible());
+  await until('the user can read the topic', 5_000, () => page.getByText('No records have been written to this topic yet.').isVisible());
+  check('writing and deleting are not offered', !await page.getByText('Write a record').isVisible() && !await page.getByRole('button', {name: 'Delete topic'}).isVisible());
   await page.screenshot({path: 'reader.png'});
-  const refused = await page.request.post(base + '/api/messages', {form: {topic: 'orders', value: '1'}, headers: {'X-Dure-Console': '1'}});
-  check('if he writes all the same, he is told what he lacks', refused.status() === 403 && (await refused.text()).includes('./dure acl add ann write topic orders'));
+  const denied = await page.request.post(base + '/api/messages', {form: {topic: 'orders', value: '1'}, headers: {'X-Dure-Console': '1'}});
+  check('a denied write reports the missing permission', denied.status() === 403 && (await denied.text()).includes('./dure acl add ann write topic orders'));
 
   await page.getByRole('button', {name: 'Log out'}).click();
   await enter('admin', 'secret');
   await page.getByRole('link', {name: 'Denials'}).click();
-  await until('an administrator sees who was denied what, and how to allow it', 5_000, () => page.getByText('./dure acl add ann write topic orders').isVisible());
+  await until('an administrator sees the denial and the command that allows it', 5_000, () => page.getByText('./dure acl add ann write topic orders').isVisible());
 
   fs.writeFileSync(`${data}/ann.properties`, fs.readFileSync(`${data}/admin.properties`, 'utf8').replace('"admin" password="secret"', '"ann" password="other"'));
   const as = (user, ...args) => spawnSync(DURE, [...args, '-b', '127.0.0.1:' + port, '--command-config', `${data}/${user}.properties`, '--timeout', '60000'], {encoding: 'utf8'});
   as('ann', 'consume', 'orders', '-e', '-g', 'night  shift');
   const suggested = page.locator('.suggestion code', {hasText: '--group'});
-  await until('a denied consumer is offered its group', 5_000, () => suggested.isVisible());
+  await until('a group ACL is suggested for a denied consumer', 5_000, () => suggested.isVisible());
   await suggested.selectText();
-  check('the command is copied with the spaces of the name', await page.evaluate(() => document.getSelection().toString()) === "./dure acl add ann --group 'night  shift'");
+  check('the copied command preserves spaces in the name', await page.evaluate(() => document.getSelection().toString()) === "./dure acl add ann --group 'night  shift'");
   await page.screenshot({path: 'denials.png'});
 
   await write(page, base, {value: 'x'.repeat(2_000)});
   check('a quota is set', as('admin', 'quota', 'set', '--user', 'admin', '--consume', '100').status === 0);
   await page.goto(base + '/#/topics/orders');
   await page.locator('.records tbody tr').click();
-  await until('a record waits for the quota', 5_000, () => page.locator('dialog').getByText(/read quota is used up/).isVisible());
-  await until('and is then shown', 20_000, () => page.locator('dialog').getByRole('button', {name: 'Download'}).isVisible());
+  await until('loading a record is throttled by the quota', 5_000, () => page.locator('dialog').getByText(/read quota is exceeded/).isVisible());
+  await until('the record is shown after the throttle time', 20_000, () => page.locator('dialog').getByRole('button', {name: 'Download'}).isVisible());
   await page.close();
 }
 
 const write = async (page, base, values) => {
-  const answer = await page.request.post(base + '/api/messages', {form: {topic: 'orders', ...values}, headers: {'X-Dure-Console': '1'}});
-  if (!answer.ok()) throw new Error(await answer.text());
+  const response = await page.request.post(base + '/api/messages', {form: {topic: 'orders', ...values}, headers: {'X-Dure-Console': '1'}});
+  if (!response.ok()) throw new Error(await response.text());
 };
 
-/** Tables are drawn anew every two or three seconds. */
+/** Checks that a text selection survives the table refresh, which occurs every two or three seconds. */
 async function staysSelected(page, what, selector) {
   await page.locator(selector).first().waitFor();
   await page.waitForTimeout(500);
   await page.evaluate((at) => document.getSelection().selectAllChildren([...document.querySelectorAll(at)].at(-1)), selector);
   const selected = await page.evaluate(() => document.getSelection().toString());
   await page.waitForTimeout(4_000);
-  check(`${what}: what is selected to be copied stays so`, selected !== '' && await page.evaluate(() => document.getSelection().toString()) === selected);
+  check(`${what}: a text selection survives a refresh`, selected !== '' && await page.evaluate(() => document.getSelection().toString()) === selected);
 }
 
-/** The records of a topic: what people do there all day. */
+/** Checks the common operations of the records view. */
 async function messages(page, base) {
   const rows = page.locator('.records tbody tr');
   const top = () => rows.first().locator('.excerpt').textContent();
@@ -167,122 +167,122 @@ async function messages(page, base) {
 
   await page.goto(base + '/#/topics/orders?limit=20');
   await page.reload();
-  await until('records of all partitions are there at once, the newest first', 5_000, async () => await rows.count() === 15 && /binary/.test(await top()));
-  check('what users wrote stays text', (await rows.nth(1).locator('.excerpt').textContent()) === value && await page.locator('.records img').count() === 0);
+  await until('records of all partitions are shown, newest first', 5_000, async () => await rows.count() === 15 && /binary/.test(await top()));
+  check('record content is not parsed as HTML', (await rows.nth(1).locator('.excerpt').textContent()) === value && await page.locator('.records img').count() === 0);
 
   await page.getByLabel('Search').fill('두레 1');
   await page.keyboard.press('Enter');
-  await until('a search finds text as it is read, also where JSON escapes it', 5_000, async () => await rows.count() === 3 && await page.getByText('3 found').isVisible());
-  check('the field keeps the focus', await page.evaluate(() => document.activeElement.type === 'search'));
+  await until('a search matches JSON-escaped text', 5_000, async () => await rows.count() === 3 && await page.getByText('3 found').isVisible());
+  check('the search field keeps the focus', await page.evaluate(() => document.activeElement.type === 'search'));
   const searched = page.url();
   await page.reload();
-  await until('after a reload the same is shown', 5_000, async () => await rows.count() === 3 && await page.getByLabel('Search').inputValue() === '두레 1');
+  await until('a reload preserves the search', 5_000, async () => await rows.count() === 3 && await page.getByLabel('Search').inputValue() === '두레 1');
   await rows.first().click();
   const dialog = page.locator('dialog');
-  await until('a record opens whole, its long numbers as they were written', 5_000, () => dialog.getByText('"id": 9007199254740993').isVisible());
+  await until('the record dialog preserves long numbers', 5_000, () => dialog.getByText('"id": 9007199254740993').isVisible());
   await page.screenshot({path: 'record.png'});
   const linked = page.url();
   const saving = page.waitForEvent('download');
   await dialog.getByRole('button', {name: 'Download'}).last().click();
   const saved = fs.readFileSync(await (await saving).path(), 'utf8');
-  check('a value is saved as it is stored', saved === '{"id":9007199254740993,"name":"\\ub450\\ub808 11"}');
+  check('a downloaded value equals the stored bytes', saved === '{"id":9007199254740993,"name":"\\ub450\\ub808 11"}');
   await page.keyboard.press('Escape');
-  await until('and closes again', 2_000, async () => await dialog.count() === 0 && page.url() === searched);
+  await until('Escape closes the dialog', 2_000, async () => await dialog.count() === 0 && page.url() === searched);
   await page.goBack();
-  await until('Back shows what was there before', 5_000, async () => await rows.count() === 15 && await page.getByLabel('Search').inputValue() === '');
+  await until('Back restores the previous list', 5_000, async () => await rows.count() === 15 && await page.getByLabel('Search').inputValue() === '');
   const other = await page.context().browser().newPage({locale: 'en-US'});
   await other.goto(linked);
-  await until('a link shows a colleague the same record', 5_000, () => other.locator('dialog').getByText('"id": 9007199254740993').isVisible());
+  await until('a shared link opens the same record', 5_000, () => other.locator('dialog').getByText('"id": 9007199254740993').isVisible());
   await other.close();
 
   await page.getByRole('button', {name: 'Live'}).click();
-  await write(page, base, {value: 'comes live'});
-  await until('live, new records come by themselves', 5_000, async () => await top() === 'comes live');
+  await write(page, base, {value: 'first live record'});
+  await until('live mode shows new records automatically', 5_000, async () => await top() === 'first live record');
   await rows.nth(1).locator('.excerpt').selectText();
   const selected = await page.evaluate(() => document.getSelection().toString());
-  await write(page, base, {value: 'comes later'});
+  await write(page, base, {value: 'second live record'});
   await page.waitForTimeout(2_500);
-  check('they wait while text is selected', selected !== '' && await page.evaluate(() => document.getSelection().toString()) === selected && await top() === 'comes live');
+  check('live updates are deferred while text is selected', selected !== '' && await page.evaluate(() => document.getSelection().toString()) === selected && await top() === 'first live record');
   await page.evaluate(() => document.getSelection().removeAllRanges());
-  await until('and then come', 5_000, async () => await top() === 'comes later');
+  await until('live updates resume when the selection is cleared', 5_000, async () => await top() === 'second live record');
   await page.getByRole('button', {name: 'Pause'}).click();
   await write(page, base, {value: 'after the pause'});
   await page.waitForTimeout(1_500);
-  check('a pause keeps what is shown', await top() === 'comes later' && await rows.count() === 17);
+  check('pausing keeps the current rows', await top() === 'second live record' && await rows.count() === 17);
   await page.getByRole('button', {name: 'Live'}).click();
-  await until('what came meanwhile comes after it', 5_000, async () => await top() === 'after the pause');
+  await until('resuming shows the records written during the pause', 5_000, async () => await top() === 'after the pause');
   await page.screenshot({path: 'messages.png'});
   await page.setViewportSize({width: 420, height: 860});
   await page.screenshot({path: 'messages-narrow.png'});
-  check('a narrow window is not left sideways', await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+  check('a narrow window has no horizontal overflow', await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   await page.setViewportSize({width: 1360, height: 860});
 
   await page.getByLabel('Partition').first().selectOption('3');
   await page.getByLabel('From').selectOption('offset');
   await page.getByLabel('Offset').fill('1');
   await page.keyboard.press('Enter');
-  await until('one partition is read on from an offset', 5_000, async () => /partition=3&from=offset%3A1/.test(page.url()) && (await rows.allTextContents()).length > 0 && /k9/.test(await rows.first().textContent()));
+  await until('a single partition is read from an offset', 5_000, async () => /partition=3&from=offset%3A1/.test(page.url()) && (await rows.allTextContents()).length > 0 && /k9/.test(await rows.first().textContent()));
 }
 
-/** Lists and searches that are empty or complete say so, and nothing else. */
+/** Checks the messages for empty lists and completed searches. */
 async function wording(page, base, bootstrap) {
   await page.request.post(base + '/api/topics', {form: {topic: 'uneven', partitions: 3}, headers: {'X-Dure-Console': '1'}});
-  await until('a topic has its leaders', 10_000, async () => /"leaderless":\[\],"silent":\[\]/.test(await (await page.request.get(base + '/api/records?topic=uneven')).text()));
+  await until('all partitions of the topic have leaders', 10_000, async () => /"leaderless":\[\],"silent":\[\]/.test(await (await page.request.get(base + '/api/records?topic=uneven')).text()));
   for (let i = 0; i < 25; i++) await write(page, base, {topic: 'uneven', partition: 0, value: 'hit'});
   await write(page, base, {topic: 'uneven', partition: 1, value: 'hit'});
   await page.goto(base + '#/topics/uneven?limit=20&find=hit');
-  await page.getByRole('button', {name: 'Search on'}).click();
-  await until('a search is complete', 5_000, () => page.getByText('Searched 26 of 26 records, 26 found.').isVisible());
-  check('and does not claim to have left out partitions', await page.getByText(/These are the first/).count() === 0);
+  await page.getByRole('button', {name: 'Continue search'}).click();
+  await until('the search completes', 5_000, () => page.getByText('Searched 26 of 26 records, 26 found.').isVisible());
+  check('no partitions are reported as omitted', await page.getByText(/Showing the first/).count() === 0);
 
-  // It reads only new records, so it has none to commit.
+  // The consumer reads only new records, so it has no offsets to commit.
   consumer = spawn(DURE, ['consume', 'uneven', '-g', 'fresh', '--new', '-b', bootstrap, '--timeout', '60000'], {stdio: 'ignore'});
   await page.goto(base + '#/groups');
-  await until('a group without commits says so, and has its topic', 30_000, async () => /1\s+no commits/.test(await page.locator('main').innerText()));
+  await until('a group without commits shows its topic count and "no commits"', 30_000, async () => /1\s+no commits/.test(await page.locator('main').innerText()));
   await page.getByRole('link', {name: 'fresh'}).click();
-  await until('its partitions are listed', 5_000, async () => await page.getByRole('link', {name: 'uneven'}).count() === 3);
-  check('and it is not up to date', await page.getByText('up to date').count() === 0);
+  await until('the partitions of the group are listed', 5_000, async () => await page.getByRole('link', {name: 'uneven'}).count() === 3);
+  check('the group is not shown as up to date', await page.getByText('up to date').count() === 0);
   await page.screenshot({path: 'no-commits.png'});
   consumer.kill('SIGKILL');
 
-  for (const [view, words] of [['map', 'No topic matches.'], ['topics', 'No topic matches.'], ['groups', 'No group matches.'], ['clients', 'No client matches.']]) {
+  for (const [view, words] of [['map', 'No matching topics.'], ['topics', 'No matching topics.'], ['groups', 'No matching groups.'], ['clients', 'No matching clients.']]) {
     await page.goto(base + '#/' + view);
     await page.locator(`#to-${view}[aria-current]`).waitFor();
     await page.getByLabel('Filter').fill('nothing');
-    await until(`${view}: a filter without a match says so`, 5_000, () => page.getByText(words).isVisible());
+    await until(`${view}: a filter without matches shows a message`, 5_000, () => page.getByText(words).isVisible());
   }
   const untranslated = await page.evaluate(async () => (await import('/words.js')).missing().filter((key) => !key.endsWith('_1')));
-  check('every text is in both languages ' + untranslated, untranslated.length === 0);
+  check('every text exists in both languages ' + untranslated, untranslated.length === 0);
 }
 
-/** The broker that serves the page is killed, and started again at the same address. */
+/** Kills the broker that serves the page, and restarts it at the same address. */
 async function outage(browser, ports) {
   const base = brokers[0].console;
   const page = await browser.newPage({locale: 'en-US', viewport: {width: 1360, height: 860}});
   const errors = [];
   page.on('pageerror', (error) => errors.push(error.message));
-  const learnt = page.waitForResponse(async (response) => response.url().endsWith('/api/consoles') && (await response.json()).consoles.length === 2);
+  const linksLoaded = page.waitForResponse(async (response) => response.url().endsWith('/api/consoles') && (await response.json()).consoles.length === 2);
   await page.goto(base + '/#/map');
-  await learnt;
+  await linksLoaded;
   await page.locator('#broker-1 .counts b').first().waitFor();
   brokers[0].child.removeAllListeners('exit');
   brokers[0].child.kill('SIGKILL');
   const notice = page.locator('#outage');
-  await until('a page names its broker that does not respond', 3_000, () => notice.getByText('Broker 1 does not respond').isVisible());
-  check('it is greyed', await page.locator('main').evaluate((main) => getComputedStyle(main).filter) === 'grayscale(1)');
-  check('the broker has no role and leads nothing', await page.locator('#broker-1 header .tag').innerText() === 'away' && await page.locator('#broker-1 .counts b').count() === 0);
-  check('the events and the logo stay', await page.locator('.feed li').count() > 0 && await page.locator('.brand img').evaluate((logo) => logo.naturalWidth > 0));
-  check('it links to the same view in the other consoles', String(await notice.locator('a').evaluateAll((links) => links.map((a) => a.href))) === String([1, 2].map((i) => brokers[i].console + '/#/map')));
+  await until('the page reports that its broker is not responding', 3_000, () => notice.getByText('Broker 1 is not responding').isVisible());
+  check('the page is grayed out', await page.locator('main').evaluate((main) => getComputedStyle(main).filter) === 'grayscale(1)');
+  check('the broker is shown as offline, without counts', await page.locator('#broker-1 header .tag').innerText() === 'offline' && await page.locator('#broker-1 .counts b').count() === 0);
+  check('the events and the logo remain visible', await page.locator('.feed li').count() > 0 && await page.locator('.brand img').evaluate((logo) => logo.naturalWidth > 0));
+  check('the notice links to the same view in the other consoles', String(await notice.locator('a').evaluateAll((links) => links.map((a) => a.href))) === String([1, 2].map((i) => brokers[i].console + '/#/map')));
   await page.screenshot({path: 'outage.png'});
   await page.locator('#to-health').click();
-  await until('another view gives the cause', 3_000, () => page.locator('main').getByText(/The broker does not respond/).isVisible());
+  await until('another view shows the cause of the failure', 3_000, () => page.locator('main').getByText(/The broker is not responding/).isVisible());
   await page.locator('#language').selectOption('ko');
   await page.setViewportSize({width: 420, height: 860});
-  await until('in Korean, too', 2_000, () => notice.getByText('브로커 1의 응답이 없습니다').isVisible());
+  await until('the notice is shown in Korean', 2_000, () => notice.getByText('브로커 1의 응답이 없습니다').isVisible());
   await page.screenshot({path: 'outage-ko-narrow.png'});
   await start(0, ports, new URL(base).host);
-  await until('the page resumes with its broker', 10_000, async () => !await notice.isVisible() && await page.locator('body.stale').count() === 0);
-  check('no script failed meanwhile ' + errors, errors.length === 0);
+  await until('the page resumes when the broker restarts', 10_000, async () => !await notice.isVisible() && await page.locator('body.stale').count() === 0);
+  check('no script errors occurred during the outage ' + errors, errors.length === 0);
   await page.close();
 }
 
@@ -292,9 +292,9 @@ try {
   await Promise.all([0, 1, 2].map((i) => start(i, ports)));
   const base = brokers[0].console;
   const page = await browser.newPage({locale: 'en-US', viewport: {width: 1360, height: 860}});
-  const complaints = [];
-  page.on('pageerror', (error) => complaints.push(error.message));
-  page.on('console', (message) => { if (message.type() === 'error') complaints.push(message.text()); });
+  const errors = [];
+  page.on('pageerror', (error) => errors.push(error.message));
+  page.on('console', (message) => { if (message.type() === 'error') errors.push(message.text()); });
   const foreign = [];
   page.on('request', (request) => { if (!request.url().startsWith(base)) foreign.push(request.url()); });
   await page.goto(base);
@@ -304,51 +304,56 @@ try {
   await page.getByLabel('Name').fill('orders');
   await page.getByLabel('Partitions').fill('6');
   await page.keyboard.press('Enter');
-  await until('a topic is created by keyboard', 10_000, () => page.getByRole('link', {name: 'orders'}).isVisible());
+  await until('a topic is created with the keyboard', 10_000, () => page.getByRole('link', {name: 'orders'}).isVisible());
 
   await page.getByRole('link', {name: 'orders'}).click();
-  await until('a topic without records says so', 10_000, () => page.getByText('Nothing has been written to this topic yet.').isVisible());
+  await until('an empty topic shows a message', 10_000, () => page.getByText('No records have been written to this topic yet.').isVisible());
   await page.locator('summary', {hasText: 'Write'}).click();
   await page.locator('form textarea').fill('{"amount": 7}');
-  await page.locator('details form select').selectOption('0'); // without a key any partition gets it, and later checks count offsets
+  await page.locator('details form select').selectOption('0'); // a record without a key goes to a random partition, and later checks depend on offsets
   await page.locator('details form button').click();
   await until('a record is written', 10_000, () => page.getByText(/Written to partition/).isVisible());
-  await until('and shown at once', 5_000, () => page.getByText('{"amount": 7}', {exact: true}).isVisible());
+  await until('the record is shown immediately', 5_000, () => page.getByText('{"amount": 7}', {exact: true}).isVisible());
   await messages(page, base);
 
   await page.keyboard.press('Escape');
   await page.goto(base + '#/map');
-  await until('two leaders and four followers on each broker', 10_000, () => page.evaluate(() =>
+  await until('each broker has two leaders and four followers', 10_000, () => page.evaluate(() =>
     [1, 2, 3].every((id) => document.querySelectorAll(`#broker-${id} .tile.leader`).length === 2 && document.querySelectorAll(`#broker-${id} .tile.follower`).length === 4)));
   await page.screenshot({path: 'map.png'});
   await page.locator('.tile[tabindex="0"]').focus();
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('ArrowRight');
-  check('arrow keys walk over the tiles', /orders-1 on broker 2: leader/.test(await page.locator('#told').textContent()));
+  check('arrow keys move between tiles', /orders-1 on broker 2: leader/.test(await page.locator('#told').textContent()));
 
-  await typedFasterThanAnswered(page, 'map', () => page.locator('.tile[data-key]').count());
+  await filterWithSlowResponse(page, 'map', () => page.locator('.tile[data-key]').count());
   await page.goto(base + '#/topics');
-  await typedFasterThanAnswered(page, 'topics', () => page.getByRole('link', {name: 'orders'}).count());
+  await filterWithSlowResponse(page, 'topics', () => page.getByRole('link', {name: 'orders'}).count());
   await page.goto(base + '#/map');
 
-  await until('who votes for the controller is shown', 2_000, () => page.evaluate(() =>
+  await until('the controller and the voters are shown', 2_000, () => page.evaluate(() =>
     document.querySelectorAll('.broker .tag').length === 3 && document.querySelectorAll('.broker .tag.quiet').length === 2));
   brokers[1].child.removeAllListeners('exit');
   brokers[1].child.kill('SIGKILL');
-  await until('a killed broker is shown', 1_500, () => page.locator('#broker-2 .tag.bad').isVisible());
+  await until('a killed broker is shown as offline', 1_500, () => page.locator('#broker-2 .tag.bad').isVisible());
   await page.screenshot({path: 'killed.png'});
-  await until('its leaders are elsewhere', 2_000, () => page.evaluate(() =>
+  await until('its leaders move to the other brokers', 2_000, () => page.evaluate(() =>
     document.querySelectorAll('#broker-1 .tile.leader, #broker-3 .tile.leader').length === 6));
-  await until('and it is told in words', 2_000, () => page.getByText(/because 2 is away/).first().isVisible());
+  await until('an event explains the leader change', 2_000, () => page.getByText(/because broker 2 is offline/).first().isVisible());
   await page.goto(base + '#/health');
-  await until('with what to do about it', 8_000, () => page.getByText(/Start it again with its data folder/).isVisible());
+  const showsRemedy = async (language) => {
+    const {findings} = await (await page.request.get(base + '/api/findings')).json();
+    const finding = findings.find((each) => each.code === 'BROKER_AWAY');
+    return finding !== undefined && page.getByText(finding[language].remedy).first().isVisible();
+  };
+  await until('the health view recommends an action', 8_000, () => showsRemedy('en'));
   await page.locator('#language').selectOption('ko');
-  await until('in Korean, too', 2_000, () => page.getByText(/소식이 끊겼습니다/).first().isVisible());
+  await until('the action is shown in Korean', 2_000, () => showsRemedy('ko'));
   await page.screenshot({path: 'health-ko.png'});
 
   await start(1, ports);
   await page.goto(base + '#/map');
-  await until('leaders are even again', 30_000, () => page.evaluate(() =>
+  await until('leaders are balanced again', 30_000, () => page.evaluate(() =>
     [1, 2, 3].every((id) => document.querySelectorAll(`#broker-${id} .tile.leader`).length === 2)));
   await page.goto(base + '#/charts');
   await until('charts are drawn', 10_000, () => page.locator('.chart svg').first().isVisible());
@@ -358,21 +363,21 @@ try {
   check('a topic of 700 partitions is created' + (made.ok() ? '' : ': ' + await made.text()), made.ok());
   await page.locator('#language').selectOption('en');
   await page.goto(base + '#/map');
-  await until('so many are told in sums, below the brokers', 10_000, () => page.evaluate(() =>
+  await until('totals are shown below the brokers', 10_000, () => page.evaluate(() =>
     document.querySelectorAll('.broker').length === 3 && document.querySelectorAll('.brokers tbody tr').length === 2));
   const many = page.getByRole('button', {name: 'many'});
   await many.focus();
   await page.keyboard.press('Enter');
-  await until('and one by one where a topic is chosen', 5_000, () => page.evaluate(() => document.querySelectorAll('.brokers tbody .tile').length === 3 * 600));
-  check('the chosen topic keeps the focus', await page.evaluate(() => document.activeElement.textContent === 'many'));
+  await until('selecting a topic shows its individual partitions', 5_000, () => page.evaluate(() => document.querySelectorAll('.brokers tbody .tile').length === 3 * 600));
+  check('the selected topic keeps the focus', await page.evaluate(() => document.activeElement.textContent === 'many'));
   await page.screenshot({path: 'sums.png'});
   await page.goto(base + '#/topics/many/partitions');
-  await until('of a topic, a page of partitions is shown', 10_000, () => page.getByText('1–100 of 700').isVisible());
+  await until('the first page of partitions is shown', 10_000, () => page.getByText('1–100 of 700').isVisible());
   await page.getByRole('button', {name: 'Next'}).focus();
   await page.keyboard.press('Enter');
-  await until('and the next one', 5_000, () => page.getByText('101–200 of 700').isVisible());
+  await until('the next page is shown', 5_000, () => page.getByText('101–200 of 700').isVisible());
   await page.waitForTimeout(2_500);
-  check('the button keeps the focus while numbers are renewed', await page.evaluate(() => document.activeElement.textContent === 'Next'));
+  check('the button keeps the focus during a refresh', await page.evaluate(() => document.activeElement.textContent === 'Next'));
 
   await page.goto(base + '#/topics/orders/partitions');
   await staysSelected(page, "a topic's partitions", 'main tbody tr');
@@ -384,8 +389,8 @@ try {
   await wording(page, base, '127.0.0.1:' + ports[0]);
   await logins(browser);
 
-  check('no foreign resource was asked for', foreign.length === 0);
-  check('no script failed' + complaints.map((c) => '\n           ' + c).join(''), complaints.length === 0);
+  check('no external resources were requested', foreign.length === 0);
+  check('no script errors occurred' + errors.map((c) => '\n           ' + c).join(''), errors.length === 0);
   await page.close();
 
   await outage(browser, ports);

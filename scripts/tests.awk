@@ -1,5 +1,6 @@
-# Of what Maven says while it runs tests: how far it is, each failure with its trace, the sums, and the command that repeats what failed.
-# command: test, it or soak. every: after how many tests to say how far it is, where that is no terminal.
+# Filters Maven's test output down to progress, each failure with its stack trace, the totals, and the commands that
+# rerun the failed tests. command: test, it or soak. every: the number of tests between progress lines when not on a
+# terminal.
 function progress() {
   if (tty) { printf "\r  %d tests in %d classes", tests, classes > "/dev/stderr"; fflush("/dev/stderr") }
   else if (tests >= due) { printf "  %d tests in %d classes\n", tests, classes; fflush(); due = tests + every }
@@ -44,13 +45,13 @@ BEGIN { due = every }
 
 inTrace { print; next }
 
-# The sums of all classes.
+# The totals for all classes.
 /^\[(INFO|ERROR|WARNING)\] Tests run: / { if (tty) printf "\r" > "/dev/stderr"; print substr($0, index($0, "Tests run")); next }
 
-# What went wrong before or beside the tests.
+# Errors that occur before or outside the tests.
 /^\[ERROR\]/ && (!testing || /forked VM|timeout|crashed/) && !/\[Help|[Rr]e-run Maven|full stack trace|For more information|^\[ERROR\] *$/ { print }
 
 END {
-  for (each in repeat) printf "to repeat it: ./dev %s -Dtest=%s\n", command, each
-  if (failed) print "What each test printed is in broker/target/surefire-reports, and the output of Maven is in target/test.log."
+  for (each in repeat) printf "to rerun: ./dev %s -Dtest=%s\n", command, each
+  if (failed) print "Test output is in broker/target/surefire-reports, and Maven's output is in target/test.log."
 }

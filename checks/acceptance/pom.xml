@@ -13,7 +13,7 @@
 
   <artifactId>dure-acceptance</artifactId>
   <name>Dure acceptance</name>
-  <description>Apache Kafka's Streams, Connect and tools, unchanged, against three brokers that are killed</description>
+  <description>Runs unmodified Kafka Streams, Connect and tools against three brokers while brokers are killed</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
 
   <artifactId>dure-bench</artifactId>
   <name>Dure bench</name>
-  <description>Load over the ordinary Kafka clients, against Dure and Apache Kafka in one run</description>
+  <description>Benchmarks that compare Dure and Apache Kafka in one run, using the standard Kafka clients</description>
 
   <dependencies>
     <dependency>

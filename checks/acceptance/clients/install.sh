@@ -1,6 +1,6 @@
-# What each client needs; sourced by `run`. Installs once; every step is skipped when its result is there.
+# Installs the dependencies of each client; sourced by `run`. Steps that are already complete are skipped.
 
-# packages NAME… of the system, where they are missing and apt is there
+# packages NAME…: installs missing system packages, if apt is available.
 packages() {
   local missing=() name
   for name in "$@"; do dpkg -s "$name" > /dev/null 2>&1 || missing+=("$name"); done
@@ -9,28 +9,29 @@ packages() {
     { apt-get update -qq && apt-get install -y -qq --no-install-recommends "${missing[@]}"; }
 }
 
-# modules FOLDER NAME@VERSION… from npm, without running scripts of theirs
+# modules DIRECTORY NAME@VERSION…: installs npm packages without running their scripts.
 modules() {
-  local folder="$CACHE/$1" wanted
+  local directory="$CACHE/$1" wanted
   shift
   wanted="$*"
-  [[ "$(cat "$folder/installed" 2> /dev/null)" == "$wanted" ]] && return 0
-  mkdir -p "$folder"
-  echo '{"private": true}' > "$folder/package.json"
-  (cd "$folder" && npm install --ignore-scripts --no-audit --no-fund "$@") && echo "$wanted" > "$folder/installed"
+  [[ "$(cat "$directory/installed" 2> /dev/null)" == "$wanted" ]] && return 0
+  mkdir -p "$directory"
+  echo '{"private": true}' > "$directory/package.json"
+  (cd "$directory" && npm install --ignore-scripts --no-audit --no-fund "$@") && echo "$wanted" > "$directory/installed"
 }
 
-# librdkafka and the addon around it, from the sources in the package (the prebuilt binary would come from elsewhere).
+# Builds librdkafka and the Node.js addon from the package's sources, because the prebuilt binary is hosted outside
+# npm.
 addon() {
-  local folder="$CACHE/confluent/node_modules/@confluentinc/kafka-javascript" gyp
+  local directory="$CACHE/confluent/node_modules/@confluentinc/kafka-javascript" gyp
   modules confluent @confluentinc/kafka-javascript@1.10.1 || return 1
-  [[ -f "$folder/build/Release/confluent-kafka-javascript.node" ]] && return 0
+  [[ -f "$directory/build/Release/confluent-kafka-javascript.node" ]] && return 0
   packages g++ make zlib1g-dev libzstd-dev libssl-dev libcurl4-openssl-dev libsasl2-dev || return 1
   gyp="$(npm root -g)/npm/node_modules/node-gyp/bin/node-gyp.js"
   export CKJS_LINKING=dynamic
-  # Configured and compiled beforehand: the addon's own make file would start all compilers at once.
-  (cd "$folder/deps" && node ../util/configure && make -j2 -C librdkafka libs) &&
-    (cd "$folder" && node "$gyp" rebuild --nodedir=/usr)
+  # Build librdkafka first, because the addon's makefile would start an unlimited number of compilers.
+  (cd "$directory/deps" && node ../util/configure && make -j2 -C librdkafka libs) &&
+    (cd "$directory" && node "$gyp" rebuild --nodedir=/usr)
 }
 
 install_for() {

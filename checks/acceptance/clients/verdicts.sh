@@ -1,4 +1,5 @@
-# Shared by the checks written in bash; sourced. One line per check, FAIL with what was seen; `finish` gives the exit status.
+# Shared helpers of the bash checks; sourced. Prints one line per check, with the actual value on failure. `finish`
+# sets the exit status.
 CHECKS_FAILED=0
 
 ok() { printf 'ok    %s\n' "$1"; }

@@ -1,5 +1,5 @@
-// Asks the Prometheus at PROMETHEUS; ends with 1 and a word when the answer is not what it should be, each wait with a bound.
-//   ask.mjs dashboard FILE   every query of the dashboard finds at least one number
+// Queries the Prometheus at PROMETHEUS. Exits with 1 and a message if the expected result does not appear in time.
+//   ask.mjs dashboard FILE   every query of the dashboard returns at least one value
 //   ask.mjs quiet            no alert is pending or firing
 //   ask.mjs firing NAME      the alert fires
 import { readFileSync } from 'node:fs';
@@ -7,13 +7,13 @@ import { readFileSync } from 'node:fs';
 const LONGEST_MS = 120_000;
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
-const ask = async (path) => {
-  const answer = await (await fetch(`${process.env.PROMETHEUS}/api/v1/${path}`, { signal: AbortSignal.timeout(10_000) })).json();
-  if (answer.status !== 'success') throw new Error(`${path}: ${answer.error}`);
-  return answer.data;
+const get = async (path) => {
+  const response = await (await fetch(`${process.env.PROMETHEUS}/api/v1/${path}`, { signal: AbortSignal.timeout(10_000) })).json();
+  if (response.status !== 'success') throw new Error(`${path}: ${response.error}`);
+  return response.data;
 };
 
-/** Asks again until `wrong` finds nothing; what it found last is the failure. */
+/** Retries until `wrong` reports no problem. On timeout, fails with the last problem. */
 async function untilRight(wrong) {
   let found;
   for (const end = Date.now() + LONGEST_MS; Date.now() < end; await pause(500)) {
@@ -42,7 +42,7 @@ const queries = (file) => {
 };
 
 const finds = async (query) => {
-  const { result } = await ask(`query?query=${encodeURIComponent(query)}`);
+  const { result } = await get(`query?query=${encodeURIComponent(query)}`);
   return result.some(({ value }) => Number.isFinite(Number(value[1])));
 };
 
@@ -52,20 +52,20 @@ switch (what) {
     await untilRight(async () => {
       const empty = [];
       for (const query of queries(argument)) if (!(await finds(query))) empty.push(query);
-      return empty.length && `nothing is found by ${empty.join('; ')}`;
+      return empty.length && `no data for ${empty.join('; ')}`;
     });
     break;
   case 'quiet':
     await untilRight(async () => {
-      const { activeTargets } = await ask('targets?state=active');
-      const { alerts } = await ask('alerts');
+      const { activeTargets } = await get('targets?state=active');
+      const { alerts } = await get('alerts');
       const missing = activeTargets.filter((target) => target.health !== 'up').map((target) => `${target.scrapeUrl} is ${target.health}`);
       return [...missing, ...alerts.map((alert) => `${alert.labels.alertname} ${alert.state}`)].join(', ');
     });
     break;
   case 'firing':
     await untilRight(async () => {
-      const { alerts } = await ask('alerts');
+      const { alerts } = await get('alerts');
       const states = alerts.map((alert) => `${alert.labels.alertname} ${alert.state}`);
       return !states.includes(`${argument} firing`) && `only: ${states.join(', ') || 'none'}`;
     });

@@ -1,8 +1,9 @@
-# promtool test rules: in each a healthy broker to which one thing happens; its rule fires when it has lasted, and no other does.
+# Unit tests for promtool. Each injects one fault into a healthy broker; only the matching rule must fire, after its
+# hold time.
 rule_files: [alerts.yml]
 evaluation_interval: 10s
 tests:
-  - name: all is well
+  - name: healthy cluster
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}
@@ -24,7 +25,7 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 9m
         exp_samples: []
-  - name: a partition without a leader from minute 2 on
+  - name: an offline partition from minute 2
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}
@@ -50,7 +51,7 @@ tests:
         eval_time: 2m40s
         exp_samples:
           - {labels: '{alertname="DurePartitionsOffline"}', value: 1}
-  - name: no controller from minute 2 on
+  - name: no controller from minute 2
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}
@@ -76,7 +77,7 @@ tests:
         eval_time: 2m40s
         exp_samples:
           - {labels: '{alertname="DureNoController"}', value: 1}
-  - name: a second controller from minute 2 on
+  - name: a second controller from minute 2
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}
@@ -102,7 +103,7 @@ tests:
         eval_time: 2m40s
         exp_samples:
           - {labels: '{alertname="DureNoController"}', value: 1}
-  - name: a broker is not there from minute 2 on
+  - name: a broker is down from minute 2
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x11 0x68'}
@@ -128,7 +129,7 @@ tests:
         eval_time: 3m10s
         exp_samples:
           - {labels: '{alertname="DureBrokerDown"}', value: 1}
-  - name: a broker does not serve from minute 2 on
+  - name: a broker is not ready from minute 2
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}
@@ -154,7 +155,7 @@ tests:
         eval_time: 3m10s
         exp_samples:
           - {labels: '{alertname="DureBrokerDown"}', value: 1}
-  - name: a copy is behind from minute 2 on
+  - name: a replica is out of sync from minute 2
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}
@@ -180,7 +181,7 @@ tests:
         eval_time: 7m10s
         exp_samples:
           - {labels: '{alertname="DureUnderReplicated"}', value: 1}
-  - name: no room for records from minute 2 on
+  - name: low disk space blocks writes from minute 2
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}
@@ -206,7 +207,7 @@ tests:
         eval_time: 2m20s
         exp_samples:
           - {labels: '{alertname="DureDiskLow"}', value: 1}
-  - name: a disk fails under replicas in minute 2
+  - name: a disk error fails replicas in minute 2
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}
@@ -232,7 +233,7 @@ tests:
         eval_time: 2m
         exp_samples:
           - {labels: '{alertname="DureReplicaFailed"}', value: 1}
-  - name: a tenth of the disk is left from minute 2 on
+  - name: less than 10% free disk space from minute 2
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}
@@ -284,7 +285,7 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="DureCommitSlow"}', value: 1}
-  - name: batches are refused
+  - name: batches are rejected
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}
@@ -310,7 +311,7 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="DureAppendsRefused"}', value: 1}
-  - name: a group stands still
+  - name: a group stops consuming
     interval: 10s
     input_series:
       - {series: 'up{job="dure", instance="a"}', values: '1x80'}

@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- No sources: names Apache Kafka's server, so that Maven fetches it for the comparison (checks/bench/run kafka …). -->
+<!-- This module has no sources. It makes Maven download the Apache Kafka server for comparisons (checks/bench/run
+     kafka …). -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

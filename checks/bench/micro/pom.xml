@@ -13,7 +13,7 @@
 
   <artifactId>dure-bench-micro</artifactId>
   <name>Dure microbenchmarks</name>
-  <description>JMH benchmarks of parts of the broker</description>
+  <description>JMH benchmarks of broker components</description>
 
   <dependencies>
     <dependency>

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: dure
-description: A cluster of brokers that speaks the Kafka protocol
+description: A Kafka-compatible broker cluster
 type: application
 version: @VERSION@
 appVersion: "@VERSION@"

@@ -1,11 +1,11 @@
-# How many brokers there are. New ones join and fill by themselves. Before you lower it, empty the last ones:
-# dure broker decommission ID
+# The number of brokers. New brokers join and receive replicas automatically. Before reducing it, decommission the
+# brokers with the highest IDs: dure broker decommission ID
 replicas: 3
 
-# Whether connections are encrypted and clients log in (docs/security.md). It cannot change after the installation.
+# Enables TLS and client authentication (docs/security.md). Cannot be changed after installation.
 secure: false
 
-# The first so many brokers found the cluster. Leave it as it was at the installation.
+# The number of brokers that initially form the cluster. Cannot be changed after installation.
 founders: 3
 
 image:
@@ -15,15 +15,15 @@ image:
 
 storage:
   size: 20Gi
-  class: "" # default: that of the Kubernetes cluster
+  class: "" # default: the cluster's default storage class
 
-# Settings of all brokers (dure start --help), for example num.partitions: 6
+# Settings for all brokers (see dure start --help), for example num.partitions: 6
 settings: {}
 
-# Further variables of the brokers, such as DURE_JVM_OPTS, as Kubernetes writes them.
+# Additional environment variables for the brokers, such as DURE_JVM_OPTS, in Kubernetes EnvVar format.
 env: []
 
-# The share of the memory limit that the Java heap may use. The rest is for the JVM itself and the page cache.
+# The percentage of the memory limit that the Java heap may use. The rest is for the JVM itself and the page cache.
 heapPercent: 40
 
 resources:

@@ -1,5 +1,5 @@
-// confluent's JavaScript client: the newest librdkafka behind the interface of kafkajs; both group protocols.
-import { assert, brokers, brokersMayDie, check, cluster, finish, installed, names, numbers, pause, sameValues, until } from '../verdicts.mjs';
+// Checks Confluent's JavaScript client (the latest librdkafka with a kafkajs-style API) with both group protocols.
+import { assert, brokers, canKillBrokers, check, cluster, finish, installed, names, numbers, pause, sameValues, until } from '../verdicts.mjs';
 
 const { Kafka, logLevel, CompressionTypes, ErrorCodes } = installed('confluent', '@confluentinc/kafka-javascript').KafkaJS;
 const name = names('ckjs');
@@ -15,7 +15,7 @@ async function newProducer(more = {}, outer = {}) {
 async function topic(what, numPartitions = 1, configEntries = []) {
   const made = name(what);
   await admin.createTopics({ topics: [{ topic: made, numPartitions, configEntries }] });
-  await until('it is known', async () => {
+  await until('the topic exists', async () => {
     try {
       const [t] = await admin.fetchTopicMetadata({ topics: [made] });
       return t.partitions.length === numPartitions && t.partitions.every((p) => p.leader >= 0);
@@ -52,7 +52,7 @@ const send = (p, t, values, partition) => p.send({ topic: t, messages: values.ma
 async function contents(of, count, readUncommitted = false) {
   const m = await member(name('contents'), [of], { readUncommitted });
   await readsAll(m, count);
-  await pause(300); // more would be wrong too
+  await pause(300); // wait for unexpected extra records
   await leave(m);
   return m.read;
 }
@@ -63,18 +63,18 @@ const producer = await newProducer();
 await check('admin: topics', async () => {
   const t = await topic('admin', 3, [{ name: 'retention.ms', value: '1234567' }]);
   assert.ok((await admin.listTopics()).includes(t));
-  const [told] = await admin.fetchTopicMetadata({ topics: [t], includeAuthorizedOperations: true });
-  assert.equal(told.partitions.length, 3);
-  assert.ok(told.topicId);
+  const [described] = await admin.fetchTopicMetadata({ topics: [t], includeAuthorizedOperations: true });
+  assert.equal(described.partitions.length, 3);
+  assert.ok(described.topicId);
   await assert.rejects(admin.createTopics({ topics: [{ topic: 'a/b' }] }));
   await admin.deleteTopics({ topics: [t] });
-  await until('it is gone', async () => !(await admin.listTopics()).includes(t));
+  await until('the topic is deleted', async () => !(await admin.listTopics()).includes(t));
 });
 
 await check('admin: offsets, by time, records deleted', async () => {
   const t = await topic('offsets', 1);
   await producer.send({ topic: t, messages: numbers(10).map((value, i) => ({ value, timestamp: String(1_700_000_000_000 + i * 1000) })) });
-  // It passes over a partition's error, which a leader gives that has only just been appointed.
+  // The client ignores the partition error that a newly elected leader returns.
   await until('0 and 10', async () => {
     const [at] = await admin.fetchTopicOffsets(t);
     return at.low === '0' && at.high === '10';
@@ -90,8 +90,8 @@ await check('admin: groups', async () => {
   const m = await member(groupId, [t]);
   await readsAll(m, 10);
   assert.ok((await admin.listGroups()).groups.some((g) => g.groupId === groupId));
-  const [told] = (await admin.describeGroups([groupId], { includeAuthorizedOperations: true })).groups;
-  assert.equal(told.members.length, 1);
+  const [described] = (await admin.describeGroups([groupId], { includeAuthorizedOperations: true })).groups;
+  assert.equal(described.members.length, 1);
   await leave(m);
   const [offsets] = await admin.fetchOffsets({ groupId, topics: [t] });
   assert.equal(offsets.partitions.reduce((sum, p) => sum + Number(p.offset), 0), 10);
@@ -120,7 +120,7 @@ await check('producer: keys, nulls, headers, timestamps', async () => {
     ['k', null, '1700000000000', 1, 'b', ['1', '2']]);
 });
 
-await check('producer: too large a message is refused by the broker', async () => {
+await check('producer: an oversized record is rejected by the broker', async () => {
   const t = await topic('large');
   const p = await newProducer({}, { 'message.max.bytes': 10_000_000 });
   await assert.rejects(send(p, t, ['x'.repeat(3_000_000)]), (e) => e.code === ErrorCodes.ERR_MSG_SIZE_TOO_LARGE);
@@ -128,7 +128,7 @@ await check('producer: too large a message is refused by the broker', async () =
   await p.disconnect();
 });
 
-await check('transaction: committed is seen, aborted is not, offsets go with it', async () => {
+await check('transaction: committed records and offsets are visible, aborted ones are not', async () => {
   const [from, to, groupId] = [await topic('txn-from'), await topic('txn-to', 3), name('txn')];
   await send(producer, from, numbers(10));
   const m = await member(groupId, [from], { autoCommit: false });
@@ -165,7 +165,7 @@ await check('transaction: a second producer fences the first', async () => {
 
 for (const outer of [{}, { 'group.protocol': 'consumer' }]) {
   const protocol = outer['group.protocol'] ?? 'classic';
-  await check(`group, ${protocol}: members come and go, everything is read`, async () => {
+  await check(`group, ${protocol}: members join and leave, and all records are consumed`, async () => {
     const [t, groupId] = [await topic('group', 6), name('group')];
     const members = [];
     for (const each of [6, 3, 2]) {
@@ -174,15 +174,15 @@ for (const outer of [{}, { 'group.protocol': 'consumer' }]) {
     }
     await send(producer, t, numbers(300));
     const all = () => members.flatMap((m) => m.read);
-    await until('all is read', () => all().length >= 300);
+    await until('all records are consumed', () => all().length >= 300);
     sameValues(all(), numbers(300));
     const [gone] = members.splice(1, 1);
     await leave(gone);
-    await until('three each', () => members.every((m) => m.consumer.assignment().length === 3));
+    await until('three partitions each', () => members.every((m) => m.consumer.assignment().length === 3));
     await leave(...members);
   });
 
-  await check(`group, ${protocol}: pause, resume, seek, commits by hand`, async () => {
+  await check(`group, ${protocol}: pause, resume, seek, manual commits`, async () => {
     const [t, groupId] = [await topic('seek'), name('seek')];
     await send(producer, t, numbers(5));
     const m = await member(groupId, [t], { autoCommit: false }, outer);
@@ -203,8 +203,8 @@ for (const outer of [{}, { 'group.protocol': 'consumer' }]) {
     assert.deepEqual(next.read, ['v4', 'paused']);
   });
 
-  if (brokersMayDie) {
-    await check(`a broker is killed under a producer and a group, ${protocol}: nothing lost`, async () => {
+  if (canKillBrokers) {
+    await check(`a broker is killed while a producer and a group are active, ${protocol}: no records are lost`, async () => {
       const t = await topic('killed', 3);
       const m = await member(name('killed'), [t], {}, outer);
       await until('assigned', () => m.consumer.assignment().length === 3);
@@ -220,7 +220,7 @@ for (const outer of [{}, { 'group.protocol': 'consumer' }]) {
         await pause(20);
       }
       await p.disconnect();
-      await until('all is read', () => new Set(m.read).size >= sent.length);
+      await until('all records are consumed', () => new Set(m.read).size >= sent.length);
       await leave(m);
       sameValues(await contents(t, sent.length), sent);
     });

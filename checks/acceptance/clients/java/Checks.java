@@ -3,7 +3,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 
-/** Verdicts, one line each, and what every client needs. Written for Java 8 and the oldest client. */
+/**
+ * Runs checks, prints one result line for each, and provides shared helpers. Compatible with Java 8
+ * and the oldest client.
+ */
 final class Checks {
   static final String BOOTSTRAP = System.getenv("BOOTSTRAP");
   static final String CLUSTER = System.getenv("CLUSTER");
@@ -49,10 +52,19 @@ final class Checks {
   }
 
   static String name(String what) {
-    return "java-" + version + "-" + System.nanoTime() % 1_000_000_000L + "-" + what + "-" + names++;
+    return "java-"
+        + version
+        + "-"
+        + System.nanoTime() % 1_000_000_000L
+        + "-"
+        + what
+        + "-"
+        + names++;
   }
 
-  /** Settings as key, value, key, value, … beside the brokers' addresses. */
+  /**
+   * Returns the bootstrap servers plus the given settings, passed as alternating keys and values.
+   */
   static Properties settings(Object... keysAndValues) {
     Properties all = new Properties();
     all.put("bootstrap.servers", BOOTSTRAP);
@@ -77,12 +89,14 @@ final class Checks {
   static void until(String what, Callable<Boolean> condition) throws Exception {
     long end = System.currentTimeMillis() + LONGEST_WAIT_MS;
     while (!condition.call()) {
-      that(System.currentTimeMillis() < end, "not within " + LONGEST_WAIT_MS + " ms: " + what);
+      that(
+          System.currentTimeMillis() < end,
+          "timed out after " + LONGEST_WAIT_MS + " ms waiting for: " + what);
       Thread.sleep(20);
     }
   }
 
-  static Throwable refusal(Body body) {
+  static Throwable failureOf(Body body) {
     try {
       body.run();
     } catch (Throwable e) {
@@ -92,12 +106,14 @@ final class Checks {
       }
       return cause;
     }
-    throw new AssertionError("it was not refused");
+    throw new AssertionError("expected a failure, but the call succeeded");
   }
 
-  static void refused(String exception, Body body) {
-    Throwable e = refusal(body);
-    that(e.getClass().getSimpleName().equals(exception), "refused with " + e + ", not with " + exception);
+  static void assertFails(String exception, Body body) {
+    Throwable e = failureOf(body);
+    that(
+        e.getClass().getSimpleName().equals(exception),
+        "failed with " + e + " instead of " + exception);
   }
 
   static boolean atLeast(int major, int minor) {
@@ -106,8 +122,12 @@ final class Checks {
     return actual >= major * 1000 + minor;
   }
 
-  /** Calls the first of these methods that this version of the client has: names change over the years. */
-  static Object call(Object target, String[] methods, Class<?>[] types, Object... arguments) throws Exception {
+  /**
+   * Calls the first of the given methods that this client version has, since method names differ
+   * between versions.
+   */
+  static Object call(Object target, String[] methods, Class<?>[] types, Object... arguments)
+      throws Exception {
     for (String method : methods) {
       try {
         Method found = target.getClass().getMethod(method, types);
@@ -120,7 +140,7 @@ final class Checks {
     throw new NoSuchMethodException(methods[0]);
   }
 
-  static boolean brokersMayDie() {
+  static boolean canKillBrokers() {
     return CLUSTER != null && !CLUSTER.isEmpty();
   }
 

@@ -1,11 +1,11 @@
-// kafkajs: admin, producers with every codec, transactions, groups, and the death of brokers.
-import { assert, brokers, brokersMayDie, check, cluster, finish, installed, names, numbers, pause, sameValues, until } from '../verdicts.mjs';
+// Checks kafkajs: admin, producers with every codec, transactions, groups and broker failures.
+import { assert, brokers, canKillBrokers, check, cluster, finish, installed, names, numbers, pause, sameValues, until } from '../verdicts.mjs';
 
 const kafkajs = installed('kafkajs', 'kafkajs');
 const { Kafka, logLevel, CompressionTypes, CompressionCodecs, ConfigResourceTypes, AclResourceTypes, AclOperationTypes } = kafkajs;
 const { AclPermissionTypes, ResourcePatternTypes, PartitionAssigners, Partitioners } = kafkajs;
 
-// Codecs are packages of their own. (The one for zstd does not compile with today's Node.js.)
+// Codecs are separate packages. The zstd codec does not compile with current Node.js versions.
 CompressionCodecs[CompressionTypes.Snappy] = installed('kafkajs', 'kafkajs-snappy');
 const lz4 = installed('kafkajs', 'lz4js');
 CompressionCodecs[CompressionTypes.LZ4] = () => ({
@@ -18,14 +18,14 @@ const kafka = new Kafka({ clientId: 'kafkajs-check', brokers, logLevel: logLevel
 const admin = kafka.admin();
 const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner, allowAutoTopicCreation: true });
 
-const refused = async (type, promise) => {
+const assertRejected = async (type, promise) => {
   try {
     await promise;
   } catch (e) {
     const found = e.type ?? e.errors?.[0]?.type;
     return assert.equal(found, type, `${found}: ${e.message}`);
   }
-  assert.fail(`not refused with ${type}`);
+  assert.fail(`expected the error ${type}`);
 };
 
 async function topic(what, numPartitions = 1, configEntries = []) {
@@ -36,7 +36,7 @@ async function topic(what, numPartitions = 1, configEntries = []) {
 
 const send = (to, values, more = {}) => producer.send({ topic: to, messages: values.map((value) => ({ value, ...more })) });
 
-/** A running member. It gathers what it reads; `joined` counts its assignments. */
+/** Starts a group member that collects the records it consumes. `joined` counts its assignments. */
 async function member(groupId, topics, options = {}, run = {}) {
   const consumer = kafka.consumer({ groupId, sessionTimeout: 6000, heartbeatInterval: 500, rebalanceTimeout: 8000, ...options });
   const self = { consumer, read: [], records: [], assigned: [], joined: 0 };
@@ -68,7 +68,7 @@ async function contents(of, readUncommitted = true) {
     if (BigInt(payload.lastOffset) + 1n >= BigInt(ends[payload.partition].high)) done.add(payload.partition);
   });
   const used = ends.filter((e) => e.high !== e.low);
-  await until('the ends', () => used.every((e) => done.has(e.partition)), 8000).catch(() => {});
+  await until('the end offsets', () => used.every((e) => done.has(e.partition)), 8000).catch(() => {});
   await leave(m);
   return m.read;
 }
@@ -78,43 +78,43 @@ await producer.connect();
 
 // --- admin
 await check('admin: describeCluster', async () => {
-  const told = await admin.describeCluster();
-  assert.equal(told.brokers.length, brokers.length);
-  assert.ok(told.brokers.some((b) => b.nodeId === told.controller));
-  assert.ok(told.clusterId);
+  const described = await admin.describeCluster();
+  assert.equal(described.brokers.length, brokers.length);
+  assert.ok(described.brokers.some((b) => b.nodeId === described.controller));
+  assert.ok(described.clusterId);
 });
 
 await check('admin: createTopics, listTopics, fetchTopicMetadata, deleteTopics', async () => {
   const t = await topic('admin', 3);
   assert.ok((await admin.listTopics()).includes(t));
-  const [told] = (await admin.fetchTopicMetadata({ topics: [t] })).topics;
-  assert.deepEqual(told.partitions.map((p) => p.partitionId).sort(), [0, 1, 2]);
-  assert.ok(told.partitions.every((p) => p.leader >= 1 && p.isr.length >= 1));
+  const [described] = (await admin.fetchTopicMetadata({ topics: [t] })).topics;
+  assert.deepEqual(described.partitions.map((p) => p.partitionId).sort(), [0, 1, 2]);
+  assert.ok(described.partitions.every((p) => p.leader >= 1 && p.isr.length >= 1));
   assert.equal(await admin.createTopics({ topics: [{ topic: t }] }), false);
   await admin.deleteTopics({ topics: [t] });
-  await until('it is gone', async () => !(await admin.listTopics()).includes(t));
-  await refused('UNKNOWN_TOPIC_OR_PARTITION', admin.fetchTopicMetadata({ topics: [t] }));
+  await until('the topic is deleted', async () => !(await admin.listTopics()).includes(t));
+  await assertRejected('UNKNOWN_TOPIC_OR_PARTITION', admin.fetchTopicMetadata({ topics: [t] }));
 });
 
-await check('admin: createTopics refuses what is wrong', async () => {
-  await refused('INVALID_TOPIC_EXCEPTION', admin.createTopics({ topics: [{ topic: 'a/b' }] }));
-  await refused('INVALID_REPLICATION_FACTOR', admin.createTopics({ topics: [{ topic: name('rf'), replicationFactor: 99 }] }));
-  await refused('INVALID_CONFIG', admin.createTopics({ topics: [{ topic: name('cfg'), configEntries: [{ name: 'retention.ms', value: 'x' }] }] }));
+await check('admin: createTopics rejects invalid topics', async () => {
+  await assertRejected('INVALID_TOPIC_EXCEPTION', admin.createTopics({ topics: [{ topic: 'a/b' }] }));
+  await assertRejected('INVALID_REPLICATION_FACTOR', admin.createTopics({ topics: [{ topic: name('rf'), replicationFactor: 99 }] }));
+  await assertRejected('INVALID_CONFIG', admin.createTopics({ topics: [{ topic: name('cfg'), configEntries: [{ name: 'retention.ms', value: 'x' }] }] }));
   assert.equal(await admin.createTopics({ validateOnly: true, waitForLeaders: false, topics: [{ topic: name('only') }] }), true);
 });
 
-await check('admin: a topic with its replicas named', async () => {
+await check('admin: a topic with a manual replica assignment', async () => {
   const t = name('assigned');
   await admin.createTopics({ topics: [{ topic: t, replicaAssignment: [{ partition: 0, replicas: [1] }, { partition: 1, replicas: [1] }] }] });
-  const [told] = (await admin.fetchTopicMetadata({ topics: [t] })).topics;
-  assert.ok(told.partitions.every((p) => p.replicas.join() === '1'));
+  const [described] = (await admin.fetchTopicMetadata({ topics: [t] })).topics;
+  assert.ok(described.partitions.every((p) => p.replicas.join() === '1'));
 });
 
 await check('admin: createPartitions', async () => {
   const t = await topic('grow', 1);
   await admin.createPartitions({ topicPartitions: [{ topic: t, count: 4 }] });
   await until('four', async () => (await admin.fetchTopicMetadata({ topics: [t] })).topics[0].partitions.length === 4);
-  await refused('INVALID_PARTITIONS', admin.createPartitions({ topicPartitions: [{ topic: t, count: 2 }] }));
+  await assertRejected('INVALID_PARTITIONS', admin.createPartitions({ topicPartitions: [{ topic: t, count: 2 }] }));
 });
 
 await check('admin: describeConfigs, alterConfigs', async () => {
@@ -122,17 +122,17 @@ await check('admin: describeConfigs, alterConfigs', async () => {
   const resource = { type: ConfigResourceTypes.TOPIC, name: t };
   const value = async (key) =>
     (await admin.describeConfigs({ includeSynonyms: true, resources: [resource] })).resources[0].configEntries.find((c) => c.configName === key);
-  await until('retention.ms is told', async () => (await value('retention.ms')).configValue === '12345678');
+  await until('retention.ms is returned', async () => (await value('retention.ms')).configValue === '12345678');
   assert.equal((await value('cleanup.policy')).isDefault, true);
   await admin.alterConfigs({ validateOnly: false, resources: [{ ...resource, configEntries: [{ name: 'cleanup.policy', value: 'compact' }] }] });
-  await until('cleanup.policy is told', async () => (await value('cleanup.policy')).configValue === 'compact');
+  await until('cleanup.policy is returned', async () => (await value('cleanup.policy')).configValue === 'compact');
   assert.equal((await value('retention.ms')).isDefault, true);
   const node = (await admin.describeCluster()).controller;
   const broker = await admin.describeConfigs({ resources: [{ type: ConfigResourceTypes.BROKER, name: String(node) }] });
   assert.ok(broker.resources[0].configEntries.length > 10);
 });
 
-await check('admin: offsets of topics and by time', async () => {
+await check('admin: topic offsets, also by timestamp', async () => {
   const t = await topic('offsets', 2);
   await producer.send({ topic: t, messages: numbers(10).map((value, i) => ({ value, partition: 0, timestamp: String(1_700_000_000_000 + i * 1000) })) });
   const at = (await admin.fetchTopicOffsets(t)).find((p) => p.partition === 0);
@@ -144,25 +144,25 @@ await check('admin: offsets of topics and by time', async () => {
 await check('admin: deleteTopicRecords', async () => {
   const t = await topic('delete-records', 1);
   await send(t, numbers(10));
-  await admin.fetchTopicOffsets(t); // it has to know the topic
+  await admin.fetchTopicOffsets(t); // loads the topic's metadata
   await admin.deleteTopicRecords({ topic: t, partitions: [{ partition: 0, offset: '6' }] });
   assert.equal((await admin.fetchTopicOffsets(t))[0].low, '6');
   sameValues(await contents(t), numbers(10).slice(6));
   await assert.rejects(admin.deleteTopicRecords({ topic: t, partitions: [{ partition: 0, offset: '99' }] }));
 });
 
-await check('admin: groups listed, described, their offsets set, reset and deleted', async () => {
+await check('admin: list and describe groups, set and reset offsets, delete groups', async () => {
   const t = await topic('groups', 2);
   const groupId = name('group');
   await send(t, numbers(10));
   const m = await member(groupId, [t]);
   await readsAll(m, 10);
   assert.ok((await admin.listGroups()).groups.some((g) => g.groupId === groupId && g.protocolType === 'consumer'));
-  const [told] = (await admin.describeGroups([groupId])).groups;
-  assert.equal(told.state, 'Stable');
-  assert.equal(told.protocol, 'RoundRobinAssigner');
-  assert.equal(told.members.length, 1);
-  assert.equal(told.members[0].clientId, 'kafkajs-check');
+  const [described] = (await admin.describeGroups([groupId])).groups;
+  assert.equal(described.state, 'Stable');
+  assert.equal(described.protocol, 'RoundRobinAssigner');
+  assert.equal(described.members.length, 1);
+  assert.equal(described.members[0].clientId, 'kafkajs-check');
   await assert.rejects(admin.deleteGroups([groupId]), (e) => e.groups[0].error.type === 'NON_EMPTY_GROUP');
   await leave(m);
   const total = async () =>
@@ -171,13 +171,13 @@ await check('admin: groups listed, described, their offsets set, reset and delet
   await admin.setOffsets({ groupId, topic: t, partitions: [{ partition: 0, offset: '1' }, { partition: 1, offset: '2' }] });
   assert.equal(await total(), 3);
   await admin.resetOffsets({ groupId, topic: t, earliest: true });
-  assert.equal(await total(), -4); // kafkajs writes -2: the earliest when it is read
+  assert.equal(await total(), -4); // kafkajs writes -2: which resolves to the earliest offset
   assert.equal((await admin.fetchOffsets({ groupId, topics: [t], resolveOffsets: true }))[0].partitions.length, 2);
   await admin.deleteGroups([groupId]);
   assert.equal((await admin.describeGroups([groupId])).groups[0].state, 'Dead');
 });
 
-await check('admin: rules of access are refused without an authorizer', async () => {
+await check('admin: ACL requests are rejected without an authorizer', async () => {
   await assert.rejects(admin.describeAcls({
     resourceType: AclResourceTypes.TOPIC, resourceName: 'x', resourcePatternType: ResourcePatternTypes.LITERAL,
     permissionType: AclPermissionTypes.ANY, operation: AclOperationTypes.ANY,
@@ -187,8 +187,8 @@ await check('admin: rules of access are refused without an authorizer', async ()
 await check('admin: alterPartitionReassignments, listPartitionReassignments', async () => {
   const t = await topic('moved', 1);
   await admin.alterPartitionReassignments({ topics: [{ topic: t, partitionAssignment: [{ partition: 0, replicas: [1] }] }] });
-  await until('it is there', async () => (await admin.fetchTopicMetadata({ topics: [t] })).topics[0].partitions[0].replicas.join() === '1');
-  await until('none is left', async () => (await admin.listPartitionReassignments({})).topics.length === 0);
+  await until('the replica has moved', async () => (await admin.fetchTopicMetadata({ topics: [t] })).topics[0].partitions[0].replicas.join() === '1');
+  await until('no reassignments remain', async () => (await admin.listPartitionReassignments({})).topics.length === 0);
 });
 
 // --- producers
@@ -237,9 +237,9 @@ await check('producer: the same key goes to the same partition', async () => {
 for (const acks of [0, 1, -1]) {
   await check(`producer: acks ${acks}`, async () => {
     const t = await topic(`acks${acks}`, 1);
-    const told = await producer.send({ topic: t, acks, messages: numbers(5).map((value) => ({ value })) });
-    if (acks === 0) assert.deepEqual(told, []);
-    else assert.equal(told[0].baseOffset, '0');
+    const described = await producer.send({ topic: t, acks, messages: numbers(5).map((value) => ({ value })) });
+    if (acks === 0) assert.deepEqual(described, []);
+    else assert.equal(described[0].baseOffset, '0');
     await until('five', async () => (await admin.fetchTopicOffsets(t))[0].high === '5');
   });
 }
@@ -250,15 +250,15 @@ await check('producer: sendBatch over several topics', async () => {
   for (const t of ts) sameValues(await contents(t), numbers(20, t));
 });
 
-await check('producer: a topic makes itself', async () => {
+await check('producer: a topic is auto-created', async () => {
   const t = name('self-made');
   await send(t, ['one']);
   sameValues(await contents(t), ['one']);
 });
 
-await check('producer: too large a message is refused', async () => {
+await check('producer: an oversized record is rejected', async () => {
   const t = await topic('large', 1);
-  await refused('MESSAGE_TOO_LARGE', send(t, ['x'.repeat(3_000_000)]));
+  await assertRejected('MESSAGE_TOO_LARGE', send(t, ['x'.repeat(3_000_000)]));
   await send(t, ['x'.repeat(900_000)]);
 });
 
@@ -278,7 +278,7 @@ const transactional = async (id, more = {}) => {
   return p;
 };
 
-await check('transaction: committed is seen, aborted is not', async () => {
+await check('transaction: committed records are visible, aborted ones are not', async () => {
   const t = await topic('txn', 3);
   const p = await transactional(name('txn'));
   let txn = await p.transaction();
@@ -297,7 +297,7 @@ await check('transaction: committed is seen, aborted is not', async () => {
   assert.equal((await contents(t, true)).length, 65);
 });
 
-await check('transaction: offsets go with it', async () => {
+await check('transaction: offsets are committed atomically', async () => {
   const [from, to] = [await topic('txn-from', 1), await topic('txn-to', 1)];
   const groupId = name('txn-group');
   const p = await transactional(name('txn-offsets'));
@@ -307,7 +307,7 @@ await check('transaction: offsets go with it', async () => {
     await txn.send({ topic: to, messages: [{ value: how }] });
     await txn.sendOffsets({ consumerGroupId: groupId, topics: [{ topic: from, partitions: [{ partition: 0, offset: '7' }] }] });
     await txn[how]();
-    // The markers are written after the answer; until then older clients see what was before.
+    // The markers are written after the response. Until then, older clients see the previous offset.
     await until(`${how}: ${expected}`, async () => (await committed()) === expected, 5000);
   }
   await p.disconnect();
@@ -331,23 +331,23 @@ await check('transaction: a second producer fences the first', async () => {
 });
 
 // --- groups
-await check('group: members come and go, everything is read', async () => {
+await check('group: members join and leave, and all records are consumed', async () => {
   const t = await topic('group', 6);
   const groupId = name('group');
   const a = await member(groupId, [t]);
-  await until('one has all', () => a.assigned.length === 6);
+  await until('one member has all partitions', () => a.assigned.length === 6);
   const b = await member(groupId, [t]);
   const c = await member(groupId, [t]);
-  await until('two each', () => [a, b, c].every((m) => m.assigned.length === 2));
+  await until('two partitions each', () => [a, b, c].every((m) => m.assigned.length === 2));
   await send(t, numbers(300));
-  await until('all is read', () => a.read.length + b.read.length + c.read.length >= 300);
+  await until('all records are consumed', () => a.read.length + b.read.length + c.read.length >= 300);
   sameValues([...a.read, ...b.read, ...c.read], numbers(300));
   await leave(b);
-  await until('three each', () => [a, c].every((m) => m.assigned.length === 3));
+  await until('three partitions each', () => [a, c].every((m) => m.assigned.length === 3));
   await leave(a, c);
 });
 
-await check('group: its own assigner and its user data', async () => {
+await check('group: a custom assigner with user data', async () => {
   const t = await topic('assigner', 4);
   const groupId = name('assigner');
   const own = ({ cluster: known }) => ({
@@ -362,7 +362,7 @@ await check('group: its own assigner and its user data', async () => {
   });
   const options = { partitionAssigners: [own, PartitionAssigners.roundRobin] };
   const [a, b] = [await member(groupId, [t], options), await member(groupId, [t], options)];
-  await until('one has all, the other none', () => [a.assigned.length, b.assigned.length].sort().join() === '0,4');
+  await until('one member has all partitions, the other none', () => [a.assigned.length, b.assigned.length].sort().join() === '0,4');
   await leave(a, b);
 });
 
@@ -380,22 +380,22 @@ await check('group: pause, resume, seek', async () => {
   m.consumer.seek({ topic: t, partition: 0, offset: '2' });
   await readsAll(m, 10);
   assert.deepEqual(m.read.slice(6), ['v2', 'v3', 'v4', 'while-paused']);
-  m.consumer.seek({ topic: t, partition: 0, offset: '4711' }); // out of range: back to the start, since fromBeginning
+  m.consumer.seek({ topic: t, partition: 0, offset: '4711' }); // out of range: resets to the earliest offset because of fromBeginning
   await readsAll(m, 16);
   assert.deepEqual(m.read.slice(10), [...numbers(5), 'while-paused']);
   await leave(m);
 });
 
-await check('group: commits by hand with metadata; the next begins there', async () => {
+await check('group: manual commits with metadata; the next member resumes from them', async () => {
   const t = await topic('commit', 1);
   const groupId = name('commit');
   await send(t, numbers(10));
   const m = await member(groupId, [t], {}, { autoCommit: false });
   await readsAll(m, 10);
   await m.consumer.commitOffsets([{ topic: t, partition: 0, offset: '4', metadata: 'four' }]);
-  const [told] = (await admin.fetchOffsets({ groupId, topics: [t] }))[0].partitions;
-  assert.equal(told.offset, '4');
-  assert.equal(told.metadata, 'four');
+  const [described] = (await admin.fetchOffsets({ groupId, topics: [t] }))[0].partitions;
+  assert.equal(described.offset, '4');
+  assert.equal(described.metadata, 'four');
   await leave(m);
   const next = await member(groupId, [t]);
   await readsAll(next, 6);
@@ -403,7 +403,7 @@ await check('group: commits by hand with metadata; the next begins there', async
   await leave(next);
 });
 
-await check('group: eachBatch, a regular expression, maxBytes of little', async () => {
+await check('group: eachBatch, a regular expression, a small maxBytes', async () => {
   const prefix = name('pattern');
   const ts = [`${prefix}-a`, `${prefix}-b`];
   await admin.createTopics({ waitForLeaders: true, topics: ts.map((t) => ({ topic: t })) });
@@ -424,9 +424,9 @@ await check('group: eachBatch, a regular expression, maxBytes of little', async 
   await leave(m);
 });
 
-// --- brokers die
-if (brokersMayDie) {
-  await check('a leader is killed under producer and group: nothing lost', async () => {
+// --- broker failures
+if (canKillBrokers) {
+  await check('a leader is killed while a producer and a group are active: no records are lost', async () => {
     const t = await topic('killed', 3);
     const m = await member(name('killed'), [t]);
     await until('assigned', () => m.assigned.length === 3);
@@ -438,18 +438,19 @@ if (brokersMayDie) {
       if (i === 15) cluster('kill', victim);
       if (i === 40) cluster('restart', victim);
       const values = numbers(10, `k${i}-`);
-      // To one partition at a time: of a batch for several, kafkajs drops those whose leader moves to a broker that has answered already.
+      // Send to one partition at a time. In a multi-partition batch, kafkajs drops partitions whose leader moves to a
+      // broker that has already responded.
       await p.send({ topic: t, messages: values.map((value) => ({ value, partition: i % 3 })) });
       sent.push(...values);
       await pause(30);
     }
-    await until(`all read, not ${m.read.length}`, () => new Set(m.read).size >= sent.length);
+    await until(`all records are consumed; got ${m.read.length}`, () => new Set(m.read).size >= sent.length);
     await p.disconnect();
     await leave(m);
     sameValues(await contents(t), sent);
   });
 
-  await check('a coordinator is killed under transactions: all or nothing', async () => {
+  await check('a coordinator is killed during transactions: they remain atomic', async () => {
     const t = await topic('txn-killed', 3);
     const p = await transactional(name('txn-killed'));
     const victim = (await admin.fetchTopicMetadata({ topics: [t] })).topics[0].partitions[1].leader;

@@ -1,4 +1,4 @@
-/* The admin client, as far as this librdkafka has it. */
+/* Checks the admin operations that this librdkafka version supports. */
 #include "check.h"
 
 #include <stdio.h>
@@ -8,9 +8,9 @@
 static rd_kafka_t *admin;
 static rd_kafka_queue_t *queue;
 
-static rd_kafka_event_t *answer(const char *what) {
+static rd_kafka_event_t *await_result(const char *what) {
   rd_kafka_event_t *e = rd_kafka_queue_poll(queue, LONGEST_WAIT_MS);
-  if (!e) verdict(false, what, "no answer");
+  if (!e) verdict(false, what, "no response");
   else if (rd_kafka_event_error(e)) verdict(false, what, "%s", rd_kafka_event_error_string(e));
   return e;
 }
@@ -23,7 +23,7 @@ static rd_kafka_resp_err_t create(const char *topic, int partitions, int replica
   rd_kafka_AdminOptions_set_validate_only(o, only_check, error, sizeof error);
   rd_kafka_AdminOptions_set_operation_timeout(o, 10000, error, sizeof error);
   rd_kafka_CreateTopics(admin, &t, 1, o, queue);
-  rd_kafka_event_t *e = answer("CreateTopics");
+  rd_kafka_event_t *e = await_result("CreateTopics");
   size_t n = 0;
   const rd_kafka_topic_result_t **r = rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(e), &n);
   rd_kafka_resp_err_t code = n == 1 ? rd_kafka_topic_result_error(r[0]) : RD_KAFKA_RESP_ERR__FAIL;
@@ -36,7 +36,7 @@ static rd_kafka_resp_err_t create(const char *topic, int partitions, int replica
 static rd_kafka_resp_err_t drop(const char *topic) {
   rd_kafka_DeleteTopic_t *d = rd_kafka_DeleteTopic_new(topic);
   rd_kafka_DeleteTopics(admin, &d, 1, NULL, queue);
-  rd_kafka_event_t *e = answer("DeleteTopics");
+  rd_kafka_event_t *e = await_result("DeleteTopics");
   size_t n = 0;
   const rd_kafka_topic_result_t **r = rd_kafka_DeleteTopics_result_topics(rd_kafka_event_DeleteTopics_result(e), &n);
   rd_kafka_resp_err_t code = n == 1 ? rd_kafka_topic_result_error(r[0]) : RD_KAFKA_RESP_ERR__FAIL;
@@ -51,9 +51,9 @@ static void gives(rd_kafka_resp_err_t expected, rd_kafka_resp_err_t actual, cons
 
 static void topics(void) {
   const char *topic = name_of("admin");
-  gives(0, create(topic, 3, -1, "retention.ms", "3600000", true), "a topic is checked only");
-  gives(0, create(topic, 3, -1, "retention.ms", "3600000", false), "and made");
-  gives(RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS, create(topic, 3, -1, NULL, NULL, false), "twice: TOPIC_ALREADY_EXISTS");
+  gives(0, create(topic, 3, -1, "retention.ms", "3600000", true), "a topic is created with validate_only");
+  gives(0, create(topic, 3, -1, "retention.ms", "3600000", false), "a topic is created");
+  gives(RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS, create(topic, 3, -1, NULL, NULL, false), "creating it again: TOPIC_ALREADY_EXISTS");
   gives(RD_KAFKA_RESP_ERR_INVALID_CONFIG, create(name_of("bad"), 1, -1, "retention.ms", "soon", false), "a bad setting: INVALID_CONFIG");
   gives(RD_KAFKA_RESP_ERR_INVALID_CONFIG, create(name_of("bad"), 1, -1, "no.such.key", "1", false), "an unknown setting: INVALID_CONFIG");
   gives(RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION, create("bad/name", 1, -1, NULL, NULL, false), "a bad name: TOPIC_EXCEPTION");
@@ -62,22 +62,22 @@ static void topics(void) {
   rd_kafka_NewPartitions_t *more = rd_kafka_NewPartitions_new(topic, 5, error, sizeof error);
   for (int round = 0; round < 2; round++) {
     rd_kafka_CreatePartitions(admin, &more, 1, NULL, queue);
-    rd_kafka_event_t *e = answer("CreatePartitions");
+    rd_kafka_event_t *e = await_result("CreatePartitions");
     size_t n = 0;
     const rd_kafka_topic_result_t **r = rd_kafka_CreatePartitions_result_topics(rd_kafka_event_CreatePartitions_result(e), &n);
     gives(round ? RD_KAFKA_RESP_ERR_INVALID_PARTITIONS : 0, n ? rd_kafka_topic_result_error(r[0]) : RD_KAFKA_RESP_ERR__FAIL,
-          round ? "the same number again: INVALID_PARTITIONS" : "partitions are added");
+          round ? "the same partition count again: INVALID_PARTITIONS" : "partitions are added");
     rd_kafka_event_destroy(e);
   }
   rd_kafka_NewPartitions_destroy(more);
   gives(0, drop(topic), "a topic is deleted");
-  gives(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART, drop(topic), "twice: UNKNOWN_TOPIC_OR_PART");
+  gives(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART, drop(topic), "deleting it again: UNKNOWN_TOPIC_OR_PART");
 }
 
 static void ask_setting(const char *topic, const char *key, char *text, size_t size, bool *is_default) {
   rd_kafka_ConfigResource_t *c = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic);
   rd_kafka_DescribeConfigs(admin, &c, 1, NULL, queue);
-  rd_kafka_event_t *e = answer("DescribeConfigs");
+  rd_kafka_event_t *e = await_result("DescribeConfigs");
   size_t n = 0, m = 0;
   const rd_kafka_ConfigResource_t **r = rd_kafka_DescribeConfigs_result_resources(rd_kafka_event_DescribeConfigs_result(e), &n);
   *text = 0;
@@ -91,7 +91,8 @@ static void ask_setting(const char *topic, const char *key, char *text, size_t s
   rd_kafka_ConfigResource_destroy(c);
 }
 
-/* A setting is what it should be, at last: brokers hear of a change one after the other. NULL: any default. */
+/* Waits until a setting has the expected value, since changes propagate asynchronously. NULL matches any
+ * default. */
 static void setting_is(const char *topic, const char *key, const char *value, const char *name) {
   char text[128];
   bool is_default = false, good = false;
@@ -105,25 +106,25 @@ static void setting_is(const char *topic, const char *key, const char *value, co
 static void configs(void) {
   const char *topic = name_of("configs");
   create(topic, 1, -1, "retention.ms", "3600000", false);
-  setting_is(topic, "retention.ms", "3600000", "a setting is told");
-  setting_is(topic, "segment.bytes", NULL, "so is a default");
+  setting_is(topic, "retention.ms", "3600000", "a setting is returned");
+  setting_is(topic, "segment.bytes", NULL, "a default is returned");
   rd_kafka_ConfigResource_t *c = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic);
   rd_kafka_ConfigResource_set_config(c, "max.message.bytes", "2000000");
   rd_kafka_AlterConfigs(admin, &c, 1, NULL, queue);
-  rd_kafka_event_destroy(answer("AlterConfigs"));
+  rd_kafka_event_destroy(await_result("AlterConfigs"));
   rd_kafka_ConfigResource_destroy(c);
   setting_is(topic, "max.message.bytes", "2000000", "AlterConfigs sets");
-  setting_is(topic, "retention.ms", NULL, "and takes back what it does not name");
+  setting_is(topic, "retention.ms", NULL, "omitted settings revert to their defaults");
 #if RD_KAFKA_VERSION >= 0x020200ff
   c = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic);
   rd_kafka_ConfigResource_add_incremental_config(c, "cleanup.policy", RD_KAFKA_ALTER_CONFIG_OP_TYPE_APPEND, "compact");
   rd_kafka_ConfigResource_add_incremental_config(c, "retention.ms", RD_KAFKA_ALTER_CONFIG_OP_TYPE_SET, "7200000");
   rd_kafka_ConfigResource_add_incremental_config(c, "max.message.bytes", RD_KAFKA_ALTER_CONFIG_OP_TYPE_DELETE, "");
   rd_kafka_IncrementalAlterConfigs(admin, &c, 1, NULL, queue);
-  rd_kafka_event_destroy(answer("IncrementalAlterConfigs"));
+  rd_kafka_event_destroy(await_result("IncrementalAlterConfigs"));
   rd_kafka_ConfigResource_destroy(c);
   setting_is(topic, "cleanup.policy", "delete,compact", "IncrementalAlterConfigs appends");
-  setting_is(topic, "max.message.bytes", NULL, "and deletes");
+  setting_is(topic, "max.message.bytes", NULL, "IncrementalAlterConfigs deletes");
 #endif
   drop(topic);
 }
@@ -138,38 +139,38 @@ static void records(void) {
   rd_kafka_topic_partition_list_add(l, topic, 0)->offset = 12;
   rd_kafka_DeleteRecords_t *d = rd_kafka_DeleteRecords_new(l);
   rd_kafka_DeleteRecords(admin, &d, 1, NULL, queue);
-  rd_kafka_event_t *e = answer("DeleteRecords");
+  rd_kafka_event_t *e = await_result("DeleteRecords");
   const rd_kafka_topic_partition_list_t *r = rd_kafka_DeleteRecords_result_offsets(rd_kafka_event_DeleteRecords_result(e));
-  verdict(r && r->cnt == 1 && !r->elems[0].err && r->elems[0].offset == 12, "DeleteRecords tells the new start", "%ld %s",
+  verdict(r && r->cnt == 1 && !r->elems[0].err && r->elems[0].offset == 12, "DeleteRecords returns the new log start offset", "%ld %s",
           r && r->cnt ? (long)r->elems[0].offset : -1, r && r->cnt ? rd_kafka_err2name(r->elems[0].err) : "-");
   rd_kafka_event_destroy(e);
   rd_kafka_DeleteRecords_destroy(d);
   int64_t low = -1, high = -1;
   rd_kafka_query_watermark_offsets(p, topic, 0, &low, &high, LONGEST_WAIT_MS);
-  verdict(low == 12 && high == 20, "and the watermarks show it", "%ld %ld", (long)low, (long)high);
+  verdict(low == 12 && high == 20, "the watermarks reflect the deletion", "%ld %ld", (long)low, (long)high);
   l->elems[0].offset = 100;
   d = rd_kafka_DeleteRecords_new(l);
   rd_kafka_DeleteRecords(admin, &d, 1, NULL, queue);
-  e = answer("DeleteRecords");
+  e = await_result("DeleteRecords");
   r = rd_kafka_DeleteRecords_result_offsets(rd_kafka_event_DeleteRecords_result(e));
   gives(RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE, r && r->cnt ? r->elems[0].err : RD_KAFKA_RESP_ERR__FAIL, "beyond the end: OFFSET_OUT_OF_RANGE");
   rd_kafka_event_destroy(e);
   rd_kafka_DeleteRecords_destroy(d);
 #if RD_KAFKA_VERSION >= 0x020300ff
   struct {
-    int64_t ask, expect;
+    int64_t query, expect;
     const char *name;
   } offsets[] = {{RD_KAFKA_OFFSET_SPEC_EARLIEST, 12, "ListOffsets earliest"},
                  {RD_KAFKA_OFFSET_SPEC_LATEST, 20, "ListOffsets latest"},
                  {RD_KAFKA_OFFSET_SPEC_MAX_TIMESTAMP, 19, "ListOffsets of the largest timestamp"}};
-  /* Of equal timestamps the first counts: so that the last record's is larger than the others'. */
+  /* Wait so that the last record has the largest timestamp. Among equal timestamps, the first record wins. */
   for (int64_t begun = now_ms(); now_ms() < begun + 5;) usleep(1000);
   produce(p, topic, 0, "b", 1);
   undelivered(p);
   for (int i = 0; i < 3; i++) {
-    l->elems[0].offset = offsets[i].ask;
+    l->elems[0].offset = offsets[i].query;
     rd_kafka_ListOffsets(admin, l, NULL, queue);
-    e = answer("ListOffsets");
+    e = await_result("ListOffsets");
     size_t n = 0;
     const rd_kafka_ListOffsetsResultInfo_t **infos = rd_kafka_ListOffsets_result_infos(rd_kafka_event_ListOffsets_result(e), &n);
     int64_t offset = n ? rd_kafka_ListOffsetsResultInfo_topic_partition(infos[0])->offset : -9;
@@ -196,7 +197,7 @@ static void groups(void) {
   rd_kafka_commit(c, NULL, 0);
 
   rd_kafka_ListConsumerGroups(admin, NULL, queue);
-  rd_kafka_event_t *e = answer("ListConsumerGroups");
+  rd_kafka_event_t *e = await_result("ListConsumerGroups");
   size_t n = 0;
   int found = 0;
   const rd_kafka_ConsumerGroupListing_t **listed =
@@ -208,7 +209,7 @@ static void groups(void) {
   rd_kafka_event_destroy(e);
 
   rd_kafka_DescribeConsumerGroups(admin, &group, 1, NULL, queue);
-  e = answer("DescribeConsumerGroups");
+  e = await_result("DescribeConsumerGroups");
   const rd_kafka_ConsumerGroupDescription_t **described =
       rd_kafka_DescribeConsumerGroups_result_groups(rd_kafka_event_DescribeConsumerGroups_result(e), &n);
   bool good = n == 1 && !rd_kafka_ConsumerGroupDescription_error(described[0]) &&
@@ -219,19 +220,19 @@ static void groups(void) {
     const rd_kafka_MemberDescription_t *m = rd_kafka_ConsumerGroupDescription_member(described[0], 0);
     partitions = rd_kafka_MemberAssignment_partitions(rd_kafka_MemberDescription_assignment(m))->cnt;
   }
-  verdict(good && partitions == 2, "and described with its member's partitions", "%d partitions", partitions);
+  verdict(good && partitions == 2, "the group is described with its member's partitions", "%d partitions", partitions);
   rd_kafka_event_destroy(e);
 
   const struct rd_kafka_group_list *list;
   rd_kafka_resp_err_t code = rd_kafka_list_groups(admin, group, &list, LONGEST_WAIT_MS);
-  verdict(!code && list->group_cnt == 1 && !strcmp(list->groups[0].state, "Stable"), "the older list_groups tells it too", "%s", rd_kafka_err2name(code));
+  verdict(!code && list->group_cnt == 1 && !strcmp(list->groups[0].state, "Stable"), "the legacy list_groups returns the group", "%s", rd_kafka_err2name(code));
   if (!code) rd_kafka_group_list_destroy(list);
 
   rd_kafka_topic_partition_list_t *l = rd_kafka_topic_partition_list_new(1);
   rd_kafka_topic_partition_list_add(l, topic, 0)->offset = 3;
   rd_kafka_AlterConsumerGroupOffsets_t *alter = rd_kafka_AlterConsumerGroupOffsets_new(group, l);
   rd_kafka_AlterConsumerGroupOffsets(admin, &alter, 1, NULL, queue);
-  e = answer("AlterConsumerGroupOffsets");
+  e = await_result("AlterConsumerGroupOffsets");
   const rd_kafka_group_result_t **results =
       rd_kafka_AlterConsumerGroupOffsets_result_groups(rd_kafka_event_AlterConsumerGroupOffsets_result(e), &n);
   gives(RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID, n ? rd_kafka_group_result_partitions(results[0])->elems[0].err : 0,
@@ -239,46 +240,46 @@ static void groups(void) {
   rd_kafka_event_destroy(e);
   rd_kafka_DeleteGroup_t *del = rd_kafka_DeleteGroup_new(group);
   rd_kafka_DeleteGroups(admin, &del, 1, NULL, queue);
-  e = answer("DeleteGroups");
+  e = await_result("DeleteGroups");
   results = rd_kafka_DeleteGroups_result_groups(rd_kafka_event_DeleteGroups_result(e), &n);
-  gives(RD_KAFKA_RESP_ERR_NON_EMPTY_GROUP, n ? rd_kafka_error_code(rd_kafka_group_result_error(results[0])) : 0, "nor is it deleted: NON_EMPTY_GROUP");
+  gives(RD_KAFKA_RESP_ERR_NON_EMPTY_GROUP, n ? rd_kafka_error_code(rd_kafka_group_result_error(results[0])) : 0, "a group with members is not deleted: NON_EMPTY_GROUP");
   rd_kafka_event_destroy(e);
 
   close_consumer(c);
   rd_kafka_AlterConsumerGroupOffsets(admin, &alter, 1, NULL, queue);
-  rd_kafka_event_destroy(answer("AlterConsumerGroupOffsets"));
-  rd_kafka_ListConsumerGroupOffsets_t *ask = rd_kafka_ListConsumerGroupOffsets_new(group, NULL);
-  rd_kafka_ListConsumerGroupOffsets(admin, &ask, 1, NULL, queue);
-  e = answer("ListConsumerGroupOffsets");
+  rd_kafka_event_destroy(await_result("AlterConsumerGroupOffsets"));
+  rd_kafka_ListConsumerGroupOffsets_t *query = rd_kafka_ListConsumerGroupOffsets_new(group, NULL);
+  rd_kafka_ListConsumerGroupOffsets(admin, &query, 1, NULL, queue);
+  e = await_result("ListConsumerGroupOffsets");
   results = rd_kafka_ListConsumerGroupOffsets_result_groups(rd_kafka_event_ListConsumerGroupOffsets_result(e), &n);
   int64_t altered = -1, kept = -1;
   if (n) {
     const rd_kafka_topic_partition_list_t *o = rd_kafka_group_result_partitions(results[0]);
     for (int i = 0; i < o->cnt; i++) *(o->elems[i].partition ? &kept : &altered) = o->elems[i].offset;
   }
-  verdict(altered == 3 && kept == 5, "those of an empty group are", "%ld %ld", (long)altered, (long)kept);
+  verdict(altered == 3 && kept == 5, "offsets of an empty group are altered", "%ld %ld", (long)altered, (long)kept);
   rd_kafka_event_destroy(e);
 
   rd_kafka_DeleteConsumerGroupOffsets_t *forgotten = rd_kafka_DeleteConsumerGroupOffsets_new(group, l);
   rd_kafka_DeleteConsumerGroupOffsets(admin, &forgotten, 1, NULL, queue);
-  rd_kafka_event_destroy(answer("DeleteConsumerGroupOffsets"));
-  rd_kafka_ListConsumerGroupOffsets(admin, &ask, 1, NULL, queue);
-  e = answer("ListConsumerGroupOffsets");
+  rd_kafka_event_destroy(await_result("DeleteConsumerGroupOffsets"));
+  rd_kafka_ListConsumerGroupOffsets(admin, &query, 1, NULL, queue);
+  e = await_result("ListConsumerGroupOffsets");
   results = rd_kafka_ListConsumerGroupOffsets_result_groups(rd_kafka_event_ListConsumerGroupOffsets_result(e), &n);
-  verdict(n == 1 && rd_kafka_group_result_partitions(results[0])->cnt == 1, "and deleted", "%d", n ? rd_kafka_group_result_partitions(results[0])->cnt : -1);
+  verdict(n == 1 && rd_kafka_group_result_partitions(results[0])->cnt == 1, "the offsets are deleted", "%d", n ? rd_kafka_group_result_partitions(results[0])->cnt : -1);
   rd_kafka_event_destroy(e);
   for (int round = 0; round < 2; round++) {
     rd_kafka_DeleteGroups(admin, &del, 1, NULL, queue);
-    e = answer("DeleteGroups");
+    e = await_result("DeleteGroups");
     results = rd_kafka_DeleteGroups_result_groups(rd_kafka_event_DeleteGroups_result(e), &n);
     const rd_kafka_error_t *error = n ? rd_kafka_group_result_error(results[0]) : NULL;
     gives(round ? RD_KAFKA_RESP_ERR_GROUP_ID_NOT_FOUND : 0, error ? rd_kafka_error_code(error) : 0,
-          round ? "twice: GROUP_ID_NOT_FOUND" : "the empty group is deleted");
+          round ? "deleting it again: GROUP_ID_NOT_FOUND" : "the empty group is deleted");
     rd_kafka_event_destroy(e);
   }
   rd_kafka_DeleteGroup_destroy(del);
   rd_kafka_DeleteConsumerGroupOffsets_destroy(forgotten);
-  rd_kafka_ListConsumerGroupOffsets_destroy(ask);
+  rd_kafka_ListConsumerGroupOffsets_destroy(query);
   rd_kafka_AlterConsumerGroupOffsets_destroy(alter);
   rd_kafka_topic_partition_list_destroy(l);
   rd_kafka_destroy(p);
@@ -291,7 +292,7 @@ static void cluster(void) {
   verdict(rd_kafka_controllerid(admin, LONGEST_WAIT_MS) >= 1, "the controller's id", "%d", rd_kafka_controllerid(admin, 1000));
 #if RD_KAFKA_VERSION >= 0x020300ff
   rd_kafka_DescribeCluster(admin, NULL, queue);
-  rd_kafka_event_t *e = answer("DescribeCluster");
+  rd_kafka_event_t *e = await_result("DescribeCluster");
   const rd_kafka_DescribeCluster_result_t *r = rd_kafka_event_DescribeCluster_result(e);
   size_t n = 0;
   rd_kafka_DescribeCluster_result_nodes(r, &n);
@@ -303,7 +304,7 @@ static void cluster(void) {
   const char *names[] = {topic, "rdk-nowhere"};
   rd_kafka_TopicCollection_t *t = rd_kafka_TopicCollection_of_topic_names(names, 2);
   rd_kafka_DescribeTopics(admin, t, NULL, queue);
-  e = answer("DescribeTopics");
+  e = await_result("DescribeTopics");
   const rd_kafka_TopicDescription_t **d = rd_kafka_DescribeTopics_result_topics(rd_kafka_event_DescribeTopics_result(e), &n);
   size_t partitions = 0, isr = 0;
   const rd_kafka_TopicPartitionInfo_t **infos = n == 2 ? rd_kafka_TopicDescription_partitions(d[0], &partitions) : NULL;
@@ -324,16 +325,16 @@ static void security(void) {
                                                                    RD_KAFKA_ACL_OPERATION_ANY, RD_KAFKA_ACL_PERMISSION_TYPE_ANY, error, sizeof error);
   rd_kafka_DescribeAcls(admin, any, NULL, queue);
   rd_kafka_event_t *e = rd_kafka_queue_poll(queue, LONGEST_WAIT_MS);
-  /* This client passes over the answer's SECURITY_DISABLED; it sees no rules. */
+  /* This client ignores SECURITY_DISABLED in the response and returns no ACLs. */
   size_t rules = 99;
   if (e && !rd_kafka_event_error(e)) rd_kafka_DescribeAcls_result_acls(rd_kafka_event_DescribeAcls_result(e), &rules);
-  verdict(rules == 0, "DescribeAcls without an authorizer", "%zu rules, %s", rules, e ? rd_kafka_err2name(rd_kafka_event_error(e)) : "no answer");
+  verdict(rules == 0, "DescribeAcls without an authorizer", "%zu ACLs, %s", rules, e ? rd_kafka_err2name(rd_kafka_event_error(e)) : "no response");
   if (e) rd_kafka_event_destroy(e);
   rd_kafka_AclBinding_destroy(any);
 #if RD_KAFKA_VERSION >= 0x020200ff
   rd_kafka_DescribeUserScramCredentials(admin, NULL, 0, NULL, queue);
   e = rd_kafka_queue_poll(queue, LONGEST_WAIT_MS);
-  verdict(e && !rd_kafka_event_error(e), "DescribeUserScramCredentials of nobody", "%s", e ? rd_kafka_err2name(rd_kafka_event_error(e)) : "no answer");
+  verdict(e && !rd_kafka_event_error(e), "DescribeUserScramCredentials without users", "%s", e ? rd_kafka_err2name(rd_kafka_event_error(e)) : "no response");
   if (e) rd_kafka_event_destroy(e);
 #endif
 #if RD_KAFKA_VERSION >= 0x020600ff
@@ -344,10 +345,10 @@ static void security(void) {
   rd_kafka_topic_partition_list_add(l, topic, 0);
   rd_kafka_ElectLeaders_t *elect = rd_kafka_ElectLeaders_new(RD_KAFKA_ELECTION_TYPE_PREFERRED, l);
   rd_kafka_ElectLeaders(admin, elect, NULL, queue);
-  e = answer("ElectLeaders");
+  e = await_result("ElectLeaders");
   const rd_kafka_topic_partition_result_t **r = rd_kafka_ElectLeaders_result_partitions(rd_kafka_event_ElectLeaders_result(e), &n);
   gives(RD_KAFKA_RESP_ERR_ELECTION_NOT_NEEDED, n ? rd_kafka_error_code(rd_kafka_topic_partition_result_error(r[0])) : 0,
-        "the preferred leader leads: ELECTION_NOT_NEEDED");
+        "the preferred replica is already the leader: ELECTION_NOT_NEEDED");
   rd_kafka_event_destroy(e);
   rd_kafka_ElectLeaders_destroy(elect);
   rd_kafka_topic_partition_list_destroy(l);

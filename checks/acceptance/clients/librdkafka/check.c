@@ -7,8 +7,8 @@
 #include <time.h>
 #include <unistd.h>
 
-/* What became of one producer's records. Each has its own: the abort of a transaction drops records, and those are not lost by whoever
-   is asked next. */
+/* The delivery results of one producer. They are tracked per producer, so that records dropped by an aborted
+ * transaction are not counted against the next producer. */
 typedef struct {
   int under_way;
   int lost;
@@ -125,7 +125,7 @@ rd_kafka_t *producer(const char *first, ...) {
   set_all(conf, first, rest);
   va_end(rest);
   rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
-  rd_kafka_conf_set_opaque(conf, calloc(1, sizeof(tally_t))); /* kept for the program's life */
+  rd_kafka_conf_set_opaque(conf, calloc(1, sizeof(tally_t))); /* never freed */
   return client(RD_KAFKA_PRODUCER, conf);
 }
 
@@ -156,7 +156,7 @@ void create_topic(const char *topic, int partitions) {
   const rd_kafka_topic_result_t **r =
       e ? rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(e), &n) : NULL;
   if (n != 1 || rd_kafka_topic_result_error(r[0]))
-    verdict(false, "a topic is created", "%s: %s", topic, n ? rd_kafka_topic_result_error_string(r[0]) : "no answer");
+    verdict(false, "a topic is created", "%s: %s", topic, n ? rd_kafka_topic_result_error_string(r[0]) : "no response");
   if (e) rd_kafka_event_destroy(e);
   rd_kafka_NewTopic_destroy(t);
   rd_kafka_queue_destroy(q);
@@ -237,7 +237,7 @@ void read_to_end(rd_kafka_t *c, seen_t *seen, int partitions) {
     if (m && m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) ended++;
     if (m) rd_kafka_message_destroy(m);
   }
-  if (ended < partitions) verdict(false, "a reader gets to the end", "%d of %d partitions ended", ended, partitions);
+  if (ended < partitions) verdict(false, "a consumer reaches the log end", "%d of %d partitions ended", ended, partitions);
 }
 
 void assign(rd_kafka_t *c, const char *topic, int partition, int64_t offset) {

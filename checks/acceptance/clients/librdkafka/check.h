@@ -1,4 +1,5 @@
-/* What the checks of librdkafka share: verdicts, clients made of settings, records written and read. Every wait has a bound. */
+/* Shared helpers of the librdkafka checks: reporting, client creation, producing and consuming. Every wait has
+ * a timeout. */
 #ifndef CHECK_H
 #define CHECK_H
 
@@ -7,15 +8,16 @@
 
 #define LONGEST_WAIT_MS 30000
 
-/* One line per check; a failed one makes the program's status 1. */
+/* Prints one line per check. A failed check makes the program exit with status 1. */
 void verdict(bool good, const char *name, const char *format, ...) __attribute__((format(printf, 3, 4)));
 int failures(void);
-/* Says that a check is not made, and why: it must not be taken for one that held. */
+/* Reports that a check is skipped and why, so that it is not mistaken for a pass. */
 void left_out(const char *name, const char *why);
 
-/* The brokers, a prefix for this run's names, and the command that kills and restarts brokers ("" when none may be killed). */
+/* The bootstrap servers, a name prefix for this run, and the command that kills and restarts brokers ("" if
+ * disabled). */
 const char *bootstrap(void);
-const char *name_of(const char *what); /* "rdk-<pid>-what", kept for the program's life */
+const char *name_of(const char *what); /* "rdk-<pid>-what", never freed */
 bool brokers_may_die(void);
 void kill_broker(int node);
 void restart_broker(int node);
@@ -32,10 +34,10 @@ int leader_of(rd_kafka_t *any, const char *topic, int partition);
 
 /* Records: values "prefix-0" … "prefix-<count-1>". */
 void produce(rd_kafka_t *p, const char *topic, int partition, const char *prefix, int count);
-int undelivered(rd_kafka_t *p); /* flushes; how many that produce() took could not be delivered since it was last asked */
-rd_kafka_resp_err_t delivery_error(rd_kafka_t *p); /* why the last of them was not */
+int undelivered(rd_kafka_t *p); /* flushes; returns the number of failed deliveries since the last call */
+rd_kafka_resp_err_t delivery_error(rd_kafka_t *p); /* the error of the last failed delivery */
 
-/* What consumers read. */
+/* The consumed records. */
 typedef struct {
   int count;
   int size;
@@ -50,14 +52,14 @@ int assigned(rd_kafka_t *c);
 bool all_once(const seen_t *seen, const char *prefix, int count);
 int with_prefix(const seen_t *seen, const char *prefix);
 void forget(seen_t *seen);
-/* Everything in a topic of so many partitions, read by a consumer without a group. */
+/* Consumes all partitions of a topic without a group. */
 void read_topic(const char *topic, int partitions, const char *isolation, seen_t *seen);
 
 int64_t now_ms(void);
-/* Ends a consumer within LONGEST_WAIT_MS. */
+/* Closes a consumer within LONGEST_WAIT_MS. */
 void close_consumer(rd_kafka_t *c);
 
-/* The parts. */
+/* The groups of checks. */
 void check_transactions(void);
 void check_consumers(const char *protocol);
 void check_admin(void);

@@ -1,4 +1,4 @@
-/* Consumers and their groups, once with each protocol that this librdkafka has. */
+/* Checks consumers and groups with each group protocol that this librdkafka version supports. */
 #include "check.h"
 
 #include <stdarg.h>
@@ -19,9 +19,10 @@ static const char *called(const char *what) {
 
 static bool before_2_1(void) { return rd_kafka_version() < 0x02010000; }
 
-/* What a librdkafka before 2.1 is not asked for. It reads again with Apache Kafka 4.3.1, too; of the hanging its release notes tell. */
-#define READS_AGAIN "before 2.1 a cooperative member reads some records again after the group has changed, and commits less than all when it closes"
-#define HANGS "before 2.1 a consumer can hang at its end once a topic that it read was deleted"
+/* Checks that are skipped before librdkafka 2.1. The redelivery also occurs with Apache Kafka 4.3.1; the hang
+ * is in librdkafka's release notes. */
+#define READS_AGAIN "before 2.1 a cooperative member rereads some records after a rebalance, and does not commit all offsets on close"
+#define HANGS "before 2.1 a consumer can hang on close after a topic that it consumed was deleted"
 #define LEFT_OUT(name, why) left_out(called(name), why)
 
 static bool classic(void) { return !strcmp(protocol, "classic"); }
@@ -32,7 +33,8 @@ static const char *fresh(const char *what) {
   return name_of(text);
 }
 
-/* A member with the protocol under test; settings as "key", "value", …, NULL, where a key "classic:…" is for classic groups only. */
+/* Creates a member with the protocol under test. Settings are "key", "value", …, NULL; keys with the prefix
+ * "classic:" apply only to classic groups. */
 static rd_kafka_t *member(const char *group, ...) {
   char error[256];
   rd_kafka_conf_t *conf = settings("auto.offset.reset", "earliest", NULL);
@@ -58,7 +60,7 @@ static void fill(const char *topic, int partitions, const char *prefix, int each
     produce(p, topic, i, text, each);
   }
   int lost = undelivered(p);
-  if (lost) VERDICT(false, "records are written", "%s: %d lost, the last for %s", topic, lost, rd_kafka_err2str(delivery_error(p)));
+  if (lost) VERDICT(false, "records are written", "%s: %d lost, last error: %s", topic, lost, rd_kafka_err2str(delivery_error(p)));
   rd_kafka_destroy(p);
 }
 
@@ -68,7 +70,8 @@ static void poll_for(rd_kafka_t **members, int count, seen_t *seen, int ms) {
       if (members[i]) read_until(members[i], seen, seen->count + 1, 20);
 }
 
-/* Polls all until every member that is not NULL has between low and high partitions and all have total together. */
+/* Polls until every non-NULL member has between low and high partitions, and the members have total partitions
+ * together. */
 static bool settle(rd_kafka_t **members, int count, int total, int low, int high, seen_t *seen) {
   for (int64_t until = now_ms() + LONGEST_WAIT_MS; now_ms() < until;) {
     int sum = 0;
@@ -103,7 +106,7 @@ static void members_come_and_go(const char *strategy) {
   }
   close_consumer(m[1]);
   m[1] = NULL;
-  VERDICT(settle(m, 3, 6, 3, 3, &seen), "one leaves, two share", "assigned %d %d", assigned(m[0]), assigned(m[2]));
+  VERDICT(settle(m, 3, 6, 3, 3, &seen), "a member leaves and two members share the partitions", "assigned %d %d", assigned(m[0]), assigned(m[2]));
   fill(topic, 6, "b", 100);
   bool all = false;
   for (int64_t until = now_ms() + LONGEST_WAIT_MS; !all && now_ms() < until;) {
@@ -120,8 +123,8 @@ static void members_come_and_go(const char *strategy) {
     snprintf(text, sizeof text, "b%d", i);
     all &= reads_again || all_once(&seen, text, 100);
   }
-  VERDICT(all, "every record is read through all of it", "%d records", seen.count);
-  if (reads_again) LEFT_OUT("and none of them twice", READS_AGAIN);
+  VERDICT(all, "every record is consumed across rebalances", "%d records", seen.count);
+  if (reads_again) LEFT_OUT("no record is consumed twice", READS_AGAIN);
   close_consumer(m[0]);
   close_consumer(m[2]);
   rd_kafka_t *again = member(group, NULL);
@@ -129,7 +132,7 @@ static void members_come_and_go(const char *strategy) {
   subscribe(again, topic);
   await_assignment(again, 6, &more);
   read_until(again, &more, 1, 1500);
-  const char *commits = "closing commits: the next member begins at the end";
+  const char *commits = "close commits offsets: the next member starts at the end";
   if (reads_again) LEFT_OUT(commits, READS_AGAIN);
   else VERDICT(more.count == 0, commits, "%d read again", more.count);
   close_consumer(again);
@@ -137,7 +140,7 @@ static void members_come_and_go(const char *strategy) {
   forget(&more);
 }
 
-/* The partitions that it has, a bit each. (Their list must not outlive the client.) */
+/* Returns the assigned partitions as a bit mask, because the partition list must not outlive the client. */
 static unsigned held(rd_kafka_t *c) {
   rd_kafka_topic_partition_list_t *l;
   unsigned bits = 0;
@@ -157,16 +160,16 @@ static void static_members(void) {
     m[i] = member(group, "group.instance.id", i ? "two" : "one", NULL);
     subscribe(m[i], topic);
   }
-  VERDICT(settle(m, 2, 4, 2, 2, &seen), "two static members share", "assigned %d %d", assigned(m[0]), assigned(m[1]));
+  VERDICT(settle(m, 2, 4, 2, 2, &seen), "two static members share the partitions", "assigned %d %d", assigned(m[0]), assigned(m[1]));
   unsigned before = held(m[0]);
   close_consumer(m[0]);
   poll_for(m + 1, 1, &seen, 1500);
-  VERDICT(assigned(m[1]) == 2, "one goes for a while and nothing moves", "the other has %d", assigned(m[1]));
+  VERDICT(assigned(m[1]) == 2, "a static member leaves briefly without a rebalance", "the other has %d", assigned(m[1]));
   m[0] = member(group, "group.instance.id", "one", NULL);
   subscribe(m[0], topic);
   bool back = settle(m, 2, 4, 2, 2, &seen);
-  VERDICT(back && held(m[0]) == before, "it comes back to its partitions", "%x, had %x", held(m[0]), before);
-  /* A twin of the same name. A classic group keeps the newer one, a consumer group the one that it has. */
+  VERDICT(back && held(m[0]) == before, "the static member gets its partitions back", "%x, had %x", held(m[0]), before);
+  /* A duplicate instance ID. A classic group keeps the new member; a consumer group keeps the existing one. */
   rd_kafka_t *twin = member(group, "group.instance.id", "one", NULL);
   subscribe(twin, topic);
   rd_kafka_t *all[3] = {m[0], m[1], twin};
@@ -177,7 +180,7 @@ static void static_members(void) {
     rd_kafka_resp_err_t old = rd_kafka_fatal_error(m[0], error, sizeof error), young = rd_kafka_fatal_error(twin, error, sizeof error);
     fenced = classic() ? old == RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID : young == 111 /* UNRELEASED_INSTANCE_ID */;
   }
-  VERDICT(fenced, "of two with one name one is told so", "%d %d", rd_kafka_fatal_error(m[0], error, sizeof error),
+  VERDICT(fenced, "one of two members with the same instance ID is fenced", "%d %d", rd_kafka_fatal_error(m[0], error, sizeof error),
           rd_kafka_fatal_error(twin, error, sizeof error));
   for (int i = 0; i < 3; i++) close_consumer(all[i]);
   forget(&seen);
@@ -193,11 +196,11 @@ static void silent_member(void) {
     m[i] = member(topic, "max.poll.interval.ms", "6000", NULL);
     subscribe(m[i], topic);
   }
-  VERDICT(settle(m, 2, 4, 2, 2, &seen), "two share", "%d %d", assigned(m[0]), assigned(m[1]));
-  /* The first is not polled any more: after max.poll.interval.ms it leaves and the other has all. */
+  VERDICT(settle(m, 2, 4, 2, 2, &seen), "two members share the partitions", "%d %d", assigned(m[0]), assigned(m[1]));
+  /* Stop polling the first member. After max.poll.interval.ms it leaves, and the other gets all partitions. */
   bool taken = await_assignment(m[1], 4, &seen);
-  VERDICT(taken, "who does not poll loses its partitions", "the other has %d", assigned(m[1]));
-  VERDICT(settle(m, 2, 4, 2, 2, &seen), "and has them again when it polls", "%d %d", assigned(m[0]), assigned(m[1]));
+  VERDICT(taken, "a member that does not poll loses its partitions", "the other has %d", assigned(m[1]));
+  VERDICT(settle(m, 2, 4, 2, 2, &seen), "the member rejoins when it polls again", "%d %d", assigned(m[0]), assigned(m[1]));
   close_consumer(m[0]);
   close_consumer(m[1]);
   forget(&seen);
@@ -212,21 +215,21 @@ static void patterns(void) {
   snprintf(pattern, sizeof pattern, "^%s-.*", fresh("pattern"));
   rd_kafka_t *m = member(fresh("pattern-group"), "topic.metadata.refresh.interval.ms", "1000", NULL);
   subscribe(m, pattern);
-  VERDICT(await_assignment(m, 2, &seen), "a pattern finds a topic", "%d", assigned(m));
+  VERDICT(await_assignment(m, 2, &seen), "a pattern matches a topic", "%d", assigned(m));
   create_topic(two, 3);
   fill(two, 3, "b", 10);
-  VERDICT(await_assignment(m, 5, &seen), "and a topic made later", "%d", assigned(m));
+  VERDICT(await_assignment(m, 5, &seen), "a pattern matches a topic created later", "%d", assigned(m));
   read_until(m, &seen, 50, LONGEST_WAIT_MS);
-  VERDICT(seen.count == 50, "all is read", "%d", seen.count);
+  VERDICT(seen.count == 50, "all records are consumed", "%d", seen.count);
   rd_kafka_t *p = producer(NULL, NULL);
   char error[256];
   rd_kafka_queue_t *q = rd_kafka_queue_new(p);
   rd_kafka_NewPartitions_t *n = rd_kafka_NewPartitions_new(two, 6, error, sizeof error);
   rd_kafka_CreatePartitions(p, &n, 1, NULL, q);
   rd_kafka_event_t *e = rd_kafka_queue_poll(q, LONGEST_WAIT_MS);
-  VERDICT(await_assignment(m, 8, &seen), "partitions added are assigned", "%d", assigned(m));
+  VERDICT(await_assignment(m, 8, &seen), "added partitions are assigned", "%d", assigned(m));
   rd_kafka_event_destroy(e);
-  const char *taken_back = "those of a deleted topic are taken back";
+  const char *taken_back = "partitions of a deleted topic are revoked";
   if (before_2_1()) {
     LEFT_OUT(taken_back, HANGS);
   } else {
@@ -252,7 +255,7 @@ static void commits(void) {
   rd_kafka_t *m = member(topic, "enable.auto.commit", "false", NULL);
   subscribe(m, topic);
   read_until(m, &seen, 40, LONGEST_WAIT_MS);
-  VERDICT(seen.count == 40, "all is read", "%d", seen.count);
+  VERDICT(seen.count == 40, "all records are consumed", "%d", seen.count);
   rd_kafka_topic_partition_list_t *l = rd_kafka_topic_partition_list_new(2), *got = NULL;
   rd_kafka_topic_partition_t *t = rd_kafka_topic_partition_list_add(l, topic, 0);
   t->offset = 7;
@@ -267,12 +270,12 @@ static void commits(void) {
   e = rd_kafka_committed(m, got, LONGEST_WAIT_MS);
   VERDICT(!e && got->elems[0].offset == 7 && got->elems[1].offset == 9 && got->elems[0].metadata_size == 6 &&
               !memcmp(got->elems[0].metadata, "so far", 6),
-          "what was committed, with its words", "%s %ld %ld", rd_kafka_err2str(e), (long)got->elems[0].offset, (long)got->elems[1].offset);
+          "committed offsets and metadata are returned", "%s %ld %ld", rd_kafka_err2str(e), (long)got->elems[0].offset, (long)got->elems[1].offset);
   rd_kafka_topic_partition_list_destroy(got);
   got = rd_kafka_topic_partition_list_new(1);
   rd_kafka_topic_partition_list_add(got, topic, 0);
   rd_kafka_position(m, got);
-  VERDICT(got->elems[0].offset == 20, "the position is past what was read", "%ld", (long)got->elems[0].offset);
+  VERDICT(got->elems[0].offset == 20, "the position follows the last consumed record", "%ld", (long)got->elems[0].offset);
   rd_kafka_topic_partition_list_destroy(got);
   rd_kafka_topic_partition_list_destroy(l);
 
@@ -282,20 +285,20 @@ static void commits(void) {
   rd_kafka_topic_t *handle = rd_kafka_topic_new(m, topic, NULL);
   e = rd_kafka_seek(handle, 0, 5, LONGEST_WAIT_MS);
   read_until(m, &seen, 15, LONGEST_WAIT_MS);
-  VERDICT(!e && seen.count == 15, "after a seek it reads from there", "%s %d", rd_kafka_err2str(e), seen.count);
+  VERDICT(!e && seen.count == 15, "consumption resumes at the seek offset", "%s %d", rd_kafka_err2str(e), seen.count);
   rd_kafka_pause_partitions(m, l);
   fill(topic, 1, "paused", 5);
   read_until(m, &seen, 16, 1000);
-  VERDICT(seen.count == 15, "a paused partition is silent", "%d", seen.count - 15);
+  VERDICT(seen.count == 15, "a paused partition returns no records", "%d", seen.count - 15);
   rd_kafka_resume_partitions(m, l);
   read_until(m, &seen, 20, LONGEST_WAIT_MS);
-  VERDICT(with_prefix(&seen, "paused") == 5, "and speaks when resumed", "%d", with_prefix(&seen, "paused"));
+  VERDICT(with_prefix(&seen, "paused") == 5, "a resumed partition returns records", "%d", with_prefix(&seen, "paused"));
   l->elems[0].offset = 0;
   e = rd_kafka_offsets_for_times(m, l, LONGEST_WAIT_MS);
   VERDICT(!e && l->elems[0].offset == 0, "offsets for times", "%s %ld", rd_kafka_err2str(e), (long)l->elems[0].offset);
   int64_t low = -1, high = -1;
   rd_kafka_get_watermark_offsets(m, topic, 0, &low, &high);
-  VERDICT(high == 25, "the high watermark came with the records", "%ld", (long)high);
+  VERDICT(high == 25, "the high watermark is returned with the records", "%ld", (long)high);
   rd_kafka_topic_destroy(handle);
   rd_kafka_topic_partition_list_destroy(l);
   close_consumer(m);
@@ -319,7 +322,7 @@ static void out_of_range(void) {
       if (message) rd_kafka_message_destroy(message);
     }
     bool good = i == 0 ? seen.count == 10 : seen.count == 0 && error == (i == 1 ? RD_KAFKA_RESP_ERR__PARTITION_EOF : RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET);
-    VERDICT(good, i == 0 ? "beyond the end: back to the start" : i == 1 ? "beyond the end: to the end" : "beyond the end: an error", "%d records, %s", seen.count,
+    VERDICT(good, i == 0 ? "out of range: reset to earliest" : i == 1 ? "out of range: reset to latest" : "out of range: an error", "%d records, %s", seen.count,
             rd_kafka_err2str(error));
     close_consumer(m);
   }
@@ -347,7 +350,7 @@ static void small_fetches(void) {
 }
 
 static void deleted_and_made_again(void) {
-  const char *name = "a topic deleted and made again holds what is new";
+  const char *name = "a re-created topic returns its new records";
   if (before_2_1()) {
     LEFT_OUT(name, HANGS);
     return;
@@ -392,7 +395,7 @@ static void leader_dies_under_a_group(void) {
     m[i] = member(topic, NULL);
     subscribe(m[i], topic);
   }
-  VERDICT(settle(m, 2, 4, 2, 2, &seen), "two share", "%d %d", assigned(m[0]), assigned(m[1]));
+  VERDICT(settle(m, 2, 4, 2, 2, &seen), "two members share the partitions", "%d %d", assigned(m[0]), assigned(m[1]));
   rd_kafka_t *p = producer("enable.idempotence", "true", "linger.ms", "5", NULL);
   int victim = leader_of(p, topic, 0);
   for (int round = 0; round < 20; round++) {
@@ -405,7 +408,7 @@ static void leader_dies_under_a_group(void) {
     poll_for(m, 2, &seen, 200);
   }
   int lost = undelivered(p);
-  VERDICT(lost == 0, "a broker dies: the producer loses nothing", "%d, the last for %s", lost, rd_kafka_err2str(delivery_error(p)));
+  VERDICT(lost == 0, "a broker is killed: the producer loses no records", "%d, the last for %s", lost, rd_kafka_err2str(delivery_error(p)));
   for (int64_t until = now_ms() + LONGEST_WAIT_MS; seen.count < 1000 && now_ms() < until;) poll_for(m, 2, &seen, 50);
   int whole = 0;
   for (int round = 0; round < 20; round++)
@@ -413,7 +416,7 @@ static void leader_dies_under_a_group(void) {
       snprintf(text, sizeof text, "r%dp%d", round, i);
       whole += all_once(&seen, text, 10);
     }
-  VERDICT(whole == 80, "and the group reads everything once", "%d of 80 batches, %d records", whole, seen.count);
+  VERDICT(whole == 80, "the group consumes every record once", "%d of 80 batches, %d records", whole, seen.count);
   close_consumer(m[0]);
   close_consumer(m[1]);
   rd_kafka_destroy(p);

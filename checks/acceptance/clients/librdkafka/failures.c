@@ -1,11 +1,11 @@
-/* Producers while brokers die, freeze and come back. */
+/* Checks producers while brokers are killed, frozen and restarted. */
 #include "check.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-/* Rounds of records with one broker killed in turn; all must be delivered, once and in order. */
+/* Produces in rounds while each broker is killed in turn. All records must be delivered once and in order. */
 static void brokers_die_in_turn(void) {
   const char *topic = name_of("in-turn");
   seen_t seen = {0};
@@ -25,10 +25,10 @@ static void brokers_die_in_turn(void) {
     restart_broker(victim);
   }
   int lost = undelivered(p);
-  verdict(lost == 0, "each broker dies in turn: an idempotent producer delivers all", "%d lost, the last for %s", lost,
+  verdict(lost == 0, "each broker is killed in turn: an idempotent producer delivers all records", "%d lost, last error: %s", lost,
           rd_kafka_err2str(delivery_error(p)));
   read_topic(topic, 3, "read_committed", &seen);
-  verdict(seen.count == rounds * 15, "nothing lost, nothing twice", "%d of %d", seen.count, rounds * 15);
+  verdict(seen.count == rounds * 15, "no records are lost or duplicated", "%d of %d", seen.count, rounds * 15);
   int next[3] = {0}, disorder = 0;
   for (int i = 0; i < seen.count; i++) {
     int round, partition, k;
@@ -37,7 +37,7 @@ static void brokers_die_in_turn(void) {
       next[partition] = round * 5 + k + 1;
     }
   }
-  verdict(disorder == 0, "nothing out of order", "%d", disorder);
+  verdict(disorder == 0, "no records are reordered", "%d", disorder);
   rd_kafka_destroy(p);
   forget(&seen);
 }

@@ -1,10 +1,11 @@
-/* librdkafka at its usual repertoire: main [transactions|consumers|admin|failures]…, all of them without arguments. */
+/* Checks common uses of librdkafka: main [transactions|consumers|admin|failures]…. Without arguments, runs all
+ * checks. */
 #include "check.h"
 
 #include <stdio.h>
 #include <string.h>
 
-static bool asked(int argc, char **argv, const char *part) {
+static bool selected(int argc, char **argv, const char *part) {
   for (int i = 1; i < argc; i++)
     if (!strcmp(argv[i], part)) return true;
   return argc == 1;
@@ -16,12 +17,12 @@ int main(int argc, char **argv) {
     return 2;
   }
   printf("      librdkafka %s\n", rd_kafka_version_str());
-  if (asked(argc, argv, "admin")) check_admin();
-  if (asked(argc, argv, "transactions")) check_transactions();
-  if (asked(argc, argv, "consumers")) {
+  if (selected(argc, argv, "admin")) check_admin();
+  if (selected(argc, argv, "transactions")) check_transactions();
+  if (selected(argc, argv, "consumers")) {
     check_consumers("classic");
     if (rd_kafka_version() >= 0x020c0000) check_consumers("consumer");
   }
-  if (asked(argc, argv, "failures")) check_failures();
+  if (selected(argc, argv, "failures")) check_failures();
   return failures() ? 1 : 0;
 }

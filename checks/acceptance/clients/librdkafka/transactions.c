@@ -1,4 +1,4 @@
-/* Transactions as librdkafka's users write them. */
+/* Checks typical uses of librdkafka's transactional API. */
 #include "check.h"
 
 #include <stdio.h>
@@ -7,7 +7,7 @@
 
 #define UNSTABLE -4711
 
-/* NULL is good; takes the error. */
+/* Returns true if the error is NULL. Takes ownership of the error. */
 static bool good(rd_kafka_error_t *e, const char *what) {
   if (!e) return true;
   verdict(false, what, "%s%s%s", rd_kafka_error_string(e), rd_kafka_error_is_fatal(e) ? " (fatal)" : "",
@@ -45,9 +45,9 @@ static void seen_or_not(void) {
   read_topic(topic, 3, "read_uncommitted", &all);
   verdict(with_prefix(&committed, "good-") == 150 && with_prefix(&committed, "bad-") == 0 &&
               with_prefix(&committed, "last-") == 10,
-          "read_committed sees what was committed and nothing else", "good %d, bad %d, last %d",
+          "read_committed returns only committed records", "good %d, bad %d, last %d",
           with_prefix(&committed, "good-"), with_prefix(&committed, "bad-"), with_prefix(&committed, "last-"));
-  verdict(all.count == 310, "read_uncommitted sees all", "%d", all.count);
+  verdict(all.count == 310, "read_uncommitted returns all records", "%d", all.count);
   verdict(undelivered(p) >= 0, "flush", "-");
   rd_kafka_destroy(p);
   forget(&committed);
@@ -66,13 +66,13 @@ static void open_transaction_holds_readers(void) {
   produce(plain, topic, 0, "plain", 5);
   undelivered(plain);
   read_topic(topic, 1, "read_committed", &before);
-  verdict(before.count == 0, "an open transaction holds back what comes after it", "%d records", before.count);
+  verdict(before.count == 0, "an open transaction blocks later records", "%d records", before.count);
   int64_t low = -1, high = -1;
   rd_kafka_query_watermark_offsets(plain, topic, 0, &low, &high, LONGEST_WAIT_MS);
-  verdict(low == 0 && high == 0, "for read_committed the end stands still meanwhile", "%ld %ld", (long)low, (long)high);
+  verdict(low == 0 && high == 0, "the read_committed end offset does not advance during the transaction", "%ld %ld", (long)low, (long)high);
   good(rd_kafka_commit_transaction(p, -1), "commit");
   read_topic(topic, 1, "read_committed", &after);
-  verdict(after.count == 10, "its commit releases them", "%d records", after.count);
+  verdict(after.count == 10, "the commit makes the records visible", "%d records", after.count);
   rd_kafka_destroy(p);
   rd_kafka_destroy(plain);
   forget(&before);
@@ -95,10 +95,10 @@ static void fenced(void) {
   verdict(e && rd_kafka_error_is_fatal(e) &&
               (rd_kafka_error_code(e) == RD_KAFKA_RESP_ERR__FENCED ||
                rd_kafka_error_code(e) == RD_KAFKA_RESP_ERR_INVALID_PRODUCER_EPOCH),
-          "a second producer of the same id fences the first", "%s", e ? rd_kafka_error_string(e) : "it committed");
+          "a second producer with the same transactional ID fences the first", "%s", e ? rd_kafka_error_string(e) : "the commit succeeded");
   if (e) rd_kafka_error_destroy(e);
   read_topic(topic, 1, "read_committed", &seen);
-  verdict(seen.count == 5 && with_prefix(&seen, "young-") == 5, "what the fenced one wrote is never seen", "%d records", seen.count);
+  verdict(seen.count == 5 && with_prefix(&seen, "young-") == 5, "the fenced producer's records are never visible", "%d records", seen.count);
   rd_kafka_destroy(old);
   rd_kafka_destroy(young);
   forget(&seen);
@@ -120,23 +120,23 @@ static void times_out(void) {
     usleep(200000);
     read_topic(topic, 1, "read_committed", &seen);
   }
-  verdict(seen.count == 1, "the coordinator ends a transaction that takes too long", "%d records after %ld ms", seen.count,
+  verdict(seen.count == 1, "the coordinator aborts a transaction that times out", "%d records after %ld ms", seen.count,
           (long)(now_ms() - begun));
   rd_kafka_error_t *e = rd_kafka_commit_transaction(p, LONGEST_WAIT_MS);
-  verdict(e != NULL, "its producer cannot commit it any more", "it committed");
+  verdict(e != NULL, "a timed-out transaction cannot be committed", "the commit succeeded");
   if (e) rd_kafka_error_destroy(e);
   rd_kafka_destroy(p);
   p = producer("transactional.id", name_of("txn-long"), "transaction.timeout.ms", "2000000000", NULL);
   e = rd_kafka_init_transactions(p, 10000);
   verdict(e && rd_kafka_error_code(e) == RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT,
-          "a timeout beyond the broker's bound is refused", "%s", e ? rd_kafka_error_string(e) : "it was taken");
+          "a timeout above the broker's maximum is rejected", "%s", e ? rd_kafka_error_string(e) : "it was accepted");
   if (e) rd_kafka_error_destroy(e);
   rd_kafka_destroy(p);
   rd_kafka_destroy(plain);
   forget(&seen);
 }
 
-/* Stable offsets only: while a transaction may change them the client asks again until its time is up. */
+/* Checks the stable offset. While a transaction may change it, the client retries until it times out. */
 static void committed_is(int64_t expected, rd_kafka_t *c, const char *topic, const char *name) {
   rd_kafka_topic_partition_list_t *l = rd_kafka_topic_partition_list_new(1);
   rd_kafka_topic_partition_list_add(l, topic, 0);
@@ -166,27 +166,27 @@ static void offsets(void) {
   produce(p, out, 0, "aborted", 10);
   rd_kafka_topic_partition_list_add(l, in, 0)->offset = 10;
   good(rd_kafka_send_offsets_to_transaction(p, l, member, LONGEST_WAIT_MS), "send_offsets_to_transaction");
-  committed_is(UNSTABLE, c, in, "offsets of an open transaction are waited for");
+  committed_is(UNSTABLE, c, in, "offsets of an open transaction are unstable");
   good(rd_kafka_abort_transaction(p, -1), "abort");
-  committed_is(RD_KAFKA_OFFSET_INVALID, c, in, "those of an aborted one are never seen");
+  committed_is(RD_KAFKA_OFFSET_INVALID, c, in, "offsets of an aborted transaction are never visible");
 
   good(rd_kafka_begin_transaction(p), "begin");
   produce(p, out, 0, "copied", 20);
   l->elems[0].offset = 20;
   good(rd_kafka_send_offsets_to_transaction(p, l, member, LONGEST_WAIT_MS), "send_offsets_to_transaction");
   good(rd_kafka_commit_transaction(p, -1), "commit");
-  committed_is(20, c, in, "those of a committed one are");
+  committed_is(20, c, in, "offsets of a committed transaction are visible");
   read_topic(out, 1, "read_committed", &seen);
-  verdict(seen.count == 20 && all_once(&seen, "copied", 20), "and the records with them", "%d", seen.count);
+  verdict(seen.count == 20 && all_once(&seen, "copied", 20), "records of a committed transaction are visible", "%d", seen.count);
 
-  /* The member is gone: whoever commits in its name is refused. */
+  /* After the member has left, commits with its metadata are rejected. */
   close_consumer(c);
   good(rd_kafka_begin_transaction(p), "begin");
   produce(p, out, 0, "stale", 1);
   l->elems[0].offset = 15;
   rd_kafka_error_t *e = rd_kafka_send_offsets_to_transaction(p, l, member, LONGEST_WAIT_MS);
   verdict(e && rd_kafka_error_txn_requires_abort(e), "a member that has left cannot commit offsets in a transaction", "%s",
-          e ? rd_kafka_error_string(e) : "it could");
+          e ? rd_kafka_error_string(e) : "the commit succeeded");
   if (e) rd_kafka_error_destroy(e);
   good(rd_kafka_abort_transaction(p, -1), "abort");
   rd_kafka_consumer_group_metadata_destroy(member);
@@ -239,13 +239,13 @@ static void broker_dies(void) {
     } else if (rd_kafka_error_txn_requires_abort(e) && good(rd_kafka_abort_transaction(p, LONGEST_WAIT_MS), "abort")) {
       aborted++;
     } else {
-      verdict(false, "a transaction over the death of a leader", "transaction %d: %s", i, rd_kafka_error_string(e));
+      verdict(false, "a transaction across a leader failure", "transaction %d: %s", i, rd_kafka_error_string(e));
     }
     if (e) rd_kafka_error_destroy(e);
     usleep(20000);
   }
   read_topic(topic, 3, "read_committed", &seen);
-  verdict(seen.count == committed * 30 && committed + aborted == 60, "transactions go on when a broker is killed", "%d committed, %d aborted, %d records",
+  verdict(seen.count == committed * 30 && committed + aborted == 60, "transactions continue when a broker is killed", "%d committed, %d aborted, %d records",
           committed, aborted, seen.count);
   printf("      %d committed, %d aborted\n", committed, aborted);
   rd_kafka_destroy(p);

@@ -1,7 +1,7 @@
-// @platformatic/kafka: a client of today in plain JavaScript, which speaks the newest versions of every request itself.
-import { assert, brokers, brokersMayDie, check, cluster, finish, names, numbers, pause, sameValues, until } from '../verdicts.mjs';
+// Checks @platformatic/kafka, a pure JavaScript client that uses the latest version of every request.
+import { assert, brokers, canKillBrokers, check, cluster, finish, names, numbers, pause, sameValues, until } from '../verdicts.mjs';
 
-// It is written for Node.js 22 and later.
+// The client requires Node.js 22 or later; this polyfill lets it run on older versions.
 Promise.withResolvers ??= () => {
   const self = {};
   self.promise = new Promise((resolve, reject) => Object.assign(self, { resolve, reject }));
@@ -16,14 +16,14 @@ const common = { clientId: 'platformatic-check', bootstrapBrokers: brokers, retr
 const admin = new Admin(common);
 const newProducer = (more = {}) => new Producer({ ...common, serializers: stringSerializers, ...more });
 
-/** The protocol's errors that are somewhere below this one. */
+/** Returns the protocol error codes that are nested in this error. */
 const codes = (e) => [e.apiId, ...(e.errors ?? []), e.cause].flatMap((x) => (x && typeof x === 'object' ? codes(x) : x ? [x] : []));
-const refused = (code, promise) => assert.rejects(promise, (e) => codes(e).includes(code) || assert.fail(`${code}, not ${codes(e)}: ${e.message}`));
+const assertRejected = (code, promise) => assert.rejects(promise, (e) => codes(e).includes(code) || assert.fail(`${code}, not ${codes(e)}: ${e.message}`));
 
 async function topic(what, partitions = 1, configs = []) {
   const made = name(what);
   await admin.createTopics({ topics: [made], partitions, replicas: -1, configs });
-  await until('it is known', async () => {
+  await until('the topic exists', async () => {
     try {
       const { topics } = await admin.metadata({ topics: [made], forceUpdate: true });
       return topics.get(made).partitions.every((p) => p.leader >= 0);
@@ -63,7 +63,7 @@ const send = (p, t, values, partition) => p.send({ acks: -1, messages: values.ma
 async function contents(of, count) {
   const m = await member(name('contents'), [of]);
   await readsAll(m, count);
-  await pause(300); // more would be wrong too
+  await pause(300); // wait for unexpected extra records
   await leave(m);
   return m.read;
 }
@@ -73,14 +73,14 @@ const producer = newProducer();
 await check('admin: topics', async () => {
   const t = await topic('admin', 3);
   assert.ok((await admin.listTopics()).includes(t));
-  const { topics, brokers: told } = await admin.metadata({ topics: [t] });
-  assert.equal(told.size, brokers.length);
+  const { topics, brokers: described } = await admin.metadata({ topics: [t] });
+  assert.equal(described.size, brokers.length);
   assert.equal(topics.get(t).partitions.length, 3);
-  await refused('TOPIC_ALREADY_EXISTS', admin.createTopics({ topics: [t] }));
+  await assertRejected('TOPIC_ALREADY_EXISTS', admin.createTopics({ topics: [t] }));
   await admin.createPartitions({ topics: [{ name: t, count: 5, assignments: null }] });
   await until('five', async () => (await admin.metadata({ topics: [t], forceUpdate: true })).topics.get(t).partitions.length === 5);
   await admin.deleteTopics({ topics: [t] });
-  await until('it is gone', async () => !(await admin.listTopics()).includes(t));
+  await until('the topic is deleted', async () => !(await admin.listTopics()).includes(t));
 });
 
 await check('admin: settings', async () => {
@@ -101,7 +101,7 @@ await check('admin: offsets listed, records deleted', async () => {
   assert.equal(await at(-2n), 6n);
 });
 
-await check('admin: folders and quotas', async () => {
+await check('admin: log directories and quotas', async () => {
   const t = await topic('dirs');
   const dirs = await admin.describeLogDirs({ topics: [{ name: t, partitions: [0] }] });
   assert.equal(dirs.length, brokers.length);
@@ -114,19 +114,19 @@ await check('admin: groups', async () => {
   const m = await member(groupId, [t]);
   await readsAll(m, 10);
   assert.ok((await admin.listGroups()).has(groupId));
-  const told = (await admin.describeGroups({ groups: [groupId] })).get(groupId);
-  assert.equal(told.members.size, 1);
-  assert.equal(told.state.toUpperCase(), 'STABLE');
+  const described = (await admin.describeGroups({ groups: [groupId] })).get(groupId);
+  assert.equal(described.members.size, 1);
+  assert.equal(described.state.toUpperCase(), 'STABLE');
   await leave(m);
   await admin.alterConsumerGroupOffsets({ groupId, topics: [{ name: t, partitionOffsets: [{ partition: 0, offset: 3n }] }] });
   const [group] = await admin.listConsumerGroupOffsets({ groups: [groupId] });
   assert.equal(group.topics[0].partitions.find((p) => p.partitionIndex === 0).committedOffset, 3n);
   await admin.deleteGroups({ groups: [groupId] });
-  await refused('GROUP_ID_NOT_FOUND', admin.deleteGroups({ groups: [groupId] }));
+  await assertRejected('GROUP_ID_NOT_FOUND', admin.deleteGroups({ groups: [groupId] }));
 });
 
 for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
-  // zstd comes with Node.js from 22.15 on.
+  // Node.js supports zstd since 22.15.
   if (!CompressionAlgorithms[codec.toUpperCase()] && codec !== 'none') continue;
   if (codec === 'zstd' && !(await import('node:zlib')).zstdCompressSync) continue;
   await check(`producer: compression ${codec}`, async () => {
@@ -156,7 +156,7 @@ await check('producer: keys, nulls, headers, timestamps', async () => {
   assert.deepEqual([r.key, r.partition, r.timestamp, r.headers.get('a')], ['k', 1, 1_700_000_000_000n, 'b']);
 });
 
-await check('transaction: what is committed is seen, offsets go with it', async () => {
+await check('transaction: committed records and offsets are visible', async () => {
   const [from, to, groupId] = [await topic('txn-from'), await topic('txn-to', 3), name('txn')];
   await send(producer, from, numbers(10));
   const m = await member(groupId, [from], {}, { autocommit: false });
@@ -173,7 +173,7 @@ await check('transaction: what is committed is seen, offsets go with it', async 
   const [group] = await admin.listConsumerGroupOffsets({ groups: [groupId], requireStable: true });
   assert.equal(group.topics[0].partitions[0].committedOffset, 7n);
   await leave(m);
-  // It takes out only a part of what was aborted, so the committed records are counted.
+  // The client filters out only some aborted records, so count only the committed ones.
   const reader = await member(name('contents'), [to], {}, { isolationLevel: FetchIsolationLevels.READ_COMMITTED });
   await until('forty committed records', () => reader.read.filter((v) => v.startsWith('commit')).length === 40);
   await leave(reader);
@@ -181,7 +181,7 @@ await check('transaction: what is committed is seen, offsets go with it', async 
 
 for (const options of [{}, { groupProtocol: 'consumer' }]) {
   const protocol = options.groupProtocol ?? 'classic';
-  await check(`group, ${protocol}: members come and go, everything is read`, async () => {
+  await check(`group, ${protocol}: members join and leave, and all records are consumed`, async () => {
     const [t, groupId] = [await topic('group', 6), name('group')];
     const members = [];
     for (const each of [6, 3, 2]) {
@@ -190,12 +190,12 @@ for (const options of [{}, { groupProtocol: 'consumer' }]) {
     }
     await send(producer, t, numbers(300));
     const all = () => members.flatMap((m) => m.read);
-    // It reads again what it had not committed when partitions moved.
-    await until('all is read', () => new Set(all()).size >= 300);
+    // The client rereads uncommitted records after a rebalance.
+    await until('all records are consumed', () => new Set(all()).size >= 300);
     sameValues(new Set(all()), numbers(300));
     const [gone] = members.splice(1, 1);
     await leave(gone);
-    await until('three each', () => members.every((m) => share(m) === 3));
+    await until('three partitions each', () => members.every((m) => share(m) === 3));
     await leave(...members);
     const next = await member(groupId, [t], options);
     await pause(1000);
@@ -204,8 +204,8 @@ for (const options of [{}, { groupProtocol: 'consumer' }]) {
   });
 }
 
-if (brokersMayDie) {
-  await check('a broker is killed under a producer and a group: nothing lost', async () => {
+if (canKillBrokers) {
+  await check('a broker is killed while a producer and a group are active: no records are lost', async () => {
     const t = await topic('killed', 3);
     const m = await member(name('killed'), [t]);
     await until('assigned', () => share(m) === 3);
@@ -222,7 +222,7 @@ if (brokersMayDie) {
     }
     await p.close();
     const read = new Set(m.read);
-    if (m.broken) console.log(`      its stream ended: ${m.broken.message}; read on by another`);
+    if (m.broken) console.log(`      the stream failed: ${m.broken.message}; continuing with a new consumer`);
     await leave(m).catch(() => {});
     sameValues([...new Set(await contents(t, sent.length))], sent);
     assert.ok(read.size > 0);

@@ -1,4 +1,4 @@
-"""kafka-python of the distribution: producers, consumers, groups and admin, with each protocol version it can be told to speak."""
+"""Checks the distribution's kafka-python: producers, consumers, groups and admin, with each configurable protocol version."""
 
 import logging
 import os
@@ -19,14 +19,14 @@ logging.disable(logging.CRITICAL)
 
 BROKERS = os.environ["BOOTSTRAP"].split(",")
 CLUSTER = os.environ.get("CLUSTER", "")
-COPIES = min(3, len(BROKERS))
+REPLICAS = min(3, len(BROKERS))
 LONGEST_WAIT_S = 30
 failed = 0
 made = 0
 
 
 def check(name):
-    """Runs the function below it at once, as one check."""
+    """Runs the decorated function immediately as one check."""
 
     def run(body):
         global failed
@@ -57,16 +57,16 @@ def equal(expected, actual):
 def until(what, condition, seconds=LONGEST_WAIT_S):
     end = time.monotonic() + seconds
     while not condition():
-        assert time.monotonic() < end, f"not within {seconds} s: {what}"
+        assert time.monotonic() < end, f"timed out after {seconds} s waiting for: {what}"
         time.sleep(0.05)
 
 
-def refused(error, call):
+def assert_rejected(error, call):
     try:
         call()
     except error:
         return
-    raise AssertionError(f"not refused with {error.__name__}")
+    raise AssertionError(f"expected {error.__name__}")
 
 
 admin = KafkaAdminClient(bootstrap_servers=BROKERS, client_id="py-admin")
@@ -75,7 +75,7 @@ producer = KafkaProducer(bootstrap_servers=BROKERS, acks="all", retries=10)
 
 def topic(what, partitions=1, **configs):
     made_now = name(what)
-    admin.create_topics([NewTopic(made_now, partitions, COPIES, topic_configs={k.replace("_", "."): v for k, v in configs.items()})])
+    admin.create_topics([NewTopic(made_now, partitions, REPLICAS, topic_configs={k.replace("_", "."): v for k, v in configs.items()})])
     until("every partition has a leader", lambda: len(producer.partitions_for(made_now)) == partitions)
     return made_now
 
@@ -107,7 +107,7 @@ def texts(records):
 
 
 def contents(of, count):
-    """What is in it, read without a group; a little longer than until count are there, since more would be wrong too."""
+    """Returns the topic's records, read without a group. Keeps reading briefly after count records to detect extra ones."""
     c = consumer(of, group_id=None)
     found = texts(read(c, count)) + texts(read(c, 1, 0.5))
     c.close()
@@ -115,7 +115,7 @@ def contents(of, count):
 
 
 class Member(threading.Thread):
-    """A member of a group that polls until it is told to leave."""
+    """A group member that polls until it is stopped."""
 
     def __init__(self, group, topics, **settings):
         super().__init__(daemon=True)
@@ -133,30 +133,30 @@ class Member(threading.Thread):
     def leave(self):
         self.leaving = True
         self.join(LONGEST_WAIT_S)
-        assert not self.is_alive(), "a member does not end"
+        assert not self.is_alive(), "a member did not stop"
 
 
 # --- admin
-@check("admin: the cluster, topics made, listed, described, deleted")
+@check("admin: describe the cluster; create, list, describe and delete topics")
 def _():
-    told = admin.describe_cluster()
-    equal(len(BROKERS), len(told["brokers"]))
-    assert told["cluster_id"] and any(b["node_id"] == told["controller_id"] for b in told["brokers"])
+    response = admin.describe_cluster()
+    equal(len(BROKERS), len(response["brokers"]))
+    assert response["cluster_id"] and any(b["node_id"] == response["controller_id"] for b in response["brokers"])
     t = topic("admin", 3)
     assert t in admin.list_topics()
     described = admin.describe_topics([t])[0]
     equal([0, 1, 2], sorted(p["partition"] for p in described["partitions"]))
-    refused(errors.TopicAlreadyExistsError, lambda: admin.create_topics([NewTopic(t, 3, COPIES)]))
+    assert_rejected(errors.TopicAlreadyExistsError, lambda: admin.create_topics([NewTopic(t, 3, REPLICAS)]))
     admin.delete_topics([t])
-    until("it is gone", lambda: t not in admin.list_topics())
-    refused(errors.UnknownTopicOrPartitionError, lambda: admin.delete_topics([t]))
-    refused(errors.InvalidReplicationFactorError, lambda: admin.create_topics([NewTopic(name("bad"), 1, 99)]))
-    refused(errors.InvalidTopicError, lambda: admin.create_topics([NewTopic("a/b", 1, COPIES)]))
-    refused(errors.InvalidConfigurationError, lambda: admin.create_topics([NewTopic(name("bad"), 1, COPIES, topic_configs={"retention.ms": "x"})]))
-    admin.create_topics([NewTopic(name("only"), 1, COPIES)], validate_only=True)
+    until("the topic is deleted", lambda: t not in admin.list_topics())
+    assert_rejected(errors.UnknownTopicOrPartitionError, lambda: admin.delete_topics([t]))
+    assert_rejected(errors.InvalidReplicationFactorError, lambda: admin.create_topics([NewTopic(name("bad"), 1, 99)]))
+    assert_rejected(errors.InvalidTopicError, lambda: admin.create_topics([NewTopic("a/b", 1, REPLICAS)]))
+    assert_rejected(errors.InvalidConfigurationError, lambda: admin.create_topics([NewTopic(name("bad"), 1, REPLICAS, topic_configs={"retention.ms": "x"})]))
+    admin.create_topics([NewTopic(name("only"), 1, REPLICAS)], validate_only=True)
 
 
-@check("admin: replicas named by the caller")
+@check("admin: a manual replica assignment")
 def _():
     t = name("assigned")
     admin.create_topics([NewTopic(t, -1, -1, replica_assignments={0: [1], 1: [1]})])
@@ -169,44 +169,44 @@ def _():
     t = topic("grow", 1)
     admin.create_partitions({t: NewPartitions(4)})
     until("four", lambda: len(admin.describe_topics([t])[0]["partitions"]) == 4)
-    refused(errors.InvalidPartitionsError, lambda: admin.create_partitions({t: NewPartitions(2)}))
+    assert_rejected(errors.InvalidPartitionsError, lambda: admin.create_partitions({t: NewPartitions(2)}))
 
 
-@check("admin: settings told and altered")
+@check("admin: describe and alter settings")
 def _():
     t = topic("configs", 1, retention_ms="1234567")
 
     def setting(key):
-        answer = admin.describe_configs([ConfigResource(ConfigResourceType.TOPIC, t)])
-        return next(c[1] for r in answer for c in r.resources[0][4] if c[0] == key)
+        responses = admin.describe_configs([ConfigResource(ConfigResourceType.TOPIC, t)])
+        return next(c[1] for r in responses for c in r.resources[0][4] if c[0] == key)
 
     until("retention.ms", lambda: setting("retention.ms") == "1234567")
     admin.alter_configs([ConfigResource(ConfigResourceType.TOPIC, t, configs={"max.message.bytes": "2000000"})])
     until("max.message.bytes", lambda: setting("max.message.bytes") == "2000000")
     until("retention.ms is the default", lambda: setting("retention.ms") == "604800000")
     node = str(admin.describe_cluster()["controller_id"])
-    answer = admin.describe_configs([ConfigResource(ConfigResourceType.BROKER, node)])
-    assert len([c for r in answer for c in r.resources[0][4]]) > 10
+    responses = admin.describe_configs([ConfigResource(ConfigResourceType.BROKER, node)])
+    assert len([c for r in responses for c in r.resources[0][4]]) > 10
 
 
-@check("admin: rules of access are refused without an authorizer")
+@check("admin: ACL requests are rejected without an authorizer")
 def _():
     rule = ACLFilter(None, "*", ACLOperation.ANY, ACLPermissionType.ANY, ResourcePattern(ResourceType.TOPIC, "x"))
-    refused(errors.SecurityDisabledError, lambda: admin.describe_acls(rule))
+    assert_rejected(errors.SecurityDisabledError, lambda: admin.describe_acls(rule))
     rule = ACL("User:a", "*", ACLOperation.READ, ACLPermissionType.ALLOW, ResourcePattern(ResourceType.TOPIC, "x"))
     equal(54, admin.create_acls([rule])["failed"][0][1].errno)
 
 
-@check("admin: groups listed, described, their offsets told, deleted")
+@check("admin: list, describe and delete groups, and fetch their offsets")
 def _():
     t, group = topic("groups", 2), name("group")
     send(t, values(10))
     m = Member(group, [t])
-    until("all is read", lambda: len(m.records) == 10)
+    until("all records are consumed", lambda: len(m.records) == 10)
     assert (group, "consumer") in admin.list_consumer_groups()
-    told = admin.describe_consumer_groups([group])[0]
-    equal(("Stable", "consumer", "range", 1), (told.state, told.protocol_type, told.protocol, len(told.members)))
-    equal(2, len(told.members[0].member_assignment.assignment[0][1]))
+    response = admin.describe_consumer_groups([group])[0]
+    equal(("Stable", "consumer", "range", 1), (response.state, response.protocol_type, response.protocol, len(response.members)))
+    equal(2, len(response.members[0].member_assignment.assignment[0][1]))
     equal(68, admin.delete_consumer_groups([group])[0][1].errno)
     m.leave()
     offsets = admin.list_consumer_group_offsets(group)
@@ -233,8 +233,8 @@ for codec in [None, "gzip", "snappy", "lz4", "zstd"]:
 @check("producer: keys, null values, headers, timestamps, offsets back")
 def _():
     t = topic("shapes", 3)
-    told = producer.send(t, None, key=b"k", headers=[("a", b"1"), ("a", b"2"), ("none", b"")], timestamp_ms=1700000000000, partition=2).get(10)
-    equal((2, 0, 1700000000000), (told.partition, told.offset, told.timestamp))
+    response = producer.send(t, None, key=b"k", headers=[("a", b"1"), ("a", b"2"), ("none", b"")], timestamp_ms=1700000000000, partition=2).get(10)
+    equal((2, 0, 1700000000000), (response.partition, response.offset, response.timestamp))
     c = consumer(t)
     r = read(c, 1)[0]
     equal((b"k", None, 1700000000000, [("a", b"1"), ("a", b"2"), ("none", b"")]), (r.key, r.value, r.timestamp, list(r.headers)))
@@ -252,16 +252,16 @@ for acks in [0, 1, "all"]:
         equal(values(20), contents(t, 20))
 
 
-@check("producer: too large a message is refused by the broker")
+@check("producer: an oversized record is rejected by the broker")
 def _():
     t = topic("large")
     p = KafkaProducer(bootstrap_servers=BROKERS, max_request_size=10_000_000)
-    refused(errors.MessageSizeTooLargeError, lambda: p.send(t, b"x" * 3_000_000).get(LONGEST_WAIT_S))
+    assert_rejected(errors.MessageSizeTooLargeError, lambda: p.send(t, b"x" * 3_000_000).get(LONGEST_WAIT_S))
     p.send(t, b"x" * 900_000).get(LONGEST_WAIT_S)
     p.close()
 
 
-@check("producer: a topic makes itself")
+@check("producer: a topic is auto-created")
 def _():
     t = name("self-made")
     send(t, ["one"])
@@ -289,7 +289,7 @@ def _():
     c.seek_to_end(tp)
     equal(11, c.position(tp))
     c.seek(tp, 4711)
-    equal(11, len(read(c, 11)))  # out of range: back to the earliest
+    equal(11, len(read(c, 11)))  # out of range: resets to the earliest offset
     equal(11, c.highwater(tp))
     c.close()
 
@@ -310,7 +310,7 @@ def _():
     c.close()
 
 
-@check("consumer: records larger than what it fetches at once")
+@check("consumer: records larger than the fetch size")
 def _():
     t = topic("small-fetch")
     for i in range(5):
@@ -320,7 +320,7 @@ def _():
     c.close()
 
 
-@check("consumer: an unknown topic is waited for, a pattern finds new topics")
+@check("consumer: waits for an unknown topic, and a pattern matches new topics")
 def _():
     prefix = name("pattern")
     c = consumer(group_id=name("pattern"), metadata_max_age_ms=500)
@@ -328,14 +328,14 @@ def _():
     c.poll(timeout_ms=500)
     for letter in "ab":
         t = f"{prefix}-{letter}"
-        admin.create_topics([NewTopic(t, 2, COPIES)])
+        admin.create_topics([NewTopic(t, 2, REPLICAS)])
         send(t, values(10, letter))
     found = texts(read(c, 20))
     equal(sorted(values(10, "a") + values(10, "b")), sorted(found))
     c.close()
 
 
-@check("consumer: a topic that is not there")
+@check("consumer: a nonexistent topic")
 def _():
     c = consumer(allow_auto_create_topics=False) if "allow_auto_create_topics" in KafkaConsumer.DEFAULT_CONFIG else consumer()
     equal(None, c.partitions_for_topic(name("nowhere")))
@@ -343,7 +343,7 @@ def _():
 
 
 # --- groups
-@check("group: commits by hand with metadata")
+@check("group: manual commits with metadata")
 def _():
     t, group = topic("commit"), name("commit")
     tp = TopicPartition(t, 0)
@@ -354,7 +354,7 @@ def _():
     c.commit({tp: OffsetAndMetadata(4, "four")})
     equal((4, "four"), tuple(c.committed(tp, metadata=True))[:2])
     c.commit_async().add_errback(lambda e: None)
-    until("the asynchronous one", lambda: c.poll(timeout_ms=50) is not None and c.committed(tp) == 10)
+    until("the asynchronous commit", lambda: c.poll(timeout_ms=50) is not None and c.committed(tp) == 10)
     c.commit({tp: OffsetAndMetadata(6, "")})
     c.close()
     c = consumer(t, group_id=group)
@@ -362,22 +362,22 @@ def _():
     c.close()
 
 
-# Its sticky assignor does not encode its own metadata in this release.
+# The sticky assignor of this release fails to encode its own metadata.
 for strategy in [RangePartitionAssignor, RoundRobinPartitionAssignor]:
 
-    @check(f"group: three members with {strategy.name} come and go, everything is read")
+    @check(f"group: three members with {strategy.name} join and leave, and all records are consumed")
     def _():
         t, group = topic(f"group-{strategy.name}", 6), name(f"group-{strategy.name}")
         members = []
         for count in [1, 2, 3]:
             members.append(Member(group, [t], partition_assignment_strategy=[strategy]))
-            until(f"{count} share", lambda: all(len(m.assigned) == 6 // count for m in members))
+            until(f"{count} members share the partitions", lambda: all(len(m.assigned) == 6 // count for m in members))
         equal(6, len(set().union(*(m.assigned for m in members))))
         send(t, values(300))
-        until("all is read", lambda: sum(len(m.records) for m in members) >= 300)
+        until("all records are consumed", lambda: sum(len(m.records) for m in members) >= 300)
         equal(sorted(values(300)), sorted(texts(r for m in members for r in m.records)))
         members.pop(1).leave()
-        until("two share", lambda: all(len(m.assigned) == 3 for m in members))
+        until("two members share the partitions", lambda: all(len(m.assigned) == 3 for m in members))
         for m in members:
             m.leave()
         c = consumer(t, group_id=group)
@@ -385,17 +385,17 @@ for strategy in [RangePartitionAssignor, RoundRobinPartitionAssignor]:
         c.close()
 
 
-@check("group: who does not poll loses its partitions, and heartbeats alone keep a member")
+@check("group: a member that does not poll loses its partitions, and heartbeats alone keep a member")
 def _():
     t, group = topic("idle", 2), name("idle")
     settings = dict(max_poll_interval_ms=15000, session_timeout_ms=6000)
     quiet = consumer(t, group_id=group, **settings)
     other = Member(group, [t], **settings)
-    until("one each", lambda: quiet.poll(timeout_ms=100) is not None and len(quiet.assignment()) == 1 and len(other.assigned) == 1)
-    time.sleep(8)  # longer than the session, shorter than the interval between polls
+    until("one partition each", lambda: quiet.poll(timeout_ms=100) is not None and len(quiet.assignment()) == 1 and len(other.assigned) == 1)
+    time.sleep(8)  # longer than the session timeout, shorter than the maximum poll interval
     equal(1, len(other.assigned))
-    until("the other has both", lambda: len(other.assigned) == 2)
-    until("one each again", lambda: quiet.poll(timeout_ms=100) is not None and len(quiet.assignment()) == 1 and len(other.assigned) == 1)
+    until("the other member has both partitions", lambda: len(other.assigned) == 2)
+    until("one partition each again", lambda: quiet.poll(timeout_ms=100) is not None and len(quiet.assignment()) == 1 and len(other.assigned) == 1)
     quiet.close()
     other.leave()
 
@@ -409,7 +409,7 @@ def _():
 
 
 def old_version(version):
-    """A client that is told the broker's version speaks the requests of that version."""
+    """Checks a client that is configured to use the requests of the given broker version."""
     t, group = topic("old-" + ".".join(map(str, version))), name("old")
     p = KafkaProducer(bootstrap_servers=BROKERS, api_version=version)
     send(t, values(5), by=p)
@@ -421,31 +421,31 @@ def old_version(version):
     equal(values(5), found)
 
 
-# Apache Kafka 4 took the requests of brokers before 2.1 away, record formats of before 0.11 among them; this client's
-# requests for 0.11 and later are all still there.
+# Apache Kafka 4 removed request versions older than 2.1, including record formats older than 0.11. All requests that
+# this client uses for 0.11 and later are still supported.
 for version in [(0, 11, 0), (1, 0, 0), (1, 1, 0), (2, 0, 0), (2, 1, 0), (2, 3, 0), (2, 5, 0)]:
 
-    @check("as for a broker of version " + ".".join(map(str, version)))
+    @check("configured for broker version " + ".".join(map(str, version)))
     def _():
         old_version(version)
 
 
 for version in [(0, 10, 2), (0, 10, 0), (0, 9)]:
 
-    @check("as for a broker of version " + ".".join(map(str, version)) + ": refused, and nobody is harmed")
+    @check("configured for broker version " + ".".join(map(str, version)) + ": rejected without affecting other clients")
     def _():
         t = topic("too-old")
         p = KafkaProducer(bootstrap_servers=BROKERS, api_version=version, request_timeout_ms=3000, retries=0, max_block_ms=5000)
-        refused(Exception, lambda: p.send(t, b"x").get(10))
+        assert_rejected(Exception, lambda: p.send(t, b"x").get(10))
         p.close(timeout=5)
         send(t, ["alive"])
         equal(["alive"], contents(t, 1))
 
 
-# --- brokers die
+# --- broker failures
 if CLUSTER:
 
-    @check("a leader is killed under producer and group: nothing lost, in order")
+    @check("a leader is killed while a producer and a group are active: no records are lost, in order")
     def _():
         t, group = topic("killed", 3), name("killed")
         m = Member(group, [t])
@@ -463,7 +463,7 @@ if CLUSTER:
             sent += now
             time.sleep(0.03)
         p.close()
-        until("all is read", lambda: len(set(texts(m.records))) >= len(sent))
+        until("all records are consumed", lambda: len(set(texts(m.records))) >= len(sent))
         m.leave()
         equal(set(sent), set(texts(m.records)))
 

@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client's process: it writes to one topic, and reads that and another one in a group, until its
- * input ends.
+ * A client process that produces to one topic and consumes it and a second topic in a group, until
+ * its standard input is closed.
  */
 final class Client implements AutoCloseable {
   private static final int STOP_SECONDS = 20;
 
   private final Process process;
 
-  Client(List<String> command, Map<String, String> environment, File log, Ledger ledger)
+  Client(List<String> command, Map<String, String> environment, File log, RecordTracker ledger)
       throws IOException {
     var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log));
     builder.environment().putAll(environment);
@@ -27,17 +27,17 @@ final class Client implements AutoCloseable {
     Thread.ofVirtual().start(() -> listen(ledger, log));
   }
 
-  private void listen(Ledger ledger, File log) {
+  private void listen(RecordTracker ledger, File log) {
     try (var lines =
             new BufferedReader(
                 new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        var said = new PrintWriter(new FileWriter(log, StandardCharsets.UTF_8, true), true)) {
+        var logWriter = new PrintWriter(new FileWriter(log, StandardCharsets.UTF_8, true), true)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        said.println(LocalTime.now() + " " + line);
+        logWriter.println(LocalTime.now() + " " + line);
         ledger.take(line);
       }
     } catch (IOException e) {
-      ledger.take("its output ended: " + e);
+      ledger.take("failed to read the client's output: " + e);
     }
   }
 

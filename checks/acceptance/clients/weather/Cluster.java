@@ -8,7 +8,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Three broker processes, and who of them leads what. */
+/** Three broker processes, with lookups for leaders and coordinators. */
 final class Cluster implements AutoCloseable {
   static final int NODES = 3;
 
@@ -20,17 +20,17 @@ final class Cluster implements AutoCloseable {
   private final Admin admin;
 
   /**
-   * The brokers listen on {@code firstPort} and their number, and tell {@code firstToldPort} and
-   * their number.
+   * Starts the brokers. Broker n listens on {@code firstPort} + n and advertises {@code
+   * firstAdvertisedPort} + n.
    */
-  Cluster(int firstPort, int firstToldPort) throws IOException, InterruptedException {
+  Cluster(int firstPort, int firstAdvertisedPort) throws IOException, InterruptedException {
     run(
         script,
         "start",
         "" + (firstPort + 1),
         "" + NODES,
         "--advertise",
-        "127.0.0.1:" + firstToldPort / 10 + "{node}",
+        "127.0.0.1:" + firstAdvertisedPort / 10 + "{node}",
         "-c",
         "auto.create.topics.enable=false");
     direct =
@@ -47,7 +47,7 @@ final class Cluster implements AutoCloseable {
             .start()
             .waitFor();
     if (status != 0) {
-      throw new IOException(String.join(" ", command) + " ended with " + status);
+      throw new IOException(String.join(" ", command) + " exited with status " + status);
     }
   }
 
@@ -94,7 +94,7 @@ final class Cluster implements AutoCloseable {
     run(script, "restart", "" + node);
   }
 
-  /** Leaders and coordinators leave this broker. */
+  /** Moves all leaders and coordinators off the broker. */
   void drain(int node) throws IOException, InterruptedException {
     run(dure, "broker", "drain", "" + node, "-b", direct);
   }

@@ -1,6 +1,6 @@
 import java.nio.ByteBuffer;
 
-/** Finds the requests in what a client sends on one connection. One thread. */
+/** Finds request boundaries in the bytes that a client sends on one connection. Not thread-safe. */
 final class FrameCounter {
   /** Length and API key. */
   private static final int KNOWN_BYTES = 4 + 2;

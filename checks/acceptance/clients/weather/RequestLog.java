@@ -5,21 +5,26 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** When a client asked a broker for what, and when it found none. Any thread. */
+/**
+ * The times and types of a client's requests, and the times of its refused connections.
+ * Thread-safe.
+ */
 final class RequestLog {
-  /** Takes nothing. */
+  /** A placeholder for connections that are not recorded. */
   static final RequestLog NONE = new RequestLog();
 
-  /** In the place of an API key: a connection that was refused. */
+  /** Used in place of an API key for a refused connection. */
   private static final short REFUSED = -1;
 
   private record Request(long atMs, short apiKey) {}
 
   /**
-   * @param mean requests a second
-   * @param busiest requests in the busiest second
-   * @param refused connections a second that led nowhere
-   * @param kinds how many of each in that second, the most frequent first
+   * The request rate in an interval.
+   *
+   * @param mean the requests per second
+   * @param busiest the number of requests in the busiest second
+   * @param refused the refused connections per second
+   * @param kinds the count of each request type in the busiest second, most frequent first
    */
   record Rate(double mean, int busiest, double refused, String kinds) {}
 

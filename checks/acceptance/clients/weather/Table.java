@@ -1,15 +1,15 @@
 import java.util.List;
 
-/** What is printed for people: a line per client and step. */
+/** Prints the results, one line per client and step. */
 final class Table {
   private static final String ROW = "%-4s  %-14s %-24s %9s %9s %7s %8s %8s %5s %6s %6s%n";
 
   private static final String LEGEND =
       """
-      no acks, no reads: the longest time without an acknowledgement, or a record read, in a partition
-      req/s, busiest: requests a second, in all of the step and in its busiest second
-      refused: connections a second that led nowhere
-      twice: in the log twice, or read again after a commit; again: read again before one
+      no acks, no reads: the longest time without an acknowledgement or a consumed record in a partition
+      req/s, busiest: requests per second, over the whole step and in its busiest second
+      refused: refused connections per second
+      twice: duplicated in the log, or redelivered after a commit; again: redelivered before a commit
       """;
 
   private Table() {}
@@ -35,7 +35,7 @@ final class Table {
       String verdict,
       String client,
       String step,
-      Ledger.Figures figures,
+      RecordTracker.Figures figures,
       RequestLog.Rate rate,
       long lost) {
     System.out.printf(

@@ -1,4 +1,4 @@
-// kafkajs in rough weather (see Ledger.java for what it says).
+// The kafkajs client for the fault injection test. See RecordTracker.java for the output format.
 import { createRequire } from 'node:module';
 
 const { Kafka, logLevel } = createRequire(`${process.env.CACHE}/kafkajs/package.json`)('kafkajs');
@@ -16,7 +16,8 @@ let ended = false;
 /** @type {Map<string, { topic: string, partition: number, offset: string }>} */
 const read = new Map();
 
-/** A partition at a time: kafkajs can drop records of a batch for several when one of them moves. */
+/** Send to one partition at a time, because kafkajs can drop records of a multi-partition batch when a leader
+ * moves. */
 async function write(/** @type {import('kafkajs').Producer} */ producer, /** @type {number} */ partition) {
   for (let number = 0; !ended; number++) {
     const value = `${partition}-${number}`;
@@ -33,7 +34,7 @@ async function write(/** @type {import('kafkajs').Producer} */ producer, /** @ty
 const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 });
 const consumer = kafka.consumer({ groupId: GROUP });
 consumer.on(consumer.events.CRASH, ({ payload }) => say(`the consumer crashed: ${payload.error}, restarts: ${payload.restart}`));
-// That commitOffsets() returns does not tell it: of a consumer that restarts it does without having committed.
+// Use the event, because commitOffsets() returns without committing while the consumer restarts.
 consumer.on(consumer.events.COMMIT_OFFSETS, ({ payload }) => {
   for (const { topic, partitions } of payload.topics)
     for (const { partition, offset } of partitions) say(`committed ${topic} ${partition} ${offset}`);

@@ -1,4 +1,4 @@
-// librdkafka in rough weather (see Ledger.java for what it says).
+// The librdkafka client for the fault injection test. See RecordTracker.java for the output format.
 #include <errno.h>
 #include <poll.h>
 #include <pthread.h>
@@ -86,15 +86,15 @@ static void commit(rd_kafka_t *consumer) {
   rd_kafka_topic_partition_list_t *positions;
   rd_kafka_assignment(consumer, &positions);
   rd_kafka_position(consumer, positions);
-  // Nothing read of a partition since it was assigned: nothing to commit.
+  // Skip partitions from which nothing has been consumed since their assignment.
   for (int i = positions->cnt - 1; i >= 0; i--)
     if (positions->elems[i].offset < 0) rd_kafka_topic_partition_list_del_by_idx(positions, i);
   if (positions->cnt > 0) {
     rd_kafka_resp_err_t error = rd_kafka_commit(consumer, positions, 0);
     if (error) say("not committed: %s", rd_kafka_err2str(error));
-    // A partition that is gone keeps none of the others from being committed.
-    bool told = !error || error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
-    for (int i = 0; i < positions->cnt && told; i++) {
+    // A deleted partition does not prevent the others from being committed.
+    bool completed = !error || error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+    for (int i = 0; i < positions->cnt && completed; i++) {
       rd_kafka_topic_partition_t *each = &positions->elems[i];
       if (!each->err) say("committed %s %d %ld", each->topic, each->partition, (long)each->offset);
     }
@@ -118,7 +118,7 @@ static void *read_records(void *unused) {
     rd_kafka_message_t *message = rd_kafka_consumer_poll(consumer, 100);
     if (message != NULL) {
       if (message->err)
-        say("told: %s", rd_kafka_message_errstr(message));
+        say("completed: %s", rd_kafka_message_errstr(message));
       else
         say("read %s %d %ld %.*s", rd_kafka_topic_name(message->rkt), message->partition, (long)message->offset,
             (int)message->len, (char *)message->payload);

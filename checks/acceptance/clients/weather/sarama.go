@@ -1,4 +1,4 @@
-// Sarama in rough weather (see Ledger.java for what it says).
+// The Sarama client for the fault injection test. See RecordTracker.java for the output format.
 package main
 
 import (
@@ -41,7 +41,7 @@ func settings(clientID string) *sarama.Config {
 	return config
 }
 
-// must ends the process: what it is told here no time would mend.
+// must exits the process on an error. It is used for errors that a retry cannot fix.
 func must[T any](made T, err error) T {
 	if err != nil {
 		say("it ended: %v", err)
@@ -57,20 +57,20 @@ func write(ended context.Context) {
 	config.Net.MaxOpenRequests = 1
 	config.Producer.Partitioner = sarama.NewManualPartitioner
 	config.Producer.Return.Successes = true
-	// By default it gives a record up after three attempts within 300 ms: no leader changes that fast.
+	// By default Sarama gives up after three attempts within 300 ms, which is shorter than a leader change.
 	config.Producer.Retry.Max = 1000
 	config.Producer.Retry.BackoffFunc = sarama.NewExponentialBackoff(100*time.Millisecond, time.Second)
 	producer := must(sarama.NewAsyncProducer(bootstrap, config))
-	var answers sync.WaitGroup
-	answers.Add(2)
+	var results sync.WaitGroup
+	results.Add(2)
 	go func() {
-		defer answers.Done()
+		defer results.Done()
 		for message := range producer.Successes() {
 			say("acked %s", message.Metadata)
 		}
 	}()
 	go func() {
-		defer answers.Done()
+		defer results.Done()
 		for failed := range producer.Errors() {
 			say("not written: %s %v", failed.Msg.Metadata, failed.Err)
 		}
@@ -84,10 +84,10 @@ func write(ended context.Context) {
 		time.Sleep(writeEvery)
 	}
 	producer.AsyncClose()
-	answers.Wait()
+	results.Wait()
 }
 
-// A reader commits what it has read, and asks the coordinator what that was: Commit() does not tell.
+// A reader commits its offsets and fetches them from the coordinator, because Commit() does not report the result.
 type reader struct {
 	observer sarama.Client
 	admin    sarama.ClusterAdmin
@@ -146,26 +146,26 @@ func read(ended context.Context) {
 	config.Consumer.Offsets.AutoCommit.Enable = false
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest
 	config.Consumer.Return.Errors = true
-	// Under a name of its own its requests are not counted, and its connections not broken.
+	// Use a different client ID, so that its requests are not counted and its connections are not disrupted.
 	observer := must(sarama.NewClient(bootstrap, settings("observer")))
 	handler := reader{observer, must(sarama.NewClusterAdminFromClient(observer))}
 	members := must(sarama.NewConsumerGroup(bootstrap, group, config))
-	var told sync.WaitGroup
-	told.Add(1)
+	var errorReader sync.WaitGroup
+	errorReader.Add(1)
 	go func() {
-		defer told.Done()
+		defer errorReader.Done()
 		for err := range members.Errors() {
-			say("told: %v", err)
+			say("error: %v", err)
 		}
 	}()
 	for ended.Err() == nil {
 		if err := members.Consume(ended, []string{topic, doomed}, handler); err != nil {
-			say("to join again: %v", err)
+			say("rejoining: %v", err)
 			time.Sleep(time.Second)
 		}
 	}
 	_ = members.Close()
-	told.Wait()
+	errorReader.Wait()
 	_ = handler.admin.Close()
 }
 

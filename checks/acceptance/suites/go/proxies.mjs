@@ -1,4 +1,5 @@
-// The part of Toxiproxy's interface that Sarama's tests use: proxies that are switched off and on, delay what comes back, or reset who is connected.
+// Implements the subset of the Toxiproxy API that Sarama's tests use: disabling and enabling proxies, delaying
+// responses, and resetting connections.
 //   node proxies.mjs API-PORT NAME=LISTEN-PORT:TARGET-PORT…      all on 127.0.0.1
 import http from 'node:http'
 import net from 'node:net'
@@ -52,11 +53,11 @@ class Proxy {
       })
     }
     client.pipe(broker)
-    // Each piece waits for its own time, so they arrive in order.
+    // Each chunk is delayed separately, which preserves the order.
     broker.on('data', (piece) => {
       const delay = this.toxics.find((toxic) => toxic.type === 'latency')?.attributes.latency ?? 0
       if (this.toxics.some((toxic) => toxic.type === 'reset_peer')) client.resetAndDestroy()
-      else if (delay > 0) setTimeout(() => client.write(piece), delay + 1) // timers may come a little early
+      else if (delay > 0) setTimeout(() => client.write(piece), delay + 1) // timers may fire slightly early
       else if (!client.write(piece)) {
         broker.pause()
         client.once('drain', () => broker.resume())
@@ -75,7 +76,7 @@ for (const each of wanted) {
   await proxy.enable(true)
 }
 
-async function answer(method, path, body) {
+async function handle(method, path, body) {
   const [, kind, name, toxics] = path.split('/')
   if (method === 'POST' && kind === 'reset') {
     for (const proxy of proxies.values()) {
@@ -98,7 +99,7 @@ http
   .createServer(async (request, response) => {
     let text = ''
     for await (const piece of request) text += piece
-    const [status, body] = await answer(request.method, request.url, text ? JSON.parse(text) : {})
+    const [status, body] = await handle(request.method, request.url, text ? JSON.parse(text) : {})
     response.writeHead(status, { 'content-type': 'application/json' })
     response.end(body && JSON.stringify(body))
   })

@@ -2,26 +2,26 @@ package org.apache.kafka.common.test;
 
 import java.util.Map;
 
-/** The listeners of the brokers of a test, and which users its clients are there. */
+/** The listeners of a test's brokers, and the principals that its clients have on them. */
 public interface BrokerListeners {
-  /** One listener without logins. */
+  /** A single listener without authentication. */
   BrokerListeners OPEN = new BrokerListeners() {};
 
-  /** Further settings of the broker that listens at this port. */
+  /** Returns additional settings for the broker that listens on the given port. */
   default Map<String, String> settings(int port) {
     return Map.of();
   }
 
-  /** What an Admin client needs to do everything, besides an address. */
+  /** Returns the settings of a superuser Admin client, excluding the address. */
   default Map<String, Object> administrator() {
     return Map.of();
   }
 
   /**
-   * Returns the port that clients are told.
+   * Returns the port that is advertised to clients.
    *
-   * @param port at which the broker listens
-   * @param listener its name; empty for the one by which everything is allowed
+   * @param port the port on which the broker listens
+   * @param listener the listener name; empty for the superuser listener
    */
   default int port(int port, String listener) {
     return port;

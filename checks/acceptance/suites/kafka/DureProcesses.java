@@ -29,10 +29,10 @@ import org.apache.kafka.server.common.Feature;
 import org.mockito.Mockito;
 import scala.Option;
 
-/** What Apache Kafka's own tests take for a cluster of Kafka's: processes of {@code dure start}. */
+/** The {@code dure start} processes that stand in for a Kafka cluster in Apache Kafka's tests. */
 public final class DureProcesses {
-  /** How a test that looks into a broker's memory is told apart. */
-  public static final String INSIDE = "looks into a broker's memory: ";
+  /** The message prefix that identifies a test that accesses broker internals. */
+  public static final String INTERNAL_ACCESS = "accesses broker internals: ";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Path DURE = Path.of(System.getProperty("dure"));
@@ -40,14 +40,17 @@ public final class DureProcesses {
   private static final Set<String> SETTINGS =
       Set.of(System.getProperty("dure.settings").split(","));
 
-  /** Kafka's defaults where ours are others, and where tests compare what they are told. */
+  /** Kafka's defaults, for settings that tests check and whose default differs in Dure. */
   private static final Map<String, String> DEFAULTS =
       Stream.of(System.getProperty("dure.defaults").split(" "))
           .map(setting -> setting.split("="))
           .collect(Collectors.toMap(setting -> setting[0], setting -> setting[1]));
 
-  /** Given below, as a test's are those of a Kafka in its own process. */
-  private static final Set<String> PLACES =
+  /**
+   * The settings that this class supplies itself, because a test's values are meant for an
+   * in-process Kafka.
+   */
+  private static final Set<String> MANAGED_SETTINGS =
       Set.of("node.id", "listeners", "advertised.listeners", "log.dirs");
 
   private static final Set<Feature> LOWERED =
@@ -59,11 +62,11 @@ public final class DureProcesses {
   private final BrokerListeners listeners;
   private final Map<Integer, Integer> ports = new TreeMap<>();
   private final Map<Integer, BrokerProcess> processes = new TreeMap<>();
-  private Path folder = WORK;
+  private Path directory = WORK;
   private boolean started;
   private boolean stopped;
 
-  /** Brokers from 0 on. */
+  /** Creates brokers with IDs starting at 0. */
   public DureProcesses(
       int brokers,
       Map<String, String> settings,
@@ -76,7 +79,7 @@ public final class DureProcesses {
         listeners);
   }
 
-  /** Settings that Dure does not have are left out. */
+  /** Creates the brokers, omitting settings that Dure does not have. */
   public DureProcesses(
       Set<Integer> ids,
       Map<String, String> settings,
@@ -86,7 +89,7 @@ public final class DureProcesses {
     this.settings = settings;
     this.ownSettings = ownSettings;
     this.listeners = listeners;
-    // Those of a test that was interrupted, or never began, end with this program.
+    // Stop the brokers of an interrupted or unstarted test when this JVM exits.
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
   }
 
@@ -96,7 +99,7 @@ public final class DureProcesses {
     }
     started = true;
     try {
-      folder = Files.createTempDirectory(WORK, "cluster");
+      directory = Files.createTempDirectory(WORK, "cluster");
       for (int node : ids()) {
         ports.put(node, FreePorts.next());
       }
@@ -110,7 +113,9 @@ public final class DureProcesses {
     }
   }
 
-  /** A new cluster begins with the highest level of each feature; a test may want a lower one. */
+  /**
+   * Lowers feature levels for a test. A new cluster starts with the highest level of each feature.
+   */
   public void lower(Map<Feature, Short> levels) {
     Map<String, FeatureUpdate> updates =
         levels.entrySet().stream()
@@ -136,14 +141,14 @@ public final class DureProcesses {
     known.putAll(settings);
     known.putAll(ownSettings.getOrDefault(node, Map.of()));
     known.keySet().retainAll(SETTINGS);
-    known.keySet().removeAll(PLACES);
+    known.keySet().removeAll(MANAGED_SETTINGS);
     known.putAll(listeners.settings(ports.get(node)));
     BrokerCommand command =
-        BrokerCommand.of(DURE, address(node), folder.resolve("node-" + node))
+        BrokerCommand.of(DURE, address(node), directory.resolve("node-" + node))
             .withNodeId(node)
             .withFounders(ids.stream().map(id -> id + "@" + address(id)).toList())
             .withSettings(known);
-    processes.put(node, BrokerProcess.start(command, folder.resolve("log-" + node)));
+    processes.put(node, BrokerProcess.start(command, directory.resolve("log-" + node)));
   }
 
   private String address(int node) {
@@ -158,14 +163,14 @@ public final class DureProcesses {
     processes.values().forEach(BrokerProcess::kill);
     try {
       if (started) {
-        Utils.delete(folder.toFile());
+        Utils.delete(directory.toFile());
       }
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  /** Without handing over first where the test's settings say so. */
+  /** Stops the broker, or kills it if the test disables controlled shutdown. */
   public void stop(int node) {
     if ("false".equals(settings.get("controlled.shutdown.enable"))) {
       kill(node);
@@ -176,16 +181,16 @@ public final class DureProcesses {
     }
   }
 
-  /** Without warning; returns nothing, as what it stands for. */
+  /** Kills the broker. Returns null, since it replaces a void method of a mock. */
   public Object kill(int node) {
     processes.get(node).kill();
     return null;
   }
 
-  public void startAgain(int node) {
+  public void restart(int node) {
     launch(node);
     List<Integer> alive = ids.stream().filter(this::isAlive).toList();
-    if (2 * alive.size() > ids.size()) { // else none of them can be ready
+    if (2 * alive.size() > ids.size()) { // without a majority no broker can become ready
       alive.forEach(each -> processes.get(each).awaitReady(TIMEOUT));
     }
   }
@@ -194,7 +199,7 @@ public final class DureProcesses {
     return processes.get(node).isAlive();
   }
 
-  /** What a test takes for one of its brokers; in it, {@code instead} may answer otherwise. */
+  /** Returns a mock of the broker. {@code instead} overrides methods by name. */
   public BrokerServer broker(int node, Map<String, Supplier<Object>> instead) {
     return Mockito.mock(
         BrokerServer.class,
@@ -205,39 +210,39 @@ public final class DureProcesses {
               if (method.equals("boundPort")) {
                 return port(node, called.getArgument(0));
               }
-              return instead.containsKey(method) ? instead.get(method).get() : ask(node, method);
+              return instead.containsKey(method) ? instead.get(method).get() : call(node, method);
             }));
   }
 
-  /** What can be done to a broker from outside, by the name of the method that a test calls. */
-  public Object ask(int node, String method) {
+  /** Implements a broker method that a test calls, using only external operations. */
+  public Object call(int node, String method) {
     return switch (method) {
       case "shutdown" -> {
         stop(node);
         yield null;
       }
       case "startup" -> {
-        startAgain(node);
+        restart(node);
         yield null;
       }
       case "awaitShutdown" -> null;
       case "isShutdown" -> !isAlive(node);
       case "brokerState" -> isAlive(node) ? BrokerState.RUNNING : BrokerState.SHUTTING_DOWN;
       case "clusterId" -> clusterId();
-      case "socketServer" -> SeenFromOutside.listeningOn(listener -> port(node, listener));
-      case "logManager" -> new SeenLogs(node, clientAddress(node)).manager();
-      case "replicaManager" -> new SeenLogs(node, clientAddress(node)).replicas();
-      case "metadataCache" -> SeenFromOutside.metadataOf(clientAddress(node));
+      case "socketServer" -> BrokerMocks.listeningOn(listener -> port(node, listener));
+      case "logManager" -> new LogMocks(node, clientAddress(node)).manager();
+      case "replicaManager" -> new LogMocks(node, clientAddress(node)).replicas();
+      case "metadataCache" -> BrokerMocks.metadataOf(clientAddress(node));
       case "authorizerPlugin" ->
           Option.apply(
               Plugin.wrapInstance(
-                  new SeenAccessLists(administrator()), null, "authorizer.class.name"));
-      case "groupCoordinator" -> SeenFromOutside.groupCoordinator();
-      case "lifecycleManager" -> SeenFromOutside.registered();
-      case "config" -> SeenFromOutside.config(node, address(node), settings);
+                  new AdminAuthorizer(administrator()), null, "authorizer.class.name"));
+      case "groupCoordinator" -> BrokerMocks.groupCoordinator();
+      case "lifecycleManager" -> BrokerMocks.registered();
+      case "config" -> BrokerMocks.config(node, address(node), settings);
       case "hashCode" -> node;
       case "toString" -> "broker " + node;
-      default -> throw new UnsupportedOperationException(INSIDE + method);
+      default -> throw new UnsupportedOperationException(INTERNAL_ACCESS + method);
     };
   }
 
@@ -253,7 +258,7 @@ public final class DureProcesses {
     return ids;
   }
 
-  /** The ports that clients are told. */
+  /** Returns the advertised ports. */
   public List<Integer> ports() {
     return ports.values().stream().map(port -> listeners.port(port, "")).toList();
   }
@@ -270,7 +275,7 @@ public final class DureProcesses {
     return "localhost:" + listeners.port(ports.get(node), "");
   }
 
-  /** Settings of an Admin client that may do everything. */
+  /** Returns the settings of a superuser Admin client. */
   public Map<String, Object> administrator() {
     Map<String, Object> client = new TreeMap<>(listeners.administrator());
     client.put("bootstrap.servers", bootstrap());

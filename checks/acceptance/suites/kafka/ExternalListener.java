@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The listener for clients, with the TLS or the logins that the settings of a test give to it. */
+/** The client listener, with the TLS or SASL configuration from a test's settings. */
 public final class ExternalListener implements BrokerListeners {
   private static final String NAME = "EXTERNAL";
   private static final String PROTOCOLS = "listener.security.protocol.map";
@@ -17,7 +17,7 @@ public final class ExternalListener implements BrokerListeners {
     this.protocol = protocol;
   }
 
-  /** Open when the settings say nothing of its protocol. */
+  /** Returns the configured listener, or an open one if the settings specify no protocol. */
   public static BrokerListeners of(Map<String, String> settings) {
     return Arrays.stream(settings.getOrDefault(PROTOCOLS, "").split(","))
         .filter(each -> each.startsWith(NAME + ":"))
@@ -33,12 +33,11 @@ public final class ExternalListener implements BrokerListeners {
     own.put("listeners", NAME + "://localhost:" + port);
     own.put(PROTOCOLS, NAME + ":" + protocol);
     own.put("inter.broker.listener.name", NAME);
-    settings.forEach(
-        (key, value) -> {
-          if (key.startsWith("listener.name.external.")) {
-            own.put(key, value);
-          }
-        });
+    settings.forEach((key, value) -> {
+      if (key.startsWith("listener.name.external.")) {
+        own.put(key, value);
+      }
+    });
     return own;
   }
 
@@ -46,15 +45,14 @@ public final class ExternalListener implements BrokerListeners {
   public Map<String, Object> administrator() {
     Map<String, Object> client = new TreeMap<>();
     client.put("security.protocol", protocol);
-    settings.forEach(
-        (key, value) -> {
-          if (key.startsWith("ssl.truststore.")) {
-            client.put(key, value);
-          } else if (key.equals("listener.name.external.plain.sasl.jaas.config")) {
-            client.put("sasl.mechanism", "PLAIN");
-            client.put("sasl.jaas.config", value);
-          }
-        });
+    settings.forEach((key, value) -> {
+      if (key.startsWith("ssl.truststore.")) {
+        client.put(key, value);
+      } else if (key.equals("listener.name.external.plain.sasl.jaas.config")) {
+        client.put("sasl.mechanism", "PLAIN");
+        client.put("sasl.jaas.config", value);
+      }
+    });
     return client;
   }
 }

@@ -36,8 +36,8 @@ import scala.collection.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * What the older of Apache Kafka's tests, those of its harness in Scala, take for their brokers: processes of
- * {@code dure start}, all begun with the first one that a test wants.
+ * Replaces the brokers of Apache Kafka's older Scala test harness with {@code dure start}
+ * processes. All brokers start when a test creates the first one.
  */
 public final class HarnessBrokers {
   private static final String HARNESS = "kafka.server.QuorumTestHarness";
@@ -47,24 +47,24 @@ public final class HarnessBrokers {
 
   private HarnessBrokers() {}
 
-  /** Writes the harness anew; the argument is the folder that classes go to. */
+  /** Rewrites the harness classes. The argument is the output directory. */
   public static void main(String[] args) throws IOException {
     File classes = new File(args[0]);
-    anew(HARNESS)
+    redefine(HARNESS)
         .method(namedOneOf("createBroker", "controllerServer", "controllerServers"))
         .intercept(MethodDelegation.to(HarnessBrokers.class))
         .method(namedOneOf("newKRaftQuorum", "shutdownKRaftController"))
         .intercept(StubMethod.INSTANCE)
         .make()
         .saveIn(classes);
-    anew("kafka.integration.KafkaServerTestHarness")
+    redefine("kafka.integration.KafkaServerTestHarness")
         .method(namedOneOf("getTopicIds", "getTopicNames"))
         .intercept(MethodDelegation.to(HarnessBrokers.class))
         .method(named("ensureConsistentKRaftMetadata"))
         .intercept(StubMethod.INSTANCE)
         .make()
         .saveIn(classes);
-    anew("kafka.utils.TestUtils$")
+    redefine("kafka.utils.TestUtils$")
         .method(namedOneOf("ensureConsistentKRaftMetadata", "waitUntilBrokerMetadataIsPropagated"))
         .intercept(StubMethod.INSTANCE)
         .method(namedOneOf("awaitLeaderChange", "waitUntilLeaderIsKnown"))
@@ -73,7 +73,7 @@ public final class HarnessBrokers {
         .saveIn(classes);
   }
 
-  private static DynamicType.Builder<?> anew(String type) {
+  private static DynamicType.Builder<?> redefine(String type) {
     return new ByteBuddy()
         .redefine(
             TypePool.Default.ofSystemLoader().describe(type).resolve(),
@@ -90,10 +90,13 @@ public final class HarnessBrokers {
         Map.of(
             "config", () -> config,
             "shutdown", () -> dure.kill(node),
-            "startup", () -> dure.isAlive(node) ? null : dure.ask(node, "startup")));
+            "startup", () -> dure.isAlive(node) ? null : dure.call(node, "startup")));
   }
 
-  /** Every broker takes what is meant for the controller. */
+  /**
+   * Returns a mock controller that points to a broker, since every broker accepts controller
+   * requests.
+   */
   public static ControllerServer controllerServer(@This Object harness) {
     DureProcesses dure = CLUSTERS.get(harness);
     int first = dure.ids().iterator().next();
@@ -101,33 +104,40 @@ public final class HarnessBrokers {
         ControllerServer.class,
         called -> {
           if (called.getMethod().getName().equals("socketServer")) {
-            return SeenFromOutside.listeningOn(listener -> dure.port(first, listener));
+            return BrokerMocks.listeningOn(listener -> dure.port(first, listener));
           }
           throw new UnsupportedOperationException(
-              DureProcesses.INSIDE + "controllerServer." + called.getMethod().getName());
+              DureProcesses.INTERNAL_ACCESS + "controllerServer." + called.getMethod().getName());
         });
   }
 
-  /** There are none apart. */
+  /** Returns an empty sequence, because Dure has no separate controllers. */
   public static Seq<ControllerServer> controllerServers() {
     return CollectionConverters.asScala(List.<ControllerServer>of());
   }
 
-  public static scala.collection.immutable.Map<String, Uuid> getTopicIds(@This Object harness) throws Exception {
+  public static scala.collection.immutable.Map<String, Uuid> getTopicIds(@This Object harness)
+      throws Exception {
     var ids = new HashMap<String, Uuid>();
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", CLUSTERS.get(harness).bootstrap()))) {
+    try (Admin admin =
+        Admin.create(Map.of("bootstrap.servers", CLUSTERS.get(harness).bootstrap()))) {
       var all = new ListTopicsOptions().listInternal(true);
-      admin.listTopics(all).listings().get().forEach(topic -> ids.put(topic.name(), topic.topicId()));
+      admin
+          .listTopics(all)
+          .listings()
+          .get()
+          .forEach(topic -> ids.put(topic.name(), topic.topicId()));
     }
     return toScala(ids);
   }
 
-  public static scala.collection.immutable.Map<String, Uuid> getTopicIds(@This Object harness, @Argument(0) Seq<String> names)
-      throws Exception {
+  public static scala.collection.immutable.Map<String, Uuid> getTopicIds(
+      @This Object harness, @Argument(0) Seq<String> names) throws Exception {
     return getTopicIds(harness);
   }
 
-  public static scala.collection.immutable.Map<Uuid, String> getTopicNames(@This Object harness) throws Exception {
+  public static scala.collection.immutable.Map<Uuid, String> getTopicNames(@This Object harness)
+      throws Exception {
     var names = new HashMap<Uuid, String>();
     CollectionConverters.asJava(getTopicIds(harness)).forEach((name, id) -> names.put(id, name));
     return toScala(names);
@@ -158,7 +168,7 @@ public final class HarnessBrokers {
       }
       Thread.sleep(50);
     }
-    throw new AssertionError("not within 30 s: another leader of " + partition);
+    throw new AssertionError("timed out after 30 s waiting for a leader change of " + partition);
   }
 
   public static int waitUntilLeaderIsKnown(
@@ -181,13 +191,15 @@ public final class HarnessBrokers {
     }
     BrokerListeners listeners = listeners(own.values().iterator().next());
     if (listeners == BrokerListeners.OPEN) {
-      // The tests give every broker files for TLS. A Dure that has no use for them does not start.
+      // The tests give every broker TLS files, but Dure does not start with unused TLS settings.
       own.values().forEach(settings -> settings.keySet().removeIf(key -> key.startsWith("ssl.")));
     }
     return new DureProcesses(own.keySet(), Map.of(), own, listeners);
   }
 
-  /** Where a class of the test tells users by their listeners, we do. */
+  /**
+   * Emulates the test's principal builder, if it has one, which derives the user from the listener.
+   */
   private static BrokerListeners listeners(Map<String, String> settings) {
     if (!settings.containsKey("principal.builder.class")) {
       return BrokerListeners.OPEN;

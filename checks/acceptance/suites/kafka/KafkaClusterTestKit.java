@@ -9,8 +9,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * Stands before Apache Kafka's class of this name on the class path: the tests of Streams and
- * Connect start their clusters with it.
+ * Shadows Apache Kafka's class of the same name, with which the Streams and Connect tests start
+ * their clusters.
  */
 public final class KafkaClusterTestKit implements AutoCloseable {
   private final TestKitNodes nodes;
@@ -23,11 +23,10 @@ public final class KafkaClusterTestKit implements AutoCloseable {
         nodes.brokerNodes().entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue().propertyOverrides()));
     this.dure =
-        new DureProcesses(
-            nodes.brokerNodes().size(), settings, own, ExternalListener.of(settings));
+        new DureProcesses(nodes.brokerNodes().size(), settings, own, ExternalListener.of(settings));
   }
 
-  /** As Kafka's. */
+  /** A builder with the same interface as Kafka's. */
   public static final class Builder {
     private final TestKitNodes nodes;
     private final Map<String, String> settings = new TreeMap<>();

@@ -19,8 +19,8 @@ import org.apache.kafka.common.requests.SaslHandshakeRequest;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * A port of this machine that takes each connection to a broker and logs in there first, always as the same user: for
- * clients that do not log in. The user's password is its name.
+ * A local proxy that authenticates each connection to a broker as a fixed user, for clients that do
+ * not authenticate. The password equals the user name.
  */
 final class LoginProxy {
   private final ServerSocket server;
@@ -33,9 +33,10 @@ final class LoginProxy {
     this.user = user;
   }
 
-  /** Open until this program ends. */
+  /** Starts a proxy that runs until this JVM exits. */
   static LoginProxy open(int broker, String user) throws IOException {
-    var proxy = new LoginProxy(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), broker, user);
+    var proxy =
+        new LoginProxy(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), broker, user);
     Thread.ofPlatform().daemon().start(proxy::accept);
     return proxy;
   }
@@ -55,35 +56,35 @@ final class LoginProxy {
     }
   }
 
-  /** A client whose login fails, or whose broker is away, finds its connection closed. */
+  /** Forwards one connection, and closes it if authentication fails or the broker is offline. */
   private void relay(Socket client) {
     try (client;
         var socket = new Socket(InetAddress.getLoopbackAddress(), broker)) {
       client.setTcpNoDelay(true);
       socket.setTcpNoDelay(true);
       logIn(socket);
-      Thread answers = Thread.ofPlatform().daemon().start(() -> copy(socket, client));
+      Thread responses = Thread.ofPlatform().daemon().start(() -> copy(socket, client));
       copy(client, socket);
-      answers.join();
+      responses.join();
     } catch (IOException | InterruptedException e) {
-      // The client sees it.
+      // The client sees the closed connection.
     }
   }
 
   private void logIn(Socket socket) throws IOException {
-    ask(
+    send(
         socket,
         new SaslHandshakeRequest.Builder(new SaslHandshakeRequestData().setMechanism("PLAIN"))
             .build((short) 1));
     byte[] token = ("\0" + user + "\0" + user).getBytes(StandardCharsets.UTF_8);
-    ask(
+    send(
         socket,
         new SaslAuthenticateRequest.Builder(new SaslAuthenticateRequestData().setAuthBytes(token))
             .build((short) 1));
   }
 
-  /** Both answers begin with the number of the request and the error. */
-  private void ask(Socket socket, AbstractRequest request) throws IOException {
+  /** Sends a SASL request. Both response types begin with the correlation ID and the error code. */
+  private void send(Socket socket, AbstractRequest request) throws IOException {
     ApiKeys api = request.apiKey();
     var header = new RequestHeader(api, request.version(), "proxy", 0);
     byte[] bytes = Utils.toArray(request.serializeWithHeader(header));
@@ -92,11 +93,11 @@ final class LoginProxy {
     out.write(bytes);
     out.flush();
     var in = new DataInputStream(socket.getInputStream());
-    byte[] answer = new byte[in.readInt()];
-    in.readFully(answer);
-    short error = ByteBuffer.wrap(answer).getShort(Integer.BYTES);
+    byte[] response = new byte[in.readInt()];
+    in.readFully(response);
+    short error = ByteBuffer.wrap(response).getShort(Integer.BYTES);
     if (error != 0) {
-      throw new IOException(user + " is refused: " + error);
+      throw new IOException(user + " failed to authenticate: error " + error);
     }
   }
 
@@ -118,7 +119,7 @@ final class LoginProxy {
     try {
       socket.close();
     } catch (IOException e) {
-      // It is gone.
+      // Already closed.
     }
   }
 }

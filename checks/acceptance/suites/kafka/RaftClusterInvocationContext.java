@@ -29,18 +29,18 @@ import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 
 /**
- * Stands before Apache Kafka's class of this name on the class path: what its integration tests
- * take for a cluster of Kafka's, one for each test, are processes of {@code dure start}. A test that
- * looks into a broker's memory fails with {@link DureProcesses#INSIDE}.
+ * Shadows Apache Kafka's class of the same name, so that each integration test gets a cluster of
+ * {@code dure start} processes. A test that accesses broker internals fails with {@link
+ * DureProcesses#INTERNAL_ACCESS}.
  */
 public final class RaftClusterInvocationContext implements TestTemplateInvocationContext {
-  private static final Set<String> BEGUN = ConcurrentHashMap.newKeySet();
+  private static final Set<String> STARTED = ConcurrentHashMap.newKeySet();
 
   private final String name;
   private final ClusterConfig config;
   private final boolean combined;
 
-  /** As Kafka's extension calls it. */
+  /** The constructor that Kafka's JUnit extension calls. */
   public RaftClusterInvocationContext(String name, ClusterConfig config, boolean combined) {
     this.name = name;
     this.config = config;
@@ -58,7 +58,8 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
     return List.of(
         (BeforeEachCallback)
             context -> {
-              // With the controllers apart and together is the same here.
+              // Combined and isolated controller modes are equivalent here, so run only one of
+              // them.
               String once =
                   context.getRequiredTestMethod()
                       + " "
@@ -67,7 +68,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
                       + config.displayTags()
                       + config.serverProperties()
                       + config.perServerOverrideProperties();
-              Assumptions.assumeTrue(BEGUN.add(once), "has run");
+              Assumptions.assumeTrue(STARTED.add(once), "has run");
               if (config.isAutoStart()) {
                 dure.start();
               }
@@ -104,7 +105,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
 
     @Override
     public void startBroker(int node) {
-      dure.startAgain(node);
+      dure.restart(node);
     }
 
     @Override
@@ -123,7 +124,10 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
       return dure.broker(node, Map.of());
     }
 
-    /** Only asked for to wait until brokers know what the controller does. */
+    /**
+     * Returns an empty map. Tests use it only to wait for metadata to propagate from the
+     * controller.
+     */
     @Override
     public Map<Integer, ControllerServer> controllers() {
       return Map.of();
@@ -131,7 +135,8 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
 
     @Override
     public ListenerName controllerListenerName() {
-      throw new UnsupportedOperationException(DureProcesses.INSIDE + "controllerListenerName");
+      throw new UnsupportedOperationException(
+          DureProcesses.INTERNAL_ACCESS + "controllerListenerName");
     }
 
     @Override
@@ -139,7 +144,10 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
       return dure.ids();
     }
 
-    /** There are none apart from the brokers, but tests look for brokers that are none. */
+    /**
+     * Returns no IDs in isolated mode. Dure has no separate controllers, but tests look for brokers
+     * that are not controllers.
+     */
     @Override
     public Set<Integer> controllerIds() {
       return combined ? brokerIds() : Set.of();
@@ -168,17 +176,17 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
     @Override
     public void waitTopicCreation(String topic, int partitions) throws InterruptedException {
       until(
-          topic + " is made",
+          topic + " is created",
           () -> {
             try (Admin admin = admin()) {
               var made = admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
               return made.partitions().size() == partitions
-                  && made.partitions().stream().allMatch(this::isLedIfItCanBe);
+                  && made.partitions().stream().allMatch(this::hasLeaderIfOnline);
             }
           });
     }
 
-    private boolean isLedIfItCanBe(TopicPartitionInfo partition) {
+    private boolean hasLeaderIfOnline(TopicPartitionInfo partition) {
       return partition.leader() != null
           || partition.replicas().stream().noneMatch(replica -> dure.isAlive(replica.id()));
     }
@@ -186,7 +194,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
     @Override
     public void waitTopicDeletion(String topic) throws InterruptedException {
       until(
-          topic + " is gone",
+          topic + " is deleted",
           () -> {
             try (Admin admin = admin()) {
               return !admin.listTopics().names().get().contains(topic);
@@ -204,11 +212,11 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
         } catch (InterruptedException e) {
           throw e;
         } catch (Exception notYet) {
-          // Asked again below.
+          // Retry below.
         }
         Thread.sleep(50);
       }
-      throw new AssertionError("not within 60 s: " + what);
+      throw new AssertionError("timed out after 60 s waiting until " + what);
     }
 
     @Override

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Clients log in themselves, with the passwords that Apache Kafka's tests give to two users. */
+/** A SASL listener with the two users and passwords that Apache Kafka's tests use. */
 public final class SaslListeners implements BrokerListeners {
   static final String MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
 
@@ -20,12 +20,18 @@ public final class SaslListeners implements BrokerListeners {
             .stream()
             .collect(Collectors.joining(" ", MODULE, ";"));
     return Map.of(
-        "listeners", "SASL_PLAINTEXT://localhost:" + port,
-        "sasl.enabled.mechanisms", "PLAIN",
-        "sasl.mechanism.inter.broker.protocol", "PLAIN",
-        "listener.name.sasl_plaintext.plain.sasl.jaas.config", users,
-        "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-        "super.users", "User:" + JaasUtils.KAFKA_PLAIN_ADMIN);
+        "listeners",
+        "SASL_PLAINTEXT://localhost:" + port,
+        "sasl.enabled.mechanisms",
+        "PLAIN",
+        "sasl.mechanism.inter.broker.protocol",
+        "PLAIN",
+        "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+        users,
+        "authorizer.class.name",
+        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "super.users",
+        "User:" + JaasUtils.KAFKA_PLAIN_ADMIN);
   }
 
   @Override

@@ -13,9 +13,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Clients do not log in, but are users all the same: who comes by a listener is the user of its name.
- * Apache Kafka's tests have a class in the broker for that. Here a {@link LoginProxy} stands
- * before each listener.
+ * Gives unauthenticated clients the principal that is named after their listener. Apache Kafka's
+ * tests use a principal builder in the broker for this; here each listener has a {@link
+ * LoginProxy}.
  */
 public final class UserByListener implements BrokerListeners {
   private record Listener(String name, int port, LoginProxy proxy) {
@@ -29,7 +29,9 @@ public final class UserByListener implements BrokerListeners {
   private final Map<Integer, List<Listener>> listeners = new HashMap<>();
 
   /**
-   * @param first the listener of brokers and administrators
+   * Creates the listeners.
+   *
+   * @param first the listener for brokers and administrators
    */
   public UserByListener(String first, List<String> others) {
     this.first = first;
@@ -44,7 +46,8 @@ public final class UserByListener implements BrokerListeners {
     settings.put(
         "advertised.listeners", each(all, listener -> address(listener, listener.proxy().port())));
     settings.put(
-        "listener.security.protocol.map", each(all, listener -> listener.name() + ":SASL_PLAINTEXT"));
+        "listener.security.protocol.map",
+        each(all, listener -> listener.name() + ":SASL_PLAINTEXT"));
     settings.put("inter.broker.listener.name", first);
     settings.put("sasl.enabled.mechanisms", "PLAIN");
     settings.put("sasl.mechanism.inter.broker.protocol", "PLAIN");
@@ -56,7 +59,8 @@ public final class UserByListener implements BrokerListeners {
       settings.put(
           "listener.name." + listener.user() + ".plain.sasl.jaas.config",
           "%susername=\"%s\" password=\"%s\" %s;"
-              .formatted(SaslListeners.MODULE, all.getFirst().user(), all.getFirst().user(), users));
+              .formatted(
+                  SaslListeners.MODULE, all.getFirst().user(), all.getFirst().user(), users));
     }
     return settings;
   }
@@ -66,7 +70,7 @@ public final class UserByListener implements BrokerListeners {
     return listeners.get(port).stream()
         .filter(each -> each.name().equals(listener.isEmpty() ? first : listener))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("there is no listener " + listener))
+        .orElseThrow(() -> new IllegalArgumentException("unknown listener " + listener))
         .proxy()
         .port();
   }

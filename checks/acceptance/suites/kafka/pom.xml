@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- No sources: names Apache Kafka's own integration tests, so that Maven fetches them (checks/acceptance/suites/run kafka). -->
+<!-- This module has no sources. It makes Maven download Apache Kafka's integration tests
+     (checks/acceptance/suites/run kafka). -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -94,7 +95,7 @@
       <version>${kafka.complete.version}</version>
       <classifier>test</classifier>
     </dependency>
-    <!-- What librdkafka's tests call from the shell. -->
+    <!-- The tools that librdkafka's tests run from the shell. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
@@ -118,13 +119,13 @@
       <version>${kafka.complete.version}</version>
       <classifier>test</classifier>
     </dependency>
-    <!-- Some tests look for what a client logs. -->
+    <!-- Some tests inspect client logs. -->
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-slf4j-impl</artifactId>
       <version>${log4j.version}</version>
     </dependency>
-    <!-- Tests with TLS make their certificates with it. -->
+    <!-- Used by the TLS tests to generate certificates. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>

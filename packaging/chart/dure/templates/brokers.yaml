@@ -3,11 +3,11 @@
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $before := dig "metadata" "annotations" "dure/founders" (toString $founders) . }}
 {{- if ne $before (toString $founders) }}
-{{- fail (printf "founders was %s at the installation and cannot change: set founders=%s" $before $before) }}
+{{- fail (printf "founders was %s at installation and cannot be changed; set founders=%s" $before $before) }}
 {{- end }}
 {{- else }}
 {{- if lt (int .Values.replicas) $founders }}
-{{- fail (printf "%d founders cannot meet with replicas=%d: set founders=%d, too" $founders (int .Values.replicas) (int .Values.replicas)) }}
+{{- fail (printf "founders=%d is greater than replicas=%d; also set founders=%d" $founders (int .Values.replicas) (int .Values.replicas)) }}
 {{- end }}
 {{- end }}
 {{- $scheme := eq (toString .Values.secure) "true" | ternary "HTTPS" "HTTP" }}
@@ -23,7 +23,7 @@ metadata:
 spec:
   serviceName: {{ .Release.Name }}
   replicas: {{ .Values.replicas }}
-  # Brokers need each other to start, so they start together. Updates replace one after the other.
+  # Brokers need a quorum to become ready, so they start in parallel. Updates replace one pod at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels: *labels
@@ -33,14 +33,14 @@ spec:
     spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
-      # On a stop the broker hands its leaderships to others, which takes up to five seconds.
+      # On shutdown the broker transfers its partition leaderships, which takes up to five seconds.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
         runAsGroup: 1000
         fsGroup: 1000
-        # Otherwise each start changes the owner of every file.
+        # Otherwise every start would change the owner of every file.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
@@ -71,7 +71,7 @@ spec:
               [ -n "${KAFKA_HEAP_OPTS:-}" ] || export DURE_JVM_OPTS="-XX:MaxRAMPercentage={{ .Values.heapPercent | default 40 }} ${DURE_JVM_OPTS:-}"
               {{- if .Values.secure }}
               export DURE_SECURE_HOSTS="{{ .Release.Name }},{{ .Release.Name }}.{{ .Release.Namespace }},{{ .Release.Name }}.{{ $domain }}"
-              # A broker with a certificate authority in its data folder is secure, and stays so.
+              # A broker with a CA in its data directory always runs in secure mode.
               authority=/var/lib/dure/data/security
               if [ ! -e "$authority/ca.key" ]; then (
                 umask 077

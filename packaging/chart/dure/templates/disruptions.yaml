@@ -1,4 +1,4 @@
-# A majority has to stay: nodes of Kubernetes are emptied one after the other.
+# A majority of replicas must stay online, so only one broker may be evicted at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -5,9 +5,9 @@
 {{- end }}
 {{- if .Values.secure }}
 {{- if and (not $present) (lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name) }}
-{{- fail "this cluster was installed without secure=true, which cannot change later" }}
+{{- fail "this cluster was installed without secure=true, which cannot be changed later" }}
 {{- end }}
-# The cluster's certificate authority, and the first password of the user admin. New brokers copy them into their data folders.
+# The cluster's CA and the initial password of the user admin. New brokers copy them to their data directories.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -16,14 +16,14 @@ metadata:
     app.kubernetes.io/name: dure
     app.kubernetes.io/instance: {{ .Release.Name }}
   annotations:
-    # The volumes outlive the release, too.
+    # Keep the Secret after uninstallation, like the volumes.
     helm.sh/resource-policy: keep
 data:
   {{- if $present }}
   {{- toYaml $present.data | nindent 2 }}
   {{- else }}
   {{- $authority := genCAWithKey (printf "Dure cluster %s" .Release.Name) 7300 (genPrivateKey "ecdsa") }}
-  {{- /* PKCS #8, which Java reads, is this kind of key behind a header that says which curve it is for. */}}
+  {{- /* Java requires PKCS #8, which is this key prefixed with a header that identifies the curve. */}}
   {{- $key := regexReplaceAll "-----[^-]+-----|\\s" $authority.Key "" | b64dec }}
   {{- $key = printf "%s%s" (b64dec "MIGTAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBHk=") $key | b64enc }}
   ca.key: {{ printf "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n" $key | b64enc }}

@@ -1,4 +1,4 @@
-# For clients: any broker tells the addresses of all.
+# The bootstrap service for clients. Any broker returns the addresses of all brokers.
 apiVersion: v1
 kind: Service
 metadata:
@@ -15,7 +15,7 @@ spec:
       port: 9080
 {{- range $ordinal := until (int .Values.replicas) }}
 ---
-# The address of one broker. A pod gets another one with each start, and Java clients go on for 30 s with the one that they know.
+# A stable address for one broker. A pod's IP address changes on every restart, and Java clients cache it for 30 s.
 apiVersion: v1
 kind: Service
 metadata:
@@ -24,7 +24,7 @@ metadata:
     app.kubernetes.io/name: dure
     app.kubernetes.io/instance: {{ $.Release.Name }}
 spec:
-  # Brokers need each other before they serve clients.
+  # Brokers must reach each other before they become ready.
   publishNotReadyAddresses: true
   selector:
     statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ $ordinal }}

@@ -1,4 +1,4 @@
-// The frame around all views: what is asked of the node how often, and which view is shown.
+// The application shell: polls the broker and routes between the views.
 
 import {h, fill} from './dom.js';
 import {get, post} from './net.js';
@@ -16,23 +16,23 @@ import * as denials from './views/denials.js';
 import * as login from './views/login.js';
 
 const VIEWS = {map, topics, groups, clients, charts, moves, events, health, denials};
-/** Those for who may describe the cluster. */
+/** The views that require DESCRIBE on the cluster. */
 const OF_CLUSTER = ['clients', 'charts', 'moves', 'events', 'health'];
 const PULSE_MS = 500;
 const HIDDEN_MS = 5000;
 const EVENTS_KEPT = 500;
 
-/** What all views may know; a view gets it with every beat. `silent` is the failure of the last pulse, if it failed. */
+/** The shared state, passed to the view on every poll. `silent` is the error of the last poll, if it failed. */
 const state = {pulse: null, pulseAt: 0, events: [], lastEvent: 0, silent: null, findings: []};
-/** Loaded once: a new element could not load it while the broker is down. */
+/** Loaded once, because a new element could not load the image while the broker is down. */
 const logo = h('img', {src: 'mark.svg', alt: ''});
 let view = null;
 let shown = null;
 let route = '';
-/** While a login is asked for: goes on after it. */
+/** The callback to run after login; null unless the login form is shown. */
 let enter = null;
 
-/** The views that show something to who is here. */
+/** Returns the views that are available to the current user. */
 function offered() {
   const may = state.pulse?.may;
   return Object.keys(VIEWS).filter((name) => name === 'denials' ? may?.denials : may?.cluster !== false || !OF_CLUSTER.includes(name));
@@ -56,7 +56,7 @@ function show() {
   document.title = t(name) + (argument ? ' · ' + argument : '') + ' – Dure';
 }
 
-/** The bar on top and the list of views; only rebuilt when what they say has changed. */
+/** Renders the top bar and the navigation. They are rebuilt only when their content changes. */
 let framed = '';
 function frame() {
   showOutage(state);
@@ -110,7 +110,7 @@ function turn() {
   store('theme', document.documentElement.dataset.theme);
 }
 
-/** Waits until somebody has logged in. What the one before has seen is forgotten. */
+/** Waits until a user has logged in, and discards the data of the previous user. */
 async function logIn() {
   Object.assign(state, {pulse: null, events: [], lastEvent: 0, silent: null, findings: []});
   await new Promise((entered) => { enter = entered; show(); });
@@ -119,12 +119,12 @@ async function logIn() {
 }
 
 async function logOut() {
-  try { await post('logout', {}); } catch { /* the next pulse tells */ }
+  try { await post('logout', {}); } catch { /* the next poll reports the error */ }
 }
 
 async function beat() {
   try {
-    // A broker that has restarted counts its events from one, so after a failure all are requested again.
+    // Event IDs start from 1 again when a broker restarts, so all events are requested after a failure.
     const pulse = await get('pulse', {after: state.silent ? 0 : state.lastEvent});
     await showPulse(pulse).catch(console.error);
   } catch (failure) {
@@ -132,7 +132,7 @@ async function beat() {
       await logIn();
       return;
     }
-    // The view keeps what it shows: its own requests would fail as well.
+    // The view keeps its content, because its own requests would also fail.
     state.silent = failure;
     frame();
     if (!failure.status) shown.silent?.();
@@ -159,7 +159,7 @@ async function showPulse(pulse) {
 async function diagnose() {
   try {
     if (state.pulse?.may.cluster) state.findings = (await get('findings')).findings;
-  } catch { /* told by the pulse */ }
+  } catch { /* reported by the next poll */ }
   setTimeout(diagnose, document.hidden ? 60_000 : state.pulse ? 5_000 : PULSE_MS);
 }
 
@@ -173,7 +173,7 @@ document.addEventListener('visibilitychange', () => { if (!document.hidden && st
 addEventListener('hashchange', () => {
   if (location.hash === route) return;
   route = location.hash;
-  // A view may go on with another address of its own: what has the focus there keeps it.
+  // A view may handle a change of its URL in place, which preserves the focus.
   const to = parse();
   if (to.name === view && shown.turn?.(to)) return;
   show();

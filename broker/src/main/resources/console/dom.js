@@ -1,6 +1,6 @@
-// The little that the pages need to build elements: no framework, no markup from data.
+// Minimal helpers for building elements. There is no framework, and data is never parsed as markup.
 
-/** An element: h('a', {href: '#x', class: 'b', onclick: f}, 'text', child, …). Text is never markup. */
+/** Creates an element: h('a', {href: '#x', class: 'b', onclick: f}, 'text', child, …). Text is never parsed as markup. */
 export function h(name, attributes = {}, ...children) {
   const element = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) {
@@ -21,7 +21,7 @@ export function svg(name, attributes = {}, ...children) {
   return element;
 }
 
-/** Puts children into an element in place of what was there; what had the focus has it again, if it is among them. */
+/** Replaces the children of an element, and restores the focus if the focused element is among the new children. */
 export function fill(element, ...children) {
   waiting.delete(element);
   const at = document.activeElement;
@@ -34,7 +34,7 @@ export function fill(element, ...children) {
   if (working) sameNamed()[place]?.focus({preventScroll: true});
 }
 
-/** Has exactly these elements in a parent, in their order. What is there already is not touched, so that text selected in it stays so. */
+/** Sets the children of a parent to exactly these elements, in order. Existing children are untouched, which preserves a text selection. */
 export function arrange(parent, elements) {
   let at = parent.firstElementChild;
   const wanted = new Set(elements);
@@ -54,17 +54,17 @@ export function arrange(parent, elements) {
   }
 }
 
-/** What waits to be shown until a text that somebody has selected, to copy it, is let go: by element. */
+/** The updates that are deferred until the user clears a text selection, by element. */
 const waiting = new Map();
 const WAITS_AT_MOST_MS = 60_000;
 
-/** Whether somebody has selected text in it. */
+/** Returns whether the user has selected text in the element. */
 export function isSelected(element) {
   const selection = document.getSelection();
   return Boolean(selection) && !selection.isCollapsed && element.isConnected && selection.getRangeAt(0).intersectsNode(element);
 }
 
-/** As fill, for what is renewed by itself: while text in it is selected it stays as it is, a minute at most. */
+/** Like fill, for automatic refreshes. The update is deferred for up to a minute while text in the element is selected. */
 export function renew(element, ...children) {
   const since = waiting.get(element)?.since ?? Date.now();
   if (isSelected(element) && Date.now() - since < WAITS_AT_MOST_MS) waiting.set(element, {since, children});
@@ -76,7 +76,7 @@ function showWaiting() {
 }
 
 document.addEventListener('selectionchange', showWaiting);
-// Who goes on by keyboard has done with what was selected.
+// Keyboard input means that the user is done with the selection.
 document.addEventListener('keydown', ({key, target}) => {
   if (waiting.size > 0 && (['Enter', ' ', 'Escape'].includes(key) || target.matches?.('input'))) {
     document.getSelection().removeAllRanges();
@@ -84,7 +84,7 @@ document.addEventListener('keydown', ({key, target}) => {
   }
 });
 
-/** A table: heads are [text, class]; rows are arrays of cells (text or elements), or {cells, open}. */
+/** Creates a table. Heads are [text, class]; rows are arrays of cells (text or elements), or {cells, open}. */
 export function table(heads, rows, caption) {
   return h('div', {class: 'wide'}, h('table', {},
     caption ? h('caption', {class: 'soft'}, caption) : null,
@@ -93,7 +93,7 @@ export function table(heads, rows, caption) {
       (row.cells ?? row).map((cell, i) => h('td', {class: heads[i][1]}, cell)))))));
 }
 
-/** A colour of its own for every name, the same at each visit. */
+/** Returns a stable color for a name. */
 export function hueOf(name) {
   let hash = 7;
   for (const c of name) hash = (hash * 31 + c.codePointAt(0)) >>> 0;
@@ -115,7 +115,7 @@ export function clock(ms) {
   return new Date(ms).toLocaleTimeString([], {hour: '2-digit', minute: '2-digit', second: '2-digit', hour12: false});
 }
 
-/** Day and time to the millisecond, by the clock of whoever looks. */
+/** Formats a date and time with milliseconds, in the browser's time zone. */
 export function moment(ms) {
   const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
   return Number.isNaN(local.getTime()) ? String(ms) + ' ms' : local.toISOString().replace('T', ' ').slice(0, -1);

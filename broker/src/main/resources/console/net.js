@@ -1,8 +1,8 @@
-// Talks to this node. What is refused comes as an Error whose message tells what to do, with the answer's status.
+// The HTTP client for this broker. A rejected request throws an Error with the server's message and the response status.
 
 import {t} from './words.js';
 
-/** A session ends when nobody uses the page: what it asks by itself is marked. */
+/** A session expires without user activity, so automatic requests are marked as idle. */
 const USE_MS = 60_000;
 /** A quota may be raised during a long wait. */
 const QUOTA_RETRY_S = 5;
@@ -25,8 +25,8 @@ export async function post(path, values) {
 }
 
 /**
- * As get, for records: while the user's quota is used up it waits and repeats the request, as long as `wanted()` holds.
- * `waiting` is called with the seconds of each wait, and with 0 after it.
+ * Like get, for records. While the user's quota is exceeded, it waits and retries for as long as `wanted()` returns true.
+ * `waiting` is called with the duration of each wait in seconds, and with 0 afterwards.
  */
 export async function getWithinQuota(path, values, waiting, wanted) {
   for (;;) {
@@ -45,8 +45,8 @@ export async function getWithinQuota(path, values, waiting, wanted) {
 export const pause = (ms) => new Promise((over) => setTimeout(over, ms));
 
 /**
- * Makes of `load` what may be called at any time. One is under way at a time, so that no older answer comes last;
- * who calls meanwhile, as typing does, has it run once more.
+ * Wraps `load` so that it can be called at any time. Only one call runs at a time, so a stale response cannot arrive last.
+ * Calls made while it is running, for example during typing, cause one more run.
  */
 export function inTurn(load) {
   let wanted = false;
@@ -67,7 +67,7 @@ export function inTurn(load) {
   };
 }
 
-/** An error without a status means that the broker did not respond; a proxy's error page counts as that. */
+/** An error without a status means that the broker did not respond. A proxy's error page is treated the same way. */
 async function answer(request) {
   let response;
   let body;

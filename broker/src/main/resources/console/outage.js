@@ -4,7 +4,7 @@ import {h, fill, clock} from './dom.js';
 import {get} from './net.js';
 import {t, currentLanguage} from './words.js';
 
-/** A broker opens its console a moment after it has joined, so an incomplete list is requested again soon. */
+/** A broker opens its console shortly after joining, so an incomplete list is requested again soon. */
 const INCOMPLETE_EVERY_MS = 5_000;
 const EVERY_MS = 60_000;
 
@@ -12,16 +12,16 @@ let consoles = [];
 let requested = {at: 0, brokers: ''};
 let drawn = '';
 
-/** Keeps the list of consoles current while the broker responds: afterwards it cannot be requested. */
+/** Refreshes the list of consoles while the broker responds, because it cannot be requested during an outage. */
 export async function learnConsoles(pulse) {
   const others = pulse.brokers.filter((b) => b.live && b.id !== pulse.node).map((b) => b.id);
   const every = consoles.length < others.length ? INCOMPLETE_EVERY_MS : EVERY_MS;
   if (requested.brokers === others.join() && Date.now() - requested.at < every) return;
   requested = {at: Date.now(), brokers: others.join()};
-  try { ({consoles} = await get('consoles')); } catch { /* the earlier list stays */ }
+  try { ({consoles} = await get('consoles')); } catch { /* keep the previous list */ }
 }
 
-/** Shows or removes the notice, and greys the rest of the page meanwhile. */
+/** Shows or removes the notice. The rest of the page is grayed out while it is shown. */
 export function showOutage({silent, pulse, pulseAt}) {
   const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
   const links = consoles.filter((c) => /^https?:\/\//.test(c.url) && (isLocal || !c.loopback));

@@ -1,4 +1,4 @@
-// Throughput and latency of the last minutes: sums over the brokers, times of the slowest of them.
+// Recent throughput and latency. Throughput is summed over the brokers; latency is that of the slowest broker.
 
 import {h, svg, fill, count, bytes, clock} from '../dom.js';
 import {get} from '../net.js';
@@ -23,7 +23,7 @@ const CHARTS = [
 ];
 
 export function open(main) {
-  const nodes = new Map(); // node -> rows, each an object by column
+  const nodes = new Map(); // broker ID -> rows, each an object keyed by column
   let asked = 0;
   const note = h('p', {class: 'soft'}, t('worst'));
   const missing = h('p', {class: 'warntext'});
@@ -58,7 +58,7 @@ export function open(main) {
   return {async beat(state) { if (!state.silent && Date.now() - asked > EVERY_MS - 200) await load(state); }};
 }
 
-/** Rows of several brokers, put together by time in steps of the sampling. */
+/** Merges the rows of several brokers into time buckets of one sampling interval. */
 function join(all) {
   const slots = new Map();
   for (const rows of all) {
@@ -72,7 +72,7 @@ function join(all) {
       slots.set(at, slot);
     }
   }
-  // The newest moment may lack brokers that have not told yet.
+  // The latest bucket may be missing brokers that have not reported yet.
   return [...slots.values()].sort((a, b) => a.t - b.t).slice(0, -1);
 }
 
@@ -83,7 +83,7 @@ function nice(top) {
 }
 
 function paint(chart, box, slots) {
-  const W = Math.max(240, box.clientWidth - 36); // a unit is a pixel: letters keep their shape
+  const W = Math.max(240, box.clientWidth - 36); // one unit is one pixel, so text is not distorted
   const end = slots.at(-1).t;
   const begin = Math.max(slots[0].t, end - SPAN_MS);
   const seen = slots.filter((s) => s.t >= begin);

@@ -1,4 +1,4 @@
-// Clients: what they tell of themselves (KIP-714), where a subscription asks for it.
+// The clients view: the metrics that clients push (KIP-714) if a subscription requests them.
 
 import {h, renew, table, count} from '../dom.js';
 import {get, inTurn} from '../net.js';
@@ -9,7 +9,7 @@ const EVERY_MS = 3000;
 const MS = (n) => n === undefined ? '–' : t('ms', {n: n < 10 ? n.toFixed(1) : Math.round(n)});
 const RATE = (n) => n === undefined ? '–' : t('persecond', {n: n < 10 ? n.toFixed(1) : count(n)});
 
-/** Labels that say something to people; the others are shown where the pointer rests. */
+/** The human-readable labels. The others are shown in a tooltip. */
 const KNOWN = ([name]) => ['group_id', 'transactional_id', 'client_rack'].includes(name);
 const ALL = () => true;
 

@@ -1,16 +1,16 @@
-// What the bytes of a key, a value or a header say: text, JSON, or neither. Users' text stays text.
+// Decodes a key, value or header as text, JSON or binary. User data is never parsed as markup.
 
 import {h} from '../dom.js';
 import {t} from '../words.js';
 
-/** Beside tabs, line ends and the escapes of coloured logs, text has no control characters. */
+/** Text contains no control characters other than tabs, line breaks and ANSI color escapes. */
 const CONTROL = /[\x00-\x08\x0e-\x1a\x1c-\x1f]/;
 
 export function bytesOf(base64) {
   return Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
 }
 
-/** The text in UTF-8, or null. Of a part of the whole, a letter may be cut off at either end. */
+/** Decodes UTF-8 text, or returns null. An excerpt may start or end in the middle of a character. */
 function textOf(raw, part) {
   let begin = 0;
   while (part && begin < 3 && (raw[begin] & 0xc0) === 0x80) begin++;
@@ -23,8 +23,8 @@ function textOf(raw, part) {
 }
 
 /**
- * {text}, or nothing where it is binary: then with {number}, if the bytes may be one as Kafka's serializers write it.
- * {schema} is the number that writers with a schema registry put before their text.
+ * Returns {text} for text. For binary data, returns {number} if the bytes could be a number from Kafka's serializers, otherwise {}.
+ * {schema} is the schema ID that schema registry serializers write before the text.
  */
 export function contentOf(raw, part = false) {
   const text = textOf(raw, part);
@@ -38,12 +38,12 @@ export function contentOf(raw, part = false) {
   return raw.length === 8 ? {number: view.getBigInt64(0)} : raw.length === 4 ? {number: view.getInt32(0)} : {};
 }
 
-/** Letters of a list's line that are seen whatever its width: what was found has to be among them. */
+/** The number of characters of a row that are visible at any width. A match must be within them. */
 const SEEN_AT_ONCE = 60;
 
 const soughtIn = (find) => new RegExp(find.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'), 'giu');
 
-/** A line of a list: an excerpt from a byte on, of so many. */
+/** Renders the excerpt for a row. `from` is its byte offset and `size` is the full size. */
 export function brief(raw, size, from, find) {
   if (size === 0) return h('span', {class: 'soft'}, t('emptytext'));
   const {text, number, schema} = contentOf(raw, raw.length < size);
@@ -59,7 +59,7 @@ export function brief(raw, size, from, find) {
 export const binary = () => h('span', {class: 'tag quiet'}, t('binary'));
 export const schemaTag = (schema) => h('span', {class: 'tag quiet'}, t('schema', {schema}));
 
-/** The text with what was sought in it marked. */
+/** Returns the text with the search matches highlighted. */
 export function marked(text, find) {
   if (!find) return [text];
   const parts = [];
@@ -71,7 +71,7 @@ export function marked(text, find) {
   return [...parts, text.slice(end)];
 }
 
-/** JSON over several lines, or null where it is none. Numbers stay as they are written, however long. */
+/** Pretty-prints JSON, or returns null if the text is not JSON. Numbers are preserved exactly, regardless of length. */
 export function pretty(text) {
   if (!/^\s*[{[]/.test(text)) return null;
   try { JSON.parse(text); } catch { return null; }
@@ -94,7 +94,7 @@ export function hex(raw) {
   return [...raw].map((b) => b.toString(16).padStart(2, '0')).join(' ');
 }
 
-/** Sixteen bytes a line, as people know it. */
+/** Formats a hex dump with 16 bytes per line. */
 export function hexLines(raw) {
   const lines = [];
   for (let i = 0; i < raw.length; i += 16) {
@@ -104,7 +104,7 @@ export function hexLines(raw) {
   return lines.join('\n');
 }
 
-/** What consumers with isolation.level=read_committed are given of it, where that is not the record. */
+/** Returns a tag for a record that consumers with isolation.level=read_committed cannot read. */
 export function mark(record) {
   return record.readCommitted === 'yes' ? null : h('span', {class: 'tag quiet', title: t(record.readCommitted + 'hint')}, t(record.readCommitted));
 }

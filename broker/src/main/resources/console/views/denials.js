@@ -1,4 +1,4 @@
-// Denials: who was not allowed what of late, and the command that would allow it. All names come from clients.
+// The denials view: recently denied operations and the commands that would allow them. All names are supplied by clients.
 
 import {h, renew, table, count, moment} from '../dom.js';
 import {get, inTurn} from '../net.js';

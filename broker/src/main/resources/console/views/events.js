@@ -1,4 +1,4 @@
-// What happened, in plain words.
+// The events view: cluster events as sentences.
 
 import {h, renew, clock} from '../dom.js';
 import {t, sentence} from '../words.js';
@@ -11,7 +11,7 @@ function item(event) {
   return h('li', {class: kind}, h('time', {datetime: new Date(event.at).toISOString()}, clock(event.at)), sentence(event));
 }
 
-/** The newest events in a box beside something else. */
+/** Renders the latest events in a side panel. */
 export function feed(box, state, most) {
   const newest = state.events.slice(-most).reverse();
   renew(box, h('h2', {}, t('recent')), newest.length ? h('ol', {}, newest.map(item)) : h('p', {class: 'soft'}, t('noevents')));

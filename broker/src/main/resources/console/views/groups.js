@@ -1,4 +1,4 @@
-// Groups: who reads, how far behind in records and in time.
+// The groups view: members, and lag in records and in time.
 
 import {h, renew, table, count} from '../dom.js';
 import {get, inTurn} from '../net.js';
@@ -16,7 +16,7 @@ export function age(seconds) {
   return t('d', {n: Math.round(seconds / 86400)});
 }
 
-/** A group's lag. It is never "up to date" while the lag of a partition is not known. */
+/** Formats a group's lag. It is never "up to date" while the lag of a partition is unknown. */
 function lagOf(g, none) {
   if (g.commits === undefined) return t('unknown');
   if (!g.commits) return t('nocommits');
@@ -62,7 +62,7 @@ export function open(main, {argument}) {
     renew(body,
       h('div', {class: 'card row'}, fact(t('state'), g.state), fact(t('type'), g.type), fact(t('coordinator'), g.coordinator), fact(t('lag'), lagOf(g, t('uptodate'))), fact(t('seconds'), age(g.seconds))),
       h('section', {class: 'card'}, h('h2', {}, t('members')), g.members.length ? table(
-        [[t('member')], [t('client')], [t('host')], [t('holds')]], g.members.map((m) => [h('code', {}, m.id), m.client, m.host, m.holds || '–']))
+        [[t('member')], [t('client')], [t('host')], [t('holds')]], g.members.map((m) => [h('code', {}, m.id), m.client, m.host.replace(/^\//, ''), m.holds || '–']))
         : h('p', {class: 'soft'}, t('nomembers'))),
       g.total === 0 ? null : h('section', {class: 'card'}, h('h2', {}, t('lag')), g.total > g.page ? h('p', {class: 'soft'}, t('mostunread')) : null, table(
         [[t('topic')], [t('partition'), 'num'], [t('committed'), 'num'], [t('end'), 'num'], [t('lag'), 'num'], [t('seconds'), 'num']],
@@ -74,7 +74,7 @@ export function open(main, {argument}) {
         pager(g.uncommitted, (to) => { uncommittedFrom = to; load(); })));
   }
 
-  /** The records that the group reads next. */
+  /** Returns a link to the records that the group will read next. */
   const unread = (l) => `#/topics/${encodeURIComponent(l.topic)}?partition=${l.partition}&from=offset:${l.committed}`;
 
   const fact = (words, value) => h('div', {class: 'field'}, h('div', {class: 'soft'}, words), h('b', {}, String(value)));

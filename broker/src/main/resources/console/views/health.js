@@ -1,4 +1,4 @@
-// The doctor's findings: what is wrong, and what to do about it.
+// The health view: the doctor's findings and recommended actions.
 
 import {h, renew} from '../dom.js';
 import {get} from '../net.js';

@@ -1,10 +1,10 @@
-// The login, where the cluster has users: what everything else waits for.
+// The login form. If the cluster has users, it is shown before any other view.
 
 import {h} from '../dom.js';
 import {post} from '../net.js';
 import {t} from '../words.js';
 
-/** @param enter is called when somebody has logged in */
+/** @param enter called after a successful login */
 export function open(main, enter) {
   const error = h('p', {class: 'badtext', role: 'alert'});
   const button = h('button', {class: 'main'}, t('login'));

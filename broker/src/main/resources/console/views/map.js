@@ -1,5 +1,5 @@
-// The live map: a box per broker, a tile per copy, at the same place in every box. A full tile leads,
-// an outlined one follows. When leadership moves, the full tile is seen to travel.
+// The live map: one box per broker and one tile per replica, at the same position in every box. A filled tile is a leader,
+// and an outlined tile is a follower. A leader change is animated by moving the filled tile.
 
 import {h, fill, hueOf, count} from '../dom.js';
 import {get, inTurn} from '../net.js';
@@ -15,15 +15,15 @@ export function open(main, {values, state}) {
   let filter = '';
   let from = 0;
   let chosen = '';
-  let before = null; // the newest map, to see what moved
-  let built = ''; // the shape of the boxes on the page: rebuilt only when it changes
+  let before = null; // the previous map, for detecting changes
+  let built = ''; // the current structure of the boxes, which are rebuilt only when it changes
   let tiles = new Map(); // "broker topic p" -> element
-  let stale = false; // the last question found no answer
+  let stale = false; // the last request failed
 
   const search = h('input', {type: 'search', placeholder: t('filter'), 'aria-label': t('filter'), oninput: (e) => { filter = e.target.value.trim(); from = 0; load(); }});
   const inner = h('label', {}, h('input', {type: 'checkbox', checked: internal, onchange: (e) => { internal = e.target.checked; load(); }}), t('internal'));
   const boxes = h('div', {class: 'brokers'});
-  const cells = h('div', {class: 'wide all'}); // below the boxes, where partitions are too many for tiles
+  const cells = h('div', {class: 'wide all'}); // shown below the boxes if there are too many partitions for tiles
   const note = h('p', {class: 'soft note'});
   const told = h('p', {class: 'told', id: 'told', 'aria-live': 'off'}, t('maphint'));
   const pages = h('div', {});
@@ -55,7 +55,7 @@ export function open(main, {values, state}) {
     fill(pages, map.detail ? null : pager(map, (to) => { from = to; load(); }));
   }
 
-  // ---- each partition a tile
+  // ---- one tile per partition
 
   function detailed(map) {
     const brokers = state.pulse.brokers;
@@ -75,7 +75,7 @@ export function open(main, {values, state}) {
     before = map;
   }
 
-  /** The counts in the boxes are of what is drawn, not of internal topics that are not. */
+  /** The counts in the boxes cover only the topics shown, so they exclude hidden internal topics. */
   function countShown(map) {
     const sums = new Map();
     for (const topic of map.topics) {
@@ -239,7 +239,7 @@ export function open(main, {values, state}) {
     next.focus();
   });
 
-  // ---- too many to draw: sums
+  // ---- totals, if there are too many partitions to draw
 
   function sums(map) {
     const ids = state.pulse.brokers.map((b) => b.id);
@@ -272,7 +272,7 @@ export function open(main, {values, state}) {
       h('small', {class: 'soft'}, `${count(s.leads)} ${t('leads')}, ${count(s.copies - s.leads)} ${t('follows')}` + (s.behind ? `, ${count(s.behind)} ${t('late')}` : '')));
   }
 
-  /** One topic's partitions, a row of tiles per broker. */
+  /** Renders the partitions of one topic as a row of tiles per broker. */
   function strips(topic) {
     return state.pulse.brokers.map((broker) => h('div', {}, h('div', {class: 'topicname'}, t('broker', {id: broker.id})),
       h('div', {class: 'tiles small', hue: hueOf(topic.name)}, topic.partitions.map((p) => {
@@ -293,7 +293,7 @@ export function open(main, {values, state}) {
       if (changed || stale) await load();
     },
 
-    /** The console's own broker does not respond, so its role and its counts no longer hold. */
+    /** The console's own broker is not responding, so its role and counts are no longer valid. */
     silent() {
       const box = document.getElementById('broker-' + state.pulse?.node);
       if (!box?.dataset.now) return;

@@ -1,5 +1,5 @@
-// The records of a topic, of all partitions together: the newest or from where one wants, searched, or as they come.
-// What is shown stands in the address, so that a reload, Back and a colleague who is sent it see the same.
+// The records view: the records of all partitions of a topic, from the end or a chosen position, with search and live tailing.
+// The view state is stored in the URL, so that a reload, the Back button and a shared link show the same records.
 
 import {h, fill, renew, arrange, isSelected, count, bytes, moment} from '../dom.js';
 import {getWithinQuota, pause} from '../net.js';
@@ -12,7 +12,7 @@ const LIMITS = [20, 50, 100, 200, 500];
 const USUAL = {partition: '', from: 'latest', find: '', limit: '50', live: '', open: ''};
 const LIVE_EVERY_MS = 1000;
 const MISSING_EVERY_MS = 2000;
-/** Of what comes live, so many rows are kept. */
+/** The maximum number of rows kept in live mode. */
 const LIVE_ROWS = 500;
 const LIVE_AT_ONCE = 100;
 
@@ -20,7 +20,7 @@ export function messages(topic, values) {
   let wanted = settingsOf(values);
   let shown = nothing();
   let dialog = null;
-  /** Whether the step before this one in the browser's history is the list. */
+  /** Whether the previous entry in the browser's history is the list. */
   let fromList = false;
   let partitions = 0;
 
@@ -60,7 +60,7 @@ export function messages(topic, values) {
     else location.hash = addressOf(settings);
   }
 
-  /** What the form says. */
+  /** Returns the values of the form. */
   function typed() {
     const start = from.value === 'offset' ? 'offset:' + (offset.value || 0)
       : from.value === 'time' ? 'time:' + (time.value ? new Date(time.value).getTime() : 0) : from.value;
@@ -98,7 +98,7 @@ export function messages(topic, values) {
     partition.value = wanted.partition;
   }
 
-  /** One reading: what it found, how far it is, and whether it goes on. A newer one takes its place. */
+  /** The state of one read: its results, its position, and whether it is still running. A newer read replaces it. */
   function nothing() {
     return {records: new Map(), answer: null, scope: null, unreadable: new Set(), rest: '', after: '', total: 0, looked: 0, enough: 0, reading: false, run: 0, failure: null, passed: 0, quotaWait: 0, cut: false, asked: Infinity};
   }
@@ -116,7 +116,7 @@ export function messages(topic, values) {
     return readOn();
   }
 
-  /** Asks piece by piece until there are as many more records as are wanted, or nothing is left. */
+  /** Requests pages until the desired number of additional records is found or no records remain. */
   async function readOn() {
     const now = shown;
     now.enough = now.records.size + Number(wanted.limit);
@@ -133,16 +133,16 @@ export function messages(topic, values) {
         if (!now.answer) {
           now.total = answer.looked + answer.left;
           now.after = answer.after;
-          now.scope = answer; // later requests name only the partitions that have more to read
+          now.scope = answer; // later requests include only the partitions that have more records
         }
         now.looked += answer.looked;
         now.rest = answer.rest;
         take(answer);
-        // Without a step further, others search: unless somebody did not answer, it goes on in a moment.
+        // No progress means that another search is running, so retry, unless a leader did not respond.
         const further = answer.looked > 0 || !(answer.leaderless.length || answer.silent.length);
         now.reading &&= further && now.rest !== '' && settled(answer) < now.enough && !wanted.live;
         tell();
-        // A search takes a processor of each broker for half of the time at most.
+        // Pause so that a search uses at most half of one processor on each broker.
         if (now.reading && wanted.find) await pause(Math.min(1000, Date.now() - began));
       }
     } catch (failure) {
@@ -163,7 +163,7 @@ export function messages(topic, values) {
     tell();
   }
 
-  /** What was written since; of too much, the newest. */
+  /** Fetches the records written since the last read. If there are too many, only the latest are fetched. */
   async function follow() {
     const now = shown;
     now.asked = Infinity;
@@ -184,7 +184,7 @@ export function messages(topic, values) {
     tell();
   }
 
-  /** How many records will stay the first ones: behind the time up to which all partitions are read, some may be missing in between. */
+  /** Returns how many leading records are final. Beyond the time up to which all partitions have been read, there may be gaps. */
   function settled({reached}) {
     if (reached === undefined) return 0;
     return [...shown.records.values()].filter((record) => (wanted.from === 'latest' ? record.time >= reached : record.time <= reached)).length;
@@ -232,7 +232,7 @@ export function messages(topic, values) {
 
   function tell() {
     const {answer, scope, records, looked, total, reading, failure, passed} = shown;
-    // Behind rows that were dropped there would be a gap.
+    // Continuing after dropped rows would leave a gap.
     const rest = shown.cut ? '' : shown.rest;
     const found = records.size;
     const missing = failure?.status === 404;
@@ -259,7 +259,7 @@ export function messages(topic, values) {
     return answer.deleted > 0 ? 'alldeleted' : 'neverwritten';
   }
 
-  /** The record that the address names is shown whole, above the list. */
+  /** Shows the record specified in the URL in a dialog above the list. */
   function openNamed() {
     const former = dialog;
     dialog = null;
@@ -286,13 +286,13 @@ export function messages(topic, values) {
   return {
     element: h('section', {class: 'card stack'}, form, write.element, said, notes, h('div', {class: 'wide'}, table), below),
 
-    /** Another address of the same topic. */
+    /** Handles a URL change within the same topic. */
     turn(to) {
       const before = wanted;
       wanted = settingsOf(to);
       fillForm();
       const reading = (settings) => addressOf({...settings, open: '', live: ''});
-      // A pause keeps what is shown, and what came meanwhile is asked for after it.
+      // Pausing keeps the current rows. Records written during the pause are fetched on resume.
       if (reading(before) !== reading(wanted) || !shown.answer) read();
       else if (wanted.live && !before.live) stop();
       else tell();
@@ -300,10 +300,10 @@ export function messages(topic, values) {
       if (before.open !== wanted.open) openNamed();
     },
 
-    /** @param may what is allowed with the topic */
+    /** @param may the operations that are allowed on the topic */
     beat(now, changed, may) {
       write.writable(may.write);
-      // What is missing may be there soon: a topic's leaders are a moment behind it, a broker comes back.
+      // Missing partitions may be available soon, because leaders are elected shortly after topic creation and brokers restart.
       const missing = shown.failure || shown.answer?.leaderless.length || shown.answer?.silent.length;
       const due = changed || shown.failure?.status !== 404 && Date.now() - shown.asked > MISSING_EVERY_MS;
       if (missing && due && !shown.reading && shown.records.size <= Number(wanted.limit) && !isSelected(table)) read();

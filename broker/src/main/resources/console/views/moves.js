@@ -1,4 +1,4 @@
-// What is moving between brokers, and why.
+// The reassignments view: the partitions that are moving between brokers, and the reasons.
 
 import {h, renew, table, count, bytes} from '../dom.js';
 import {get} from '../net.js';

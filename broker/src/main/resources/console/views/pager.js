@@ -1,9 +1,9 @@
-// Back and forward through a list that is shown a page at a time.
+// The Previous and Next buttons of a paginated list.
 
 import {h, count} from '../dom.js';
 import {t} from '../words.js';
 
-/** Nothing when one page holds all. `go` is called with where the next page begins. */
+/** Renders nothing if there is only one page. `go` is called with the start index of the selected page. */
 export function pager({from, page, total}, go) {
   if (total <= page) return null;
   return h('div', {class: 'row pager'},

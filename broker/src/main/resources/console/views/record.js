@@ -1,14 +1,14 @@
-// One record whole: all of its key, value and headers, to read, copy and save.
+// The record dialog: the full key, value and headers, for viewing, copying and downloading.
 
 import {h, fill, count, bytes, moment} from '../dom.js';
 import {getWithinQuota} from '../net.js';
 import {t} from '../words.js';
 import {binary, brief, bytesOf, contentOf, hex, hexLines, mark, marked, pretty, schemaTag} from './content.js';
 
-/** More than this is shown only when it is asked for. */
+/** Content beyond this size is shown only on request. */
 const SHOWN_BYTES = 64 << 10;
 
-/** @param beside gives what opens the record above (-1) or below (1) this one in the list; nothing where there is none */
+/** @param beside returns a function that opens the previous (-1) or next (1) record in the list, if that record exists */
 export function recordDialog({topic, partition, offset, find, beside, closed}) {
   const name = `${topic}-${partition}`;
   const said = h('span', {class: 'goodtext', role: 'status'});
@@ -36,7 +36,7 @@ export function recordDialog({topic, partition, offset, find, beside, closed}) {
         h('tr', {}, h('th', {scope: 'row'}, marked(header.key, find)), h('td', {class: 'value'}, header.valueSize < 0 ? '–' : brief(bytesOf(header.value), header.valueSize, 0, find))))))) : null);
   }
 
-  /** The key or the value, with what can be done with it. */
+  /** Renders the key or the value with its actions. */
   function part(what, record, absent) {
     const size = record[what + 'Size'];
     const title = h('h3', {}, t(what));
@@ -46,7 +46,7 @@ export function recordDialog({topic, partition, offset, find, beside, closed}) {
     const text = h('pre', {class: 'value'});
     const tags = h('span', {});
 
-    /** All of it, piece by piece. */
+    /** Fetches the full content in chunks. */
     async function whole() {
       while (raw.length < size) {
         said.textContent = t('fetched', {n: bytes(raw.length), all: bytes(size)});
@@ -96,12 +96,12 @@ export function recordDialog({topic, partition, offset, find, beside, closed}) {
 
 const fact = (words, value) => h('div', {class: 'field'}, h('div', {class: 'soft'}, words), h('b', {}, String(value)));
 
-/** Browsers lend their clipboard only to pages of this machine and over https; elsewhere what is selected is copied. */
+/** The Clipboard API is available only on localhost and over HTTPS. Elsewhere, this falls back to copying a selection. */
 async function copy(text, inside) {
   try {
     await navigator.clipboard.writeText(text);
     return;
-  } catch { /* the other way, then */ }
+  } catch { /* use the fallback below */ }
   const area = h('textarea', {class: 'offscreen'});
   area.value = text;
   inside.append(area);
@@ -111,7 +111,7 @@ async function copy(text, inside) {
   if (!done) throw new Error(t('nocopying'));
 }
 
-/** The bytes as they are stored. */
+/** Downloads the bytes as stored. */
 function save(raw, name) {
   const {text} = contentOf(raw);
   const kind = text === undefined ? 'bin' : pretty(text) ? 'json' : 'txt';

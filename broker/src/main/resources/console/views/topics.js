@@ -1,4 +1,4 @@
-// Topics: the list, and one of them with its partitions, settings and messages.
+// The topics view: the topic list, and a single topic with its partitions, settings and records.
 
 import {h, fill, renew, table, count, bytes} from '../dom.js';
 import {get, inTurn, post} from '../net.js';
@@ -14,7 +14,7 @@ function list(main, {state}) {
   let filter = '';
   let internal = false;
   let from = 0;
-  let stale = false; // the last question found no answer
+  let stale = false; // the last request failed
   const body = h('div', {class: 'card'}, t('loading'));
   const said = h('span', {role: 'status', class: 'goodtext'});
   const make = h('button', {class: 'main', hidden: true, onclick: () => create((words) => { said.textContent = words; load(); })}, t('create'));
@@ -99,7 +99,7 @@ function remove(topic) {
   dialog.showModal();
 }
 
-/** The parts of a topic's page: each has an address of its own, #/topics/NAME/PART. */
+/** The tabs of a topic's page. Each has its own URL, #/topics/NAME/PART. */
 const PARTS = {messages: messagesOf, partitions: partitionsOf, settings: settingsOf};
 
 function one(main, {argument, values}) {
@@ -115,12 +115,12 @@ function one(main, {argument, values}) {
     h('div', {class: 'head'}, h('a', {href: '#/topics'}, t('topics')), h('span', {class: 'soft'}, '/'), h('h1', {}, name), h('span', {class: 'grow'}), erase),
     tabs, body);
 
-  /** Only what is allowed is offered, and asked for. */
+  /** Only permitted tabs are shown and requested. */
   const learn = inTurn(async () => {
     try {
       may = await get('rights', {topic: name});
     } catch {
-      may ??= {read: true}; // the part says what is wrong
+      may ??= {read: true}; // the tab displays the error
     }
     if (closed) return;
     const parts = Object.keys(PARTS).filter((each) => each === 'messages' ? may.read : each !== 'settings' || may.settings !== false);
@@ -170,7 +170,7 @@ function settingsOf(body, name) {
   });
 }
 
-/** What is asked anew every two seconds, and when the cluster has changed. */
+/** Creates a tab that is reloaded every two seconds and whenever the cluster changes. */
 function renewed(element, ask, draw) {
   let asked = 0;
   const load = inTurn(async () => {
@@ -187,7 +187,7 @@ function renewed(element, ask, draw) {
 function partitionTable(topic) {
   const told = new Map();
   for (const {node, replicas} of topic.nodes) for (const r of replicas) told.set(node + ' ' + r.p, r);
-  return table([[t('partition'), 'num'], [t('leader'), 'num'], [t('replicas')], [t('quorum')], [t('start'), 'num'], [t('end'), 'num'], [t('size'), 'num'], [t('epoch'), 'num']],
+  return table([[t('partition'), 'num'], [t('leader_'), 'num'], [t('replicas')], [t('quorum')], [t('start'), 'num'], [t('end'), 'num'], [t('size'), 'num'], [t('epoch'), 'num']],
     topic.partitions.map((p) => {
       const led = told.get(p.leader + ' ' + p.p) ?? {};
       return [String(p.p), p.leader < 0 ? h('span', {class: 'badtext'}, t('none')) : String(p.leader),

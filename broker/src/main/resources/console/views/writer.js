@@ -1,10 +1,10 @@
-// Writing one record into a topic, where that is allowed.
+// The form for producing one record to a topic, shown if that is permitted.
 
 import {h, fill} from '../dom.js';
 import {post} from '../net.js';
 import {t} from '../words.js';
 
-/** @param done is called when a record is written */
+/** @param done called after a record has been written */
 export function writer(topic, done) {
   const said = h('p', {role: 'status'});
   const into = h('select', {'aria-label': t('partition')});

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds the picture of ARCHITECTURE.md: which package may use which, and what the protocol packages
- * must not touch. It guards the architecture and nothing else.
+ * Enforces the structure described in ARCHITECTURE.md: the allowed package dependencies and the
+ * APIs that protocol packages must not use. It checks only the architecture.
  */
 class ArchitectureTest {
   private static final Set<String> DATA = Set.of("base", "codec", "config", "log", "wire");
@@ -48,12 +48,12 @@ class ArchitectureTest {
           "txn");
   private static final Set<String> SHELL = Set.of("runtime", "broker", "net");
 
-  /** For each package, those it may use. A package that is not listed may not exist. */
-  private static final Map<String, Set<String>> ARROWS = arrows();
+  /** The allowed dependencies of each package. Every package must be listed. */
+  private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES = allowedDependencies();
 
   /**
-   * The packages within a package, bottom first; the package itself is above them all. Each may use
-   * those that stand before it.
+   * The subpackages of each package, lowest layer first. Each may depend on the subpackages listed
+   * before it. The parent package is the top layer.
    */
   private static final Map<String, List<String>> LAYERS =
       Map.of(
@@ -99,57 +99,58 @@ class ArchitectureTest {
           .withImportOption(location -> !location.matches(TEST_CLASSES))
           .importPackages("io.dure");
 
-  /** The protocols, and the registry of settings that they read. */
+  /** The protocol packages and the settings registry that they read. */
   private static final String[] PROTOCOL_PACKAGES =
       Stream.concat(Stream.of(packages(PROTOCOL)), Stream.of("io.dure.config"))
           .toArray(String[]::new);
 
-  private static Map<String, Set<String>> arrows() {
-    Map<String, Set<String>> arrows = new TreeMap<>();
-    arrows.put("base", Set.of());
-    arrows.put("log", Set.of("base"));
-    arrows.put("codec", Set.of("base"));
-    arrows.put("wire", Set.of("base", "codec"));
-    arrows.put("security", Set.of("base"));
-    arrows.put("metadata", union(DATA, Set.of("security")));
-    arrows.put("rpc", Set.of("base", "codec", "security", "metadata"));
-    arrows.put("replication", DATA);
-    arrows.put("durability", union(DATA, Set.of("replication")));
-    arrows.put("quorum", union(DATA, Set.of("replication")));
-    arrows.put("balance", Set.of("base", "metadata"));
-    arrows.put("controller", union(DATA, Set.of("security", "metadata", "balance")));
-    arrows.put("coordinator", Set.of());
-    arrows.put("group", union(DATA, Set.of("security", "metadata", "coordinator")));
-    arrows.put("txn", union(DATA, Set.of("metadata", "coordinator")));
-    arrows.put("runtime", union(DATA, PROTOCOL));
-    arrows.put("broker", union(DATA, PROTOCOL, Set.of("runtime")));
-    arrows.put("net", union(DATA, PROTOCOL, Set.of("runtime")));
-    // The console knows its node through two interfaces of its own that the server implements.
-    arrows.put("doctor", Set.of("base"));
-    arrows.put("pki", Set.of());
-    arrows.put("config", Set.of("base"));
-    arrows.put("console", Set.of("base", "security", "metadata", "rpc", "doctor"));
-    arrows.put(
+  private static Map<String, Set<String>> allowedDependencies() {
+    Map<String, Set<String>> allowedDependencies = new TreeMap<>();
+    allowedDependencies.put("base", Set.of());
+    allowedDependencies.put("log", Set.of("base"));
+    allowedDependencies.put("codec", Set.of("base"));
+    allowedDependencies.put("wire", Set.of("base", "codec"));
+    allowedDependencies.put("security", Set.of("base"));
+    allowedDependencies.put("metadata", union(DATA, Set.of("security")));
+    allowedDependencies.put("rpc", Set.of("base", "codec", "security", "metadata"));
+    allowedDependencies.put("replication", DATA);
+    allowedDependencies.put("durability", union(DATA, Set.of("replication")));
+    allowedDependencies.put("quorum", union(DATA, Set.of("replication")));
+    allowedDependencies.put("balance", Set.of("base", "metadata"));
+    allowedDependencies.put("controller", union(DATA, Set.of("security", "metadata", "balance")));
+    allowedDependencies.put("coordinator", Set.of());
+    allowedDependencies.put("group", union(DATA, Set.of("security", "metadata", "coordinator")));
+    allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
+    allowedDependencies.put("runtime", union(DATA, PROTOCOL));
+    allowedDependencies.put("broker", union(DATA, PROTOCOL, Set.of("runtime")));
+    allowedDependencies.put("net", union(DATA, PROTOCOL, Set.of("runtime")));
+    // The console accesses its node through two interfaces that it declares and the server
+    // implements.
+    allowedDependencies.put("doctor", Set.of("base"));
+    allowedDependencies.put("pki", Set.of());
+    allowedDependencies.put("config", Set.of("base"));
+    allowedDependencies.put("console", Set.of("base", "security", "metadata", "rpc", "doctor"));
+    allowedDependencies.put(
         "server", union(DATA, PROTOCOL, SHELL, Set.of("config", "console", "doctor", "pki")));
-    // No package may use compat, so that it can be deleted.
-    arrows.put("compat", union(DATA, PROTOCOL, SHELL, Set.of("console", "doctor")));
-    // The command line is a client like any other: the launcher starts brokers, not it.
-    arrows.put(
+    // No package may depend on compat, so that it can be deleted.
+    allowedDependencies.put("compat", union(DATA, PROTOCOL, SHELL, Set.of("console", "doctor")));
+    // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
+    allowedDependencies.put(
         "cli", Set.of("base", "codec", "wire", "rpc", "config", "security", "doctor", "pki"));
-    return arrows;
+    return allowedDependencies;
   }
 
   @Test
-  void packagesUseOnlyThoseTheyMay() {
-    ARROWS.forEach((room, mayUse) -> {
-      Set<String> allowed = union(mayUse, Set.of(room));
+  void packagesUseOnlyAllowedDependencies() {
+    ALLOWED_DEPENDENCIES.forEach((name, mayUse) -> {
+      Set<String> allowed = union(mayUse, Set.of(name));
       DescribedPredicate<JavaClass> elsewhere =
           resideInAPackage("io.dure..")
               .and(DescribedPredicate.not(resideInAnyPackage(packages(allowed))))
               .as("packages other than %s", new TreeSet<>(allowed));
       noClasses()
           .that()
-          .resideInAPackage("io.dure." + room + "..")
+          .resideInAPackage("io.dure." + name + "..")
           .should()
           .dependOnClassesThat(elsewhere)
           .allowEmptyShould(true)
@@ -158,7 +159,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void innerPackagesUseOnlyThoseBelow() {
+  void subpackagesDependOnlyOnLowerLayers() {
     LAYERS.forEach((outer, layers) -> {
       for (int i = 0; i < layers.size(); i++) {
         var above = new ArrayList<>(List.of("io.dure." + outer));
@@ -191,16 +192,16 @@ class ArchitectureTest {
 
   @Test
   void everyClassIsInAKnownPackage() {
-    Set<String> rooms =
+    Set<String> names =
         DURE.stream()
             .map(c ->
                 c.getPackageName().replaceFirst("^io\\.dure\\.?", "").replaceFirst("\\..*", ""))
             .collect(Collectors.toCollection(TreeSet::new));
-    assertThat(ARROWS.keySet()).containsAll(rooms);
+    assertThat(ALLOWED_DEPENDENCIES.keySet()).containsAll(names);
   }
 
   @Test
-  void protocolPackagesTouchNoThreadFileSocketOrLogger() {
+  void protocolPackagesDoNotUseThreadsFilesSocketsOrLoggers() {
     noClasses()
         .that()
         .resideInAnyPackage(PROTOCOL_PACKAGES)
@@ -226,7 +227,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void protocolPackagesReadNoClockAndDrawNoRandomNumber() {
+  void protocolPackagesDoNotUseClocksOrRandomness() {
     noClasses()
         .that()
         .resideInAnyPackage(PROTOCOL_PACKAGES)
@@ -248,7 +249,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void kafkasInternalsStayBehindWireLogAndNet() {
+  void kafkaInternalsAreConfinedToWireLogAndNet() {
     noClasses()
         .that()
         .resideInAnyPackage(packages(union(PROTOCOL, Set.of("base", "runtime"))))
@@ -290,7 +291,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyRuntimeNetAndTheEntryRoomsKnowThreadsAndLocks() {
+  void onlyRuntimeNetAndEntryPackagesUseThreadsAndLocks() {
     String[] threadless = packages(union(DATA, PROTOCOL, Set.of("broker")));
     noClasses()
         .that()
@@ -321,9 +322,9 @@ class ArchitectureTest {
         .check(DURE);
   }
 
-  private static String[] packages(Set<String> rooms) {
+  private static String[] packages(Set<String> names) {
     List<String> packages = new ArrayList<>();
-    rooms.forEach(room -> packages.add("io.dure." + room + ".."));
+    names.forEach(name -> packages.add("io.dure." + name + ".."));
     return packages.toArray(String[]::new);
   }
 

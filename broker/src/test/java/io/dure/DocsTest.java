@@ -34,14 +34,14 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /**
- * What the manual names exists: commands with their options, settings, metrics, classes and files,
- * and what its links lead to. A word counts as a name where it stands in backticks or in a block of
- * code.
+ * Verifies that the commands, options, settings, metrics, classes, files, and link targets that the
+ * manual refers to exist. A word is treated as a name if it appears in backticks or in a code
+ * block.
  */
 class DocsTest {
   /**
-   * Names of Kafka's server and programs, which its clients' library does not have; of systemd; and
-   * endings that no class has.
+   * Names that are accepted without a declaration: Kafka server and tool names that are not in the
+   * client library, systemd directives, and class name suffixes that the project avoids.
    */
   private static final Set<String> OTHERS =
       Set.of(
@@ -62,7 +62,7 @@ class DocsTest {
   private static final Pattern SETTING =
       Pattern.compile("([a-z][a-z0-9-]*(?:\\.[a-z0-9-]+)+)(?:=.*)?");
   private static final Pattern FILE_NAME =
-      Pattern.compile(".*\\.(?:log|md|properties|json|yml|txt|sh|java|new|swap)");
+      Pattern.compile(".*\\.(?:log|md|properties|json|xml|yml|txt|sh|java|new|swap)");
   private static final Pattern METRIC = Pattern.compile("\\bdure_[a-z0-9_]*[a-z0-9]\\b");
   private static final Pattern CLASS =
       Pattern.compile("((?:[a-z][a-z0-9]*\\.)*[A-Z]\\w*[a-z]\\w*(?:\\.\\w+)*)(?:\\(.*\\))?");
@@ -78,12 +78,14 @@ class DocsTest {
   /** The root of the repository. Paths in this test are relative to it. */
   private static final Path ROOT = Path.of("..");
 
-  /** The product's sources: settings, metrics and the broker's options are quoted there. */
+  /**
+   * The product sources, which contain settings, metrics, and broker options as string literals.
+   */
   private static final String MAIN = text(files("broker/src/main/java", ".java"));
 
   private static final String DEV = text(List.of(Path.of("dev")));
 
-  /** What {@code ./dev} runs, by which its options are known. */
+  /** The sources of the tools that {@code ./dev} runs, which declare its options. */
   private static final String TOOLS =
       DEV
           + text(files("scripts", ""))
@@ -92,18 +94,21 @@ class DocsTest {
 
   private static final String MAIN_AND_TOOLS = MAIN + TOOLS;
 
-  /** The text that declares each class, by its full name; nested ones by that of their file. */
+  /**
+   * The source file text of each class, by fully qualified name. Nested classes are qualified by
+   * their top-level class.
+   */
   private static final Map<String, String> CLASSES = classes();
 
-  /** Settings and APIs. */
+  /** The names of settings and APIs. */
   private static final Set<String> DECLARED = declared();
 
   private static final CommandLine DURE = dure();
 
-  /** One name, where it stands. */
+  /** A name and its location in a page. */
   private record Word(Path page, int line, String text) {
-    String isNo(String what) {
-      return has(text + " is no " + what);
+    String unknown(String what) {
+      return has(text + " is not a known " + what);
     }
 
     String has(String problem) {
@@ -112,7 +117,7 @@ class DocsTest {
   }
 
   private record Page(Path path, String text) {
-    /** What the groups of a pattern match, with the line of each. */
+    /** Returns the matches of a pattern, each with its line number. */
     private List<Word> find(Pattern pattern, String in, Function<MatchResult, String> word) {
       return pattern
           .matcher(in)
@@ -125,7 +130,7 @@ class DocsTest {
       return 1 + (int) text.substring(0, at).chars().filter(c -> c == '\n').count();
     }
 
-    /** Without its blocks of code; everything else stays in its place. */
+    /** Returns the text with code blocks blanked out. All other text keeps its position. */
     private String prose() {
       return FENCED.matcher(text).replaceAll(block -> block.group().replaceAll("[^\\n]", " "));
     }
@@ -134,7 +139,7 @@ class DocsTest {
       return find(SPAN, prose(), found -> found.group(1).replaceAll("\\s+", " "));
     }
 
-    /** The words in backticks that look like this, without what stands around group 1. */
+    /** Returns group 1 of each code span that matches the pattern. */
     List<Word> spans(Pattern like) {
       List<Word> found = new ArrayList<>();
       for (Word span : spans()) {
@@ -147,8 +152,8 @@ class DocsTest {
     }
 
     /**
-     * Commands in the text, and those of a table of commands: there the first cell has a command
-     * without {@code ./dure}, and the others have its options.
+     * Returns the commands in the text and in command tables. In a table, the first cell contains a
+     * command without {@code ./dure}, and the other cells contain its options.
      */
     List<Word> commands() {
       List<Word> found = new ArrayList<>(find(COMMAND, text, MatchResult::group));
@@ -157,7 +162,7 @@ class DocsTest {
       for (int i = 0; i < lines.length; i++) {
         if (!lines[i].startsWith("|")) {
           ofCommands = false;
-        } else if (lines[i].startsWith("| command |")) {
+        } else if (lines[i].toLowerCase(Locale.ROOT).startsWith("| command |")) {
           ofCommands = true;
         } else if (ofCommands) {
           List<String> cells = SPAN.matcher(lines[i]).results().map(m -> m.group(1)).toList();
@@ -202,7 +207,7 @@ class DocsTest {
   }
 
   @Test
-  void misspeltNamesAreFound() {
+  void misspelledNamesAreReported() {
     var page =
         new Page(
             Path.of("README.md"),
@@ -213,7 +218,7 @@ class DocsTest {
             ./dure start --lissen 127.0.0.1:9092   # a comment
             ./dev test -Dtest=NoSuchTest
             ```
-            | command | options |
+            | Command | Options |
             |---|---|
             | `topic create NAME` | `-p`, `--partition N` |
 
@@ -223,25 +228,27 @@ class DocsTest {
 
     assertThat(wrongCommands(page))
         .containsExactly(
-            "README.md:2: crate is no command: ./dure topic crate orders",
-            "README.md:2: --internals is no option: ./dure status --internals",
-            "README.md:2: tset is no command: ./dev tset",
-            "README.md:4: --lissen is no option: ./dure start --lissen 127.0.0.1:9092",
-            "README.md:5: NoSuchTest is no test: ./dev test -Dtest=NoSuchTest",
-            "README.md:9: --partition is no option: ./dure topic create NAME -p --partition N",
-            "README.md:11: --dry-runs is no option");
-    assertThat(wrongSettings(page)).containsExactly("README.md:11: retention.mss is no setting");
-    assertThat(wrongMetrics(page)).containsExactly("README.md:11: dure_redy is no metric");
+            "README.md:2: crate is not a known command: ./dure topic crate orders",
+            "README.md:2: --internals is not a known option: ./dure status --internals",
+            "README.md:2: tset is not a known command: ./dev tset",
+            "README.md:4: --lissen is not a known option: ./dure start --lissen 127.0.0.1:9092",
+            "README.md:5: NoSuchTest is not a known test: ./dev test -Dtest=NoSuchTest",
+            "README.md:9: --partition is not a known option: ./dure topic create NAME -p"
+                + " --partition N",
+            "README.md:11: --dry-runs is not a known option");
+    assertThat(wrongSettings(page))
+        .containsExactly("README.md:11: retention.mss is not a known setting");
+    assertThat(wrongMetrics(page)).containsExactly("README.md:11: dure_redy is not a known metric");
     assertThat(wrongClasses(page))
         .containsExactly(
-            "README.md:11: PartitionLogs is no class",
-            "README.md:11: log.DureCommand is no class",
-            "README.md:11: Check.thatt is no class");
-    assertThat(wrongFiles(page)).containsExactly("README.md:12: src/main/jav is no file");
+            "README.md:11: PartitionLogs is not a known class",
+            "README.md:11: log.DureCommand is not a known class",
+            "README.md:11: Check.thatt is not a known class");
+    assertThat(wrongFiles(page)).containsExactly("README.md:12: src/main/jav is not a known file");
     assertThat(wrongLinks(page))
         .containsExactly(
-            "README.md:12: #another-page is no link to a heading",
-            "README.md:12: docs/nothing.md is no link to a file");
+            "README.md:12: #another-page is not a known heading",
+            "README.md:12: docs/nothing.md is not a known link target");
   }
 
   private static void assertNone(Function<Page, List<String>> wrong) {
@@ -268,7 +275,7 @@ class DocsTest {
     }
     for (Word option : page.spans(Pattern.compile("(--?[a-zA-Z][\\w-]*)(?:[ =].*)?"))) {
       if (!isOptionOfAny(DURE, option.text()) && !isWord(option.text(), MAIN_AND_TOOLS)) {
-        wrong.add(option.isNo("option"));
+        wrong.add(option.unknown("option"));
       }
     }
     return wrong;
@@ -279,13 +286,13 @@ class DocsTest {
     for (String word : words) {
       if (word.matches("--?[a-zA-Z].*")) {
         String option = word.replaceFirst("=.*", "");
-        // Two commands belong to the broker's program, and picocli knows no more than their names.
+        // Two commands are implemented by the broker program, so picocli has only their names.
         boolean known =
             at.getCommandSpec().options().isEmpty()
                 ? MAIN.contains('"' + option + '"')
                 : at.getCommandSpec().findOption(option) != null;
         if (!known) {
-          return Optional.of(option + " is no option");
+          return Optional.of(option + " is not a known option");
         }
       } else if (!at.getSubcommands().isEmpty()) {
         if (!word.matches("[a-z|-]+")) {
@@ -293,7 +300,7 @@ class DocsTest {
         }
         for (String each : word.split("\\|")) {
           if (!at.getSubcommands().containsKey(each)) {
-            return Optional.of(each + " is no command");
+            return Optional.of(each + " is not a known command");
           }
         }
         at = at.getSubcommands().get(word.replaceFirst("\\|.*", ""));
@@ -308,15 +315,15 @@ class DocsTest {
         if (!Pattern.compile("(?m)^  (?:\\S+ \\| )*" + word + "(?: \\| \\S+)*\\)")
             .matcher(DEV)
             .find()) {
-          return Optional.of(word + " is no command");
+          return Optional.of(word + " is not a known command");
         }
       } else if (word.startsWith("-Dtest=")) {
         String test = word.replaceFirst("-Dtest=([\\w.]*).*", "$1");
         if (!isClass(test)) {
-          return Optional.of(test + " is no test");
+          return Optional.of(test + " is not a known test");
         }
       } else if (word.startsWith("--") && !isWord(word.replaceFirst("=.*", ""), TOOLS)) {
-        return Optional.of(word + " is no option");
+        return Optional.of(word + " is not a known option");
       }
     }
     return Optional.empty();
@@ -328,7 +335,7 @@ class DocsTest {
   }
 
   private static boolean isWord(String word, String text) {
-    // The pattern begins with the word, so that the search skips through megabytes of sources.
+    // The pattern starts with the literal word so that searching megabytes of source is fast.
     Matcher found = Pattern.compile(Pattern.quote(word) + "(?![\\w-])").matcher(text);
     return OTHERS.contains(word)
         || found.results().anyMatch(each -> each.start() == 0 || !isInWord(text, each.start() - 1));
@@ -351,13 +358,16 @@ class DocsTest {
 
   // ---- settings and metrics ----
 
-  /** Settings are quoted where they are declared; packages and files have dots, too. */
+  /**
+   * Returns the unknown settings. Declared settings appear as string literals in the sources.
+   * Package and file names also contain dots and are excluded.
+   */
   private static List<String> wrongSettings(Page page) {
     return page.spans(SETTING).stream()
         .filter(word -> !FILE_NAME.matcher(word.text()).matches())
         .filter(word -> !MAIN_AND_TOOLS.contains('"' + word.text() + '"'))
         .filter(word -> !DECLARED.contains(word.text()) && !isPackage(word.text()))
-        .map(word -> word.isNo("setting"))
+        .map(word -> word.unknown("setting"))
         .toList();
   }
 
@@ -384,12 +394,12 @@ class DocsTest {
     return names;
   }
 
-  /** Prometheus adds an ending to the names of counters. */
+  /** Returns the unknown metrics. Prometheus appends a suffix to counter names. */
   private static List<String> wrongMetrics(Page page) {
     return page.find(METRIC, page.text(), MatchResult::group).stream()
         .filter(word -> !MAIN.contains('"' + word.text() + '"'))
         .filter(word -> !MAIN.contains('"' + word.text().replaceFirst("_total$", "") + '"'))
-        .map(word -> word.isNo("metric"))
+        .map(word -> word.unknown("metric"))
         .toList();
   }
 
@@ -401,11 +411,11 @@ class DocsTest {
         .filter(word -> !word.text().matches("(?:java|jdk|org|com)\\..*"))
         .filter(word -> !DECLARED.contains(word.text()) && !MAIN.contains('"' + word.text() + '"'))
         .filter(word -> !isClass(word.text()) && !isMember(word.text()))
-        .map(word -> word.isNo("class"))
+        .map(word -> word.unknown("class"))
         .toList();
   }
 
-  /** With as much of its package as is written. */
+  /** Returns true if the class exists. The name may be partially qualified. */
   private static boolean isClass(String name) {
     return CLASSES.keySet().stream().anyMatch(full -> ("." + full).endsWith("." + name));
   }
@@ -440,7 +450,7 @@ class DocsTest {
   private static List<String> wrongFiles(Page page) {
     return page.spans(PATH).stream()
         .filter(word -> !Files.exists(ROOT.resolve(word.text())))
-        .map(word -> word.isNo("file"))
+        .map(word -> word.unknown("file"))
         .toList();
   }
 
@@ -450,21 +460,21 @@ class DocsTest {
       String[] parts = link.text().split("#", 2);
       Path target = parts[0].isEmpty() ? page.path() : page.path().resolveSibling(parts[0]);
       if (link.text().matches("[a-z]+:.*")) {
-        continue; // elsewhere on the web
+        continue; // external link
       }
       if (!parts[0].isEmpty() && !Files.exists(ROOT.resolve(target))) {
-        wrong.add(link.isNo("link to a file"));
+        wrong.add(link.unknown("link target"));
       } else if (parts.length == 2) {
         String text = parts[0].isEmpty() ? page.text() : text(List.of(target));
         if (HEADING.matcher(text).results().noneMatch(h -> anchor(h.group(1)).equals(parts[1]))) {
-          wrong.add(link.isNo("link to a heading"));
+          wrong.add(link.unknown("heading"));
         }
       }
     }
     return wrong;
   }
 
-  /** As GitHub makes it of a heading. */
+  /** Returns the anchor that GitHub generates for a heading. */
   private static String anchor(String heading) {
     return heading
         .toLowerCase(Locale.ROOT)

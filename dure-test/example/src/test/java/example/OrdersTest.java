@@ -12,7 +12,7 @@ class OrdersTest {
   @RegisterExtension static final DureExtension KAFKA = new DureExtension(TestCluster.of(3));
 
   @Test
-  void ordersOutliveTheLeaderOfTheirPartition() throws Exception {
+  void ordersSurviveLeaderFailure() throws Exception {
     TestCluster kafka = KAFKA.cluster();
     String orders = KAFKA.name("orders");
     kafka.createTopic(orders, 1);

@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.core.KafkaTemplate;
 
-/** Takes orders, and ships those that it reads. */
+/** Accepts orders and ships the orders that it consumes. */
 @SpringBootApplication
 public class Orders {
   private final KafkaTemplate<String, String> kafka;

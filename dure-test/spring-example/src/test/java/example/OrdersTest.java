@@ -14,7 +14,7 @@ class OrdersTest {
   @Autowired private Orders orders;
 
   @Test
-  void whatIsOrderedIsShipped() {
+  void placedOrderIsShipped() {
     orders.take("a book");
     await().until(() -> orders.shipped().equals(List.of("a book")));
   }

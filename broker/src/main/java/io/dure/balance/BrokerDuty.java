@@ -1,26 +1,34 @@
 package io.dure.balance;
 
-/** Which replicas and leaders the planner may give to a broker. */
+/**
+ * The state of a broker that determines which replicas and leaders the planner may assign to it.
+ */
 public enum BrokerDuty {
-  /** Gets replicas and leads. */
+  /** The broker may be assigned replicas and leaders. */
   OPEN,
 
   /**
-   * Keeps its replicas, but leads nothing and gets nothing, because an operator requested that or
-   * it is shutting down.
+   * The broker keeps its replicas, but leads no partitions and is assigned no new replicas, because
+   * an operator drained it or it is shutting down.
    */
   DRAINED,
 
-  /** Dead for less than the grace period: it may return, so its replicas stay assigned to it. */
+  /**
+   * The broker has been offline for less than the grace period. It may return, so its replicas stay
+   * assigned to it.
+   */
   ABSENT,
 
-  /** Dead for longer than the grace period: its replicas are replaced on other brokers. */
+  /**
+   * The broker has been offline for longer than the grace period. Its replicas are replaced on
+   * other brokers.
+   */
   LOST,
 
-  /** An operator wants it to become empty. */
+  /** An operator has requested that all replicas be moved off the broker. */
   DECOMMISSIONED;
 
-  /** Whether its replicas have to move to other brokers. */
+  /** Returns whether the broker's replicas must move to other brokers. */
   boolean isLeaving() {
     return this == LOST || this == DECOMMISSIONED;
   }

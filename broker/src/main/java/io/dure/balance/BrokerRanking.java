@@ -8,20 +8,19 @@ import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the pairs of brokers between which something might move: one with much load, one with
- * little. Only brokers that may get replicas count. Pairs between which nothing can be moved are
- * put aside.
+ * Finds pairs of a heavily and a lightly loaded broker as candidates for a move. Only brokers that
+ * may be assigned replicas are considered. Pairs that allow no move are excluded.
  */
 final class BrokerRanking {
-  /** The ranking returns no more pairs once more than this many were put aside. */
-  private static final int MAX_ASIDE = 2_000;
+  /** The ranking stops returning pairs once more than this many have been excluded. */
+  private static final int MAX_EXCLUDED = 2_000;
 
   record Pair(int most, int least) {}
 
   private final List<Integer> brokers = new ArrayList<>();
   private final IntToLongFunction load;
   private final IntToLongFunction tieBreak;
-  private final Set<Pair> aside = new HashSet<>();
+  private final Set<Pair> excluded = new HashSet<>();
 
   /**
    * @param tieBreak orders brokers with the same load; a larger value counts as more load
@@ -37,16 +36,16 @@ final class BrokerRanking {
   }
 
   /**
-   * The pair with the largest difference that is not put aside; null if none differs by more than
-   * {@code gap}.
+   * Returns the pair with the largest load difference that is not excluded, or null if no pair
+   * differs by more than {@code gap}.
    */
   @Nullable Pair next(long gap) {
-    if (aside.isEmpty()) {
+    if (excluded.isEmpty()) {
       int most = extreme(1);
       int least = extreme(-1);
       return most >= 0 && isApart(most, least, gap) ? new Pair(most, least) : null;
     }
-    if (aside.size() > MAX_ASIDE) {
+    if (excluded.size() > MAX_EXCLUDED) {
       return null;
     }
     List<Integer> down = new ArrayList<>(brokers);
@@ -54,7 +53,7 @@ final class BrokerRanking {
     for (int most : down) {
       for (int i = down.size() - 1; i >= 0 && isApart(most, down.get(i), gap); i--) {
         Pair pair = new Pair(most, down.get(i));
-        if (!aside.contains(pair)) {
+        if (!excluded.contains(pair)) {
           return pair;
         }
       }
@@ -62,8 +61,8 @@ final class BrokerRanking {
     return null;
   }
 
-  void putAside(Pair pair) {
-    aside.add(pair);
+  void exclude(Pair pair) {
+    excluded.add(pair);
   }
 
   private boolean isApart(int most, int least, long gap) {

@@ -6,64 +6,65 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances disk usage where it is clearly uneven. A large replica changes places with a small one,
- * so that replica counts stay as they are, or moves alone if its broker has one more than the
- * other. Small differences are left alone, since sizes change all the time and a move costs more
- * than it gains. So are exchanges that copy much and gain little.
+ * Balances disk usage if it is clearly uneven. A large replica is swapped with a small one so that
+ * replica counts do not change, or is moved alone if its broker has one more replica than the
+ * other. Small differences are ignored, because sizes change constantly and a move would cost more
+ * than it gains. Exchanges that copy a lot of data for little gain are also skipped.
  */
 final class DiskUsageBalancer {
-  /** Limit of broker pairs that are tried, as each costs a pass over all their replicas. */
+  /** The maximum number of broker pairs to try. Each pair costs a pass over all their replicas. */
   private static final int MAX_PAIRS = 200;
 
-  /** Limit of partners that are tried for one replica; those whose size fits best come first. */
+  /** The maximum number of partners to try for one replica, starting with the best fitting size. */
   private static final int MAX_PARTNERS = 24;
 
   /** An exchange must gain at least the tolerated bytes divided by this number. */
-  private static final int LEAST_GAIN = 8;
+  private static final int MIN_GAIN_DIVISOR = 8;
 
   /** An exchange must gain at least the bytes that it copies divided by this number. */
-  private static final int WORTH = 8;
+  private static final int COST_DIVISOR = 8;
 
-  /** Stands for the partner of a replica that moves alone. */
+  /** The partner of a replica that moves alone. */
   private static final int ALONE = -1;
 
   private final LayoutDraft draft;
 
-  /** This mean and {@link #slack} stay the same, whatever is moved here. */
+  /**
+   * The mean disk usage. Neither it nor {@link #toleranceBytes} is affected by the moves made here.
+   */
   private final double mean;
 
-  private final long slack;
+  private final long toleranceBytes;
   private final Map<Integer, int[]> bySize = new HashMap<>();
 
   DiskUsageBalancer(LayoutDraft draft) {
     this.draft = draft;
     mean = draft.meanDisk();
-    slack = draft.slack().aboveMean(mean);
+    toleranceBytes = draft.tolerance().aboveMean(mean);
   }
 
   /**
    * An exchange of two replicas between two brokers.
    *
    * @param there the partition that moves to the emptier broker
-   * @param back the partition that moves to the fuller one, or {@link #ALONE}
-   * @param gain how many bytes the difference between the two shrinks by, at least
+   * @param back the partition that moves to the fuller broker, or {@link #ALONE}
+   * @param gain the minimum number of bytes by which the difference between the brokers shrinks
    */
   private record Exchange(int there, int back, long gain) {}
 
   /** Returns whether anything was moved. */
   boolean run() {
     boolean moved = false;
-    var brokerRanking = new BrokerRanking(draft, draft::disk, draft::copies);
+    var brokerRanking = new BrokerRanking(draft, draft::disk, draft::replicaCount);
     for (int i = 0; i < MAX_PAIRS && !draft.isFull(); i++) {
-      var pair = brokerRanking.next(slack);
-      if (pair == null || draft.disk(pair.most()) <= mean + slack) {
+      var pair = brokerRanking.next(toleranceBytes);
+      if (pair == null || draft.disk(pair.most()) <= mean + toleranceBytes) {
         return moved;
       }
-      // If both are fuller than the mean, the second one would have to give away again what it
-      // gets.
+      // If both are above the mean, the second broker would only have to pass on what it receives.
       Exchange best = draft.disk(pair.least()) < mean ? best(pair.most(), pair.least()) : null;
       if (best == null) {
-        brokerRanking.putAside(pair);
+        brokerRanking.exclude(pair);
       } else {
         exchange(best, pair.most(), pair.least());
         moved = true;
@@ -76,9 +77,9 @@ final class DiskUsageBalancer {
     Reason reason =
         Reason.of(
             Reason.Code.DISK_UNEVEN,
-            draft.number(full),
+            draft.brokerId(full),
             draft.disk(full) >> 20,
-            draft.number(empty),
+            draft.brokerId(empty),
             draft.disk(empty) >> 20);
     bySize.remove(full);
     bySize.remove(empty);
@@ -88,18 +89,18 @@ final class DiskUsageBalancer {
     }
   }
 
-  /** An exchange with the largest gain found; null if none is worth its cost. */
+  /** Returns the exchange with the largest gain found, or null if no exchange is worth its cost. */
   private @Nullable Exchange best(int full, int empty) {
     int[] there = bySize(full);
     int[] back = bySize(empty);
     long gap = draft.disk(full) - draft.disk(empty);
-    boolean mayGoAlone = draft.copies(full) > draft.copies(empty);
+    boolean mayGoAlone = draft.replicaCount(full) > draft.replicaCount(empty);
     Exchange best = null;
     // An exchange gains at most the size of the replica.
-    for (int i = there.length - 1; i >= 0 && bytes(there[i]) > leastGain(best); i--) {
+    for (int i = there.length - 1; i >= 0 && bytes(there[i]) > minGain(best); i--) {
       int p = there[i];
       if (draft.isFree(p) && draft.fits(p, full, empty)) {
-        if (mayGoAlone && isWorth(p, ALONE, gap, best) && isAllowed(p, ALONE, full, empty)) {
+        if (mayGoAlone && isWorthwhile(p, ALONE, gap, best) && isAllowed(p, ALONE, full, empty)) {
           best = new Exchange(p, ALONE, gain(p, ALONE, gap));
         }
         best = bestFor(p, back, gap, full, empty, best);
@@ -109,8 +110,8 @@ final class DiskUsageBalancer {
   }
 
   /**
-   * Finds the best partner for partition {@code p}. The sizes of the two should differ by half the
-   * gap, so those closest to that come first.
+   * Finds the best partner for partition {@code p}. Ideally their sizes differ by half the gap, so
+   * the closest candidates are tried first.
    */
   private @Nullable Exchange bestFor(
       int p, int[] back, long gap, int full, int empty, @Nullable Exchange best) {
@@ -122,10 +123,10 @@ final class DiskUsageBalancer {
               || (above < back.length
                   && bytes(back[above]) + bytes(back[below]) <= 2 * bytes(p) - gap);
       int q = back[up ? above++ : below--];
-      if (gain(p, q, gap) <= leastGain(best)) {
+      if (gain(p, q, gap) <= minGain(best)) {
         return best;
       }
-      if (isWorth(p, q, gap, best)
+      if (isWorthwhile(p, q, gap, best)
           && draft.isFree(q)
           && draft.fits(q, empty, full)
           && isAllowed(p, q, full, empty)) {
@@ -135,8 +136,8 @@ final class DiskUsageBalancer {
     return best;
   }
 
-  private long leastGain(@Nullable Exchange best) {
-    return best == null ? draft.slack().bytes() / LEAST_GAIN : best.gain;
+  private long minGain(@Nullable Exchange best) {
+    return best == null ? draft.tolerance().bytes() / MIN_GAIN_DIVISOR : best.gain;
   }
 
   private long gain(int p, int q, long gap) {
@@ -144,10 +145,10 @@ final class DiskUsageBalancer {
     return Math.min(shifted, gap - shifted);
   }
 
-  private boolean isWorth(int p, int q, long gap, @Nullable Exchange best) {
+  private boolean isWorthwhile(int p, int q, long gap, @Nullable Exchange best) {
     long copied = bytes(p) + (q == ALONE ? 0 : bytes(q));
     long gain = gain(p, q, gap);
-    return gain > leastGain(best) && gain >= copied / WORTH;
+    return gain > minGain(best) && gain >= copied / COST_DIVISOR;
   }
 
   private long bytes(int p) {
@@ -165,7 +166,7 @@ final class DiskUsageBalancer {
                 .toArray());
   }
 
-  /** Index of the first partition with at least {@code wantedBytes}. */
+  /** Returns the index of the first partition with at least {@code wantedBytes}. */
   private int firstOf(int[] bySize, long wantedBytes) {
     int low = 0;
     int high = bySize.length;
@@ -180,15 +181,18 @@ final class DiskUsageBalancer {
     return low;
   }
 
-  /** Whether the replica counts of each topic stay as even as they are. */
+  /**
+   * Returns whether the exchange keeps the replica counts of each topic at least as even as they
+   * are.
+   */
   private boolean isAllowed(int p, int q, int full, int empty) {
     int one = draft.topicOf(p);
     if (q == ALONE) {
-      return draft.topicCopies(one, full) > draft.topicCopies(one, empty);
+      return draft.topicReplicaCount(one, full) > draft.topicReplicaCount(one, empty);
     }
     int other = draft.topicOf(q);
     return one == other
-        || (draft.topicCopies(one, full) > draft.topicCopies(one, empty)
-            && draft.topicCopies(other, empty) > draft.topicCopies(other, full));
+        || (draft.topicReplicaCount(one, full) > draft.topicReplicaCount(one, empty)
+            && draft.topicReplicaCount(other, empty) > draft.topicReplicaCount(other, full));
   }
 }

@@ -15,14 +15,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The input of the planner. Reassignments in progress count as done: replicas being added are part
- * of it, replicas being removed are not.
+ * The input of the planner. Reassignments in progress are treated as complete: replicas being added
+ * are included, and replicas being removed are not.
  *
- * @param brokers sorted by id
- * @param partitions those of a topic are adjacent
+ * @param brokers the brokers, sorted by ID
+ * @param partitions the partitions, grouped by topic
  */
 public record Layout(List<Broker> brokers, List<Partition> partitions) {
-  private static final int INTERNAL_COPIES = 3;
+  private static final int INTERNAL_REPLICATION_FACTOR = 3;
 
   public Layout {
     brokers = List.copyOf(brokers);
@@ -35,14 +35,14 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
    * A partition.
    *
    * @param topic the name of the topic
-   * @param replicas in preference order; the first leads when it can
-   * @param wantedCopies the replication factor that it should have, if there are enough brokers
+   * @param replicas the replicas in preference order; the first is the preferred leader
+   * @param targetReplicationFactor the target replication factor, if there are enough brokers
    */
   public record Partition(
       String topic,
       PartitionId id,
       List<NodeId> replicas,
-      int wantedCopies,
+      int targetReplicationFactor,
       Hold hold,
       long bytes,
       long bytesPerSecond) {
@@ -56,25 +56,28 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
     /** All moves are allowed. */
     FREE,
 
-    /** An operator placed the replicas: they stay, except on a broker that leaves. */
+    /** The replicas were assigned manually, and move only off a broker that is leaving. */
     PINNED,
 
-    /** No moves: the partition is already changing, or cannot change now. */
+    /**
+     * No moves are allowed, because the partition is already being reassigned or cannot be changed
+     * now.
+     */
     HELD
   }
 
   /**
-   * The layout of the cluster in {@code image}.
+   * Returns the layout of the cluster in {@code image}.
    *
-   * @param standings the duties of all registered brokers
-   * @param defaultCopies replication factor of topics that do not have their own
-   * @param movePinned whether replicas that an operator placed may be moved, too
+   * @param duties the duties of all registered brokers
+   * @param defaultReplicationFactor the replication factor of topics that do not specify one
+   * @param movePinned whether manually assigned replicas may also be moved
    */
   public static Layout of(
       ClusterImage image,
-      Map<NodeId, BrokerDuty> standings,
+      Map<NodeId, BrokerDuty> duties,
       PartitionWeights partitionWeights,
-      int defaultCopies,
+      int defaultReplicationFactor,
       boolean movePinned) {
     List<Broker> brokers = new ArrayList<>();
     int open = 0;
@@ -82,7 +85,7 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
       if (broker.controllerOnly()) {
         continue;
       }
-      BrokerDuty brokerDuty = standings.getOrDefault(broker.node(), BrokerDuty.ABSENT);
+      BrokerDuty brokerDuty = duties.getOrDefault(broker.node(), BrokerDuty.ABSENT);
       brokers.add(new Broker(broker.node(), broker.rack(), brokerDuty));
       open += brokerDuty == BrokerDuty.OPEN ? 1 : 0;
     }
@@ -91,12 +94,16 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
     for (TopicImage topic : image.topics()) {
       for (PartitionImage each : topic.partitions()) {
         List<NodeId> replicas = each.target().isEmpty() ? each.replicas() : each.target();
-        Hold hold = hold(each, replicas, image, standings, movePinned);
-        // An operator who placed the replicas also chose their number, which stays unless a broker
-        // has left since.
-        boolean byDefault = topic.copiesByDefault() && hold != Hold.PINNED;
-        int copies = byDefault ? copiesByDefault(wanted(topic.internal(), defaultCopies), open) : 0;
-        int wanted = Math.max(each.askedCopies(), copies);
+        Hold hold = hold(each, replicas, image, duties, movePinned);
+        // A manual assignment also fixes the replica count, which is kept unless a broker has left
+        // since.
+        boolean byDefault = topic.usesDefaultReplicationFactor() && hold != Hold.PINNED;
+        int copies =
+            byDefault
+                ? achievableReplicationFactor(
+                    wanted(topic.internal(), defaultReplicationFactor), open)
+                : 0;
+        int wanted = Math.max(each.requestedReplicationFactor(), copies);
         partitions.add(
             new Partition(
                 topic.name(),
@@ -111,7 +118,10 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
     return new Layout(brokers, partitions);
   }
 
-  /** Adds the founders that have not registered yet, as replicas may already be placed on them. */
+  /**
+   * Adds the initial brokers that have not registered yet, because replicas may already be assigned
+   * to them.
+   */
   private static void addUnknown(ClusterImage image, List<Broker> brokers) {
     Set<NodeId> unknown = new TreeSet<>();
     for (TopicImage topic : image.topics()) {
@@ -128,18 +138,20 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
   }
 
   /**
-   * The replication factor of a topic that was created without one. Internal topics have at least
-   * three replicas, because groups and transactions depend on them.
+   * Returns the replication factor of a topic that was created without one. Internal topics have at
+   * least three replicas, because groups and transactions depend on them.
    */
-  public static int wanted(boolean internal, int defaultCopies) {
-    return internal ? Math.max(INTERNAL_COPIES, defaultCopies) : defaultCopies;
+  public static int wanted(boolean internal, int defaultReplicationFactor) {
+    return internal
+        ? Math.max(INTERNAL_REPLICATION_FACTOR, defaultReplicationFactor)
+        : defaultReplicationFactor;
   }
 
   /**
-   * The replication factor while there are fewer brokers than wanted replicas: an odd number, since
-   * with two replicas every write needs both, so they survive no failure that one would not.
+   * Returns the replication factor to use. With too few brokers it is an odd number, because with
+   * two replicas every write needs both, so two tolerate no more failures than one.
    */
-  static int copiesByDefault(int wanted, int brokers) {
+  static int achievableReplicationFactor(int wanted, int brokers) {
     return brokers >= wanted ? wanted : Math.max(1, brokers - (brokers % 2 == 0 ? 1 : 0));
   }
 
@@ -147,23 +159,23 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
       PartitionImage partition,
       List<NodeId> replicas,
       ClusterImage image,
-      Map<NodeId, BrokerDuty> standings,
+      Map<NodeId, BrokerDuty> duties,
       boolean movePinned) {
     boolean led = partition.leader().filter(image::isLive).isPresent();
     boolean leaves = false;
     for (NodeId node : replicas) {
-      BrokerDuty brokerDuty = standings.getOrDefault(node, BrokerDuty.ABSENT);
+      BrokerDuty brokerDuty = duties.getOrDefault(node, BrokerDuty.ABSENT);
       if (brokerDuty == BrokerDuty.ABSENT) {
         return Hold.HELD;
       }
       leaves |= brokerDuty.isLeaving();
     }
-    // A reassignment in progress is left alone, unless one of its brokers leaves, so that it cannot
-    // complete.
+    // A reassignment in progress is left alone, unless it cannot complete because one of its
+    // brokers is leaving.
     boolean changing = !partition.target().isEmpty() && !leaves;
     if (!led || changing || !partition.earlier().isEmpty()) {
       return Hold.HELD;
     }
-    return partition.placedByHand() && !movePinned ? Hold.PINNED : Hold.FREE;
+    return partition.manuallyAssigned() && !movePinned ? Hold.PINNED : Hold.FREE;
   }
 }

@@ -11,9 +11,9 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * The layout while moves are planned, as arrays. Brokers and partitions are indexes into the lists
- * of the layout. All sums are updated with every change, and the changes are recorded with their
- * reasons, in order.
+ * The working copy of a layout during planning, stored as arrays. Brokers and partitions are
+ * indexes into the lists of the layout. All totals are updated on every change, and the changes are
+ * recorded in order with their reasons.
  */
 final class LayoutDraft {
   private static final int MAX_REASONS = 4;
@@ -28,12 +28,12 @@ final class LayoutDraft {
   private final int topics;
   private final int[][] before;
   private final int[][] replicas;
-  private final int[] copies;
-  private final int[] leads;
+  private final int[] replicaCount;
+  private final int[] leaderCount;
   private final long[] disk;
   private final long[] traffic;
-  private final TopicBrokerCounts topicCopies;
-  private final TopicBrokerCounts topicLeads;
+  private final TopicBrokerCounts topicReplicaCount;
+  private final TopicBrokerCounts topicLeaderCount;
   private final int[][] hosted;
   private final int[] hostedCount;
   private final Map<Integer, List<Reason>> changed = new LinkedHashMap<>();
@@ -52,7 +52,7 @@ final class LayoutDraft {
       Layout.Broker broker = layout.brokers().get(b);
       indexes.put(broker.node(), b);
       open[b] = broker.brokerDuty() == BrokerDuty.OPEN;
-      // A broker without a rack gets one of its own.
+      // A broker without a rack is treated as a separate rack.
       int alone = brokers + b;
       rack[b] =
           broker.rack().map(name -> racks.computeIfAbsent(name, _ -> racks.size())).orElse(alone);
@@ -61,8 +61,8 @@ final class LayoutDraft {
     topicOf = new int[partitions];
     before = new int[partitions][];
     replicas = new int[partitions][];
-    copies = new int[brokers];
-    leads = new int[brokers];
+    replicaCount = new int[brokers];
+    leaderCount = new int[brokers];
     disk = new long[brokers];
     traffic = new long[brokers];
     int topic = -1;
@@ -76,21 +76,21 @@ final class LayoutDraft {
       int[] on = new int[partition.replicas().size()];
       for (int i = 0; i < on.length; i++) {
         on[i] = Objects.requireNonNull(indexes.get(partition.replicas().get(i)));
-        copies[on[i]]++;
+        replicaCount[on[i]]++;
       }
       before[p] = on;
       replicas[p] = on;
       all += on.length;
     }
     topics = topic + 1;
-    topicCopies = new TopicBrokerCounts(all);
-    topicLeads = new TopicBrokerCounts(partitions);
+    topicReplicaCount = new TopicBrokerCounts(all);
+    topicLeaderCount = new TopicBrokerCounts(partitions);
     hosted = new int[brokers][];
     hostedCount = new int[brokers];
     for (int b = 0; b < brokers; b++) {
-      hosted[b] = new int[copies[b] + 8];
+      hosted[b] = new int[replicaCount[b] + 8];
     }
-    Arrays.fill(copies, 0);
+    Arrays.fill(replicaCount, 0);
     for (int p = 0; p < partitions; p++) {
       for (int b : replicas[p]) {
         count(p, b, 1);
@@ -100,13 +100,13 @@ final class LayoutDraft {
     }
   }
 
-  // ---- the layout as changed so far ----
+  // ---- current state ----
 
   int brokers() {
     return open.length;
   }
 
-  /** Number of brokers that may get replicas. */
+  /** Returns the number of brokers that may be assigned replicas. */
   int openCount() {
     return openCount;
   }
@@ -115,7 +115,7 @@ final class LayoutDraft {
     return open[broker];
   }
 
-  BrokerDuty standing(int broker) {
+  BrokerDuty duty(int broker) {
     return layout.brokers().get(broker).brokerDuty();
   }
 
@@ -139,7 +139,7 @@ final class LayoutDraft {
     return topicOf[p];
   }
 
-  /** The brokers in preference order. The array must not be modified. */
+  /** Returns the brokers in preference order. The array must not be modified. */
   int[] replicas(int p) {
     return replicas[p];
   }
@@ -149,18 +149,19 @@ final class LayoutDraft {
   }
 
   /**
-   * Whether the broker had no replica of the partition before, so that it would have to be copied.
+   * Returns whether the broker originally had no replica of the partition, so that the data would
+   * have to be copied.
    */
   boolean isNew(int p, int broker) {
     return indexOf(before[p], broker) < 0;
   }
 
-  int copies(int broker) {
-    return copies[broker];
+  int replicaCount(int broker) {
+    return replicaCount[broker];
   }
 
-  int leads(int broker) {
-    return leads[broker];
+  int leaderCount(int broker) {
+    return leaderCount[broker];
   }
 
   long disk(int broker) {
@@ -171,7 +172,7 @@ final class LayoutDraft {
     return traffic[broker];
   }
 
-  /** The mean disk usage of brokers that may get replicas. */
+  /** Returns the mean disk usage of the brokers that may be assigned replicas. */
   double meanDisk() {
     return mean(disk);
   }
@@ -188,24 +189,27 @@ final class LayoutDraft {
     return (double) all / Math.max(1, openCount);
   }
 
-  ImbalanceTolerance slack() {
+  ImbalanceTolerance tolerance() {
     return imbalanceTolerance;
   }
 
-  int topicCopies(int topic, int broker) {
-    return topicCopies.of(topic, broker);
+  int topicReplicaCount(int topic, int broker) {
+    return topicReplicaCount.of(topic, broker);
   }
 
-  int topicLeads(int topic, int broker) {
-    return topicLeads.of(topic, broker);
+  int topicLeaderCount(int topic, int broker) {
+    return topicLeaderCount.of(topic, broker);
   }
 
-  /** How many more partitions of this one's topic {@code from} leads than {@code to}. */
+  /**
+   * Returns how many more partitions of {@code p}'s topic are led by {@code from} than by {@code
+   * to}.
+   */
   int topicGap(int p, int from, int to) {
-    return topicLeads(topicOf[p], from) - topicLeads(topicOf[p], to);
+    return topicLeaderCount(topicOf[p], from) - topicLeaderCount(topicOf[p], to);
   }
 
-  /** The partitions that have a replica on the broker now. */
+  /** Returns the partitions that currently have a replica on the broker. */
   int[] hosted(int broker) {
     int kept = 0;
     int[] list = hosted[broker];
@@ -218,19 +222,19 @@ final class LayoutDraft {
     return Arrays.copyOf(list, kept);
   }
 
-  /** The node id, for the text of reasons. */
-  int number(int broker) {
+  /** Returns the broker ID, for use in reasons. */
+  int brokerId(int broker) {
     return layout.brokers().get(broker).node().value();
   }
 
-  // ---- which moves are allowed ----
+  // ---- allowed moves ----
 
-  /** Whether the partition may be moved to balance the cluster. */
+  /** Returns whether the partition may be moved to balance the cluster. */
   boolean isFree(int p) {
     return partition(p).hold() == Layout.Hold.FREE && isWithinBound(p);
   }
 
-  /** Whether the partition may be moved off a broker that leaves. */
+  /** Returns whether the partition may be moved off a broker that is leaving. */
   boolean isMovable(int p) {
     return partition(p).hold() != Layout.Hold.HELD && isWithinBound(p);
   }
@@ -244,8 +248,8 @@ final class LayoutDraft {
   }
 
   /**
-   * Whether {@code to} may replace {@code from}: it may get replicas, has none of the partition,
-   * and no more replicas than now share a rack.
+   * Returns whether {@code to} may replace {@code from}. It must accept replicas, must not have a
+   * replica of the partition, and must not increase the number of replicas that share a rack.
    */
   boolean fits(int p, int from, int to) {
     if (!open[to] || isOn(p, to)) {
@@ -255,8 +259,8 @@ final class LayoutDraft {
   }
 
   /**
-   * Whether a replica on {@code to} would share its rack with another one, {@code without} left
-   * out.
+   * Returns whether a replica on {@code to} would share its rack with another replica, ignoring
+   * {@code without}.
    */
   boolean sharesRack(int p, int without, int to) {
     for (int b : replicas[p]) {
@@ -269,7 +273,7 @@ final class LayoutDraft {
 
   // ---- changes ----
 
-  /** Replaces {@code from} by {@code to}, at the same place in the preference order. */
+  /** Replaces {@code from} with {@code to} at the same position in the preference order. */
   void replace(int p, int from, int to, Reason reason) {
     int[] now = replicas[p].clone();
     now[indexOf(now, from)] = to;
@@ -280,29 +284,32 @@ final class LayoutDraft {
   }
 
   /**
-   * Lets a broker that replaced the preferred leader lead only while it leads fewer than its share;
-   * otherwise the replica on the broker that leads least becomes the preferred leader.
+   * Keeps a broker that replaced the preferred leader in that position only if it leads fewer
+   * partitions than its share. Otherwise the replica whose broker leads the fewest becomes the
+   * preferred leader.
    */
   private void evenLeaders(int[] now, int to) {
     int share = (partitions() + openCount - 1) / openCount;
-    if (now[0] == to && leads[to] >= share) {
+    if (now[0] == to && leaderCount[to] >= share) {
       int least = to;
       for (int b : now) {
-        least = open[b] && leads[b] < leads[least] ? b : least;
+        least = open[b] && leaderCount[b] < leaderCount[least] ? b : least;
       }
       bringToFront(now, least);
     }
   }
 
   /**
-   * Whether a move between the two brokers also moves a leader that should move, and none that
-   * should stay. Clients notice only the change of a leader.
+   * Returns whether the move changes the leader exactly when that leader should move. Clients
+   * notice only leader changes.
    */
   boolean suitsLeaders(int p, int from, int to) {
     int share = partitions() / openCount;
     int topic = topicOf[p];
     boolean shouldGo =
-        leads[from] > share && leads[to] < share && topicLeads(topic, from) > topicLeads(topic, to);
+        leaderCount[from] > share
+            && leaderCount[to] < share
+            && topicLeaderCount(topic, from) > topicLeaderCount(topic, to);
     return shouldGo == (replicas[p][0] == from);
   }
 
@@ -322,7 +329,10 @@ final class LayoutDraft {
     set(p, now, reason);
   }
 
-  /** Swaps the broker with the first, so that the order of the followers changes little. */
+  /**
+   * Swaps the broker with the first one, which changes the order of the followers as little as
+   * possible.
+   */
   private static void bringToFront(int[] list, int broker) {
     int at = indexOf(list, broker);
     list[at] = list[0];
@@ -350,16 +360,16 @@ final class LayoutDraft {
   }
 
   private void count(int p, int broker, int more) {
-    copies[broker] += more;
+    replicaCount[broker] += more;
     disk[broker] += more * partition(p).bytes();
-    topicCopies.add(topicOf[p], broker, more);
+    topicReplicaCount.add(topicOf[p], broker, more);
   }
 
   private void countLead(int p, int more) {
     int leader = replicas[p][0];
-    leads[leader] += more;
+    leaderCount[leader] += more;
     traffic[leader] += more * partition(p).bytesPerSecond();
-    topicLeads.add(topicOf[p], leader, more);
+    topicLeaderCount.add(topicOf[p], leader, more);
   }
 
   private void host(int p, int broker) {
@@ -378,9 +388,12 @@ final class LayoutDraft {
     return -1;
   }
 
-  // ---- the result ----
+  // ---- result ----
 
-  /** The partitions whose replicas have changed, in the order of their first change. */
+  /**
+   * Returns the moves of the partitions whose replicas have changed, in the order of their first
+   * change.
+   */
   List<Move> moves() {
     List<Move> moves = new ArrayList<>();
     changed.forEach((p, reasons) -> {

@@ -7,20 +7,20 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Balances the preferred leaders by reordering replicas, without copying anything. Brokers differ
- * by at most one preferred leader, in total and, where possible, per topic. After that, their
- * traffic is balanced roughly.
+ * Balances the preferred leaders by reordering replicas, without copying data. Brokers differ by at
+ * most one preferred leader, in total and, where possible, per topic. Traffic is then balanced
+ * approximately.
  *
- * <p>A broker can lead only partitions of which it has a replica. So the surplus of one broker may
- * have to reach another one through several others, each of which hands over one partition and
- * takes another.
+ * <p>A broker can lead only partitions of which it has a replica. The surplus of one broker may
+ * therefore have to reach another through a chain of brokers, each of which gives up one partition
+ * and takes over another.
  */
 final class LeaderBalancer {
   /** An exchange for traffic must gain at least the tolerance divided by this number. */
-  private static final int LEAST_GAIN = 8;
+  private static final int MIN_GAIN_DIVISOR = 8;
 
   private static final int MAX_EXCHANGES = 100;
-  private static final int MAX_LOOKED_AT = 500;
+  private static final int MAX_CANDIDATES = 500;
 
   private final LayoutDraft draft;
   private boolean changed;
@@ -37,7 +37,7 @@ final class LeaderBalancer {
     while (found && !draft.isFull()) {
       found = topics();
     }
-    if (draft.slack().moves()) {
+    if (draft.tolerance().moves()) {
       traffic();
     }
     return changed;
@@ -57,7 +57,7 @@ final class LeaderBalancer {
       int[] order = openByLeads();
       for (int i = 0; i < order.length && !found; i++) {
         int most = order[order.length - 1 - i];
-        if (draft.leads(most) - draft.leads(order[0]) <= 1) {
+        if (draft.leaderCount(most) - draft.leaderCount(order[0]) <= 1) {
           return;
         }
         found = shift(most);
@@ -69,36 +69,40 @@ final class LeaderBalancer {
     return IntStream.range(0, draft.brokers())
         .filter(draft::isOpen)
         .boxed()
-        .sorted((a, b) -> Integer.compare(draft.leads(a), draft.leads(b)))
+        .sorted((a, b) -> Integer.compare(draft.leaderCount(a), draft.leaderCount(b)))
         .mapToInt(Integer::intValue)
         .toArray();
   }
 
   /**
-   * Moves leaders from {@code most} to the nearest broker that leads no more than its share, and at
-   * least two fewer, possibly through others. Each search reads all partitions of the brokers, so
-   * it moves as many leaders as the one has too many and the other too few.
+   * Moves leaders from {@code most} to the nearest broker that leads no more than its share and at
+   * least two fewer partitions, possibly through other brokers. Each search reads all partitions of
+   * the brokers, so it moves as many leaders as the source's surplus and the target's deficit
+   * allow.
    */
   private boolean shift(int most) {
     int[] via = new int[draft.brokers()];
     Arrays.fill(via, -1);
     List<Integer> reached = reachedFrom(most, via);
-    int share = reached.stream().mapToInt(draft::leads).sum() / reached.size();
+    int share = reached.stream().mapToInt(draft::leaderCount).sum() / reached.size();
     Optional<Integer> nearest =
         reached.stream()
-            .filter(b -> draft.leads(b) <= share && draft.leads(most) - draft.leads(b) >= 2)
+            .filter(b ->
+                draft.leaderCount(b) <= share
+                    && draft.leaderCount(most) - draft.leaderCount(b) >= 2)
             .findFirst();
     nearest.ifPresent(least -> {
-      int atOnce = Math.min(draft.leads(most) - share - 1, share - draft.leads(least));
-      handOn(most, least, via, Math.max(1, atOnce));
+      int atOnce = Math.min(draft.leaderCount(most) - share - 1, share - draft.leaderCount(least));
+      transferLeaders(most, least, via, Math.max(1, atOnce));
     });
     return nearest.isPresent();
   }
 
   /**
-   * The brokers that can get leaders from {@code most}, nearest first, itself included.
+   * Returns the brokers that can receive leaders from {@code most}, nearest first, including {@code
+   * most} itself.
    *
-   * @param via is filled with the broker from which each of them gets them
+   * @param via filled with the predecessor of each broker on its path
    */
   private List<Integer> reachedFrom(int most, int[] via) {
     var reached = new ArrayList<>(List.of(most));
@@ -119,14 +123,14 @@ final class LeaderBalancer {
     return reached;
   }
 
-  private void handOn(int most, int least, int[] via, int atMost) {
+  private void transferLeaders(int most, int least, int[] via, int atMost) {
     Reason reason =
         Reason.of(
             Reason.Code.LEADERS_UNEVEN,
-            draft.number(most),
-            draft.leads(most),
-            draft.number(least),
-            draft.leads(least));
+            draft.brokerId(most),
+            draft.leaderCount(most),
+            draft.brokerId(least),
+            draft.leaderCount(least));
     List<SharedPartitions> steps = new ArrayList<>();
     for (int to = least; to != most; to = via[to]) {
       steps.add(new SharedPartitions(draft, via[to], to));
@@ -155,7 +159,7 @@ final class LeaderBalancer {
       }
       for (int to : draft.replicas(p)) {
         if (draft.isOpen(to) && draft.topicGap(p, from, to) >= 2) {
-          int back = draft.leads(from) > draft.leads(to) ? -1 : back(p, to, from);
+          int back = draft.leaderCount(from) > draft.leaderCount(to) ? -1 : back(p, to, from);
           if (back != -2) {
             evenTopic(p, back, from, to);
             found = true;
@@ -167,7 +171,10 @@ final class LeaderBalancer {
     return found;
   }
 
-  /** A partition of another topic whose leader can move back; -2 if there is none. */
+  /**
+   * Returns a partition of another topic whose leader can move back, or -2 if there is no such
+   * partition.
+   */
   private int back(int p, int from, int to) {
     for (int q : draft.hosted(from)) {
       if (draft.replicas(q)[0] == from
@@ -186,10 +193,10 @@ final class LeaderBalancer {
         Reason.of(
             Reason.Code.TOPIC_LEADERS_UNEVEN,
             draft.partition(p).topic(),
-            draft.number(from),
-            draft.topicLeads(draft.topicOf(p), from),
-            draft.number(to),
-            draft.topicLeads(draft.topicOf(p), to));
+            draft.brokerId(from),
+            draft.topicLeaderCount(draft.topicOf(p), from),
+            draft.brokerId(to),
+            draft.topicLeaderCount(draft.topicOf(p), to));
     lead(p, to, reason);
     if (back >= 0) {
       lead(back, from, reason);
@@ -199,17 +206,17 @@ final class LeaderBalancer {
   // ---- traffic ----
 
   private void traffic() {
-    var brokerRanking = new BrokerRanking(draft, draft::traffic, draft::leads);
+    var brokerRanking = new BrokerRanking(draft, draft::traffic, draft::leaderCount);
     double mean = draft.meanTraffic();
-    long slack = draft.slack().trafficAboveMean(mean);
+    long slack = draft.tolerance().trafficAboveMean(mean);
     for (int i = 0; i < MAX_EXCHANGES && !draft.isFull(); i++) {
       var pair = brokerRanking.next(slack);
       if (pair == null || draft.traffic(pair.most()) <= mean + slack) {
         return;
       }
       boolean idle = draft.traffic(pair.least()) < mean;
-      if (!idle || !exchange(pair.most(), pair.least(), slack / LEAST_GAIN)) {
-        brokerRanking.putAside(pair);
+      if (!idle || !exchange(pair.most(), pair.least(), slack / MIN_GAIN_DIVISOR)) {
+        brokerRanking.exclude(pair);
       }
     }
   }
@@ -220,7 +227,7 @@ final class LeaderBalancer {
     int there = -1;
     int back = -1;
     int[] candidates = led(idle, busy, false);
-    boolean mayGoAlone = draft.leads(busy) > draft.leads(idle);
+    boolean mayGoAlone = draft.leaderCount(busy) > draft.leaderCount(idle);
     for (int p : led(busy, idle, true)) {
       long alone = Math.min(rate(p), gap - rate(p));
       if (mayGoAlone && alone > best && draft.topicGap(p, busy, idle) >= 1) {
@@ -244,9 +251,9 @@ final class LeaderBalancer {
     Reason reason =
         Reason.of(
             Reason.Code.TRAFFIC_UNEVEN,
-            draft.number(busy),
+            draft.brokerId(busy),
             draft.traffic(busy) >> 10,
-            draft.number(idle),
+            draft.brokerId(idle),
             draft.traffic(idle) >> 10);
     lead(there, idle, reason);
     if (back >= 0) {
@@ -259,13 +266,16 @@ final class LeaderBalancer {
     return draft.partition(p).bytesPerSecond();
   }
 
-  /** Partitions that {@code leader} leads and {@code other} has a replica of, sorted by traffic. */
+  /**
+   * Returns the partitions that {@code leader} leads and that have a replica on {@code other},
+   * sorted by traffic.
+   */
   private int[] led(int leader, int other, boolean busiestFirst) {
     return Arrays.stream(draft.hosted(leader))
         .filter(p -> draft.replicas(p)[0] == leader && draft.isOn(p, other) && draft.isFree(p))
         .boxed()
         .sorted((a, b) -> busiestFirst ? compare(b, a) : compare(a, b))
-        .limit(MAX_LOOKED_AT)
+        .limit(MAX_CANDIDATES)
         .mapToInt(Integer::intValue)
         .toArray();
   }

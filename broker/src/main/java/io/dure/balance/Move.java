@@ -8,8 +8,8 @@ import java.util.List;
  * A change of one partition's replicas. Both lists are in preference order.
  *
  * @param topic the name of the topic
- * @param bytes bytes to copy, as far as the partition's size is known
- * @param reasons at least one, in the order in which they came up
+ * @param bytes the number of bytes to copy, if the partition's size is known
+ * @param reasons at least one reason, in the order in which they arose
  */
 public record Move(
     String topic,
@@ -24,12 +24,12 @@ public record Move(
     reasons = List.copyOf(reasons);
   }
 
-  /** The brokers that get a replica. */
+  /** Returns the brokers that gain a replica. */
   public List<NodeId> added() {
     return to.stream().filter(node -> !from.contains(node)).toList();
   }
 
-  /** The brokers that lose their replica. */
+  /** Returns the brokers that lose their replica. */
   public List<NodeId> dropped() {
     return from.stream().filter(node -> !to.contains(node)).toList();
   }

@@ -3,15 +3,15 @@ package io.dure.balance;
 import java.util.Arrays;
 
 /**
- * The replicas of one broker that may move. Those that are only planned for this broker come first,
- * as nothing has to be copied to place them elsewhere. Of the others, the best one is about as
- * large as wanted, so that disk usage becomes even together with the counts, and its move changes
- * no leader without need.
+ * The replicas of one broker that may move. Replicas that are only planned for this broker come
+ * first, because placing them elsewhere requires no extra copying. Among the others, the best
+ * candidate is close to the desired size, so that disk usage evens out along with the counts, and
+ * its move causes no unnecessary leader change.
  */
 final class MoveCandidates {
   /**
-   * Limit of replicas, best sizes first, that are searched for one whose move changes no leader
-   * without need.
+   * The maximum number of replicas, best size first, that are searched for a move without an
+   * unnecessary leader change.
    */
   private static final int MAX_COMPARED = 32;
 
@@ -52,15 +52,16 @@ final class MoveCandidates {
   }
 
   /**
-   * Removes and returns a partition that fits on {@code to}, of a topic that has at least {@code
-   * topicGap} more replicas here than there; -1 if there is none.
+   * Removes and returns a partition that fits on {@code to} and whose topic has at least {@code
+   * topicGap} more replicas on this broker than on {@code to}. Returns -1 if there is no such
+   * partition.
    *
-   * @param not a topic that it must not belong to; -1 for none
+   * @param excludedTopic a topic to exclude, or -1
    */
-  int take(int to, long wantedBytes, int topicGap, int not) {
+  int take(int to, long wantedBytes, int topicGap, int excludedTopic) {
     for (int i = plannedLeft - 1; i >= 0; i--) {
       int p = planned[i];
-      if (mayGo(p, to, topicGap, not)) {
+      if (canMove(p, to, topicGap, excludedTopic)) {
         System.arraycopy(planned, i + 1, planned, i, plannedLeft - i - 1);
         plannedLeft--;
         return p;
@@ -76,7 +77,7 @@ final class MoveCandidates {
                   && bytes(bySize[above]) - wantedBytes <= wantedBytes - bytes(bySize[below]));
       int at = up ? above++ : below--;
       int p = bySize[at];
-      if (mayGo(p, to, topicGap, not)) {
+      if (canMove(p, to, topicGap, excludedTopic)) {
         seen++;
         boolean suits = draft.suitsLeaders(p, broker, to);
         found = suits || found < 0 ? at : found;
@@ -85,27 +86,28 @@ final class MoveCandidates {
         }
       }
     }
-    return found < 0 ? -1 : takeOut(found);
+    return found < 0 ? -1 : removeAt(found);
   }
 
-  private int takeOut(int at) {
+  private int removeAt(int at) {
     int p = bySize[at];
     System.arraycopy(bySize, at + 1, bySize, at, left - at - 1);
     left--;
     return p;
   }
 
-  private boolean mayGo(int p, int to, int topicGap, int not) {
+  private boolean canMove(int p, int to, int topicGap, int excludedTopic) {
     int topic = draft.topicOf(p);
-    return topic != not
+    return topic != excludedTopic
         && draft.isFree(p)
         && draft.isOn(p, broker)
         && draft.fits(p, broker, to)
         && (topicGap == Integer.MIN_VALUE
-            || draft.topicCopies(topic, broker) - draft.topicCopies(topic, to) >= topicGap);
+            || draft.topicReplicaCount(topic, broker) - draft.topicReplicaCount(topic, to)
+                >= topicGap);
   }
 
-  /** Index of the first partition with at least {@code wantedBytes}. */
+  /** Returns the index of the first partition with at least {@code wantedBytes}. */
   private int firstOf(long wantedBytes) {
     int low = 0;
     int high = left;

@@ -2,7 +2,7 @@ package io.dure.balance;
 
 import io.dure.base.PartitionId;
 
-/** Sizes and traffic of partitions; 0 where they are not known. */
+/** The sizes and traffic of partitions. Unknown values are 0. */
 public interface PartitionWeights {
   PartitionWeights UNKNOWN =
       new PartitionWeights() {
@@ -17,9 +17,9 @@ public interface PartitionWeights {
         }
       };
 
-  /** Size of one replica on disk. */
+  /** Returns the size of one replica on disk. */
   long bytes(PartitionId partition);
 
-  /** Rate at which producers write to the partition. */
+  /** Returns the rate at which producers write to the partition. */
   long bytesPerSecond(PartitionId partition);
 }

@@ -3,27 +3,29 @@ package io.dure.balance;
 import java.util.List;
 
 /**
- * Plans the moves that balance a cluster. The goals, in this order, with as few bytes copied as
- * possible: no replicas on brokers that leave, as many replicas as wanted, no two of a partition in
- * one rack, even replica counts, roughly even disk usage, even leader counts, roughly even traffic.
+ * Plans the moves that balance a cluster while copying as few bytes as possible. The goals, in
+ * order of priority, are: no replicas on leaving brokers, the target replication factor, no two
+ * replicas of a partition in one rack, even replica counts, roughly even disk usage, even leader
+ * counts, and roughly even traffic.
  *
- * <p>The same layout gives the same plan, and a layout that a plan led to gives an empty one. The
- * most urgent moves come first. A plan may be cut short: the next one finds what is left.
+ * <p>Planning is deterministic, and the layout that results from a plan yields an empty plan. The
+ * most urgent moves come first. A plan may be truncated; the next plan contains the remaining
+ * moves.
  */
 public final class Planner {
   /**
-   * Limit of rounds. A move for one goal may allow further moves for another; each round finds
-   * fewer.
+   * The maximum number of rounds. A move for one goal may enable further moves for another, and
+   * each round finds fewer.
    */
-  private static final int MAX_TURNS = 8;
+  private static final int MAX_ROUNDS = 8;
 
   private Planner() {}
 
   /**
-   * The moves, most urgent first.
+   * Returns the moves, most urgent first.
    *
-   * @param imbalanceTolerance how uneven disk usage and traffic may be
-   * @param maxMoves limit of moved partitions, which an exchange of two may exceed by one
+   * @param imbalanceTolerance the tolerated imbalance in disk usage and traffic
+   * @param maxMoves the maximum number of moved partitions, which an exchange may exceed by one
    */
   public static List<Move> plan(
       Layout layout, ImbalanceTolerance imbalanceTolerance, int maxMoves) {
@@ -33,7 +35,7 @@ public final class Planner {
     }
     new ReplicaEvacuation(draft).run();
     boolean changed = true;
-    for (int turn = 0; turn < MAX_TURNS && changed && !draft.isFull(); turn++) {
+    for (int turn = 0; turn < MAX_ROUNDS && changed && !draft.isFull(); turn++) {
       changed = new ReplicaCountBalancer(draft).run();
       changed |= imbalanceTolerance.moves() && new DiskUsageBalancer(draft).run();
       changed |= new LeaderBalancer(draft).run();
@@ -42,14 +44,15 @@ public final class Planner {
   }
 
   /**
-   * The leader changes after which no broker leads more than one partition more than another,
-   * whatever their traffic. Nothing is copied.
+   * Returns the leader changes after which the leader counts of the brokers differ by at most one,
+   * regardless of traffic. No data is copied.
    *
-   * @param eachTopic whether the leaders of each topic should be even, too, where possible
+   * @param eachTopic whether to also balance the leaders of each topic where possible
    */
   public static List<Move> leaders(Layout layout, boolean eachTopic) {
     LayoutDraft draft =
-        new LayoutDraft(layout, ImbalanceTolerance.DEFAULT.still(), layout.partitions().size());
+        new LayoutDraft(
+            layout, ImbalanceTolerance.DEFAULT.withoutMoves(), layout.partitions().size());
     var spread = new LeaderBalancer(draft);
     if (eachTopic) {
       spread.run();

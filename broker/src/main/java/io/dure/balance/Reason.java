@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Why a partition is moved.
+ * The reason for moving a partition.
  *
- * @param values for the placeholders in the code's text, which the package {@code doctor} has
+ * @param values the values for the placeholders in the code's text, which is defined in the {@code
+ *     doctor} package
  */
 public record Reason(Code code, List<String> values) {
   /** The names are part of the admin API. */

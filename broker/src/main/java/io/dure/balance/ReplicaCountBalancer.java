@@ -4,17 +4,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Balances replica counts: brokers differ by at most one replica, in total and, where that is
- * possible at the same time, per topic.
+ * Balances replica counts so that brokers differ by at most one replica, in total and, where both
+ * are possible, per topic.
  *
- * <p>Every step makes the sum of squares of all brokers' counts smaller, or keeps it and makes that
- * of one topic smaller. So it ends, and it finds its own result balanced.
+ * <p>Every step either reduces the sum of squares of the brokers' total counts, or leaves it
+ * unchanged and reduces that of one topic. The algorithm therefore terminates, and its result is
+ * stable.
  */
 final class ReplicaCountBalancer {
   private static final int ANY_GAP = Integer.MIN_VALUE;
 
   private final LayoutDraft draft;
-  private final Map<Integer, MoveCandidates> offers = new HashMap<>();
+  private final Map<Integer, MoveCandidates> candidates = new HashMap<>();
   private boolean moved;
 
   ReplicaCountBalancer(LayoutDraft draft) {
@@ -48,8 +49,8 @@ final class ReplicaCountBalancer {
   }
 
   /**
-   * Whether the replicas of a topic differ by more than one between brokers. All {@code counts} are
-   * 0 before and after the call.
+   * Returns whether the replica counts of a topic differ by more than one between brokers. All
+   * {@code counts} are 0 before and after the call.
    */
   private boolean isUneven(int first, int end, int[] counts) {
     int most = 0;
@@ -76,7 +77,8 @@ final class ReplicaCountBalancer {
 
   private void topic(int topic) {
     Map<Integer, MoveCandidates> offered = new HashMap<>();
-    var brokerRanking = new BrokerRanking(draft, b -> draft.topicCopies(topic, b), draft::copies);
+    var brokerRanking =
+        new BrokerRanking(draft, b -> draft.topicReplicaCount(topic, b), draft::replicaCount);
     for (var pair = brokerRanking.next(1);
         pair != null && !draft.isFull();
         pair = brokerRanking.next(1)) {
@@ -86,38 +88,41 @@ final class ReplicaCountBalancer {
           offered
               .computeIfAbsent(from, b -> MoveCandidates.ofTopic(draft, b, topic))
               .take(to, wantedBytes(to), 2, -1);
-      if (p < 0 || !(draft.copies(from) > draft.copies(to) || exchange(to, from, topic))) {
-        offered.remove(from); // what was taken for this pair may fit another
-        brokerRanking.putAside(pair);
+      if (p < 0
+          || !(draft.replicaCount(from) > draft.replicaCount(to) || exchange(to, from, topic))) {
+        offered.remove(from); // a candidate taken for this pair may fit another pair
+        brokerRanking.exclude(pair);
         continue;
       }
       Reason reason =
           Reason.of(
               Reason.Code.TOPIC_UNEVEN,
               draft.partition(p).topic(),
-              draft.number(from),
-              draft.topicCopies(topic, from),
-              draft.number(to),
-              draft.topicCopies(topic, to));
+              draft.brokerId(from),
+              draft.topicReplicaCount(topic, from),
+              draft.brokerId(to),
+              draft.topicReplicaCount(topic, to));
       move(p, from, to, reason);
       offered.remove(to);
     }
   }
 
-  /** Moves a replica of another topic the other way, so that the total counts stay even. */
+  /**
+   * Moves a replica of another topic in the opposite direction, so that the total counts stay even.
+   */
   private boolean exchange(int from, int to, int topic) {
-    int p = offersOf(from).take(to, wantedBytes(to), 1, topic);
+    int p = candidatesOf(from).take(to, wantedBytes(to), 1, topic);
     if (p < 0) {
       return false;
     }
-    move(p, from, to, Reason.of(Reason.Code.TOPIC_EXCHANGE, draft.number(to)));
+    move(p, from, to, Reason.of(Reason.Code.TOPIC_EXCHANGE, draft.brokerId(to)));
     return true;
   }
 
   // ---- in total ----
 
   private void overall() {
-    var brokerRanking = new BrokerRanking(draft, draft::copies, draft::disk);
+    var brokerRanking = new BrokerRanking(draft, draft::replicaCount, draft::disk);
     for (var pair = brokerRanking.next(1);
         pair != null && !draft.isFull();
         pair = brokerRanking.next(1)) {
@@ -125,10 +130,10 @@ final class ReplicaCountBalancer {
       int to = pair.least();
       int p = -1;
       for (int gap : new int[] {1, 0, ANY_GAP}) {
-        p = p >= 0 ? p : offersOf(from).take(to, wantedBytes(to), gap, -1);
+        p = p >= 0 ? p : candidatesOf(from).take(to, wantedBytes(to), gap, -1);
       }
       if (p < 0) {
-        brokerRanking.putAside(pair);
+        brokerRanking.exclude(pair);
         continue;
       }
       move(
@@ -137,35 +142,35 @@ final class ReplicaCountBalancer {
           to,
           Reason.of(
               Reason.Code.COPIES_UNEVEN,
-              draft.number(from),
-              draft.copies(from),
-              draft.number(to),
-              draft.copies(to)));
+              draft.brokerId(from),
+              draft.replicaCount(from),
+              draft.brokerId(to),
+              draft.replicaCount(to)));
     }
   }
 
   private void move(int p, int from, int to, Reason reason) {
     draft.replace(p, from, to, reason);
-    offers.remove(to);
+    candidates.remove(to);
     moved = true;
   }
 
-  private MoveCandidates offersOf(int broker) {
-    return offers.computeIfAbsent(broker, b -> MoveCandidates.all(draft, b));
+  private MoveCandidates candidatesOf(int broker) {
+    return candidates.computeIfAbsent(broker, b -> MoveCandidates.all(draft, b));
   }
 
   /**
-   * The size that each further replica for this broker should have: as small as possible without
-   * making disk usage uneven.
+   * Returns the desired size of each additional replica for this broker, which is as small as
+   * possible without making disk usage uneven.
    */
   private long wantedBytes(int broker) {
     long copies = 0;
     for (int b = 0; b < draft.brokers(); b++) {
-      copies += draft.isOpen(b) ? draft.copies(b) : 0;
+      copies += draft.isOpen(b) ? draft.replicaCount(b) : 0;
     }
     double mean = draft.meanDisk();
-    long missing = Math.max(1, copies / draft.openCount() - draft.copies(broker));
-    long wanted = (long) mean - draft.slack().half().aboveMean(mean);
+    long missing = Math.max(1, copies / draft.openCount() - draft.replicaCount(broker));
+    long wanted = (long) mean - draft.tolerance().half().aboveMean(mean);
     return Math.max(0, wanted - draft.disk(broker)) / missing;
   }
 }

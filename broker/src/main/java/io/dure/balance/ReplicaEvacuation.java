@@ -1,8 +1,8 @@
 package io.dure.balance;
 
 /**
- * Moves replicas off brokers that leave, adds missing ones, and separates those that share a rack
- * without need. Each replica goes to the broker that has the fewest at that moment.
+ * Moves replicas off leaving brokers, adds missing replicas, and separates replicas that share a
+ * rack unnecessarily. Each replica is assigned to the broker that currently has the fewest.
  */
 final class ReplicaEvacuation {
   private final LayoutDraft draft;
@@ -29,28 +29,27 @@ final class ReplicaEvacuation {
 
   private void leave(int p) {
     for (int from : draft.replicas(p)) {
-      if (draft.standing(from).isLeaving()) {
+      if (draft.duty(from).isLeaving()) {
         int to = best(p, from);
         if (to >= 0) {
-          boolean isLost = draft.standing(from) == BrokerDuty.LOST;
+          boolean isLost = draft.duty(from) == BrokerDuty.LOST;
           draft.replace(
               p,
               from,
               to,
               Reason.of(
-                  isLost ? Reason.Code.LOST : Reason.Code.DECOMMISSIONED, draft.number(from)));
-        } else if (draft.standing(from) == BrokerDuty.DECOMMISSIONED
-            && draft.replicas(p).length > 1) {
+                  isLost ? Reason.Code.LOST : Reason.Code.DECOMMISSIONED, draft.brokerId(from)));
+        } else if (draft.duty(from) == BrokerDuty.DECOMMISSIONED && draft.replicas(p).length > 1) {
           // A lost broker may return with its replica; a decommissioned one will not.
           draft.drop(
-              p, from, Reason.of(Reason.Code.DECOMMISSIONED_WITHOUT_TARGET, draft.number(from)));
+              p, from, Reason.of(Reason.Code.DECOMMISSIONED_WITHOUT_TARGET, draft.brokerId(from)));
         }
       }
     }
   }
 
   private void grow(int p) {
-    int wanted = draft.partition(p).wantedCopies();
+    int wanted = draft.partition(p).targetReplicationFactor();
     while (draft.replicas(p).length < wanted) {
       int to = best(p, -1);
       if (to < 0) {
@@ -72,7 +71,8 @@ final class ReplicaEvacuation {
   }
 
   /**
-   * The best broker for one more replica, or for one instead of {@code from}; -1 if there is none.
+   * Returns the best broker for an additional replica, or for a replacement of {@code from}, or -1
+   * if no broker qualifies.
    */
   private int best(int p, int from) {
     int topic = draft.topicOf(p);
@@ -90,11 +90,11 @@ final class ReplicaEvacuation {
     if (shares != draft.sharesRack(p, from, other)) {
       return !shares;
     }
-    if (draft.copies(one) != draft.copies(other)) {
-      return draft.copies(one) < draft.copies(other);
+    if (draft.replicaCount(one) != draft.replicaCount(other)) {
+      return draft.replicaCount(one) < draft.replicaCount(other);
     }
-    int onOne = draft.topicCopies(topic, one);
-    int onOther = draft.topicCopies(topic, other);
+    int onOne = draft.topicReplicaCount(topic, one);
+    int onOther = draft.topicReplicaCount(topic, other);
     return onOne != onOther ? onOne < onOther : draft.disk(one) < draft.disk(other);
   }
 }

@@ -8,8 +8,8 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 /**
- * The partitions that one broker leads and another one could: it has a replica of each. Those of
- * the topics that are most uneven between the two come first.
+ * The partitions that one broker leads and that have a replica on a second broker. Partitions of
+ * the topics that are most uneven between the two brokers come first.
  */
 final class SharedPartitions {
   private final LayoutDraft draft;
@@ -46,7 +46,7 @@ final class SharedPartitions {
     return unevenFirst.isEmpty();
   }
 
-  /** Has the other broker lead the next partition. */
+  /** Transfers leadership of the next partition to the second broker. */
   void handOver(Reason reason) {
     Deque<Integer> partitions = unevenFirst.remove().partitions();
     draft.lead(partitions.remove(), to, reason);

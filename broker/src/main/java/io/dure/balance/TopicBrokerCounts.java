@@ -3,8 +3,8 @@ package io.dure.balance;
 import java.util.Arrays;
 
 /**
- * Counters by topic and broker, most of which are 0: a hash table of primitive numbers, since there
- * may be hundreds of thousands. An entry stays when its counter returns to 0.
+ * Sparse counters by topic and broker. They are stored in a primitive hash table because there may
+ * be hundreds of thousands. An entry is not removed when its counter returns to 0.
  */
 final class TopicBrokerCounts {
   private static final long EMPTY = -1;

@@ -1,9 +1,9 @@
 /**
- * A pure planner of where replicas and leaders should be. It takes the image of the cluster and
- * returns moves with their reasons. It has no state: after a plan was carried out in part, the next
- * one is made from the layout at that time.
+ * A pure planner for the placement of replicas and leaders. It takes the cluster image and returns
+ * moves with their reasons. It is stateless: after a plan has been partly executed, the next plan
+ * is computed from the layout at that time.
  *
- * <p>Start reading at {@link io.dure.balance.Planner}.
+ * <p>The entry point is {@link io.dure.balance.Planner}.
  */
 @NullMarked
 package io.dure.balance;

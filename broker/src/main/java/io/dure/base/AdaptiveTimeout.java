@@ -3,15 +3,15 @@ package io.dure.base;
 import java.util.ArrayDeque;
 
 /**
- * A timeout for silent peers that grows while the machines are overloaded, since giving up a slow
- * peer only adds to their work. There are two signs of overload:
+ * A timeout for unresponsive peers that grows while the machines are overloaded, since declaring a
+ * slow peer failed only adds to the load. There are two signs of overload:
  *
  * <ul>
- *   <li>A peer was given up by mistake, or peers were silent repeatedly, within the last two
- *       minutes. The first time does not count, so that a single failure is detected as fast as
- *       ever; each further one doubles the timeout.
- *   <li>A peer was heard again when more than half of the timeout had passed. For half a minute the
- *       timeout is then at least twice that silence.
+ *   <li>Within the last two minutes, a peer was wrongly declared failed, or peers timed out
+ *       repeatedly. The first occurrence is ignored, so that a single failure is still detected
+ *       quickly; each further one doubles the timeout.
+ *   <li>A peer responded after more than half of the timeout had elapsed. For the next 30 seconds
+ *       the timeout is at least twice that delay.
  * </ul>
  *
  * <p>Not thread-safe.
@@ -20,60 +20,66 @@ public final class AdaptiveTimeout {
   private static final long WINDOW_MS = 120_000;
 
   /**
-   * How long a near miss counts. A machine that is slow from time to time is so again within
-   * seconds.
+   * How long a near miss is remembered. A machine that is intermittently slow is usually slow again
+   * within seconds.
    */
   private static final long NEAR_MISS_WINDOW_MS = 30_000;
 
-  private final long usualMs;
-  private final int doublings;
-  private final ArrayDeque<Long> triedMs = new ArrayDeque<>();
-  private long outlastedMs;
-  private long outlastedAtMs;
+  private final long baseMs;
+  private final int maxDoublings;
+  private final ArrayDeque<Long> timeoutTimesMs = new ArrayDeque<>();
+  private long nearMissMs;
+  private long nearMissAtMs;
 
   /**
-   * @param usualMs the timeout without signs of overload
-   * @param doublings how often it is doubled at most
+   * @param baseMs the timeout when there is no sign of overload
+   * @param maxDoublings the maximum number of times that the timeout is doubled
    */
-  public AdaptiveTimeout(long usualMs, int doublings) {
-    Check.that(usualMs > 0, "a wait of %d ms", usualMs);
-    Check.that(doublings >= 0 && doublings < 10, "a wait doubled %d times", doublings);
-    this.usualMs = usualMs;
-    this.doublings = doublings;
+  public AdaptiveTimeout(long baseMs, int maxDoublings) {
+    Check.that(baseMs > 0, "invalid timeout of %d ms", baseMs);
+    Check.that(
+        maxDoublings >= 0 && maxDoublings < 10,
+        "invalid number of timeout doublings: %d",
+        maxDoublings);
+    this.baseMs = baseMs;
+    this.maxDoublings = maxDoublings;
   }
 
-  /** Records that a peer was given up only because it was silent, or was alive after that. */
-  public void tried(long nowMs) {
-    triedMs.add(nowMs);
-    if (triedMs.size() > doublings + 1) {
-      triedMs.removeFirst();
+  /**
+   * Records that a peer was declared failed only because it timed out, or turned out to be alive
+   * afterward.
+   */
+  public void recordTimeout(long nowMs) {
+    timeoutTimesMs.add(nowMs);
+    if (timeoutTimesMs.size() > maxDoublings + 1) {
+      timeoutTimesMs.removeFirst();
     }
   }
 
-  /** Records that a peer was heard again after {@code silenceMs}, without having been given up. */
-  public void outlasted(long silenceMs, long nowMs) {
-    if (silenceMs >= outlastedMs || nowMs - outlastedAtMs > NEAR_MISS_WINDOW_MS) {
-      outlastedMs = silenceMs;
-      outlastedAtMs = nowMs;
+  /** Records that a peer responded after {@code silenceMs}, before it was declared failed. */
+  public void recordNearMiss(long silenceMs, long nowMs) {
+    if (silenceMs >= nearMissMs || nowMs - nearMissAtMs > NEAR_MISS_WINDOW_MS) {
+      nearMissMs = silenceMs;
+      nearMissAtMs = nowMs;
     }
   }
 
-  /** The factor by which the timeout is longer than usual: 1, 2, 4 and so on. */
+  /** Returns the factor by which the timeout exceeds its base value: 1, 2, 4 and so on. */
   public int factor(long nowMs) {
-    while (!triedMs.isEmpty() && nowMs - triedMs.peekFirst() > WINDOW_MS) {
-      triedMs.removeFirst();
+    while (!timeoutTimesMs.isEmpty() && nowMs - timeoutTimesMs.peekFirst() > WINDOW_MS) {
+      timeoutTimesMs.removeFirst();
     }
-    int doubled = Math.max(0, triedMs.size() - 1);
-    if (nowMs - outlastedAtMs <= NEAR_MISS_WINDOW_MS) {
-      while (doubled < doublings && usualMs << doubled < 2 * outlastedMs) {
+    int doubled = Math.max(0, timeoutTimesMs.size() - 1);
+    if (nowMs - nearMissAtMs <= NEAR_MISS_WINDOW_MS) {
+      while (doubled < maxDoublings && baseMs << doubled < 2 * nearMissMs) {
         doubled++;
       }
     }
     return 1 << doubled;
   }
 
-  /** The current timeout in milliseconds. */
-  public long waitMs(long nowMs) {
-    return usualMs * factor(nowMs);
+  /** Returns the current timeout in milliseconds. */
+  public long timeoutMs(long nowMs) {
+    return baseMs * factor(nowMs);
   }
 }

@@ -3,33 +3,33 @@ package io.dure.base;
 import java.util.Collection;
 
 /**
- * How far an election can rely on a replica's response. A replica that was restarted after an
- * unclean stop may have lost acknowledged records without any trace on its disk: the disk may be a
- * snapshot of the running broker, or its last writes may be damaged.
+ * The degree to which an election can rely on a replica's response. A replica that restarted after
+ * an unclean shutdown may have lost acknowledged records without any trace on its disk: the disk
+ * may be a snapshot of the running broker, or its last writes may be damaged.
  */
 public enum Assurance {
   /** The broker runs an earlier release. An election with such a response does not wait. */
   UNREPORTED,
   /** The replica is known to have lost data, or its disk has failed. */
   INCOMPLETE,
-  /** The process started after an unclean stop, and no leader has matched the replica since. */
+  /** The process started after an unclean shutdown, and no leader has matched the replica since. */
   UNVERIFIED,
-  /** The replica holds what it has acknowledged, but it may have missed later records. */
+  /** The replica has all records that it acknowledged, but it may have missed later ones. */
   INTACT,
   /**
    * A leader has matched the replica in the running process, which has stayed in contact with the
-   * cluster. The replica is a witness: the others cannot have gone on without it.
+   * cluster. The replica is a witness: the others cannot have advanced without it.
    */
   CURRENT;
 
   /**
-   * Whether an election should wait for another voter. A committed record is certain to be on only
-   * one replica of a bare majority. If that one is unverified, the election could lose the record;
-   * any further response removes the dependence on a single disk.
+   * Returns whether an election should wait for another voter. A committed record is guaranteed to
+   * be on only one replica of a bare majority. If that replica is unverified, the election could
+   * lose the record; any further response removes the dependence on a single disk.
    *
-   * @param responses of the voters that have responded
+   * @param responses the responses received so far
    * @param needed the number of responses that decide the election
-   * @param voters the number of all voters
+   * @param voters the total number of voters
    */
   public static boolean requiresWait(Collection<Assurance> responses, int needed, int voters) {
     return responses.size() == needed

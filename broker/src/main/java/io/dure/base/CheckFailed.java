@@ -1,8 +1,8 @@
 package io.dure.base;
 
 /**
- * An invariant does not hold. The process logs that and stops; the exception is never caught to
- * continue.
+ * Thrown when an invariant is violated. The process logs it and stops; it is never caught in order
+ * to continue.
  */
 public final class CheckFailed extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -1,29 +1,29 @@
 package io.dure.base;
 
-/** The clock, for the runtime only; protocol packages get the time as an argument. */
+/** A source of time, for the runtime only. Protocol packages receive the time as an argument. */
 public interface Clock {
-  /** Monotonic milliseconds from an arbitrary origin: for timeouts. */
+  /** Returns monotonic milliseconds from an arbitrary origin, for timeouts. */
   long nowMs();
 
-  /** Monotonic nanoseconds from an arbitrary origin: for measuring. */
+  /** Returns monotonic nanoseconds from an arbitrary origin, for measurements. */
   default long nowNs() {
     return nowMs() * 1_000_000;
   }
 
-  /** Milliseconds since 1970 (UTC) by the machine's clock: for record timestamps. */
+  /** Returns the wall clock time in milliseconds since 1970 (UTC), for record timestamps. */
   long wallMs();
 
   /**
-   * Whether {@link #wallMs} is roughly right, as far as this node can tell. While it is not,
-   * nothing may be deleted because of its age.
+   * Returns whether {@link #wallMs} is roughly correct, as far as this node can determine. While it
+   * is not, nothing may be deleted because of its age.
    */
   default boolean wallIsPlausible() {
     return true;
   }
 
   /**
-   * {@link #wallMs} while that is plausible, otherwise the best estimate of the time: for
-   * everything whose age decides whether it is deleted.
+   * Returns {@link #wallMs} if it is plausible, otherwise the best estimate of the time. Used
+   * wherever age determines deletion.
    */
   default long plausibleWallMs() {
     return wallMs();

@@ -4,74 +4,73 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The data folder of one node. Names are relative, parts separated by {@code /}. All calls block
- * and throw {@link DiskException} when the device or the file system refuses. Safe to use from
- * several threads; a single {@link DiskFile} has one writing owner at a time.
+ * The data directory of one node. Names are relative paths separated by {@code /}. All calls block,
+ * and throw {@link DiskException} on a device or file system error. Thread-safe, but a {@link
+ * DiskFile} has only one writer at a time.
  *
- * <p>What a call changed survives a crash of the process at once, but a power cut only after a
- * flush: of the file for its bytes and size, of its folder ({@link #flushFolder}) for names that
- * came, went or changed.
+ * <p>A change survives a process crash as soon as the call returns, but survives a power loss only
+ * after a flush: of the file for its contents and size, and of its directory ({@link
+ * #flushDirectory}) for created, deleted and renamed entries.
  */
 public interface Disk {
-  /**
-   * Opens a file for reading and writing, and creates it if it does not exist. Its folder must
-   * exist.
-   */
+  /** Opens a file for reading and writing, creating it if necessary. Its directory must exist. */
   DiskFile open(String name);
 
   /**
-   * As {@link #open}, for a file that is hardly ever read. What is written in whole blocks of the
-   * file system, from a direct buffer that begins at a multiple of their size, need not pass
-   * through the system's memory.
+   * Like {@link #open}, for a file that is rarely read. Writes of whole file system blocks from a
+   * block-aligned direct buffer may bypass the page cache.
    */
   default DiskFile openForBlocks(String name) {
     return open(name);
   }
 
-  /** Opens a file to read what the device has stored; empty if there is no such file. */
+  /**
+   * Opens a file for reading its contents as stored on the device. Returns empty if the file does
+   * not exist.
+   */
   Optional<StoredFile> openStored(String name);
 
   boolean exists(String name);
 
   /**
-   * When an existing file or its attributes were last changed, in nanoseconds since 1970. Programs
-   * cannot set this time, so a copy of a file never has that of the original.
+   * Returns the time at which an existing file or its attributes last changed, in nanoseconds since
+   * 1970. Programs cannot set this time, so a copy never has the same value as the original.
    */
   long changeTimeNs(String name);
 
   /**
-   * Names of files and folders directly in {@code folder}, without the folder, sorted; empty if it
-   * does not exist.
+   * Returns the sorted names of the entries directly in {@code directory}, without the path, or an
+   * empty list if it does not exist.
    */
-  List<String> list(String folder);
+  List<String> list(String directory);
 
-  /** Creates a folder and its parents; does nothing if it exists. */
-  void makeFolder(String folder);
+  /** Creates a directory and its parents. Does nothing if it exists. */
+  void createDirectory(String directory);
 
-  /** Renames a file or folder, and atomically replaces a file of the new name. */
+  /** Renames a file or directory, atomically replacing any file with the new name. */
   void rename(String from, String to);
 
-  /** Removes a file, or a folder with everything in it; does nothing if there is none. */
+  /** Deletes a file, or a directory recursively. Does nothing if it does not exist. */
   void delete(String name);
 
-  /** Makes the names in {@code folder} durable. */
-  void flushFolder(String folder);
+  /** Makes the entries of {@code directory} durable. */
+  void flushDirectory(String directory);
 
   /**
-   * Identifies the current boot of the machine. An equal id does not prove that unflushed writes
-   * have survived: a file system also loses its page cache when it is shut down and mounted again.
+   * Returns the boot ID of the machine. An unchanged ID does not prove that unflushed writes have
+   * survived: a file system also loses its page cache when it is shut down and remounted.
    */
   String bootId();
 
-  /** Bytes that may still be written. Cheap enough for event loops. */
+  /** Returns the number of bytes available for writing. Cheap enough to call on event loops. */
   long usableBytes();
 
   /**
-   * Whether files can be opened without the file descriptors that are reserved for essential work.
-   * Cheap enough for every write.
+   * Returns whether files can be opened without using the file descriptors reserved for essential
+   * work. Cheap enough to call for every write.
    */
   boolean canOpenFiles();
 
-  /** Size of the file system. */
+  /** Returns the size of the file system in bytes. */
   long totalBytes();
 }

@@ -3,8 +3,8 @@ package io.dure.base;
 import java.util.Optional;
 
 /**
- * An operation of the device or the file system failed. The message names the file, the cause and,
- * where possible, the remedy.
+ * Thrown when a device or file system operation fails. The message includes the file, the cause
+ * and, where possible, a remedy.
  */
 public final class DiskException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -13,9 +13,9 @@ public final class DiskException extends RuntimeException {
   public enum Kind {
     /** The result of the write or read is unknown. */
     FAILURE,
-    /** Durable data cannot be read, or are not as they were written. */
+    /** Durable data cannot be read or differs from what was written. */
     CORRUPT,
-    /** The file system has no room for more bytes or files. */
+    /** The file system has no space for more bytes or files. */
     FULL,
     /** The process or the system has reached its limit of open files. */
     OUT_OF_FILES
@@ -48,17 +48,23 @@ public final class DiskException extends RuntimeException {
     this.unreadable = "";
   }
 
-  /** Data are not as they were written; the message says where. */
+  /**
+   * Creates an exception for data that differs from what was written. The message identifies the
+   * location.
+   */
   public static DiskException corrupt(String message) {
     return new DiskException(message, Kind.CORRUPT);
   }
 
-  /** The device cannot read a part of {@code file}, which counts as lost. */
+  /**
+   * Creates an exception for a part of {@code file} that the device cannot read and that is
+   * considered lost.
+   */
   public static DiskException unreadable(String file, String message, Throwable cause) {
     return new DiskException(message, cause, Kind.CORRUPT, file);
   }
 
-  /** The file that the device cannot read a part of; empty for other failures. */
+  /** Returns the file that is partly unreadable, or empty for other failures. */
   public Optional<String> unreadable() {
     return unreadable.isEmpty() ? Optional.empty() : Optional.of(unreadable);
   }
@@ -67,21 +73,21 @@ public final class DiskException extends RuntimeException {
     return kind == Kind.CORRUPT;
   }
 
-  /** Whether the file system was full. */
+  /** Returns whether the file system was full. */
   public boolean isFull() {
     return kind == Kind.FULL;
   }
 
-  /** Whether no file could be opened because there was no free file descriptor. */
+  /** Returns whether a file could not be opened because no file descriptor was available. */
   public boolean isOutOfFiles() {
     return kind == Kind.OUT_OF_FILES;
   }
 
   /**
-   * Whether the failure is temporary: room or file descriptors were missing. Nothing on the disk is
-   * damaged, and the operation may succeed later.
+   * Returns whether the failure is transient: a lack of disk space or file descriptors. Nothing on
+   * the disk is damaged, and the operation may succeed later.
    */
-  public boolean passes() {
+  public boolean isTransient() {
     return kind == Kind.FULL || kind == Kind.OUT_OF_FILES;
   }
 }

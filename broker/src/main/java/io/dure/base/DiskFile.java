@@ -3,38 +3,38 @@ package io.dure.base;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 
-/** An open file of a {@link Disk}. Positions and sizes are bytes from the start. */
+/** An open file of a {@link Disk}. Positions and sizes are in bytes from the start of the file. */
 public interface DiskFile extends AutoCloseable {
   String name();
 
   long size();
 
   /**
-   * Writes all remaining bytes of {@code source} at {@code position}, growing the file where
-   * needed.
+   * Writes all remaining bytes of {@code source} at {@code position}, growing the file if
+   * necessary.
    */
   void write(long position, ByteBuffer source);
 
   /**
-   * Reads at {@code position} until {@code target} is full or the file ends; returns the bytes
-   * read, 0 at the end.
+   * Reads from {@code position} until {@code target} is full or the end of the file is reached.
+   * Returns the number of bytes read, which is 0 at the end.
    */
   int read(long position, ByteBuffer target);
 
   /**
-   * Sends up to {@code count} bytes to a channel without copying them through the heap; returns the
-   * number of bytes sent.
+   * Sends up to {@code count} bytes to a channel without copying them through the heap, and returns
+   * the number of bytes sent.
    *
    * @throws java.io.UncheckedIOException if the file or, far more often, the channel fails; the
-   *     cause does not show which
+   *     cause does not indicate which
    */
   long transferTo(long position, long count, WritableByteChannel target);
 
-  /** Cuts the file to {@code size} bytes, or extends it with zeros. */
+  /** Truncates the file to {@code size} bytes, or extends it with zeros. */
   void resize(long size);
 
   /**
-   * Returns when all bytes written before the call are durable. Must not be repeated after a {@link
+   * Blocks until all bytes written before the call are durable. Must not be retried after a {@link
    * DiskException}.
    */
   void flush();

@@ -1,30 +1,30 @@
 package io.dure.base;
 
 /**
- * The part of a volume that producers' records must leave free, for the work that has to continue
- * when producers are refused.
+ * The space on a volume that produced records must leave free, for work that has to continue while
+ * produce requests are rejected.
  */
 public final class DiskReserve {
-  private static final long MOST_BYTES = 1L << 30;
+  private static final long MAX_BYTES = 1L << 30;
   private static final int SHARE = 20;
 
   private DiskReserve() {}
 
   /**
-   * The free bytes from which on writes are accepted again, after they were refused below {@code
+   * Returns the free space at which writes are accepted again after being rejected below {@code
    * mark}.
    */
-  public static long enoughAgain(long mark) {
+  public static long resumeThreshold(long mark) {
     return mark + mark / 4;
   }
 
   /**
-   * The reserve in bytes.
+   * Returns the reserve in bytes.
    *
-   * @param wanted the value of {@code disk.reserve.bytes}; if negative, the size of the volume
-   *     decides
+   * @param wanted the value of {@code disk.reserve.bytes}; if negative, the reserve is derived from
+   *     the size of the volume
    */
   public static long of(long wanted, long totalBytes) {
-    return wanted >= 0 ? wanted : Math.min(MOST_BYTES, totalBytes / SHARE);
+    return wanted >= 0 ? wanted : Math.min(MAX_BYTES, totalBytes / SHARE);
   }
 }

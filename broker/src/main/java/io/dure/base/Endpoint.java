@@ -1,9 +1,12 @@
 package io.dure.base;
 
-/** A host name or address, and a port from 0 (any free one, only when listening) to 65535. */
+/**
+ * A host name or address, and a port from 0 to 65535. Port 0 is valid only for listening and
+ * selects any free port.
+ */
 public record Endpoint(String host, int port) {
   public Endpoint {
-    Check.that(port >= 0 && port <= 65_535, "port %d is not within 0 to 65535", port);
+    Check.that(port >= 0 && port <= 65_535, "port %d is outside the range 0 to 65535", port);
   }
 
   @Override

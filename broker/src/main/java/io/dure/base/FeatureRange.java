@@ -1,6 +1,6 @@
 package io.dure.base;
 
-/** The levels of one of Kafka's features that a program supports, both inclusive. */
+/** The range of levels of a Kafka feature that a program supports. Both ends are inclusive. */
 public record FeatureRange(String feature, int min, int max) {
   public boolean has(int level) {
     return level >= min && level <= max;

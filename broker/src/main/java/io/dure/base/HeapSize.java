@@ -2,12 +2,12 @@ package io.dure.base;
 
 /** Estimates of heap use, for a JVM with compressed references and compact object headers. */
 public final class HeapSize {
-  /** A string and its array, without the characters. */
+  /** The overhead of a string and its array, excluding the characters. */
   private static final int STRING_BYTES = 40;
 
   private HeapSize() {}
 
-  /** The bytes that a string takes. */
+  /** Returns the heap size of a string in bytes. */
   public static long of(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) > 0xFF) {

@@ -3,8 +3,9 @@ package io.dure.base;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares references. An image shares everything unchanged with the previous one, so the same
- * object means that nothing has changed. Comparing the contents would cost what the sharing saves.
+ * Compares references. An image shares all unchanged parts with its predecessor, so an identical
+ * reference means that nothing has changed. Comparing the contents would cancel the benefit of
+ * sharing.
  */
 public final class Identity {
   private Identity() {}

@@ -1,11 +1,12 @@
 package io.dure.base;
 
 /**
- * Reads how replicas store and send the last epoch that they joined: as its number, -1 if there is
- * none, and {@link #INCOMPLETE} or less if the replica is incomplete. Stateless.
+ * The encoding with which replicas store and send the last epoch that they joined: the epoch
+ * itself, -1 for none, or a value of at most {@link #INCOMPLETE} if the replica is incomplete.
+ * Stateless.
  */
 public final class JoinedEpoch {
-  /** Of an incomplete replica that does not know how far it was. */
+  /** Marks an incomplete replica whose last joined epoch is unknown. */
   public static final int INCOMPLETE = -2;
 
   private JoinedEpoch() {}
@@ -14,12 +15,12 @@ public final class JoinedEpoch {
     return joinedEpoch <= INCOMPLETE;
   }
 
-  /** The epoch itself, also of an incomplete replica; -1 if none is known. */
+  /** Returns the last joined epoch, even for an incomplete replica, or -1 if it is unknown. */
   public static int last(int joinedEpoch) {
     return isIncomplete(joinedEpoch) ? INCOMPLETE - 1 - joinedEpoch : joinedEpoch;
   }
 
-  /** What tells that the replica is incomplete, and {@code last} the last epoch that it joined. */
+  /** Returns the encoding for an incomplete replica whose last joined epoch is {@code last}. */
   public static int ofIncomplete(int last) {
     return INCOMPLETE - 1 - last;
   }

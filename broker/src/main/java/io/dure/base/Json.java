@@ -7,7 +7,7 @@ import java.util.Map;
 public final class Json {
   private Json() {}
 
-  /** Creates a map for a JSON object, from name, value, name, value, … */
+  /** Creates a map for a JSON object from alternating names and values. */
   public static Map<String, Object> object(Object... keysAndValues) {
     var map = new LinkedHashMap<String, Object>();
     for (int i = 0; i < keysAndValues.length; i += 2) {

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Writes one JSON value, part by part. Not thread-safe. */
+/** Writes one JSON value incrementally. Not thread-safe. */
 public final class JsonWriter {
   private final StringBuilder out = new StringBuilder(256);
   private final boolean terminal;
   private boolean first = true;
 
-  /** Creates a writer for a page or a program. */
+  /** Creates a writer for a web page or a program. */
   public JsonWriter() {
     this(false);
   }
@@ -20,7 +20,7 @@ public final class JsonWriter {
     this.terminal = terminal;
   }
 
-  /** Creates a writer that escapes every character that could command a terminal. */
+  /** Creates a writer that escapes all characters that could control a terminal. */
   static JsonWriter forTerminal() {
     return new JsonWriter(true);
   }
@@ -125,7 +125,7 @@ public final class JsonWriter {
     return this;
   }
 
-  /** Writes at most three decimal places, which is enough for people. */
+  /** Writes at most three decimal places, which is enough for display. */
   private void append(double value) {
     if (!Double.isFinite(value)) {
       out.append('0');

@@ -3,11 +3,12 @@ package io.dure.base;
 import java.util.Arrays;
 
 /**
- * A histogram of durations. Owned by one thread, without a lock; others get a {@link #copy} that
- * the owner made. The buckets are those of the exported metrics, so nothing has to be converted.
+ * A histogram of durations. It is owned by one thread and not synchronized; other threads receive a
+ * {@link #copy} made by the owner. The buckets match those of the exported metrics, so no
+ * conversion is needed.
  */
 public final class Latencies {
-  /** Upper bounds (inclusive) of all buckets but the last, which has none; microseconds. */
+  /** The inclusive upper bounds of the buckets in microseconds. The last bucket is unbounded. */
   private static final long[] BOUNDS_US = {
     100,
     250,
@@ -59,7 +60,7 @@ public final class Latencies {
     return new Latencies(counts.clone(), sumNs);
   }
 
-  /** The durations recorded since {@code earlier}, a copy made before. */
+  /** Returns the durations recorded since {@code earlier}, which is a previous copy. */
   public Latencies since(Latencies earlier) {
     var since = copy();
     for (int i = 0; i < counts.length; i++) {
@@ -77,12 +78,14 @@ public final class Latencies {
     return sumNs / 1e9;
   }
 
-  /** Number of buckets; the last one has no upper bound. */
+  /** Returns the number of buckets. The last one has no upper bound. */
   public static int buckets() {
     return BOUNDS_US.length + 1;
   }
 
-  /** Upper bound of a bucket in seconds, inclusive; infinite for the last one. */
+  /**
+   * Returns the inclusive upper bound of a bucket in seconds, which is infinite for the last one.
+   */
   public static double boundSeconds(int bucket) {
     return bucket < BOUNDS_US.length ? BOUNDS_US[bucket] / 1e6 : Double.POSITIVE_INFINITY;
   }
@@ -92,8 +95,8 @@ public final class Latencies {
   }
 
   /**
-   * The duration in milliseconds below which the given share (0 to 1) of all durations lies,
-   * interpolated within its bucket; 0 if nothing was recorded.
+   * Returns the given quantile (0 to 1) in milliseconds, interpolated within its bucket, or 0 if
+   * nothing was recorded.
    */
   public double quantileMs(double share) {
     double wanted = share * count();

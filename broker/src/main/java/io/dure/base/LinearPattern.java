@@ -6,12 +6,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A regular expression in RE2's syntax that comes from a client. Matching takes time in proportion
- * to the length of the text, whatever the pattern, and the limits keep the pattern itself small.
- * Matches whole texts only.
+ * A client-supplied regular expression in RE2 syntax. Matching time is linear in the length of the
+ * text for any pattern, and the limits keep the pattern itself small. Only whole texts are matched.
  */
 public final class LinearPattern {
-  /** Limit of the length of a compiled pattern, in steps. Nested repeats multiply. */
+  /** The maximum length of a compiled pattern, in steps. Nested repetitions multiply the length. */
   private static final long MAX_STEPS = 20_000;
 
   /** Compiling and matching are recursive; these limits keep them within a stack of 512 KiB. */
@@ -36,9 +35,10 @@ public final class LinearPattern {
   }
 
   /**
-   * The reason why a pattern is refused, to be appended to the pattern; empty if it is accepted.
+   * Returns the reason for rejecting a pattern, phrased to follow the pattern in a message, or
+   * empty if it is accepted.
    */
-  public static Optional<String> fault(String regex, int maxChars) {
+  public static Optional<String> validationError(String regex, int maxChars) {
     if (regex.length() > maxChars) {
       return Optional.of(
           "has %d characters, more than %d: use a shorter pattern"
@@ -66,17 +66,20 @@ public final class LinearPattern {
     }
   }
 
-  /** Compiles a pattern that has no {@link #fault}. */
+  /** Compiles a pattern that has no {@link #validationError}. */
   public static LinearPattern of(String regex) {
     return new LinearPattern(Pattern.compile(regex));
   }
 
-  /** The length of the compiled pattern. Matching takes at most so many steps per character. */
+  /**
+   * Returns the length of the compiled pattern, which is the maximum number of steps per matched
+   * character.
+   */
   public long steps() {
     return steps;
   }
 
-  /** The estimated heap of the compiled pattern. */
+  /** Returns the estimated heap size of the compiled pattern. */
   public long sizeBytes() {
     return sizeBytes;
   }

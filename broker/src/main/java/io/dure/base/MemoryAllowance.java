@@ -1,18 +1,21 @@
 package io.dure.base;
 
 /**
- * The part of a {@link MemoryShare} that one state machine may use. The state machine asks before
- * it accepts growth, and counts every change, including those that it replays from its log.
- * Confined to the state machine's event loop.
+ * The part of a {@link MemoryShare} that one state machine may use. The state machine checks it
+ * before accepting growth, and counts every change, including those replayed from its log. Confined
+ * to the state machine's event loop.
  */
 public final class MemoryAllowance {
   /** The kinds of growth, in the order in which they are rejected as the allowance fills. */
   public enum Growth {
     /** A new entity, such as a group: accepted up to 14/16 of the limit. */
     NEW,
-    /** An existing entity becomes larger: accepted up to 15/16 of the limit. */
+    /** Growth of an existing entity: accepted up to 15/16 of the limit. */
     EXTENSION,
-    /** What an existing entity needs to continue, such as a rebalance: accepted up to the limit. */
+    /**
+     * An operation that an existing entity needs to make progress, such as a rebalance: accepted up
+     * to the limit.
+     */
     OPERATION
   }
 
@@ -41,26 +44,29 @@ public final class MemoryAllowance {
     return usedBytes;
   }
 
-  /** Counts more bytes, or fewer if {@code bytes} is negative. */
+  /** Adds {@code bytes}, which may be negative, to the usage. */
   public void add(long bytes) {
     usedBytes += bytes;
   }
 
   /**
-   * Ends the replay. State that exceeds the limit was accepted with a larger heap or by an earlier
-   * release; it gets the usual reserves on top, so that its clients can continue.
+   * Marks the end of the replay. State that exceeds the limit was accepted with a larger heap or by
+   * an earlier release; it is granted the usual reserves in addition, so that its clients can
+   * continue.
    */
   public void markLoaded() {
     loadedBytes = usedBytes;
   }
 
-  /** Returns whether there is room for more bytes; always true if they are not positive. */
+  /**
+   * Returns whether there is room for {@code bytes} more. Always true if the value is not positive.
+   */
   public boolean fits(Growth growth, long bytes) {
     long reserve = limitBytes / 16;
     long ceiling = loadedBytes > limitBytes ? loadedBytes + 2 * reserve : limitBytes;
     long room =
         switch (growth) {
-          // A series of large entities stops early enough to leave room for small ones.
+          // Reject a series of large entities early enough to leave room for small ones.
           case NEW -> limitBytes - 2 * reserve - bytes / 8;
           case EXTENSION -> ceiling - reserve;
           case OPERATION -> ceiling;
@@ -68,7 +74,7 @@ public final class MemoryAllowance {
     return bytes <= 0 || usedBytes + bytes <= room;
   }
 
-  /** Like {@link #fits}, and counts a rejection if there is no room. */
+  /** Like {@link #fits}, but also counts a rejection if there is no room. */
   public boolean admit(Growth growth, long bytes) {
     boolean fits = fits(growth, bytes);
     if (!fits) {
@@ -78,8 +84,8 @@ public final class MemoryAllowance {
   }
 
   /**
-   * The kind of a routine step of an entity that takes {@code entityBytes}. A large entity does not
-   * get the last reserve, which it could take from all others.
+   * Returns the kind of growth for a routine operation on an entity of {@code entityBytes}. A large
+   * entity may not use the last reserve, because it could starve all others.
    */
   public Growth stepOf(long entityBytes) {
     return entityBytes > limitBytes / 32 ? Growth.EXTENSION : Growth.OPERATION;

@@ -4,8 +4,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * How a broker divides its heap. The part that no {@link MemoryShare} has is left to connections,
- * replicas, the buffers of replication and the garbage collector.
+ * The division of a broker's heap. The part not assigned to a {@link MemoryShare} is left for
+ * connections, replicas, replication buffers and the garbage collector.
  *
  * @param heapBytes the maximum size of the heap
  * @param limits the size of each share, in bytes
@@ -13,7 +13,8 @@ import java.util.Map;
 public record MemoryBudget(long heapBytes, Map<MemoryShare, Long> limits) {
   public MemoryBudget {
     limits = Map.copyOf(limits);
-    Check.that(limits.size() == MemoryShare.values().length, "a share has no limit");
+    Check.that(
+        limits.size() == MemoryShare.values().length, "every memory share must have a limit");
   }
 
   /** Returns the budget in which each share has its default percentage of the heap. */
@@ -30,7 +31,7 @@ public record MemoryBudget(long heapBytes, Map<MemoryShare, Long> limits) {
     return limits.getOrDefault(share, 0L);
   }
 
-  /** Returns this budget with another size for one share. */
+  /** Returns this budget with a different size for one share. */
   public MemoryBudget with(MemoryShare share, long bytes) {
     Map<MemoryShare, Long> changed = new EnumMap<>(limits);
     changed.put(share, bytes);

@@ -2,7 +2,7 @@ package io.dure.base;
 
 import java.util.Locale;
 
-/** The kinds of data whose size clients determine. Each has a share of the heap. */
+/** The kinds of data whose size is determined by clients. Each has a share of the heap. */
 public enum MemoryShare {
   /** Requests that are being read or processed. */
   REQUESTS(15),
@@ -12,7 +12,7 @@ public enum MemoryShare {
   PRODUCERS(9),
   /** Consumer groups, their members and their offsets. */
   GROUPS(30),
-  /** Transactional ids and their transactions. */
+  /** Transactional IDs and their transactions. */
   TRANSACTIONS(4),
   /** Incremental fetch sessions. */
   FETCH_SESSIONS(3),
@@ -25,12 +25,12 @@ public enum MemoryShare {
     this.percent = percent;
   }
 
-  /** The default size of the share, in percent of the heap. */
+  /** Returns the default size of the share as a percentage of the heap. */
   public int percent() {
     return percent;
   }
 
-  /** The name in metrics and messages, such as {@code fetch_sessions}. */
+  /** Returns the name used in metrics and messages, such as {@code fetch_sessions}. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

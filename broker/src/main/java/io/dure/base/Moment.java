@@ -1,11 +1,11 @@
 package io.dure.base;
 
 /**
- * The time at which a coordinator decides a command.
+ * The time at which a coordinator processes a command.
  *
  * @param nowMs monotonic milliseconds, for timeouts
- * @param wallMs milliseconds since 1970 (UTC), for the timestamps of records
- * @param wallIsPlausible as {@link Clock#wallIsPlausible}; if false, nothing is deleted by age
+ * @param wallMs milliseconds since 1970 (UTC), for record timestamps
+ * @param wallIsPlausible see {@link Clock#wallIsPlausible}; if false, nothing is deleted by age
  */
 public record Moment(long nowMs, long wallMs, boolean wallIsPlausible) {
   public Moment(long nowMs, long wallMs) {

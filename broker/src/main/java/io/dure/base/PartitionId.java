@@ -1,8 +1,8 @@
 package io.dure.base;
 
 /**
- * A partition of a topic; {@code index} counts from zero. A topic that was deleted and created
- * again has another {@link TopicId}.
+ * A partition of a topic, with a zero-based {@code index}. A topic that is deleted and recreated
+ * has a different {@link TopicId}.
  */
 public record PartitionId(TopicId topic, int index) {
   /** The only partition of the metadata log. */

@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Estimates the size of a regular expression in RE2's syntax without compiling it. A counted repeat
- * multiplies its operand, so nested counts multiply and adjacent ones add up.
+ * Estimates the size of a regular expression in RE2 syntax without compiling it. A counted
+ * repetition multiplies its operand, so nested counts multiply and adjacent ones add up.
  *
  * @param steps the length of the compiled program
  * @param branches the steps that consume no character; the matcher may recurse through all of them
@@ -17,7 +17,7 @@ record PatternSize(long steps, long branches, long depth) {
   private static final PatternSize CHARACTER = new PatternSize(1, 0, 0);
   private static final PatternSize BRANCH = new PatternSize(1, 1, 0);
 
-  /** A repeat, a capture, an alternation and a concatenation. */
+  /** The tree levels per group: a repetition, a capture, an alternation and a concatenation. */
   private static final int GROUP_LEVELS = 4;
 
   private static final long SATURATED = Integer.MAX_VALUE;
@@ -27,13 +27,13 @@ record PatternSize(long steps, long branches, long depth) {
   private static final Pattern BRACED_ESCAPE = Pattern.compile("\\\\[pPx]\\{[\\w^]*+}");
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:\\^?[a-z]++:]");
 
-  /** The open groups of a pattern that is being read. */
+  /** Scans a pattern and tracks its open groups. */
   private static final class Reader {
     private final String regex;
     private final ArrayDeque<PatternSize> enclosing = new ArrayDeque<>();
     private PatternSize before = NOTHING;
 
-    /** The operand of a repeat that may follow. */
+    /** The operand of any repetition that follows. */
     private PatternSize last = NOTHING;
 
     private int at;
@@ -106,7 +106,7 @@ record PatternSize(long steps, long branches, long depth) {
       Matcher flags = here(FLAGS);
       boolean hasFlags = flags.lookingAt();
       at = hasFlags ? flags.end() : at + 1;
-      // Flags alone are no operand: a repeat after them applies to what precedes them.
+      // A flag group is not an operand: a repetition after it applies to the preceding operand.
       if (!hasFlags || ":".equals(flags.group(1))) {
         enclosing.push(before.plus(last));
         before = hasFlags ? NOTHING : BRANCH.plus(BRANCH);
@@ -137,7 +137,7 @@ record PatternSize(long steps, long branches, long depth) {
     }
   }
 
-  /** Returns the size of a pattern. That of an invalid pattern has no meaning. */
+  /** Returns the size of a pattern. The result is undefined for an invalid pattern. */
   static PatternSize of(String regex) {
     return new Reader(regex).read();
   }

@@ -4,8 +4,8 @@ import java.util.HexFormat;
 
 /**
  * Makes text from clients safe for a log or a terminal. Control characters, line separators and
- * bidirectional controls could otherwise forge a line, command the terminal or reorder what a
- * person reads.
+ * bidirectional controls could otherwise forge a line, control the terminal or reorder the
+ * displayed text.
  */
 public final class PrintableText {
   private PrintableText() {}

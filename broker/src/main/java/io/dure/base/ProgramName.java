@@ -1,6 +1,6 @@
 package io.dure.base;
 
-/** How people call the command line of this program, for texts that tell what to type. */
+/** The command that invokes this program, for messages that suggest a command to run. */
 public final class ProgramName {
   /** {@code ./dure} in a checkout; the launcher of an installed program passes its own name. */
   public static final String DURE = System.getProperty("dure.command", "./dure");

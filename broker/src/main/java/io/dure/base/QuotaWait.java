@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How long clients that share a quota had to wait on one broker, within the last ten minutes.
+ * The time for which clients that share a quota were throttled on one broker in the last ten
+ * minutes.
  *
- * @param client who they are, such as {@code user billing}
+ * @param client a description of the clients, such as {@code user billing}
  * @param quota Kafka's name of the quota
- * @param limit its value
- * @param target whom it was set for: names by {@code user}, {@code client-id} and {@code ip}; an
- *     empty name stands for each one without a quota of its own
- * @param waitedMs the sum over all connections
- * @param overForMs how long ago the last wait ended; 0 if it goes on
+ * @param limit the value of the quota
+ * @param target the entity that the quota is set for, as names keyed by {@code user}, {@code
+ *     client-id} and {@code ip}; an empty name is the default entity
+ * @param waitedMs the total throttle time of all connections
+ * @param overForMs the time since throttling last ended, or 0 if it is ongoing
  */
 public record QuotaWait(
     String client,
@@ -32,7 +33,7 @@ public record QuotaWait(
   /**
    * Returns the options of {@code dure quota set} for this quota.
    *
-   * @param times by how much its value is to be multiplied
+   * @param times the factor by which to multiply the limit
    */
   public String options(int times) {
     List<String> options = new ArrayList<>();

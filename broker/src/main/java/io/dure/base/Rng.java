@@ -1,8 +1,8 @@
 package io.dure.base;
 
-/** A source of random numbers, injected so that a simulation can be repeated from its seed. */
+/** A source of random numbers, injected so that a simulation can be reproduced from its seed. */
 public interface Rng {
-  /** Uniform within [0, bound); {@code bound} is positive. */
+  /** Returns a uniformly distributed value in [0, bound). {@code bound} must be positive. */
   int below(int bound);
 
   long nextLong();

@@ -7,34 +7,37 @@ import java.util.Optional;
 
 /** Finds the known name that is closest to a mistyped one. */
 public final class SimilarName {
-  /** A name may have one typing error for this many letters; a shorter name may have one, too. */
-  private static final int LETTERS_PER_SLIP = 6;
+  /** One edit is allowed per this many letters, and at least one for any name. */
+  private static final int LETTERS_PER_EDIT = 6;
 
-  private record Candidate(String name, int slips) {}
+  private record Candidate(String name, int editDistance) {}
 
   private SimilarName() {}
 
   /**
-   * The known name closest to {@code typed}. Letters may be missing, added, changed or swapped with
-   * their neighbour. Case and the choice of dot, dash or underscore do not count. Empty if no name
-   * is close enough.
+   * Returns the known name closest to {@code typed}, or empty if none is close enough. Letters may
+   * be missing, added, changed or transposed. Case is ignored, and dots, dashes and underscores are
+   * equivalent.
    */
   public static Optional<String> of(String typed, Collection<String> known) {
-    String wanted = plain(typed);
-    int allowed = Math.max(1, wanted.length() / LETTERS_PER_SLIP);
+    String wanted = normalize(typed);
+    int allowed = Math.max(1, wanted.length() / LETTERS_PER_EDIT);
     return known.stream()
-        .map(name -> new Candidate(name, slips(wanted, plain(name))))
-        .filter(candidate -> candidate.slips() <= allowed)
-        .min(Comparator.comparingInt(Candidate::slips).thenComparing(Candidate::name))
+        .map(name -> new Candidate(name, editDistance(wanted, normalize(name))))
+        .filter(candidate -> candidate.editDistance() <= allowed)
+        .min(Comparator.comparingInt(Candidate::editDistance).thenComparing(Candidate::name))
         .map(Candidate::name);
   }
 
-  private static String plain(String name) {
+  private static String normalize(String name) {
     return name.strip().toLowerCase(Locale.ROOT).replace('_', '.').replace('-', '.');
   }
 
-  /** The optimal string alignment distance (Damerau-Levenshtein without changing a part twice). */
-  private static int slips(String a, String b) {
+  /**
+   * Returns the optimal string alignment distance (Damerau-Levenshtein with no substring edited
+   * twice).
+   */
+  private static int editDistance(String a, String b) {
     int[][] distance = new int[a.length() + 1][b.length() + 1];
     for (int i = 0; i <= a.length(); i++) {
       for (int j = 0; j <= b.length(); j++) {

@@ -11,12 +11,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable sorted map. A changed copy shares all but a path of nodes with the original, so that
- * an image of many thousand topics costs little to change, and two images are compared by looking
- * only at what they do not share.
+ * An immutable sorted map. A modified copy shares all but one path of nodes with the original, so
+ * an image with many thousands of topics is cheap to change, and two images can be compared by
+ * visiting only the parts that they do not share.
  *
- * <p>A height-balanced tree whose subtrees differ by at most two levels, as in OCaml's standard
- * library.
+ * <p>It is a height-balanced tree whose subtrees differ by at most two levels, as in OCaml's
+ * standard library.
  */
 public final class SortedTree<K, V> {
   private final Comparator<? super K> order;
@@ -52,7 +52,7 @@ public final class SortedTree<K, V> {
     return size(root);
   }
 
-  /** The number of levels; grows with the logarithm of the size. */
+  /** Returns the number of levels, which is logarithmic in the size. */
   int height() {
     return height(root);
   }
@@ -69,7 +69,7 @@ public final class SortedTree<K, V> {
     return Optional.empty();
   }
 
-  /** The value of the greatest key that is not above {@code key}. */
+  /** Returns the value of the greatest key less than or equal to {@code key}. */
   public Optional<V> floor(K key) {
     Node<K, V> node = root;
     Node<K, V> found = null;
@@ -94,7 +94,7 @@ public final class SortedTree<K, V> {
     return get(key).isEmpty() ? this : new SortedTree<>(order, remove(root, key));
   }
 
-  /** The values by ascending key; a view that never changes. */
+  /** Returns an immutable view of the values in ascending key order. */
   public Collection<V> values() {
     return new AbstractCollection<>() {
       @Override
@@ -110,8 +110,7 @@ public final class SortedTree<K, V> {
   }
 
   /**
-   * Passes the differences from {@code before} to {@code visitor}. Values are the same only if they
-   * are the same object.
+   * Passes the differences from {@code before} to {@code visitor}. Values are compared by identity.
    */
   public void diff(SortedTree<K, V> before, DiffVisitor<V> visitor) {
     diff(before.root, root, visitor);
@@ -138,7 +137,10 @@ public final class SortedTree<K, V> {
   private record Split<K, V>(
       @Nullable Node<K, V> below, @Nullable V at, @Nullable Node<K, V> above) {}
 
-  /** Splits a tree at {@code key}; costs nothing if the key is at the root, the usual case. */
+  /**
+   * Splits a tree at {@code key}. This takes constant time in the usual case that the key is at the
+   * root.
+   */
   private Split<K, V> split(@Nullable Node<K, V> node, K key) {
     if (node == null) {
       return new Split<>(null, null, null);
@@ -208,8 +210,8 @@ public final class SortedTree<K, V> {
   }
 
   /**
-   * A balanced node with {@code middle}'s key and value; the heights of the two sides differ by at
-   * most three.
+   * Returns a balanced node with {@code middle}'s key and value. The heights of the two sides may
+   * differ by at most three.
    */
   private static <K, V> Node<K, V> balance(
       @Nullable Node<K, V> left, Node<K, V> middle, @Nullable Node<K, V> right) {
@@ -259,7 +261,10 @@ public final class SortedTree<K, V> {
     return node == null ? 0 : node.size;
   }
 
-  /** Iterates in ascending order. Remembers the nodes whose right side is still to come. */
+  /**
+   * Iterates in ascending order, keeping a stack of the nodes whose right subtree has not been
+   * visited yet.
+   */
   private static final class Walk<K, V> implements Iterator<V> {
     private final ArrayDeque<Node<K, V>> pending = new ArrayDeque<>();
 

@@ -1,6 +1,6 @@
 /**
- * Types that every package uses: ids, {@link io.dure.base.Check}, an immutable sorted map, and the
- * interfaces to time, random numbers and disk. Depends on no other package.
+ * Types that every package uses: IDs, {@link io.dure.base.Check}, an immutable sorted map, and the
+ * interfaces for time, random numbers and disk access. Depends on no other package.
  */
 @NullMarked
 package io.dure.base;

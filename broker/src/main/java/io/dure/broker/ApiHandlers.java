@@ -54,8 +54,8 @@ import io.dure.broker.security.DescribeAclsHandler;
 import io.dure.broker.security.DescribeCredentialsHandler;
 import io.dure.broker.security.DescribeQuotasHandler;
 import io.dure.broker.security.SaslApis;
+import io.dure.broker.security.WithAuthentication;
 import io.dure.broker.security.WithAuthorizer;
-import io.dure.broker.security.WithLogin;
 import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteRecordsHandler;
@@ -79,14 +79,14 @@ import io.dure.runtime.partition.api.Partitions;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The table of all APIs that a broker serves, each with its handler.
+ * The table of all APIs that a broker serves and their handlers.
  *
- * @param dispatcher serves the table
+ * @param dispatcher dispatches requests to the handlers
  * @param reports the state that this node reports to other nodes
- * @param telemetry metrics that clients push
- * @param authorization what clients may do
- * @param accessLog what clients were denied
- * @param quotas how much clients may use, and how long they had to wait
+ * @param telemetry the metrics pushed by clients
+ * @param authorization determines the permissions of clients
+ * @param accessLog the log of denied operations
+ * @param quotas the client quotas and throttle times
  */
 public record ApiHandlers(
     Dispatcher dispatcher,
@@ -130,7 +130,7 @@ public record ApiHandlers(
         .on(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(cluster, partitions))
         .on(
             ApiKeys.DELETE_RECORDS,
-            new DeleteRecordsHandler(cluster, partitions, settings.started()));
+            new DeleteRecordsHandler(cluster, partitions, settings.staticDefaults()));
     // Topics and the cluster
     table
         .on(ApiKeys.METADATA, new MetadataHandler(cluster, creation, settings))
@@ -169,7 +169,8 @@ public record ApiHandlers(
         .on(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(cluster, partitions));
     // Settings
     var configs =
-        new DescribeConfigsHandler(cluster, settings.started(), broker.configs(), broker.loggers());
+        new DescribeConfigsHandler(
+            cluster, settings.staticDefaults(), broker.configs(), broker.loggers());
     var reloads = new StoreReloads(cluster.self(), broker.tlsStores(), broker.blocking());
     table
         .on(
@@ -204,7 +205,7 @@ public record ApiHandlers(
     table
         .on(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, telemetry::getSubscriptions)
         .on(ApiKeys.PUSH_TELEMETRY, telemetry.push(broker.blocking()));
-    // Logins, access lists and quotas
+    // Authentication, ACLs and quotas
     boolean hasAuthorizer = broker.authorizer().isPresent();
     boolean isSecure = broker.joinTokens().isPresent();
     var createAcls = new CreateAclsApi();
@@ -216,16 +217,17 @@ public record ApiHandlers(
         .blocking(ApiKeys.DESCRIBE_ACLS, new DescribeAclsHandler(cluster, hasAuthorizer))
         .on(
             ApiKeys.CREATE_ACLS,
-            WithLogin.of(
+            WithAuthentication.of(
                 createAcls, isSecure, WithAuthorizer.of(createAcls, cluster, hasAuthorizer)))
         .on(
             ApiKeys.DELETE_ACLS,
-            WithLogin.of(
+            WithAuthentication.of(
                 deleteAcls, isSecure, WithAuthorizer.of(deleteAcls, cluster, hasAuthorizer)))
         .on(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeCredentialsHandler(cluster))
         .on(
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-            WithLogin.of(credentials, isSecure, ForwardingHandler.of(credentials, cluster)))
+            WithAuthentication.of(
+                credentials, isSecure, ForwardingHandler.of(credentials, cluster)))
         .on(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeQuotasHandler(cluster))
         .on(ApiKeys.ALTER_CLIENT_QUOTAS, ForwardingHandler.of(new AlterQuotasApi(), cluster))
         .on(ApiKeys.CREATE_DELEGATION_TOKEN, DelegationTokenApis::create)

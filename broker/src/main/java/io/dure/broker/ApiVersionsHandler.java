@@ -17,9 +17,9 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * ApiVersions (API key 18): the API versions and features of this broker. From version 5 on, a
- * client can name the cluster and node that it expects; if it reached another one, the response
- * tells it to bootstrap again.
+ * ApiVersions (API key 18): returns the API versions and features of this broker. Starting with
+ * version 5, a client can specify the cluster and node that it expects. If they do not match, the
+ * response instructs the client to rebootstrap.
  */
 public final class ApiVersionsHandler
     implements Handler<ApiVersionsRequestData, ApiVersionsResponseData> {
@@ -29,7 +29,7 @@ public final class ApiVersionsHandler
   private final Set<ApiKeys> served;
 
   /**
-   * @param served the APIs that have a handler, this one included
+   * @param served the APIs that have a handler, including ApiVersions
    */
   public ApiVersionsHandler(Cluster cluster, Set<ApiKeys> served) {
     this.cluster = cluster;
@@ -43,26 +43,29 @@ public final class ApiVersionsHandler
       Reply<ApiVersionsResponseData> reply) {
     if (isInvalid(request, context.version())) {
       reply.send(new ApiVersionsResponseData().setErrorCode(WireError.INVALID_REQUEST.code()));
-    } else if (isMeantForAnother(request)) {
+    } else if (isMisrouted(request)) {
       reply.send(ApiVersionsResponseBuilder.rebootstrap());
     } else {
-      reply.send(announced(context.version()));
+      reply.send(supportedVersions(context.version()));
     }
   }
 
-  private ApiVersionsResponseData announced(short version) {
+  private ApiVersionsResponseData supportedVersions(short version) {
     ClusterImage image = cluster.image();
     return ApiVersionsResponseBuilder.announcing(
         served, Feature.supported(), image.features(), image.endOffset() - 1, version);
   }
 
-  /** A client names both the cluster and the node that it expects, or neither. */
+  /**
+   * Checks the client software fields, and that the cluster ID and node ID are either both set or
+   * both absent.
+   */
   private static boolean isInvalid(ApiVersionsRequestData request, short version) {
     return (version >= FIRST_VERSION_WITH_SOFTWARE && ClientSoftware.of(request).isEmpty())
         || (request.clusterId() == null) != (request.nodeId() < 0);
   }
 
-  private boolean isMeantForAnother(ApiVersionsRequestData request) {
+  private boolean isMisrouted(ApiVersionsRequestData request) {
     Optional<String> clusterId = cluster.image().clusterId().map(id -> Ids.wire(id).toString());
     boolean otherCluster =
         request.clusterId() != null

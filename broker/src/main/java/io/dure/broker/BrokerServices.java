@@ -26,18 +26,18 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Everything that the handlers of one broker depend on.
+ * The dependencies of a broker's request handlers.
  *
- * @param metadata the current state of the metadata quorum, as this node knows it
- * @param configs this node's settings as it was started with, for DescribeConfigs
- * @param telemetryMaxBytes limit for one push of client metrics, as sent (possibly compressed)
- * @param audit records requests that may lose records, with the client
- * @param authorizer the rules for access lists; empty if everybody may do everything
- * @param status of this node; may block
+ * @param metadata this node's view of the metadata quorum
+ * @param configs this node's static configuration, for DescribeConfigs
+ * @param telemetryMaxBytes the maximum size of a client metrics push, as sent (possibly compressed)
+ * @param audit logs requests that may cause data loss, along with the client that sent them
+ * @param authorizer the ACL authorizer; empty if all operations are allowed for all users
+ * @param status supplies the status of this node; may block
  * @param joinTokens empty unless the node is secure ({@code --secure})
- * @param quotaWindow how much of its quota a client may use at once
- * @param home the event loop that owns producer ids and client metrics
- * @param blocking runs tasks that may block, each on its own thread
+ * @param quotaWindow determines how much of its quota a client may use in a burst
+ * @param home the event loop that owns producer IDs and client metrics
+ * @param blocking runs tasks that may block, each on a separate thread
  */
 public record BrokerServices(
     Cluster cluster,

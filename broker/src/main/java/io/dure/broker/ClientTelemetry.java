@@ -16,8 +16,8 @@ import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 
 /**
- * GetTelemetrySubscriptions and PushTelemetry (API keys 71 and 72), and the metrics that clients
- * pushed.
+ * Handles GetTelemetrySubscriptions and PushTelemetry (API keys 71 and 72) and stores the pushed
+ * metrics.
  */
 public final class ClientTelemetry {
   private final Telemetry telemetry;
@@ -26,7 +26,7 @@ public final class ClientTelemetry {
 
   /**
    * @param home the event loop that owns all client metrics
-   * @param maxBytes limit for one push, as sent (telemetry.max.bytes)
+   * @param maxBytes the maximum size of a push, as sent (telemetry.max.bytes)
    */
   ClientTelemetry(Cluster cluster, Loop home, int maxBytes, Rng rng) {
     this.telemetry = new Telemetry(() -> cluster.image().configs(), maxBytes, rng);
@@ -42,22 +42,23 @@ public final class ClientTelemetry {
   }
 
   /**
-   * @param unpackers decompress and parse pushes, each on its own thread
+   * @param decoders decompresses and parses pushes, each on a separate thread
    */
-  PushTelemetryHandler push(Executor unpackers) {
-    return new PushTelemetryHandler(telemetry, cluster, home, unpackers);
+  PushTelemetryHandler push(Executor decoders) {
+    return new PushTelemetryHandler(telemetry, cluster, home, decoders);
   }
 
   private GetTelemetrySubscriptionsResponseData subscriptions(
       GetTelemetrySubscriptionsRequestData request, RequestContext context) {
-    return telemetry.ask(ClientIdentity.of(telemetry.instance(request), context), cluster.nowMs());
+    return telemetry.getSubscriptions(
+        ClientIdentity.of(telemetry.instance(request), context), cluster.nowMs());
   }
 
   /**
-   * Passes the last report of each client to {@code done} on the home loop, the most recent first.
+   * Passes the latest report of each client to {@code done} on the home loop, most recent first.
    *
-   * @param filter a part of the client's id; empty for all clients
-   * @param most maximum number of reports
+   * @param filter a substring of the client ID; empty to match all clients
+   * @param most the maximum number of reports
    */
   public void reports(String filter, int most, Consumer<List<ClientReport>> done) {
     home.run(() -> done.accept(telemetry.reports(filter, most, cluster.nowMs())));

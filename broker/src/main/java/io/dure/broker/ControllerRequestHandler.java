@@ -38,9 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the requests that {@link ControllerForwarder} sends to the controller: turns a request
- * into a command, runs it, and turns the result into a response. Stateless. Requests come only from
- * nodes of this cluster.
+ * Handles the requests that {@link ControllerForwarder} sends to the controller. It converts each
+ * request to a command, executes the command, and converts the result to a response. The handler is
+ * stateless and only receives requests from nodes of this cluster.
  */
 public final class ControllerRequestHandler implements RpcHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerRequestHandler.class);
@@ -49,7 +49,8 @@ public final class ControllerRequestHandler implements RpcHandler {
   private final Map<ApiKeys, ForwardedApi<ApiMessage, ApiMessage>> apis = new HashMap<>();
 
   /**
-   * @param controller runs a command; the result is empty if no controller is active on this node
+   * @param controller executes a command; the result is empty if this node is not the active
+   *     controller
    */
   public ControllerRequestHandler(
       BiConsumer<Command, Consumer<Optional<CommandResult>>> controller, Rng rng) {
@@ -70,7 +71,7 @@ public final class ControllerRequestHandler implements RpcHandler {
     serve(new AlterQuotasApi());
   }
 
-  @SuppressWarnings("unchecked") // the codec makes the body from the same API key
+  @SuppressWarnings("unchecked") // the codec decodes the body using the same API key
   private <Q extends ApiMessage, R extends ApiMessage> void serve(ForwardedApi<Q, R> api) {
     apis.put(api.key(), (ForwardedApi<ApiMessage, ApiMessage>) api);
   }
@@ -101,54 +102,56 @@ public final class ControllerRequestHandler implements RpcHandler {
   }
 
   @Override
-  public void handle(ByteBuffer request, Consumer<Optional<ByteBuffer>> answer) {
-    ForwardedRequestCodec.Asked asked;
+  public void handle(ByteBuffer request, Consumer<Optional<ByteBuffer>> response) {
+    ForwardedRequestCodec.DecodedRequest asked;
     try {
-      asked = ForwardedRequestCodec.asked(request);
+      asked = ForwardedRequestCodec.decodeRequest(request);
     } catch (RuntimeException e) {
-      LOG.warn("a request for the controller cannot be read", e);
-      answer.accept(Optional.empty());
+      LOG.warn("failed to parse a request forwarded to the controller", e);
+      response.accept(Optional.empty());
       return;
     }
     ForwardedApi<ApiMessage, ApiMessage> api = apis.get(asked.api());
     if (api == null) {
-      LOG.warn("the controller was asked for {}, which it does not decide", asked.api());
-      answer.accept(Optional.empty());
+      LOG.warn(
+          "the controller received a forwarded {} request, which it does not handle", asked.api());
+      response.accept(Optional.empty());
       return;
     }
     Optional<Command> command = command(api, asked);
     if (command.isEmpty()) {
-      answer.accept(Optional.empty());
+      response.accept(Optional.empty());
       return;
     }
     controller.accept(
-        command.get(), decided -> answer.accept(decided.flatMap(a -> response(api, asked, a))));
+        command.get(), decided -> response.accept(decided.flatMap(a -> response(api, asked, a))));
   }
 
   /**
-   * Empty if the request makes its API throw. The exception must not stop this controller: the
-   * client's retry would stop the next one, too.
+   * Returns the command, or empty if the API throws an exception for this request. The exception
+   * must not stop this controller, because the client's retry would then stop the next controller
+   * as well.
    */
   private static Optional<Command> command(
-      ForwardedApi<ApiMessage, ApiMessage> api, ForwardedRequestCodec.Asked asked) {
+      ForwardedApi<ApiMessage, ApiMessage> api, ForwardedRequestCodec.DecodedRequest asked) {
     try {
       return Optional.of(api.command(asked.body()));
     } catch (RuntimeException e) {
-      LOG.error("a {} request cannot be turned into a command", asked.api(), e);
+      LOG.error("failed to convert a {} request to a command", asked.api(), e);
       return Optional.empty();
     }
   }
 
   private static Optional<ByteBuffer> response(
       ForwardedApi<ApiMessage, ApiMessage> api,
-      ForwardedRequestCodec.Asked asked,
+      ForwardedRequestCodec.DecodedRequest asked,
       CommandResult commandResult) {
     try {
       return Optional.of(
           ForwardedRequestCodec.response(
               api.response(asked.body(), commandResult, asked.version()), asked.version()));
     } catch (RuntimeException e) {
-      LOG.error("the answer to {} cannot be written", asked.api(), e);
+      LOG.error("failed to serialize the {} response", asked.api(), e);
       return Optional.empty();
     }
   }

@@ -1,6 +1,7 @@
 package io.dure.broker;
 
 import io.dure.base.Check;
+import io.dure.base.ErrorText;
 import io.dure.broker.admin.AdminApi;
 import io.dure.broker.quota.ClientQuotas;
 import io.dure.broker.request.Access;
@@ -35,23 +36,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Table from API to handler. Immutable once built; each request is dispatched on the event loop of
- * its connection.
+ * Routes each request to the handler of its API. Immutable once built. Each request is dispatched
+ * on the event loop of its connection.
  *
- * <p>A request waits until it is known what its sender may do (see {@link Authorization#of}). If a
- * handler throws, only the connection of that request is closed, and the exception is logged.
+ * <p>A request is delayed until the sender's permissions are known (see {@link Authorization#of}).
+ * If a handler throws an exception, the exception is logged and only that request's connection is
+ * closed.
  */
 public final class Dispatcher implements RequestSink {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   /**
-   * How long a request waits for the access lists. A node that has a majority has them within some
-   * 10 ms; the client of another one is to try the next. Produce requests do not wait, as a later
-   * one could overtake them; a node without access lists leads no partition either.
+   * The maximum time that a request waits for the ACLs to be loaded. A node that can reach a
+   * majority of the quorum loads them within tens of milliseconds; otherwise the client should try
+   * another node. Produce requests do not wait, because they could be reordered, and a node that
+   * has not loaded the ACLs does not lead any partition.
    */
   private static final int MAX_WAIT_MS = 3_000;
 
-  private static final int LOOK_EVERY_MS = 20;
+  private static final int CHECK_INTERVAL_MS = 20;
 
   private final Map<ApiKeys, Handler<ApiMessage, ApiMessage>> handlers;
   private final Optional<AdminApi> admin;
@@ -70,7 +73,7 @@ public final class Dispatcher implements RequestSink {
   }
 
   /**
-   * @param blocking runs handlers that may block, each request on its own thread
+   * @param blocking runs handlers that may block, each request on a separate thread
    */
   public static Builder builder(Executor blocking) {
     return new Builder(blocking);
@@ -86,7 +89,7 @@ public final class Dispatcher implements RequestSink {
     return quotas.connectionWaitMs(from);
   }
 
-  /** The handler of an API; empty if the API is not served. */
+  /** Returns the handler for an API, or empty if the API is not served. */
   Optional<Handler<ApiMessage, ApiMessage>> handlerOf(ApiKeys api) {
     return Optional.ofNullable(handlers.get(api));
   }
@@ -95,17 +98,17 @@ public final class Dispatcher implements RequestSink {
   public void dispatch(Request request, Responder responder) {
     Handler<ApiMessage, ApiMessage> handler = handlers.get(request.api());
     if (handler == null) {
-      responder.hangUp("no handler for " + request.api());
+      responder.closeConnection("no handler for " + request.api());
       return;
     }
-    Check.that(request.loop() instanceof Loop, "a connection lives on an event loop");
+    Check.that(request.loop() instanceof Loop, "a connection must be owned by an event loop");
     serve(
         request,
         request.api().name(),
         request.version(),
         responder,
         0,
-        context -> handler.handle(request.body(), context, new Way(responder)));
+        context -> handler.handle(request.body(), context, new ClientReply(responder)));
   }
 
   @Override
@@ -120,7 +123,7 @@ public final class Dispatcher implements RequestSink {
         (short) 0,
         responder,
         0,
-        context -> admin.get().handleEncoded(request.body(), context, responder::answer));
+        context -> admin.get().handleEncoded(request.body(), context, responder::respond));
   }
 
   private void serve(
@@ -141,21 +144,22 @@ public final class Dispatcher implements RequestSink {
       try {
         handler.accept(context);
       } catch (RuntimeException e) {
-        LOG.error("{} failed; its connection is closed", api, e);
-        responder.hangUp("the handler of " + api + " failed: " + e);
+        LOG.error("failed to handle {} request; closing the connection", api, e);
+        responder.closeConnection("the handler for " + api + " failed: " + ErrorText.of(e));
       }
       context.allowance().countTime();
     } else if (waitedMs < MAX_WAIT_MS
         && !(request instanceof Request it && it.api() == ApiKeys.PRODUCE)) {
       ((Loop) request.loop())
           .schedule(
-              LOOK_EVERY_MS,
-              () -> serve(request, api, version, responder, waitedMs + LOOK_EVERY_MS, handler));
+              CHECK_INTERVAL_MS,
+              () -> serve(request, api, version, responder, waitedMs + CHECK_INTERVAL_MS, handler));
     } else {
-      responder.hangUp(
-          "this node does not know yet what "
+      responder.closeConnection(
+          "cannot authorize "
               + request.principal()
-              + " may do, as it has not reached a majority of the metadata quorum since its start");
+              + " yet because this broker has not reached a majority of the metadata quorum"
+              + " since startup");
     }
   }
 
@@ -177,75 +181,77 @@ public final class Dispatcher implements RequestSink {
   }
 
   /**
-   * Serves requests of other nodes with the same handlers.
+   * Returns a handler that serves requests from other nodes using the same API handlers.
    *
    * @param home the event loop that calls the handlers
    */
   public RpcHandler forNodes(Loop home) {
-    return (request, answer) -> home.run(() -> take(request, home, answer));
+    return (request, response) -> home.run(() -> handleNodeRequest(request, home, response));
   }
 
-  private void take(ByteBuffer request, Loop home, Consumer<Optional<ByteBuffer>> answer) {
-    ForwardedRequestCodec.Asked asked;
+  private void handleNodeRequest(
+      ByteBuffer request, Loop home, Consumer<Optional<ByteBuffer>> response) {
+    ForwardedRequestCodec.DecodedRequest decoded;
     try {
-      asked = ForwardedRequestCodec.asked(request.duplicate());
+      decoded = ForwardedRequestCodec.decodeRequest(request.duplicate());
     } catch (RuntimeException e) {
-      LOG.warn("what another node asks cannot be read", e);
-      answer.accept(Optional.empty());
+      LOG.warn("failed to parse a request from another broker", e);
+      response.accept(Optional.empty());
       return;
     }
-    Handler<ApiMessage, ApiMessage> handler = handlers.get(asked.api());
-    var way = new WayToNode(asked, answer);
+    Handler<ApiMessage, ApiMessage> handler = handlers.get(decoded.api());
+    var reply = new NodeReply(decoded, response);
     if (handler == null) {
-      way.hangUp("no handler for " + asked.api());
+      reply.closeConnection("no handler for " + decoded.api());
       return;
     }
-    var context = RequestContext.ofNode(asked.version(), home);
+    var context = RequestContext.ofNode(decoded.version(), home);
     try {
-      handler.handle(asked.body(), context, way);
+      handler.handle(decoded.body(), context, reply);
     } catch (RuntimeException e) {
-      LOG.error("{} of another node failed", asked.api(), e);
-      way.silence();
+      LOG.error("failed to handle {} request from another broker", decoded.api(), e);
+      reply.completeWithoutResponse();
     }
   }
 
-  private record WayToNode(ForwardedRequestCodec.Asked asked, Consumer<Optional<ByteBuffer>> answer)
+  private record NodeReply(
+      ForwardedRequestCodec.DecodedRequest decoded, Consumer<Optional<ByteBuffer>> answer)
       implements Reply<ApiMessage> {
     @Override
     public void send(ApiMessage response) {
-      answer.accept(Optional.of(ForwardedRequestCodec.response(response, asked.version())));
+      answer.accept(Optional.of(ForwardedRequestCodec.response(response, decoded.version())));
     }
 
     @Override
-    public void silence() {
+    public void completeWithoutResponse() {
       answer.accept(Optional.empty());
     }
 
     @Override
-    public void hangUp(String reason) {
-      LOG.warn("{} of another node is not answered: {}", asked.api(), reason);
-      silence();
+    public void closeConnection(String reason) {
+      LOG.warn("not responding to {} request from another broker: {}", decoded.api(), reason);
+      completeWithoutResponse();
     }
   }
 
-  private record Way(Responder responder) implements Reply<ApiMessage> {
+  private record ClientReply(Responder responder) implements Reply<ApiMessage> {
     @Override
     public void send(ApiMessage response) {
-      responder.answer(response);
+      responder.respond(response);
     }
 
     @Override
-    public void silence() {
-      responder.answerNothing();
+    public void completeWithoutResponse() {
+      responder.completeWithoutResponse();
     }
 
     @Override
-    public void hangUp(String reason) {
-      responder.hangUp(reason);
+    public void closeConnection(String reason) {
+      responder.closeConnection(reason);
     }
   }
 
-  /** Builder of the table. Each API can be added once. */
+  /** Builds the handler table. Each API can be added only once. */
   public static final class Builder {
     private final Executor blocking;
     private final Map<ApiKeys, Handler<ApiMessage, ApiMessage>> handlers =
@@ -257,17 +263,17 @@ public final class Dispatcher implements RequestSink {
       this.blocking = blocking;
     }
 
-    /** Adds Dure's admin API, which is not announced. */
+    /** Adds Dure's admin API, which is not advertised in ApiVersions. */
     public Builder admin(AdminApi api) {
       admin = Optional.of(api);
       return this;
     }
 
     /** Adds a handler that never blocks. */
-    @SuppressWarnings("unchecked") // the codec makes the body from the same API key
+    @SuppressWarnings("unchecked") // the codec decodes the body using the same API key
     public <Q extends ApiMessage, R extends ApiMessage> Builder on(
         ApiKeys api, Handler<Q, R> handler) {
-      Check.that(!handlers.containsKey(api), "%s has a handler already", api);
+      Check.that(!handlers.containsKey(api), "%s already has a handler", api);
       handlers.put(api, (Handler<ApiMessage, ApiMessage>) handler);
       return this;
     }
@@ -275,20 +281,20 @@ public final class Dispatcher implements RequestSink {
     /** Adds a handler that may block; it runs on the executor for blocking tasks. */
     public <Q extends ApiMessage, R extends ApiMessage> Builder blocking(
         ApiKeys api, BlockingHandler<Q, R> handler) {
-      Handler<Q, R> elsewhere =
+      Handler<Q, R> offloaded =
           (request, context, reply) ->
               blocking.execute(() -> {
                 try {
-                  reply.send(handler.answer(request, context));
+                  reply.send(handler.handle(request, context));
                 } catch (RuntimeException e) {
-                  LOG.error("{} failed; its connection is closed", api, e);
-                  reply.hangUp("the handler of " + api + " failed: " + e);
+                  LOG.error("failed to handle {} request; closing the connection", api, e);
+                  reply.closeConnection("the handler for " + api + " failed: " + ErrorText.of(e));
                 }
               });
-      return on(api, elsewhere);
+      return on(api, offloaded);
     }
 
-    /** Adds ApiVersions, which announces all APIs in the table, and builds the dispatcher. */
+    /** Adds ApiVersions, which advertises all APIs in the table, and builds the dispatcher. */
     public Dispatcher build(Cluster cluster, Authorization authorization, ClientQuotas quotas) {
       Set<ApiKeys> served = EnumSet.of(ApiKeys.API_VERSIONS);
       served.addAll(handlers.keySet());

@@ -15,17 +15,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Client for code inside this process that sends Kafka requests to any node, including this one.
- * The nodes serve them with the same handlers as client requests. Calls block until the response
- * arrives. Thread-safe.
+ * An in-process client that sends Kafka requests to any node, including this one. The requests are
+ * served by the same handlers as client requests. Calls block until the response arrives.
+ * Thread-safe.
  */
 public final class NodeClient {
-  /** The client id of these requests, and of the console's users for their quotas. */
+  /** The client ID of these requests. It is also used to look up the quotas of console users. */
   public static final String CLIENT_ID = "dure-console";
 
   /**
-   * Extra wait after the deadline. This node completes every request by its deadline unless it is
-   * stopping.
+   * Additional time to wait after the deadline. This node completes every request by its deadline
+   * unless it is shutting down.
    */
   private static final long GRACE_MS = 1_000;
 
@@ -36,31 +36,31 @@ public final class NodeClient {
   }
 
   /**
-   * Sends a request once. Empty if no response came within {@code timeoutMs}; the node may have
-   * executed the request all the same.
+   * Sends a request without retrying. Returns empty if no response arrives within {@code
+   * timeoutMs}, in which case the node may still have executed the request.
    */
-  @SuppressWarnings("unchecked") // the codec makes the body from the same API key
-  public <R extends ApiMessage> Optional<R> ask(
+  @SuppressWarnings("unchecked") // the codec decodes the body using the same API key
+  public <R extends ApiMessage> Optional<R> send(
       NodeId node, ApiKeys api, int version, ApiMessage body, long timeoutMs) {
     ByteBuffer request = ForwardedRequestCodec.request(api, (short) version, CLIENT_ID, body);
     return request(node, new PeerRequest.Kafka(request), timeoutMs)
         .map(it -> (R) ForwardedRequestCodec.response(api, (short) version, it.body()));
   }
 
-  /** As {@link #ask}, for a typed request. */
+  /** Sends a typed request. See {@link #send}. */
   public <R> Optional<R> request(NodeId node, TypedRequest<R> request, long timeoutMs) {
-    var answer = new CompletableFuture<Optional<R>>();
+    var response = new CompletableFuture<Optional<R>>();
     cluster
         .requests()
-        .request(node, request, cluster.nowMs() + timeoutMs, Runnable::run, answer::complete);
+        .request(node, request, cluster.nowMs() + timeoutMs, Runnable::run, response::complete);
     try {
-      return answer.get(timeoutMs + GRACE_MS, TimeUnit.MILLISECONDS);
+      return response.get(timeoutMs + GRACE_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      return Optional.empty(); // this node is stopping
+      return Optional.empty(); // this node is shutting down
     } catch (InterruptedException e) {
-      throw new IllegalStateException("interrupted while a node was asked", e);
+      throw new IllegalStateException("interrupted while waiting for a response from a broker", e);
     } catch (ExecutionException e) {
-      throw new IllegalStateException("asking node " + node.value() + " failed", e);
+      throw new IllegalStateException("the request to broker " + node.value() + " failed", e);
     }
   }
 }

@@ -17,16 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The {@link Cluster} of a running broker, backed by this process's {@link Node}. Thread-safe, as
- * the node is.
+ * The {@link Cluster} of a running broker, backed by this process's {@link Node}. Thread-safe
+ * because the node is thread-safe.
  *
- * @param addresses at which clients reach the brokers
+ * @param addresses the broker addresses advertised to clients
  */
 public record NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses addresses)
     implements Cluster {
   /**
-   * Also registers the handler for Kafka requests that other nodes forward to this node's
-   * controller.
+   * Creates the instance and registers the handler for Kafka requests that other nodes forward to
+   * this node's controller.
    */
   public static NodeCluster of(
       NodeId self, Node node, Clock clock, Rng rng, ClientAddresses addresses) {
@@ -62,13 +62,13 @@ public record NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses a
 
   @Override
   public Optional<NodeId> controller() {
-    // A node that is cut off from the majority still knows the last leader.
+    // A node that is partitioned from the majority still remembers the last leader.
     return node.isCurrent() ? node.metadata().leader() : Optional.empty();
   }
 
   @Override
-  public Map<NodeId, Long> unheard() {
-    return node.unheard();
+  public Map<NodeId, Long> silentPeers() {
+    return node.silentPeers();
   }
 
   @Override

@@ -1,9 +1,9 @@
 /**
- * One handler per API of the Kafka protocol. This package has the table of all handlers; each group
- * of APIs has a package of its own.
+ * The handlers for the Kafka protocol, one per API. This package contains the table of all
+ * handlers, and each group of APIs has a separate package.
  *
- * <p>Start reading at {@link io.dure.broker.Dispatcher}, the table from API to {@link
- * io.dure.broker.request.Handler}. A handler reads the cluster's metadata through {@link
+ * <p>The entry point is {@link io.dure.broker.Dispatcher}, which maps each API to a {@link
+ * io.dure.broker.request.Handler}. A handler reads the cluster metadata through {@link
  * io.dure.broker.request.Cluster} and accesses the logs through {@link
  * io.dure.runtime.partition.api.Partitions}.
  */

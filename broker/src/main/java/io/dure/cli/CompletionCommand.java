@@ -9,11 +9,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code dure completion}: prints a script with which bash and zsh complete command lines. */
+/** {@code dure completion}: prints a shell completion script for bash and zsh. */
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,
-    description = "Print a script by which bash and zsh complete this command line.",
+    description = "Print a shell completion script for bash and zsh.",
     footer = {
       "",
       "bash: source <(${sys:dure.command:-./dure} completion)",
@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     })
 final class CompletionCommand implements Callable<Integer> {
   @Spec
-  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @SuppressWarnings("NullAway.Init") // injected by picocli
   CommandSpec spec;
 
   @Override

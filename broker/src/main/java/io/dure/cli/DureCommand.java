@@ -30,14 +30,14 @@ import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The root of the command line: has the list of commands, and prints failures. */
+/** The top-level command. Registers the subcommands and reports their failures. */
 @Command(
     name = "dure",
     mixinStandardHelpOptions = true,
     version = "dure 0.1.0",
-    description = "A cluster of brokers that speaks the Kafka protocol and keeps its promises.")
+    description = "A Kafka-compatible broker cluster.")
 public final class DureCommand {
-  /** The commands in the order of the help. */
+  /** The commands, in the order in which the help lists them. */
   private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
   static {
@@ -64,19 +64,19 @@ public final class DureCommand {
   }
 
   /** The replacement character, which the JVM uses for each byte that is invalid in its locale. */
-  private static final char UNREADABLE = '\ufffd';
+  private static final char REPLACEMENT_CHARACTER = '\ufffd';
 
   private DureCommand() {}
 
   /**
-   * Runs one command line. Returns the exit status: 0 for success, 1 for failure, 2 for wrong
-   * usage.
+   * Runs a command line. Returns the exit status: 0 for success, 1 for failure, 2 for a usage
+   * error.
    */
   static int run(String[] args, PrintWriter errors) {
     CommandLine line = line(args);
     line.setErr(errors);
     line.setCaseInsensitiveEnumValuesAllowed(true);
-    // Group ids and record values may begin with @, and must not be replaced by a file's content.
+    // Group IDs and record values may start with @ and must not be expanded as argument files.
     line.setExpandAtFiles(false);
     line.setParameterExceptionHandler((error, _) -> UsageErrors.report(error));
     line.setExecutionExceptionHandler((failure, command, _) -> {
@@ -91,18 +91,18 @@ public final class DureCommand {
       return 2;
     }
     for (String arg : args) {
-      if (arg.indexOf(UNREADABLE) >= 0) {
+      if (arg.indexOf(REPLACEMENT_CHARACTER) >= 0) {
         errors.println(
-            "error: this argument has letters that cannot be read here: "
+            "error: argument contains characters that are invalid in the current locale: "
                 + PrintableText.escape(arg)
                 + System.lineSeparator()
-                + "Set a locale for them first, for example: export LC_ALL=C.UTF-8");
+                + "Set a UTF-8 locale, for example: export LC_ALL=C.UTF-8");
         return 2;
       }
     }
     int status = line.execute(args);
     Optional<IOException> unwritten = TerminalOutput.standard().failure();
-    // A reader that has closed its pipe, as head does, has all that it wants.
+    // A reader such as head may close the pipe early, which is not an error.
     if (unwritten.isPresent() && !StandardStreams.isOutputPipeClosed()) {
       errors.println("error: cannot write to standard output: " + unwritten.get().getMessage());
       return Math.max(status, 1);
@@ -111,9 +111,9 @@ public final class DureCommand {
   }
 
   /**
-   * Returns the parser for these arguments. Reading the annotations of all commands takes longer
-   * than anything else in a short command. So if the first argument names a command, the parser has
-   * only that one. {@code help} and {@code completion} need all commands.
+   * Returns the parser for the given arguments. Reading the annotations of all commands dominates
+   * the run time of a short command, so if the first argument is a command name, only that command
+   * is registered. {@code help} and {@code completion} need all commands.
    */
   public static CommandLine line(String... args) {
     var line = new CommandLine(new DureCommand());

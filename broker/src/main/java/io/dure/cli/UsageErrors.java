@@ -11,9 +11,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Reports a command line that cannot be parsed, with a correction if a word looks mistyped. */
+/** Reports command line parse errors, with a suggestion if an argument looks mistyped. */
 final class UsageErrors {
-  /** Commands and options that delete or skip something. They are never suggested. */
+  /** Commands and options that delete or skip data. These are never suggested. */
   private static final Set<String> DESTRUCTIVE =
       Set.of(
           "decommission",
@@ -29,26 +29,40 @@ final class UsageErrors {
           "--all",
           "--yes-lose-data");
 
-  /** A shorter word is not taken for an abbreviation. */
+  /** The minimum length of an argument that is treated as an abbreviation. */
   private static final int MIN_PREFIX_LENGTH = 3;
 
   private UsageErrors() {}
 
-  /** Prints the error, and returns the exit status. */
+  /** Prints the error and returns the exit status. */
   static int report(ParameterException error) {
     CommandLine command = error.getCommandLine();
     PrintWriter errors = command.getErr();
-    errors.println(PrintableText.escape(String.valueOf(error.getMessage())));
+    errors.println(PrintableText.escape(message(error)));
     Optional<String> correction =
         error instanceof UnmatchedArgumentException unmatched
-            ? unmatched.getUnmatched().stream().findFirst().flatMap(word -> correct(word, command))
+            ? unmatched.getUnmatched().stream().findFirst().flatMap(word -> suggest(word, command))
             : Optional.empty();
     correction.ifPresentOrElse(
         word -> errors.println("Did you mean: " + word + "?"), () -> command.usage(errors));
     return CommandLine.ExitCode.USAGE;
   }
 
-  private static Optional<String> correct(String word, CommandLine command) {
+  /** Returns the parser's message without argument indexes or Java type names. */
+  private static String message(ParameterException error) {
+    String message = String.valueOf(error.getMessage());
+    if (error instanceof UnmatchedArgumentException unmatched && message.startsWith("Unmatched")) {
+      boolean expectsCommand = !error.getCommandLine().getSubcommands().isEmpty();
+      return (expectsCommand ? "Unknown command: '" : "Unexpected argument: '")
+          + unmatched.getUnmatched().getFirst()
+          + "'";
+    }
+    return message
+        .replaceFirst("positional parameter at index \\S+ \\((.+?)\\)", "$1")
+        .replaceFirst("is not an? (short|int|long)$", "is not a valid integer");
+  }
+
+  private static Optional<String> suggest(String word, CommandLine command) {
     if (word.startsWith("-")) {
       return closest(
           word.replaceFirst("(?s)=.*", ""),

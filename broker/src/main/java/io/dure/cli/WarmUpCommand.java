@@ -26,13 +26,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
- * Sends a broker a few requests of each common kind. The launcher runs this once after a build, so
- * that the JVM's start-up cache has the classes that brokers and commands need.
+ * Sends a few requests of each common type to a broker. The launcher runs this command once after a
+ * build, so that the JVM's startup cache contains the classes that brokers and commands need.
  */
 @Command(
     name = "exercise",
     hidden = true,
-    description = "Use a broker a little, for the start-up cache.")
+    description = "Run a short workload to populate the JVM startup cache.")
 final class WarmUpCommand implements Callable<Integer> {
   private static final String TOPIC = "exercise";
   private static final int PARTITIONS = 4;
@@ -49,17 +49,17 @@ final class WarmUpCommand implements Callable<Integer> {
       var topic = new NewTopic(TOPIC, Optional.of(PARTITIONS), Optional.of((short) brokers));
       admin.createTopics(List.of(topic)).all().get();
       produce();
-      turnLeaders(admin);
+      reverseReplicaOrder(admin);
       produceInTransaction();
       int read = consume("classic");
       int readAgain = consume("consumer");
-      boolean told =
+      boolean succeeded =
           run("status")
               && run("broker", "balance", "--dry-run")
               && run("group", "list")
               && run("doctor")
               && run("config", "list");
-      return read >= RECORDS && readAgain >= RECORDS && told ? 0 : 1;
+      return read >= RECORDS && readAgain >= RECORDS && succeeded ? 0 : 1;
     }
   }
 
@@ -70,8 +70,8 @@ final class WarmUpCommand implements Callable<Integer> {
     return DureCommand.run(words.toArray(String[]::new), errors) == 0;
   }
 
-  /** Makes the last replica of every partition its preferred leader, which causes elections. */
-  private static void turnLeaders(Admin admin) throws Exception {
+  /** Makes the last replica of every partition its preferred leader, which triggers elections. */
+  private static void reverseReplicaOrder(Admin admin) throws Exception {
     var wanted = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
     List<TopicPartitionInfo> partitions =
         admin

@@ -3,8 +3,8 @@ package io.dure.codec;
 import java.util.Arrays;
 
 /**
- * Immutable bytes, compared by content: what members of a group send each other through the
- * coordinator, which does not interpret them.
+ * Immutable bytes, compared by content. Used for the data that group members exchange through the
+ * coordinator, which does not interpret it.
  */
 public final class Blob {
   public static final Blob EMPTY = new Blob(new byte[0]);
@@ -27,7 +27,7 @@ public final class Blob {
     return bytes.length;
   }
 
-  /** The array itself, not a copy; it must not be modified. */
+  /** Returns the backing array, not a copy; it must not be modified. */
   public byte[] raw() {
     return bytes;
   }

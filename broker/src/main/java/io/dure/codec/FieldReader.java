@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Reads the types of {@link FieldWriter} from untrusted bytes. Throws {@link MalformedData} if they
- * end early or are invalid, and never allocates more than they hold.
+ * Reads the types of {@link FieldWriter} from untrusted bytes. Throws {@link MalformedData} if the
+ * input is truncated or invalid, and never allocates more than the size of the input.
  */
 public final class FieldReader {
   private final ByteBuffer in;
@@ -79,10 +79,10 @@ public final class FieldReader {
         return value;
       }
     }
-    throw new MalformedData("a number of more than " + maxBytes + " bytes");
+    throw new MalformedData("a variable-length integer is longer than " + maxBytes + " bytes");
   }
 
-  /** Reads, as a varint, a number of elements that take at least one byte each. */
+  /** Reads a varint count of elements that take at least one byte each. */
   public int count() {
     int count = varint();
     require(count);
@@ -144,7 +144,7 @@ public final class FieldReader {
   /** Throws if bytes remain. */
   public void requireEnd() {
     if (in.hasRemaining()) {
-      throw new MalformedData(in.remaining() + " bytes too many");
+      throw new MalformedData(in.remaining() + " unexpected trailing bytes");
     }
   }
 
@@ -162,7 +162,7 @@ public final class FieldReader {
   private ByteBuffer require(int length) {
     if (length < 0 || length > in.remaining()) {
       throw new MalformedData(
-          "the data ends too early: %d bytes are needed at position %d, %d remain"
+          "unexpected end of data: %d bytes are required at position %d, but only %d remain"
               .formatted(length, in.position(), in.remaining()));
     }
     return in;

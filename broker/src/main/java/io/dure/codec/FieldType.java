@@ -8,7 +8,7 @@ interface FieldType {
 
   Object read(FieldReader in);
 
-  /** The value of a tagged field that is absent; empty if the type cannot be tagged. */
+  /** Returns the value of an absent tagged field; empty if the type cannot be tagged. */
   default Optional<Object> absentValue() {
     return Optional.empty();
   }

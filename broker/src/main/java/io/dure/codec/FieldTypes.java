@@ -22,9 +22,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The types that a field may have: boolean, short, int, long, double, String, UUID, ByteBuffer, the
- * ids of {@code base}, an enum (by name), a record, a sealed interface, and Optional, List, Set and
- * Map of these. Lengths are varints. Sets and maps keep their order.
+ * The supported field types: boolean, short, int, long, double, String, UUID, ByteBuffer, the IDs
+ * of {@code base}, an enum (by name), a record, a sealed interface, and Optional, List, Set and Map
+ * of these. Lengths are varints. Sets and maps keep their order.
  */
 final class FieldTypes {
   private static final Map<Type, FieldType> SIMPLE = new HashMap<>();
@@ -85,7 +85,7 @@ final class FieldTypes {
 
   private static int index(FieldReader in) {
     int value = in.int32();
-    MalformedData.require(value >= 0, "node id or partition", value);
+    MalformedData.require(value >= 0, "broker ID or partition index", value);
     return value;
   }
 
@@ -128,7 +128,7 @@ final class FieldTypes {
         in -> {
           Enum<?> constant = byName.get(in.text());
           if (constant == null) {
-            throw new MalformedData.UnknownType(type, "a constant of a later release");
+            throw new MalformedData.UnknownType(type, "a constant from a newer release");
           }
           return constant;
         },

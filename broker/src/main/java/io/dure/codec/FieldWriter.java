@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Writes primitive types one after the other. Fixed-size numbers are big-endian, text is UTF-8. The
- * types that Kafka's protocol has carry its names.
+ * Writes a sequence of primitive values. Fixed-size numbers are big-endian, and text is UTF-8.
+ * Types that exist in Kafka's protocol use Kafka's names.
  */
 public final class FieldWriter {
   /** Buffers of at least this size are referenced instead of copied. */
@@ -60,7 +60,7 @@ public final class FieldWriter {
     return varlong(Integer.toUnsignedLong(value));
   }
 
-  /** As {@link #varint}, with 64 bits. A negative number takes ten bytes. */
+  /** Like {@link #varint}, but with 64 bits. A negative number takes ten bytes. */
   public FieldWriter varlong(long value) {
     long rest = value;
     for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
@@ -90,7 +90,7 @@ public final class FieldWriter {
     byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
     Check.that(
         bytes.length <= Short.MAX_VALUE,
-        "a text of %d bytes, more than %d",
+        "a string of %d bytes exceeds the limit of %d bytes",
         bytes.length,
         Short.MAX_VALUE);
     return int16(bytes.length).raw(bytes);
@@ -123,7 +123,7 @@ public final class FieldWriter {
     return this;
   }
 
-  /** Writes the remaining bytes without their length. They must not change afterwards. */
+  /** Writes the remaining bytes without their length. They must not be modified afterward. */
   public FieldWriter raw(ByteBuffer bytes) {
     if (bytes.remaining() < UNCOPIED_BYTES) {
       reserve(bytes.remaining()).put(bytes.duplicate());
@@ -149,7 +149,7 @@ public final class FieldWriter {
     return partsBytes + chunk.position();
   }
 
-  /** Returns what was written as buffers that are sent one after the other. */
+  /** Returns the written data as buffers to be sent in order. */
   public List<ByteBuffer> toParts() {
     endPart();
     return parts;

@@ -1,6 +1,6 @@
 package io.dure.codec;
 
-/** Bytes that end early or hold an invalid value. */
+/** Thrown when the input is truncated or contains an invalid value. */
 public class MalformedData extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -8,14 +8,14 @@ public class MalformedData extends RuntimeException {
     super(message);
   }
 
-  /** Throws unless {@code valid} holds. */
+  /** Throws unless {@code valid} is true. */
   public static void require(boolean valid, String what, long value) {
     if (!valid) {
       throw new MalformedData("invalid " + what + ": " + value);
     }
   }
 
-  /** A type id or an enum constant that only a later release declares. */
+  /** Thrown for a type ID or an enum constant that only a later release declares. */
   public static final class UnknownType extends MalformedData {
     private static final long serialVersionUID = 1L;
 

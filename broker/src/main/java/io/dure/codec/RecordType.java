@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * A record: its untagged fields, the number of tagged fields that differ from their absent value,
- * and the tag, size and value of each of those.
+ * The encoding of a record: its untagged fields, the number of tagged fields that differ from their
+ * absent value, and the tag, size and value of each such field.
  */
 final class RecordType implements FieldType {
   private record Field(int index, Method accessor, FieldType type) {
@@ -59,9 +59,9 @@ final class RecordType implements FieldType {
     if (tag == null) {
       untagged.add(field);
     } else if (field.type.absentValue().isEmpty()) {
-      throw new IllegalArgumentException(field.accessor + " is tagged, so make it an Optional");
+      throw new IllegalArgumentException(field.accessor + " is tagged and must be an Optional");
     } else if (tagged.put(tag.value(), field) != null) {
-      throw new IllegalArgumentException(field.accessor + " repeats the tag " + tag.value());
+      throw new IllegalArgumentException(field.accessor + " has the duplicate tag " + tag.value());
     } else {
       absentValues[index] = field.type.absentValue().orElseThrow();
     }

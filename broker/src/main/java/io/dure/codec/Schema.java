@@ -30,8 +30,11 @@ public final class Schema<T> {
     this.type = javaType.isSealed() ? new UnionType(javaType) : new RecordType(javaType);
   }
 
-  /** Throws {@link IllegalArgumentException} if the declaration cannot be encoded. */
-  @SuppressWarnings("unchecked") // the schema is made for this class
+  /**
+   * Returns the schema of the type. Throws {@link IllegalArgumentException} if the declaration
+   * cannot be encoded.
+   */
+  @SuppressWarnings("unchecked") // the schema was created for this class
   public static <T> Schema<T> of(Class<T> type) {
     return (Schema<T>) SCHEMAS.get(type);
   }
@@ -44,7 +47,10 @@ public final class Schema<T> {
     type.write(value, out);
   }
 
-  /** Throws {@link MalformedData} for invalid input. Buffers are views of the input. */
+  /**
+   * Reads a value, and throws {@link MalformedData} for invalid input. Buffers in the value are
+   * views of the input.
+   */
   public T read(FieldReader in) {
     return javaType.cast(type.read(in));
   }
@@ -55,7 +61,9 @@ public final class Schema<T> {
     return out.toBuffer();
   }
 
-  /** As {@link #read}, for bytes that hold nothing else. The buffer's position does not move. */
+  /**
+   * Like {@link #read}, for bytes that contain nothing else. The buffer's position is not changed.
+   */
   public T decode(ByteBuffer bytes) {
     var in = new FieldReader(bytes);
     T value = read(in);

@@ -3,7 +3,10 @@ package io.dure.codec;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A sealed interface: the {@link Id} of the value's record as a varint, then the record. */
+/**
+ * The encoding of a sealed interface: the {@link Id} of the value's record as a varint, then the
+ * record.
+ */
 final class UnionType implements FieldType {
   private final Class<?> union;
   private final Map<Integer, Class<?>> records = new HashMap<>();

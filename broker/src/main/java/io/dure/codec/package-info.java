@@ -1,7 +1,7 @@
 /**
- * Binary encoding. {@link io.dure.codec.FieldWriter} and {@link io.dure.codec.FieldReader} have the
- * primitive types of all formats; {@link io.dure.codec.Schema} derives the format of a message or a
- * stored record from its declaration.
+ * Binary encoding. {@link io.dure.codec.FieldWriter} and {@link io.dure.codec.FieldReader} provide
+ * the primitive types of all formats; {@link io.dure.codec.Schema} derives the format of a message
+ * or a stored record from its declaration.
  */
 @NullMarked
 package io.dure.codec;

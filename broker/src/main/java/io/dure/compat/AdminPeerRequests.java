@@ -15,16 +15,19 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Translates the admin requests between this node and a node of the previous release. */
+/** Translates admin requests between this node and a node of the previous release. */
 final class AdminPeerRequests {
   private AdminPeerRequests() {}
 
-  /** An error becomes an empty response. */
+  /** Translates an outgoing request. An error is mapped to an empty response. */
   static <R> Translation outgoing(AdminRequest<R> request) {
     return translate(request, encoded -> encoded);
   }
 
-  /** That release forwards a resource of another node, so a relay needs no form of its own. */
+  /**
+   * Translates a relayed request. The previous release forwards requests for another node's
+   * resources itself, so a relay needs no separate format.
+   */
   static Translation outgoing(Relay relay) {
     return translate(
         relay.request(),
@@ -48,21 +51,21 @@ final class AdminPeerRequests {
   }
 
   /**
-   * Translates a request for the balancer, because the controller serves no DescribeConfigs. Empty
-   * for all other requests, which {@link AdminResourceHandler} receives.
+   * Translates a balancer request, because the controller does not serve DescribeConfigs. Returns
+   * empty for all other requests, which are handled by {@link AdminResourceHandler}.
    */
   static Optional<Translation> incoming(ByteBuffer old) {
     if (old.getShort(old.position()) != ApiKeys.DESCRIBE_CONFIGS.id) {
       return Optional.empty();
     }
-    ForwardedRequestCodec.Asked asked;
+    ForwardedRequestCodec.DecodedRequest decoded;
     try {
-      asked = ForwardedRequestCodec.asked(old.duplicate());
+      decoded = ForwardedRequestCodec.decodeRequest(old.duplicate());
     } catch (RuntimeException e) {
-      return Optional.empty(); // the handler of Kafka's requests logs it
+      return Optional.empty(); // logged by the Kafka request handler
     }
-    List<String> names = AdminResources.names((DescribeConfigsRequestData) asked.body());
-    short version = asked.version();
+    List<String> names = AdminResources.names((DescribeConfigsRequestData) decoded.body());
+    short version = decoded.version();
     return AdminResources.isBalance(names)
         ? Optional.of(
             Protocol10Requests.toTyped(

@@ -30,10 +30,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Translates admin requests to the {@link AdminResources} that the previous release serves. */
 public final class AdminResourceClient implements EarlierAdminApi {
-  /** The last version without tagged fields, so a client and a node get the same response. */
+  /** The last version without tagged fields, so that clients and nodes get the same response. */
   private static final short VERSION = 3;
 
-  /** The resources of a request, and the function that reads their results. */
+  /** The resources of a request, and the function that parses their results. */
   private record Query(List<String> names, Function<Results, Object> read) {}
 
   private record Results(List<DescribeConfigsResult> all) {
@@ -50,7 +50,7 @@ public final class AdminResourceClient implements EarlierAdminApi {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // each query reads the response of its request
+  @SuppressWarnings("unchecked") // each query parses the response type of its request
   public <R> Translation<R> translate(AdminRequest<R> request, String clientId) {
     Query query = query(request);
     var body = new DescribeConfigsRequestData().setIncludeDocumentation(true);
@@ -115,7 +115,7 @@ public final class AdminResourceClient implements EarlierAdminApi {
     return values;
   }
 
-  /** Returns the settings that are named by a prefix and a node id. */
+  /** Returns the settings whose names consist of the given prefix and a node ID. */
   private static <T> Map<Integer, T> byNode(
       Map<String, String> values, String prefix, Function<String, T> parse) {
     Map<Integer, T> byNode = new TreeMap<>();

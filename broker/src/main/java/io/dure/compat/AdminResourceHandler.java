@@ -24,11 +24,11 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 
-/** Serves the {@link AdminResources} for clients and nodes, through the admin API. */
+/** Serves the {@link AdminResources} to clients and nodes by calling the admin API. */
 public final class AdminResourceHandler implements EarlierAdminRequests {
-  private static final Pattern OF_NODE =
+  private static final Pattern NODE_RESOURCE =
       Pattern.compile("(links|waits|unflushed|open)\\.(\\d{1,9})");
-  private static final Pattern COPY = Pattern.compile("copy\\.(\\d{1,9})\\.([^ ]+)-(\\d{1,9})");
+  private static final Pattern REPLICA = Pattern.compile("copy\\.(\\d{1,9})\\.([^ ]+)-(\\d{1,9})");
   private static final Pattern TOKEN = Pattern.compile("join\\.token\\.(\\d{1,6})");
   private static final Pattern AUTHORITIES =
       Pattern.compile("authorities(\\.add|\\.(use|drop)\\.[\\w.-]{1,1000})?");
@@ -61,16 +61,19 @@ public final class AdminResourceHandler implements EarlierAdminRequests {
     return AdminResources.isBalance(names)
         || (!names.isEmpty()
             && names.stream()
-                .allMatch(it -> OF_NODE.matcher(it).matches() || COPY.matcher(it).matches()));
+                .allMatch(
+                    it -> NODE_RESOURCE.matcher(it).matches() || REPLICA.matcher(it).matches()));
   }
 
-  /** One DescribeConfigs request. Confined to its event loop. */
+  /** A single DescribeConfigs request. Confined to its event loop. */
   private record Call(
       AdminApi admin, Cluster cluster, RequestContext context, CompletionCounter pending) {
-    /** Sends one admin request for all resources that it describes. */
+    /**
+     * Describes the resources, sending one admin request for all resources that the request covers.
+     */
     void describe(List<DescribeConfigsResult> results) {
       Map<NodeId, List<DescribeConfigsResult>> statuses = new LinkedHashMap<>();
-      Map<NodeId, List<DescribeConfigsResult>> copies = new LinkedHashMap<>();
+      Map<NodeId, List<DescribeConfigsResult>> replicas = new LinkedHashMap<>();
       List<DescribeConfigsResult> balance = new ArrayList<>();
       for (DescribeConfigsResult result : results) {
         String name = result.resourceName();
@@ -89,7 +92,7 @@ public final class AdminResourceHandler implements EarlierAdminRequests {
                   new AdminRequest.ListUnflushedTopics(node(words)),
                   one,
                   (into, found) -> found.topics().forEach(it -> AdminResources.add(into, it, "")));
-          case "copy" -> copies.computeIfAbsent(node(words), _ -> new ArrayList<>()).add(result);
+          case "copy" -> replicas.computeIfAbsent(node(words), _ -> new ArrayList<>()).add(result);
           default -> statuses.computeIfAbsent(node(words), _ -> new ArrayList<>()).add(result);
         }
       }
@@ -98,7 +101,7 @@ public final class AdminResourceHandler implements EarlierAdminRequests {
       }
       statuses.forEach(
           (node, all) -> send(new AdminRequest.DescribeNode(node), all, AdminResources::write));
-      copies.forEach((node, all) ->
+      replicas.forEach((node, all) ->
           all.stream()
               .gather(Gatherers.windowFixed(DescribeReplicas.MAX_PARTITIONS))
               .forEach(batch ->

@@ -37,7 +37,10 @@ final class AdminResources {
 
   private AdminResources() {}
 
-  /** Returns the names of a request's resources; none if one of them has another type. */
+  /**
+   * Returns the names of a request's resources, or an empty list if any of them has a different
+   * type.
+   */
   static List<String> names(DescribeConfigsRequestData request) {
     return request.resources().stream().allMatch(each -> each.resourceType() == TYPE)
         ? request.resources().stream().map(each -> each.resourceName()).toList()

@@ -30,9 +30,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Translates between typed requests and the text queries of the previous release's consoles. A
- * query is a name with URL parameters; an empty text is no response. {@link ConsoleTexts} has the
- * responses that are not passed on as they are.
+ * Translates between typed requests and the text queries of the previous release's console. A query
+ * is a name followed by URL parameters; an empty string means no response. {@link ConsoleTexts}
+ * converts the responses that are not passed through unchanged.
  */
 final class ConsoleQueries {
   /** The response to {@code record?} if the record does not exist. */
@@ -94,12 +94,12 @@ final class ConsoleQueries {
     };
   }
 
-  /** An unknown or malformed query gets an empty response. */
+  /** Translates an incoming query. An unknown or malformed query gets an empty response. */
   static Translation incoming(String text) {
     try {
       String[] parts = text.split("\\?", 2);
       return incoming(Query.of("GET", parts[0], parts[1], ""));
-    } catch (Query.Wrong | IllegalArgumentException | IndexOutOfBoundsException e) {
+    } catch (Query.InvalidQueryException | IllegalArgumentException | IndexOutOfBoundsException e) {
       return Protocol10Requests.unknown();
     }
   }
@@ -110,7 +110,7 @@ final class ConsoleQueries {
           toTyped(new MetricsHistory(query.number("since", 0, 0, Long.MAX_VALUE)), Rendered::json);
       case "replicas" ->
           toTyped(
-              new Replicas(query.needed("topic"), count(query, "from"), count(query, "count")),
+              new Replicas(query.required("topic"), count(query, "from"), count(query, "count")),
               Rendered::json);
       case "clients" -> toTyped(new Clients(query.value("filter").orElse("")), Rendered::json);
       case "messages" ->
@@ -135,8 +135,8 @@ final class ConsoleQueries {
   }
 
   /**
-   * A response that cannot be parsed counts as none. The previous release formats numbers in the
-   * language of its system.
+   * Translates an outgoing request. A response that cannot be parsed is treated as missing; the
+   * previous release formats numbers in its system locale.
    */
   private static <R> Translation toOld(
       TypedRequest<R> request, String query, Function<String, R> read) {
@@ -174,7 +174,7 @@ final class ConsoleQueries {
   }
 
   private static TopicPartition partition(Query query) {
-    return new TopicPartition(query.needed("topic"), count(query, "partition"));
+    return new TopicPartition(query.required("topic"), count(query, "partition"));
   }
 
   private static int count(Query query, String name) {
@@ -182,6 +182,6 @@ final class ConsoleQueries {
   }
 
   private static List<String[]> at(Query query) {
-    return Arrays.stream(query.needed("at").split(",", -1)).map(at -> at.split(":", -1)).toList();
+    return Arrays.stream(query.required("at").split(",", -1)).map(at -> at.split(":", -1)).toList();
   }
 }

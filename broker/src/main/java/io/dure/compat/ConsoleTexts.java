@@ -13,7 +13,7 @@ import io.dure.rpc.Denial;
 import io.dure.rpc.PartitionPage;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Found;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
@@ -28,14 +28,17 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The responses to {@link ConsoleQueries} as the previous release writes and reads them. */
+/**
+ * Encodes and decodes the responses to {@link ConsoleQueries} in the format of the previous
+ * release.
+ */
 final class ConsoleTexts {
   private static final Pattern ACL =
       Pattern.compile("(\\w+) (\\w+) (\\w+) (.*?), (\\w+:.*), host (.*)", Pattern.DOTALL);
 
   private ConsoleTexts() {}
 
-  /** Empty if the text does not have the format that {@code reader} expects. */
+  /** Parses the text. Returns empty if it is not in the format that {@code reader} expects. */
   static <S, T> Optional<T> parse(S text, Function<S, T> reader) {
     try {
       return Optional.of(reader.apply(text));
@@ -72,7 +75,7 @@ final class ConsoleTexts {
   static Records.Response readRecords(String lines) {
     List<PartitionPage> parts = new ArrayList<>();
     List<Found> found = new ArrayList<>();
-    // Parse backwards, so that a part's records are known before its own line.
+    // Parse backwards, so that a part's records are collected before its header line is reached.
     for (String line : lines.lines().toList().reversed()) {
       String[] words = line.split(" ", 4);
       if (words[0].equals("found")) {
@@ -90,7 +93,7 @@ final class ConsoleTexts {
         Integer.parseInt(words[1]),
         new Ends(Long.parseLong(words[2]), Long.parseLong(words[3])),
         Long.parseLong(words[4]),
-        new Stretch(Long.parseLong(words[5]), Long.parseLong(words[6])),
+        new Range(Long.parseLong(words[5]), Long.parseLong(words[6])),
         Long.parseLong(words[7]),
         Boolean.parseBoolean(words[8]),
         found);
@@ -130,7 +133,10 @@ final class ConsoleTexts {
     return values;
   }
 
-  /** The previous release shows this text as it is, so each denial has a command. */
+  /**
+   * Encodes the denials. The previous release displays this text unchanged, so each denial includes
+   * a command.
+   */
   static String write(Denials.Response response) {
     var json = new JsonWriter().beginArray();
     for (Denial denial : response.denials()) {
@@ -159,13 +165,13 @@ final class ConsoleTexts {
   }
 
   /**
-   * Returns an ACL that has this {@link AclCommands#text}. The text is ambiguous for some names, so
-   * the console uses it only to find the stored ACL.
+   * Returns an ACL whose {@link AclCommands#text} equals the given text. The text is ambiguous for
+   * some names, so the console uses the result only to look up the stored ACL.
    */
   private static Acl acl(String text) {
     Matcher fields = ACL.matcher(text);
     if (!fields.matches()) {
-      throw new IllegalArgumentException("not an ACL: " + text);
+      throw new IllegalArgumentException("invalid ACL: " + text);
     }
     var type = ResourceType.valueOf(fields.group(3));
     String name = fields.group(4);

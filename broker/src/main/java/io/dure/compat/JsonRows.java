@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads what {@link JsonWriter} has written on another broker: an array of objects whose values are
- * strings or numbers, without white space.
+ * Parses the output of another broker's {@link JsonWriter}: an array of objects whose values are
+ * strings or numbers, without whitespace.
  */
 final class JsonRows {
   private final String json;
@@ -19,8 +19,8 @@ final class JsonRows {
   }
 
   /**
-   * Returns the values of each object by name. Text of another form throws an {@link
-   * IllegalArgumentException} or an {@link IndexOutOfBoundsException}.
+   * Returns each object's values by name. Throws {@link IllegalArgumentException} or {@link
+   * IndexOutOfBoundsException} if the text has any other form.
    */
   static List<Map<String, String>> parse(String json) {
     var reader = new JsonRows(json);
@@ -93,7 +93,7 @@ final class JsonRows {
 
   private void expect(char wanted) {
     if (!accept(wanted)) {
-      throw new IllegalArgumentException("expected " + wanted + " at " + position);
+      throw new IllegalArgumentException("expected " + wanted + " at position " + position);
     }
   }
 }

@@ -8,12 +8,15 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 
 /**
- * The translations for the responses that are due, because a response of {@link Protocol10} does
- * not state its type. Request ids start at a random 63-bit number in each process, so one table
- * serves all peers. Thread-safe.
+ * The response translations for in-flight requests, which are needed because a {@link Protocol10}
+ * response does not identify its type. Request IDs start at a random 63-bit number in each process,
+ * so one table serves all peers. Thread-safe.
  */
 final class OpenRequests {
-  /** Far above the requests that a node has in flight. The oldest entries are of lost requests. */
+  /**
+   * The table size limit, far above the number of requests that a node has in flight. The oldest
+   * entries belong to lost requests.
+   */
   private static final int MAX_ENTRIES = 20_000;
 
   private final SequencedMap<Long, Function<ByteBuffer, Optional<ByteBuffer>>> responses =
@@ -29,8 +32,9 @@ final class OpenRequests {
   }
 
   /**
-   * Returns the translated response; empty if it is empty or its request is unknown. The entry
-   * stays, because a request to the controller may be repeated and a frame may be encoded twice.
+   * Returns the translated response, or empty if the response is empty or its request is unknown.
+   * The entry is retained, because a controller request may be retried and a frame may be encoded
+   * twice.
    */
   Optional<ByteBuffer> translate(long id, Optional<ByteBuffer> response) {
     return response.flatMap(bytes -> find(id).flatMap(translation -> translation.apply(bytes)));

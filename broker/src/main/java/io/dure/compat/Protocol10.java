@@ -32,8 +32,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Version 10 of the peer protocol, that of release {@code e4e672d3}: each message is a type byte
- * and its fields. Messages and fields that this version lacks are not sent.
+ * Version 10 of the peer protocol, used by release {@code e4e672d3}. Each message is a type byte
+ * followed by its fields. Messages and fields that this version does not support are not sent.
  */
 public final class Protocol10 implements PeerProtocol {
   // A registration carries two flags as entries after its features.
@@ -68,7 +68,10 @@ public final class Protocol10 implements PeerProtocol {
   private static final int LOADS = 26;
   private static final int TIMEOUT_NOW = 27;
 
-  /** A pre-vote for this epoch, which no candidate can win, requests the voter's epoch. */
+  /**
+   * A pre-vote for this epoch, which no candidate can win, serves as a request for the voter's
+   * epoch.
+   */
   private static final int EPOCH_REQUEST = -1;
 
   private final OpenRequests sent = new OpenRequests();
@@ -204,8 +207,8 @@ public final class Protocol10 implements PeerProtocol {
         bytes(out, span.bytes());
       }
       case ReplicaMessage.CommitAdvanced m -> header(out, ADVANCE, id, m).int64(m.highWatermark());
-      case ReplicaMessage.Acknowledged m -> header(out, ADVANCE, id, m).int64(-1 - m.end());
-      case ReplicaMessage.Acked m ->
+      case ReplicaMessage.LeaderRecordedEnd m -> header(out, ADVANCE, id, m).int64(-1 - m.end());
+      case ReplicaMessage.FollowerAck m ->
           header(out, ACKED, id, m).bool(m.joined()).int64(m.flushedEnd());
       case ReplicaMessage.ResetLog m ->
           bytes(header(out, RESET_LOG, id, m).int64(m.start()), m.producers());
@@ -227,7 +230,7 @@ public final class Protocol10 implements PeerProtocol {
               .bool(m.preVote())
               .int32(m.joinedEpoch())
               .int64(m.end())
-              .int32(m.cededEpoch());
+              .int32(m.transferEpoch());
       case QuorumMessage.VoteResponse m ->
           out.int8(VOTE).int32(m.epoch()).bool(m.preVote()).bool(m.granted());
       case QuorumMessage.TimeoutNow m -> out.int8(TIMEOUT_NOW).int32(m.epoch());
@@ -336,10 +339,10 @@ public final class Protocol10 implements PeerProtocol {
       case ADVANCE -> {
         long value = in.int64();
         yield value < 0
-            ? new ReplicaMessage.Acknowledged(epoch, -1 - value)
+            ? new ReplicaMessage.LeaderRecordedEnd(epoch, -1 - value)
             : new ReplicaMessage.CommitAdvanced(epoch, value);
       }
-      case ACKED -> new ReplicaMessage.Acked(epoch, in.bool(), in.int64());
+      case ACKED -> new ReplicaMessage.FollowerAck(epoch, in.bool(), in.int64());
       default -> new ReplicaMessage.ResetLog(epoch, in.int64(), bytes(in));
     };
   }

@@ -81,7 +81,7 @@ final class Protocol10Fields {
 
   private static int nonNegative(FieldReader in) {
     int value = in.int32();
-    require(value >= 0, "id or count", value);
+    require(value >= 0, "ID or count", value);
     return value;
   }
 }

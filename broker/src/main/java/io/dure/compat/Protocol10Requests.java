@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Translates between typed requests and their forms in {@link Protocol10}. There a request is one
- * of Kafka's protocol, or has a negative number in place of the API key.
+ * Translates between typed requests and their {@link Protocol10} formats. In that protocol, a
+ * request is either a Kafka request or has a negative number in place of the API key.
  */
 final class Protocol10Requests {
   static final short CONSOLE = -2;
@@ -35,7 +35,10 @@ final class Protocol10Requests {
 
   private static final int UNKNOWN_EPOCH = Integer.MAX_VALUE;
 
-  /** A request in the other form, and the translation of its response back, if it has one. */
+  /**
+   * A translated request, and the function that translates its response back, if there is a
+   * response.
+   */
   record Translation(ByteBuffer request, Function<ByteBuffer, Optional<ByteBuffer>> response) {}
 
   private Protocol10Requests() {}
@@ -74,10 +77,10 @@ final class Protocol10Requests {
     };
   }
 
-  /** Translates the request of a node of the previous release. */
+  /** Translates a request from a node of the previous release. */
   static Translation incoming(ByteBuffer old) {
     if (old.equals(textRequest(CONSOLE, StatusText.VITALS))) {
-      // A node describes itself, whichever id the request has.
+      // A node always describes itself, regardless of the node ID in the request.
       return toTyped(
           new DescribeNode(NodeId.of(0)),
           status -> StandardCharsets.UTF_8.encode(StatusText.writeVitals(status)));
@@ -108,7 +111,10 @@ final class Protocol10Requests {
     };
   }
 
-  /** The translation keeps the type of the request only, because the request may be large. */
+  /**
+   * Creates an outgoing translation. It retains only the request's type, because the request may be
+   * large.
+   */
   static <R> Translation toOld(
       TypedRequest<R> request, ByteBuffer old, Function<ByteBuffer, R> read) {
     var schema = RequestCodec.responseSchema(request);
@@ -122,14 +128,16 @@ final class Protocol10Requests {
   }
 
   /**
-   * An outgoing request that the previous release lacks. It is sent as an empty console query,
-   * because that release logs a warning for an unknown key.
+   * Translates an outgoing request that the previous release does not support. It is sent as an
+   * empty console query, because that release logs a warning for an unknown key.
    */
   static Translation unsupported() {
     return new Translation(textRequest(CONSOLE, ""), _ -> Optional.empty());
   }
 
-  /** An incoming request without a typed form. No request has the id 0. */
+  /**
+   * Translates an incoming request that has no typed equivalent. ID 0 is not used by any request.
+   */
   static Translation unknown() {
     return new Translation(new FieldWriter().varint(0).toBuffer(), _ -> Optional.empty());
   }

@@ -7,7 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Finds the code of a reason for a move, which the previous release sends as English text. */
+/**
+ * Maps the reason for a partition move, which the previous release sends as English text, to its
+ * code.
+ */
 final class ReasonText {
   private static final Map<String, Pattern> PATTERNS =
       Map.ofEntries(
@@ -43,7 +46,7 @@ final class ReasonText {
     return Map.entry(code, Pattern.compile(regex));
   }
 
-  /** An unknown text becomes the code, which is shown unchanged. */
+  /** Parses a reason. Unrecognized text is used as the code and is displayed unchanged. */
   static Reason read(String text) {
     for (Map.Entry<String, Pattern> each : PATTERNS.entrySet()) {
       Matcher values = each.getValue().matcher(text);

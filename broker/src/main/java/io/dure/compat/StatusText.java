@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A {@link NodeStatus} as the previous release's console query {@value #VITALS} returns it. */
+/**
+ * Encodes and decodes a {@link NodeStatus} in the format of the previous release's console query
+ * {@value #VITALS}.
+ */
 final class StatusText {
   static final String VITALS = "vitals?";
 
@@ -66,7 +69,7 @@ final class StatusText {
         integer(values.getOrDefault("certificateLeftMs", "")));
   }
 
-  /** One line without spaces; names are encoded as in a URL. */
+  /** Encodes a quota wait as a single line without spaces. Names are URL-encoded. */
   static String writeWait(QuotaWait wait) {
     var text =
         new StringBuilder(
@@ -87,7 +90,7 @@ final class StatusText {
     return text.toString();
   }
 
-  /** Empty if the text is malformed. */
+  /** Parses a quota wait. Returns empty if the text is malformed. */
   static Optional<QuotaWait> readWait(String text) {
     try {
       Map<String, String> fields = pairs(Stream.of(text.split("&", -1)), '=');

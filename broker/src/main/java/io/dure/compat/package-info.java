@@ -1,8 +1,8 @@
 /**
- * The message forms of the previous release, for rolling upgrades and for its clients. No other
- * package imports this one; its classes are found through {@code META-INF/services}. Deleting it
- * with those files removes that support and nothing else. Stored formats are not here, because they
- * are read permanently.
+ * The message formats of the previous release, for rolling upgrades and for that release's clients.
+ * No other package imports this package; its classes are loaded through {@code META-INF/services}.
+ * Deleting it together with those files removes that support and nothing else. On-disk formats are
+ * not here, because they must remain readable permanently.
  */
 @NullMarked
 package io.dure.compat;

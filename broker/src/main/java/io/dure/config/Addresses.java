@@ -7,7 +7,9 @@ import java.util.Optional;
 public final class Addresses {
   static final ValueType<Endpoint> LISTENER =
       new ValueType<>(
-          ValueType.Code.STRING, "HOST:PORT or PROTOCOL://HOST:PORT, with commas", Addresses::read);
+          ValueType.Code.STRING,
+          "comma-separated HOST:PORT or PROTOCOL://HOST:PORT",
+          Addresses::read);
   static final ValueType<Optional<Endpoint>> OR_OFF =
       new ValueType<>(
           ValueType.Code.STRING,
@@ -24,7 +26,7 @@ public final class Addresses {
     String address = value.trim().replaceFirst("^PLAINTEXT://", "");
     int colon = address.lastIndexOf(':');
     if (colon < 0 || address.contains("://") || address.contains(",")) {
-      throw new InvalidValue("not one HOST:PORT");
+      throw new InvalidValue("expected a single HOST:PORT");
     }
     String host = address.substring(0, colon).replaceAll("^\\[|]$", "");
     int port;
@@ -34,7 +36,7 @@ public final class Addresses {
       throw new InvalidValue("the port is not a number");
     }
     if (port < 0 || port > 65_535) {
-      throw new InvalidValue("the port is not within 0 to 65535");
+      throw new InvalidValue("the port must be between 0 and 65535");
     }
     return new Endpoint(host.isEmpty() ? "0.0.0.0" : host, port);
   }

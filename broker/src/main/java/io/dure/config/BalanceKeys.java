@@ -18,61 +18,66 @@ public final class BalanceKeys {
       KEYS.broker("balance.enable", BOOLEAN, "true")
           .with(CLUSTER_WIDE)
           .text(
-              "Whether copies and leaders are moved without being asked for: onto new"
-                  + " brokers, off those that leave or died.");
+              "Enables automatic balancing, which moves replicas and leaders onto new brokers"
+                  + " and off brokers that are decommissioned or have failed.");
   public static final Setting<Long> BALANCE_GRACE_MS =
       KEYS.broker("balance.grace.ms", int64(1_000).in("ms"), 600_000)
           .with(CLUSTER_WIDE)
           .text(
-              "How long a broker may be offline before its replicas are recreated on other brokers.");
+              "The time that a broker may be offline before its replicas are recreated on"
+                  + " other brokers.");
   public static final Setting<Integer> BALANCE_MOVES =
       KEYS.broker("balance.moves.per.broker", int32(1, 1_000), 4)
           .with(CLUSTER_WIDE)
-          .text("Copies that the balancer has made on one broker, or by one, at a time.");
+          .text(
+              "The maximum number of replicas that the balancer copies concurrently to or from"
+                  + " one broker.");
   public static final Setting<Boolean> BALANCE_PLACED =
       KEYS.broker("balance.move.manually.placed", BOOLEAN, "false")
           .with(RUNTIME_ONLY, CLUSTER_WIDE)
-          .text(
-              "Whether the balancer also moves partitions whose replicas were assigned"
-                  + " manually.");
-  public static final Setting<Boolean> BALANCE_PLACED_BY_HAND =
+          .text("Allows the balancer to move partitions whose replicas were assigned manually.");
+  public static final Setting<Boolean> BALANCE_PLACED_LEGACY =
       KEYS.broker("balance.placed.by.hand", BOOLEAN, "false")
           .with(RUNTIME_ONLY, CLUSTER_WIDE)
-          .text("The older name of " + BALANCE_PLACED.key() + ".");
+          .text("A legacy alias of " + BALANCE_PLACED.key() + ".");
   public static final Setting<List<String>> DRAINED =
       KEYS.broker("brokers.drained", LIST)
           .with(RUNTIME_ONLY, CLUSTER_WIDE)
           .text(
-              "Numbers of brokers that lead nothing and are given nothing, while they keep"
-                  + " their copies.");
+              "The IDs of drained brokers. A drained broker keeps its replicas, but leads no"
+                  + " partitions and is assigned no new replicas.");
   public static final Setting<List<String>> DECOMMISSIONED =
       KEYS.broker("brokers.decommissioned", LIST)
           .with(RUNTIME_ONLY, CLUSTER_WIDE)
           .text(
-              "Numbers of brokers whose copies move to others; once empty and stopped they"
-                  + " are forgotten, unless they vote for the controller.");
+              "The IDs of decommissioned brokers. Their replicas are moved to other brokers."
+                  + " A decommissioned broker is unregistered once it is empty and stopped, unless"
+                  + " it is a voter of the metadata quorum.");
   public static final Setting<Long> COPY_RATE =
       KEYS.broker("replica.copy.bytes.per.second", int64(0), 50 << 20)
           .with(RUNTIME_ONLY)
           .text(
-              "Bytes per second that a broker sends to another one's new replicas; 0 stops"
-                  + " them.");
+              "The maximum rate, in bytes per second, at which a broker sends data to the new"
+                  + " replicas on another broker. A value of 0 pauses the transfer.");
   public static final Setting<Long> LEADER_THROTTLE =
       KEYS.broker("leader.replication.throttled.rate", int64(0), Long.MAX_VALUE)
           .with(RUNTIME_ONLY, DESCRIBED_IF_SET)
           .text(
-              "Bytes per second that a leader sends to new replicas of partitions that name"
-                  + " it as throttled.");
+              "The maximum rate, in bytes per second, at which a leader sends data to new"
+                  + " replicas of the partitions that list it in"
+                  + " leader.replication.throttled.replicas.");
   public static final Setting<Long> FOLLOWER_THROTTLE =
       KEYS.broker("follower.replication.throttled.rate", int64(0), Long.MAX_VALUE)
           .with(RUNTIME_ONLY, DESCRIBED_IF_SET)
           .text(
-              "Bytes per second that each leader sends to new replicas that are named as"
-                  + " throttled.");
-  public static final Setting<Long> FOLDER_THROTTLE =
+              "The maximum rate, in bytes per second, at which each leader sends data to the"
+                  + " new replicas listed in follower.replication.throttled.replicas.");
+  public static final Setting<Long> DIRECTORY_THROTTLE =
       KEYS.broker("replica.alter.log.dirs.io.max.bytes.per.second", int64(0), Long.MAX_VALUE)
           .with(RUNTIME_ONLY, DESCRIBED_IF_SET)
-          .text("Without effect: a broker has one folder, so no replica moves between two.");
+          .text(
+              "Has no effect, because a broker has only one data directory and replicas never"
+                  + " move between directories.");
 
   private BalanceKeys() {}
 }

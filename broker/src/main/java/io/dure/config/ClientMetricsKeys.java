@@ -27,17 +27,21 @@ public final class ClientMetricsKeys {
 
   public static final Setting<Integer> INTERVAL_MS =
       KEYS.clientMetrics("interval.ms", int32(100, 3_600_000), "300000")
-          .text("How often clients push their metrics.");
+          .text("The interval at which clients push their metrics.");
   public static final Setting<List<String>> METRICS =
       KEYS.clientMetrics("metrics", LIST, "")
-          .text("Prefixes of the metrics wanted; *: all; none: the subscription is off.");
+          .text(
+              "The name prefixes of the metrics to collect. Use * for all metrics. An empty list"
+                  + " disables the subscription.");
   public static final Setting<List<String>> MATCH =
       KEYS.clientMetrics("match", LIST, "")
-          .text("Which clients are asked, as name=regular expression; none: all.");
+          .text(
+              "The criteria that select the clients, as a list of name=regular expression. An"
+                  + " empty list matches all clients.");
 
   private ClientMetricsKeys() {}
 
-  /** Why a subscription cannot have these settings; empty if it can. */
+  /** Returns why the settings are invalid for a subscription, or empty if they are valid. */
   public static Optional<String> rejection(Map<String, String> own) {
     for (Map.Entry<String, String> config : own.entrySet()) {
       Optional<Setting<?>> key = Settings.find(Scope.CLIENT_METRICS, config.getKey());
@@ -73,11 +77,11 @@ public final class ClientMetricsKeys {
         return Optional.of(
             "Illegal client matching pattern: "
                 + name
-                + " is none of "
+                + " is not one of "
                 + String.join(", ", MATCHED));
       }
       String regex = item.substring(equals + 1).strip();
-      Optional<String> fault = LinearPattern.fault(regex, MAX_REGEX_CHARS);
+      Optional<String> fault = LinearPattern.validationError(regex, MAX_REGEX_CHARS);
       if (fault.isPresent()) {
         return Optional.of("Illegal client matching pattern: " + item + " " + fault.get());
       }
@@ -86,8 +90,7 @@ public final class ClientMetricsKeys {
   }
 
   /**
-   * The pattern for each property in {@link #MATCHED} that {@code value} has; {@code value} must be
-   * valid.
+   * Returns the pattern for each {@link #MATCHED} property in {@code value}, which must be valid.
    */
   public static Map<String, LinearPattern> matches(List<String> value) {
     Map<String, LinearPattern> matches = new TreeMap<>();

@@ -1,8 +1,8 @@
 package io.dure.config;
 
 /**
- * Invalid settings or arguments. The message says what is wrong, why, and what to do. Nothing was
- * changed.
+ * Thrown for invalid settings or arguments. The message explains what is wrong, why, and what to
+ * do. Nothing has been changed.
  */
 public sealed class ConfigException extends Exception permits InvalidValue {
   private static final long serialVersionUID = 1L;

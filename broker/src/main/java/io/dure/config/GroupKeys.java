@@ -6,33 +6,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/** The settings of a single group. Those of share and streams groups are not supported. */
+/** The settings of a single group. Settings of share and streams groups are not supported. */
 public final class GroupKeys {
   public static final Section KEYS = new Section("Group settings");
 
   public static final Setting<Integer> SESSION_TIMEOUT_MS =
       KEYS.group("consumer.session.timeout.ms", int32(1), CoordinatorKeys.CONSUMER_SESSION_MS)
           .text(
-              "A member of a consumer group is taken for gone after so long a silence; within"
-                  + " the brokers' group.consumer.min and max.session.timeout.ms.");
+              "The timeout after which a member that sends no heartbeat is removed from the"
+                  + " consumer group. Must be between the brokers'"
+                  + " group.consumer.min.session.timeout.ms and"
+                  + " group.consumer.max.session.timeout.ms.");
   public static final Setting<Integer> HEARTBEAT_INTERVAL_MS =
       KEYS.group("consumer.heartbeat.interval.ms", int32(1), CoordinatorKeys.CONSUMER_HEARTBEAT_MS)
           .text(
-              "How often a member of a consumer group gives a sign of life; within the"
-                  + " brokers' group.consumer.min and max.heartbeat.interval.ms.");
+              "The heartbeat interval given to members of the consumer group. Must be between"
+                  + " the brokers' group.consumer.min.heartbeat.interval.ms and"
+                  + " group.consumer.max.heartbeat.interval.ms.");
   public static final Setting<Integer> ASSIGNMENT_INTERVAL_MS =
       KEYS.group(
               "consumer.assignment.interval.ms",
               CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS.type(),
               CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS)
-          .text(
-              "The partitions of a consumer group are not dealt out again for so long, at"
-                  + " least.");
+          .text("The minimum interval between assignment updates for the consumer group.");
 
   /**
-   * What the brokers were started with, which a group's own settings have to keep to.
+   * The brokers' startup settings, which limit the overrides of a group.
    *
-   * @param minSessionMs all bounds inclusive
+   * @param minSessionMs inclusive, as are all other bounds
    */
   public record Brokers(
       int sessionMs,
@@ -56,7 +57,7 @@ public final class GroupKeys {
 
   private GroupKeys() {}
 
-  /** Why a group cannot have these settings; empty if it can. */
+  /** Returns why the settings are invalid for a group, or empty if they are valid. */
   public static Optional<String> rejection(Map<String, String> own, Brokers brokers) {
     for (Map.Entry<String, String> config : own.entrySet()) {
       Optional<Setting<?>> key = Settings.find(Scope.GROUP, config.getKey());
@@ -66,7 +67,7 @@ public final class GroupKeys {
         return Optional.of(
             "Unknown group config name: "
                 + config.getKey()
-                + (later ? " (this cluster serves neither share nor streams groups)" : ""));
+                + (later ? " (share groups and streams groups are not supported)" : ""));
       }
       Optional<String> rejection = key.get().rejection(config.getValue());
       if (rejection.isPresent()) {

@@ -12,10 +12,10 @@ public record InitialTopic(
   static final ValueType<List<InitialTopic>> LIST =
       new ValueType<>(
           ValueType.Code.LIST,
-          "NAME:PARTITIONS:REPLICAS[:POLICY], with commas",
+          "comma-separated NAME:PARTITIONS:REPLICAS[:POLICY]",
           InitialTopic::read);
 
-  /** One topic; the policy may be a list, so a comma alone does not end the entry. */
+  /** Matches one topic. The policy may be a list, so a comma does not always end an entry. */
   private static final Pattern ENTRY =
       Pattern.compile(
           "\\G([\\w.-]{1,249}):([1-9]\\d{0,8}):([1-9]\\d{0,3})"

@@ -1,8 +1,8 @@
 package io.dure.config;
 
 /**
- * A value that its type does not allow. The message is the reason alone; {@link Setting} adds the
- * key and the value.
+ * Thrown for a value that its type does not allow. The message contains only the reason; {@link
+ * Setting} adds the key and the value.
  */
 public final class InvalidValue extends ConfigException {
   private static final long serialVersionUID = 1L;
@@ -18,7 +18,7 @@ public final class InvalidValue extends ConfigException {
     this.kafkaReason = kafkaReason;
   }
 
-  /** The reason in the words of Kafka's brokers, for responses to clients. */
+  /** Returns the reason in Kafka's wording, for responses to clients. */
   String kafkaReason() {
     return kafkaReason;
   }

@@ -20,58 +20,61 @@ public final class NodeKeys {
       KEYS.node("node.id", int32(0), 1)
           .with(EXACT)
           .text(
-              "This node's number in its cluster (--node). Kept in the data folder once"
-                  + " given.");
+              "The ID of this broker in its cluster (--node). Once set, it is stored in the"
+                  + " data directory.");
   public static final Setting<Endpoint> LISTENERS =
       KEYS.node("listeners", Addresses.LISTENER, "127.0.0.1:9092")
           .text(
-              "Where this node listens, for clients and for the other nodes (--listen), as"
-                  + " PLAINTEXT://, SSL:// (TLS), SASL_PLAINTEXT:// (logins) or SASL_SSL://"
-                  + " (both). Port 0 takes any free one.");
+              "The addresses on which this broker listens for clients and other brokers"
+                  + " (--listen). The protocol is PLAINTEXT://, SSL:// (TLS), SASL_PLAINTEXT://"
+                  + " (authentication) or SASL_SSL:// (both). Port 0 selects a free port.");
   public static final Setting<Endpoint> ADVERTISED_LISTENERS =
       KEYS.node("advertised.listeners", Addresses.LISTENER)
           .text(
-              "The address that clients and other nodes are told to use (--advertise). Not"
-                  + " given: as listeners; of 0.0.0.0 an own address of the machine, and a client"
-                  + " stays with the one it came by.");
+              "The address advertised to clients and other brokers (--advertise). If not set,"
+                  + " the value of listeners is used. If that is 0.0.0.0, an address of the machine"
+                  + " is advertised, and each client is given the address through which it"
+                  + " connected.");
   public static final Setting<String> LOG_DIRS =
-      KEYS.node("log.dirs", string("one folder"), "dure-data")
-          .text("Where this node keeps all it stores (--data).");
+      KEYS.node("log.dirs", string("a single directory"), "dure-data")
+          .text("The directory in which this broker stores its data (--data).");
   public static final Setting<List<String>> CLUSTER =
-      KEYS.node("cluster", strings("HOST:PORT or ID@HOST:PORT, with commas"))
+      KEYS.node("cluster", strings("comma-separated HOST:PORT or ID@HOST:PORT"))
           .text(
-              "The founding members, the same list on each of them (--cluster). Without it a"
-                  + " node is a cluster of its own.");
+              "The initial brokers of the cluster (--cluster). The list must be the same on"
+                  + " each of them. If not set, the broker forms a single-broker cluster.");
   public static final Setting<List<String>> JOIN =
-      KEYS.node("join", strings("HOST:PORT, with commas"))
-          .text("Members of a running cluster that this node joins (--join).");
+      KEYS.node("join", strings("comma-separated HOST:PORT"))
+          .text("The addresses of brokers in a running cluster that this broker joins (--join).");
   public static final Setting<List<InitialTopic>> CREATE_TOPICS =
       KEYS.node("create.topics", InitialTopic.LIST)
           .text(
-              "Topics that the broker creates at each start, unless they exist. POLICY is the"
-                  + " topic's cleanup.policy.");
+              "The topics that the broker creates at startup if they do not exist. POLICY is"
+                  + " the topic's cleanup.policy.");
   public static final Setting<String> CREATE_USERS =
       KEYS.node("create.users", PASSWORD)
           .text(
-              "SCRAM users that the broker creates at each start, unless they exist:"
-                  + " NAME:PASSWORD, with commas.");
+              "The SCRAM users that the broker creates at startup if they do not exist, as a"
+                  + " comma-separated list of NAME:PASSWORD.");
   public static final Setting<String> RACK =
-      KEYS.node("broker.rack", string("any text")).text("Where this node stands; told to clients.");
+      KEYS.node("broker.rack", string("any string"))
+          .text("The rack of this broker, which is reported to clients.");
   public static final Setting<Optional<Endpoint>> CONSOLE =
       KEYS.node("console", Addresses.OR_OFF, "127.0.0.1:9080")
           .text(
-              "Where the console, /metrics and /health are served (--console). When it is not"
-                  + " given and another program has that port, one of the next 32 is taken.");
+              "The address of the console, /metrics and /health (--console). If not set and"
+                  + " the default port is in use, one of the next 32 ports is used.");
   public static final Setting<String> CONSOLE_WRITE =
       KEYS.node("console.write", choice("false", "local", "true"), "local")
           .text(
-              "Whether the console may write records, create topics and delete them; local:"
-                  + " where only this machine reaches it, or users log in by HTTPS.");
+              "Controls whether the console may produce records and create or delete topics."
+                  + " With local, this is allowed if the console listens on loopback only, or if"
+                  + " users log in over HTTPS.");
   public static final Setting<Boolean> CONSOLE_METRICS_LOGIN =
       KEYS.node("console.metrics.login", BOOLEAN, "true")
           .text(
-              "Whether /metrics asks for a login where the console does; false leaves it open"
-                  + " to everybody.");
+              "Controls whether /metrics requires a login when the console does. If false,"
+                  + " /metrics is served without authentication.");
 
   private NodeKeys() {}
 }

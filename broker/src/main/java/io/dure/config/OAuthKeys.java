@@ -13,42 +13,43 @@ public final class OAuthKeys {
 
   public static final Setting<String> KEYS_URL =
       KEYS.node("sasl.oauthbearer.jwks.endpoint.url", string("https://…, http://…, file:///…"))
-          .text("Where the issuer's public keys are (JWKS).");
+          .text("The URL from which the issuer's public keys (JWKS) are retrieved.");
   public static final Setting<String> ISSUER =
-      KEYS.node("sasl.oauthbearer.expected.issuer", string("any text"))
-          .text("The issuer (iss) that a token has to name.");
+      KEYS.node("sasl.oauthbearer.expected.issuer", string("any string"))
+          .text("The expected issuer (iss claim) of a token.");
   public static final Setting<List<String>> AUDIENCE =
-      KEYS.node("sasl.oauthbearer.expected.audience", strings("any texts, with commas"))
-          .text("The audiences (aud) of which a token has to name one.");
+      KEYS.node("sasl.oauthbearer.expected.audience", strings("comma-separated strings"))
+          .text(
+              "The expected audiences. The aud claim of a token must contain at least one of them.");
   public static final Setting<String> USER_CLAIM =
-      KEYS.node("sasl.oauthbearer.sub.claim.name", string("a claim"), "sub")
-          .text("The part of the token that has the user's name.");
+      KEYS.node("sasl.oauthbearer.sub.claim.name", string("a claim name"), "sub")
+          .text("The name of the claim that contains the user name.");
   public static final Setting<String> SCOPE_CLAIM =
-      KEYS.node("sasl.oauthbearer.scope.claim.name", string("a claim"), "scope")
-          .text("The part of the token that has its scope.");
+      KEYS.node("sasl.oauthbearer.scope.claim.name", string("a claim name"), "scope")
+          .text("The name of the claim that contains the scope.");
   public static final Setting<Integer> CLOCK_SKEW_S =
       KEYS.node("sasl.oauthbearer.clock.skew.seconds", int32(0, 3_600).in("s"), 30)
-          .text("How much the issuer's clock may differ.");
+          .text("The allowed difference between the clocks of the issuer and the broker.");
   public static final Setting<Long> REFRESH_MS =
       KEYS.node(
               "sasl.oauthbearer.jwks.endpoint.refresh.ms",
               int64(1_000, Long.MAX_VALUE / 2).in("ms"),
               3_600_000)
           .text(
-              "How often the keys are fetched again; those that a token names and are missing"
-                  + " at once.");
+              "The interval at which the keys are refreshed. A token with an unknown key"
+                  + " triggers an immediate refresh.");
   public static final Setting<Long> RETRY_MS =
       KEYS.node(
               "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms",
               int64(1, Long.MAX_VALUE / 2).in("ms"),
               100)
-          .text("Pause after the first failure to fetch the keys.");
+          .text("The initial wait before retrying a failed retrieval of the keys.");
   public static final Setting<Long> MAX_RETRY_MS =
       KEYS.node(
               "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms",
               int64(1, Long.MAX_VALUE / 2).in("ms"),
               10_000)
-          .text("The longest pause between two tries to fetch the keys.");
+          .text("The maximum wait between attempts to retrieve the keys.");
 
   private OAuthKeys() {}
 }

@@ -25,30 +25,31 @@ public final class SaslKeys {
 
   public static final Setting<List<String>> ENABLED_MECHANISMS =
       KEYS.node("sasl.enabled.mechanisms", MECHANISMS, "SCRAM-SHA-512,SCRAM-SHA-256")
-          .text("How clients may log in.");
+          .text("The SASL mechanisms that clients may use to authenticate.");
   public static final Setting<Optional<String>> MECHANISM_BETWEEN_BROKERS =
       KEYS.node("sasl.mechanism.inter.broker.protocol", BROKER_MECHANISM)
           .text(
-              "How brokers log in at each other. Not given: by the first mechanism with a"
-                  + " username in its sasl.jaas.config, or else by their certificates.");
+              "The SASL mechanism used for inter-broker communication. If not set, brokers"
+                  + " use the first mechanism that has a username in its sasl.jaas.config, or"
+                  + " otherwise their certificates.");
   public static final Setting<String> JAAS =
       KEYS.node("sasl.jaas.config", PASSWORD)
           .text(
-              "Users and passwords of one mechanism, as"
-                  + " `listener.name.NAME.MECHANISM.sasl.jaas.config` in Kafka's notation:"
-                  + " `username` and `password` of the brokers themselves, and for PLAIN"
-                  + " `user_NAME=\"PASSWORD\"` of clients.");
+              "The JAAS configuration of a mechanism in Kafka's format, set as"
+                  + " `listener.name.NAME.MECHANISM.sasl.jaas.config`. `username` and `password`"
+                  + " are the credentials of the brokers. For PLAIN, `user_NAME=\"PASSWORD\"`"
+                  + " defines a client user.");
   public static final Setting<Long> MAX_SESSION_MS =
       KEYS.node("connections.max.reauth.ms", int64(0, Long.MAX_VALUE / 2).in("ms"), 0)
           .text(
-              "After this time clients have to log in again, on the same connection; 0:"
-                  + " never.");
+              "The time after which a client must re-authenticate on the same connection. If"
+                  + " set to 0, re-authentication is not required.");
   public static final Setting<Integer> MAX_RECEIVE_BYTES =
       KEYS.node("sasl.server.max.receive.size", int32(1_024, 16 << 20).in("bytes"), 512 << 10)
-          .text("The largest request before the login.");
+          .text("The maximum size of a request before authentication.");
   public static final Setting<Integer> FAILURE_DELAY_MS =
       KEYS.node("connection.failed.authentication.delay.ms", int32(0, 60_000).in("ms"), 100)
-          .text("A failed login is answered after this time.");
+          .text("The delay before the broker responds to a failed authentication.");
 
   private SaslKeys() {}
 
@@ -56,7 +57,8 @@ public final class SaslKeys {
   public static String readBrokerMechanism(String value) throws InvalidValue {
     String mechanism = readMechanism(value);
     if (mechanism.equals("OAUTHBEARER")) {
-      throw new InvalidValue("brokers have no tokens; let them use passwords or certificates");
+      throw new InvalidValue(
+          "brokers cannot authenticate with tokens; use passwords or certificates");
     }
     return mechanism;
   }
@@ -80,7 +82,7 @@ public final class SaslKeys {
       throw new InvalidValue("Kerberos is not supported");
     }
     if (!ALL.contains(name)) {
-      throw new InvalidValue(name + " is unknown");
+      throw new InvalidValue(name + " is not a known mechanism");
     }
     return name;
   }

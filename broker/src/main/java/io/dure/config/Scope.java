@@ -1,6 +1,9 @@
 package io.dure.config;
 
-/** What a setting applies to. All settings but those of {@link #NODE} can change at runtime. */
+/**
+ * The entity that a setting applies to. All settings except those of {@link #NODE} can be changed
+ * at runtime.
+ */
 public enum Scope {
   /** One process, which reads the setting at startup. */
   NODE,

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The settings of one subject, in the order of their declaration. A class declares them in its
- * static initializer; the section does not change after that.
+ * A group of related settings, in declaration order. A class declares them in its static
+ * initializer, and the section does not change afterwards.
  */
 public final class Section {
   private final String title;
@@ -19,7 +19,7 @@ public final class Section {
     this.title = title;
   }
 
-  /** The heading in the manual. */
+  /** Returns the heading used in the manual. */
   public String title() {
     return title;
   }
@@ -32,7 +32,9 @@ public final class Section {
     return node(key, type, "");
   }
 
-  /** A default is a number, or the text that an operator would write. */
+  /**
+   * Declares a node setting. The default is a number, or a string as an operator would write it.
+   */
   <T> Builder<T> node(String key, ValueType<T> type, Object defaultValue) {
     return new Builder<>(key, Scope.NODE, type, defaultValue);
   }
@@ -63,7 +65,7 @@ public final class Section {
     return new Builder<>(key, Scope.CLIENT_METRICS, type, defaultValue);
   }
 
-  /** A declaration, which {@link #text} completes. */
+  /** A setting declaration, which is completed by {@link #text}. */
   final class Builder<T> {
     private final String key;
     private final Scope scope;
@@ -81,19 +83,19 @@ public final class Section {
       this.defaultValue = defaultValue.toString();
     }
 
-    /** Adds traits. The broker synonym of a topic setting has them too. */
+    /** Adds traits. They also apply to the broker synonym of a topic setting. */
     Builder<T> with(Setting.Trait... more) {
       Collections.addAll(traits, more);
       return this;
     }
 
-    /** Names the broker synonym of a topic setting. */
+    /** Sets the key of the broker synonym of a topic setting. */
     Builder<T> synonym(String brokerKey) {
       synonymKey = Optional.of(brokerKey);
       return this;
     }
 
-    /** Names a broker synonym that is important enough to be listed in the help. */
+    /** Sets the key and description of a broker synonym that is listed in the help. */
     Builder<T> synonym(String brokerKey, String text) {
       synonymText = Optional.of(text);
       return synonym(brokerKey);
@@ -113,7 +115,10 @@ public final class Section {
           broker.traits.add(Setting.Trait.DERIVED);
         }
         synonym =
-            Optional.of(broker.text(synonymText.orElse("Topics' default of " + key + ". " + text)));
+            Optional.of(
+                broker.text(
+                    synonymText.orElse(
+                        "The default value of the topic setting " + key + ". " + text)));
       }
       var setting =
           new Setting<>(key, scope, type, defaultValue, text, synonym, Set.copyOf(traits));

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The settings of secure clusters and of ACLs. {@link #SUPER_USERS} and {@link #ALLOW_EVERYONE}
- * need {@link #AUTHORIZER}.
+ * The settings for secure clusters and ACLs. {@link #SUPER_USERS} and {@link #ALLOW_EVERYONE}
+ * require {@link #AUTHORIZER}.
  */
 public final class SecurityKeys {
   public static final Section KEYS = new Section("Secure clusters and ACLs");
@@ -21,35 +21,42 @@ public final class SecurityKeys {
       "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
   private static final ValueType<Set<String>> PRINCIPALS =
       new ValueType<>(
-          ValueType.Code.STRING, "User:NAME, with semicolons", SecurityKeys::readPrincipals);
+          ValueType.Code.STRING, "semicolon-separated User:NAME", SecurityKeys::readPrincipals);
 
   public static final Setting<Boolean> SECURE =
       KEYS.node("secure", BOOLEAN, "false")
           .text(
-              "Creates a secure cluster (--secure) with its own CA, logins and ACLs. A secure node stays secure.");
+              "Creates a secure cluster (--secure) with its own CA, authentication and ACLs."
+                  + " This cannot be disabled later.");
   public static final Setting<String> JOIN_TOKEN =
       KEYS.node("join.token", PASSWORD)
           .text(
-              "What lets this node into a secure cluster (--token): the text that "
+              "The token that allows this broker to join a secure cluster (--token): either"
+                  + " the output of "
                   + DURE
-                  + " token prints, or a file that has it. The variable DURE_JOIN_TOKEN works as well.");
+                  + " token, or a file that contains it. It can also be set with the"
+                  + " environment variable DURE_JOIN_TOKEN.");
   public static final Setting<List<String>> SECURE_HOSTS =
-      KEYS.node("secure.hosts", strings("names and addresses, with commas"))
+      KEYS.node("secure.hosts", strings("comma-separated host names and addresses"))
           .text(
-              "By what else clients reach this secure node, such as the name of a load"
-                  + " balancer: its certificate is good for these, too.");
+              "Additional host names and addresses by which clients reach this broker in a"
+                  + " secure cluster, such as the name of a load balancer. They are added to the"
+                  + " broker's certificate.");
   public static final Setting<Boolean> AUTHORIZER =
       KEYS.node("authorizer.class.name", onlyClass(STANDARD_AUTHORIZER))
           .text(
-              "Enables ACLs. Without an authorizer, all clients have all permissions. Must be the same on every node.");
+              "The authorizer class, which enables ACLs. If not set, all clients have all"
+                  + " permissions. Must be the same on every broker.");
   public static final Setting<Set<String>> SUPER_USERS =
       KEYS.node("super.users", PRINCIPALS)
           .text(
-              "The principals that have all permissions, regardless of ACLs. Must be the same on every node.");
+              "The principals that have all permissions, regardless of ACLs. Must be the same"
+                  + " on every broker.");
   public static final Setting<Boolean> ALLOW_EVERYONE =
       KEYS.node("allow.everyone.if.no.acl.found", BOOLEAN, "false")
           .text(
-              "Allows all users to access resources that have no ACL. Must be the same on every node.");
+              "Allows all users to access resources that have no ACL. Must be the same on"
+                  + " every broker.");
 
   private SecurityKeys() {}
 
@@ -61,7 +68,7 @@ public final class SecurityKeys {
         continue;
       }
       if (one.indexOf(':') < 1 || one.endsWith(":")) {
-        throw new InvalidValue(one + " has no type in front, as in User:" + one);
+        throw new InvalidValue(one + " has no principal type; write it as User:" + one);
       }
       principals.add(one);
     }

@@ -6,11 +6,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One setting, and the typed key to read it with. A {@link Section} declares it.
+ * A setting, which is also the typed key for reading its value. It is declared by a {@link
+ * Section}.
  *
- * @param defaultValue as text; empty if there is none, or if it is determined at startup
+ * @param defaultValue the default as text; empty if there is no default or if it is determined at
+ *     startup
  * @param text the description for operators
- * @param synonym the broker setting whose value applies if a topic or group has none of its own
+ * @param synonym the broker setting whose value applies if a topic or group has no override
  */
 public record Setting<T>(
     String key,
@@ -20,19 +22,19 @@ public record Setting<T>(
     String text,
     Optional<Setting<T>> synonym,
     Set<Trait> traits) {
-  /** A rule that applies to some settings only. */
+  /** A rule that applies only to some settings. */
   public enum Trait {
-    /** A value out of range is rejected at startup, instead of replaced by the nearest one. */
+    /** An out-of-range value is rejected at startup instead of being clamped. */
     EXACT,
     /** A broker setting that has no effect if it is given at startup. */
     RUNTIME_ONLY,
-    /** At runtime, the broker setting can be set only for all brokers together. */
+    /** At runtime, the broker setting can be set only cluster-wide. */
     CLUSTER_WIDE,
     /** DescribeConfigs omits the broker setting unless it is set; Kafka's tools rely on that. */
     DESCRIBED_IF_SET,
-    /** An undocumented topic setting, which DescribeConfigs omits unless the topic has it. */
+    /** An undocumented topic setting, which DescribeConfigs omits unless the topic overrides it. */
     INTERNAL,
-    /** A broker synonym that has no text of its own, and so is not listed in the help. */
+    /** A broker synonym without a separate description. It is not listed in the help. */
     DERIVED
   }
 
@@ -40,17 +42,22 @@ public record Setting<T>(
     return traits.contains(trait);
   }
 
-  /** Parses and checks a value that is given at startup. */
+  /** Parses and validates a startup value. */
   public T read(String value) throws ConfigException {
     return type.read(key, value);
   }
 
-  /** Parses and checks the value among those given at startup, or else the default. */
+  /**
+   * Parses and validates this setting's value in the startup settings, or the default if it is
+   * absent.
+   */
   public T read(Map<String, String> given) throws ConfigException {
     return read(given.getOrDefault(key, defaultValue));
   }
 
-  /** Why a client cannot set this value, in the words of Kafka's brokers; empty if it can. */
+  /**
+   * Returns why a client cannot set this value, in Kafka's wording, or empty if the value is valid.
+   */
   public Optional<String> rejection(String value) {
     try {
       type.read(value);
@@ -61,13 +68,16 @@ public record Setting<T>(
     }
   }
 
-  /** The value among stored ones, which were checked when they were set; empty if there is none. */
+  /**
+   * Returns the stored value, or empty if it is not set. Stored values were validated when they
+   * were set.
+   */
   public Optional<T> in(Map<String, String> stored) {
     String value = stored.get(key);
     return value == null ? Optional.empty() : type.stored(value);
   }
 
-  /** The stored value, or else the default. */
+  /** Returns the stored value, or the default if it is not set. */
   public T get(Map<String, String> stored) {
     return in(stored).orElseGet(this::parsedDefault);
   }
@@ -76,7 +86,7 @@ public record Setting<T>(
     return type.stored(defaultValue).orElseThrow(() -> new CheckFailed(key + " has no default"));
   }
 
-  /** A stored value as clients get it: without blanks, and booleans in lower case. */
+  /** Returns a stored value as reported to clients: trimmed, and with booleans in lower case. */
   public String normalize(String value) {
     return type.code() == ValueType.Code.LIST
         ? String.join(",", ValueType.items(value))

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The registry of all settings. Keys are Kafka's where the meaning is Kafka's. */
+/**
+ * The registry of all settings. A setting has Kafka's key if it has the same meaning as in Kafka.
+ */
 public final class Settings {
   public static final List<Section> SECTIONS =
       List.of(
@@ -27,7 +29,9 @@ public final class Settings {
   public static final List<Setting<?>> ALL =
       SECTIONS.stream().flatMap(section -> section.settings().stream()).toList();
 
-  /** What the help lists. A broker also accepts all {@link #TOPIC_DEFAULTS} at startup. */
+  /**
+   * The settings listed in the help. A broker also accepts all {@link #TOPIC_DEFAULTS} at startup.
+   */
   public static final List<Setting<?>> STARTUP =
       ALL.stream().filter(Settings::isListedAtStartup).toList();
 
@@ -55,7 +59,7 @@ public final class Settings {
     return index;
   }
 
-  /** The settings of the scope, sorted by key, without internal ones. */
+  /** Returns the settings of the scope, sorted by key, excluding internal settings. */
   public static List<Setting<?>> of(Scope scope) {
     return BY_KEY.getOrDefault(scope, Map.of()).values().stream()
         .filter(setting -> !setting.is(Setting.Trait.INTERNAL))

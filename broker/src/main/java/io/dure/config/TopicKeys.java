@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * The settings of a topic, with the names, ranges and defaults of Apache Kafka 4.4. Each also
- * declares its broker synonym, which is {@code log.KEY} unless the declaration names another.
+ * declares its broker synonym, which is {@code log.KEY} unless specified otherwise.
  */
 public final class TopicKeys {
   public static final Section KEYS = new Section("Topic settings");
@@ -31,168 +31,179 @@ public final class TopicKeys {
   private static final ValueType<String> CODECS =
       oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer");
   private static final ValueType<List<String>> REPLICAS =
-      LIST.matching("|\\*|none|\\d+:\\d+(,\\d+:\\d+)*", "write it as PARTITION:BROKER,… or *");
+      LIST.matching("|\\*|none|\\d+:\\d+(,\\d+:\\d+)*", "expected PARTITION:BROKER,… or *");
 
   public static final Setting<List<String>> CLEANUP_POLICY =
       KEYS.topic("cleanup.policy", listOf("compact", "delete"), "delete")
-          .text("What happens to old records: delete, compact or both.");
+          .text("The retention policy for old records: delete, compact, or both.");
   public static final Setting<String> COMPRESSION_TYPE =
       KEYS.topic("compression.type", CODECS, "producer")
           .synonym("compression.type")
-          .text("How batches are compressed in the log; producer: as they came.");
+          .text(
+              "The compression type of the batches in the log. The value producer retains the"
+                  + " codec set by the producer.");
   public static final Setting<Integer> COMPRESSION_GZIP_LEVEL =
       KEYS.topic("compression.gzip.level", int32(-1, 9), -1)
           .synonym("compression.gzip.level")
-          .text("Level for gzip.");
+          .text("The compression level to use if compression.type is gzip.");
   public static final Setting<Integer> COMPRESSION_LZ4_LEVEL =
       KEYS.topic("compression.lz4.level", int32(1, 17), 9)
           .synonym("compression.lz4.level")
-          .text("Level for lz4.");
+          .text("The compression level to use if compression.type is lz4.");
   public static final Setting<Integer> COMPRESSION_ZSTD_LEVEL =
       KEYS.topic("compression.zstd.level", int32(-131_072, 22), 3)
           .synonym("compression.zstd.level")
-          .text("Level for zstd.");
+          .text("The compression level to use if compression.type is zstd.");
   public static final Setting<Long> DELETE_RETENTION_MS =
       KEYS.topic("delete.retention.ms", int64(0), 86_400_000)
           .synonym("log.cleaner.delete.retention.ms")
-          .text("How long tombstones of a compacted topic are kept.");
+          .text("The time to retain tombstones in a compacted topic.");
   public static final Setting<Boolean> DEAD_LETTER_QUEUE =
       KEYS.topic("errors.deadletterqueue.group.enable", BOOLEAN, "false")
           .withoutSynonym()
-          .text("Whether the topic takes what share groups could not process; not supported.");
+          .text("Enables the topic as a dead-letter queue for share groups. Not supported.");
   public static final Setting<String> DURABILITY =
       KEYS.topic("durability", oneOf(FLUSHED, REPLICATED), FLUSHED)
           .synonym("durability")
           .with(CLUSTER_WIDE)
           .text(
-              "When a copy of a record counts: flushed, once it is on disk; replicated, once"
-                  + " it is in memory, as in Apache Kafka.");
+              "Controls when a replica acknowledges a record. With flushed, the record must"
+                  + " be on disk. With replicated, it must be in memory, as in Apache Kafka.");
   public static final Setting<Long> FILE_DELETE_DELAY_MS =
       KEYS.topic("file.delete.delay.ms", int64(0), 60_000)
           .synonym("log.segment.delete.delay.ms")
-          .text("Without effect: a dropped segment goes at once.");
+          .text("Has no effect, because segment files are deleted immediately.");
   public static final Setting<Long> FLUSH_MESSAGES =
       KEYS.topic("flush.messages", int64(1), Long.MAX_VALUE)
           .synonym("log.flush.interval.messages")
-          .text("Without effect: durability says when records are flushed.");
+          .text("Has no effect, because the durability setting controls when records are flushed.");
   public static final Setting<Long> FLUSH_MS =
       KEYS.topic("flush.ms", int64(0), Long.MAX_VALUE)
           .synonym("log.flush.interval.ms")
-          .text("Without effect: durability says when records are flushed.");
+          .text("Has no effect, because the durability setting controls when records are flushed.");
   public static final Setting<List<String>> FOLLOWER_THROTTLED =
       KEYS.topic("follower.replication.throttled.replicas", REPLICAS)
           .withoutSynonym()
           .text(
-              "New replicas (PARTITION:BROKER, or *) that follower.replication.throttled.rate"
-                  + " holds back.");
+              "The new replicas (PARTITION:BROKER, or * for all) that are throttled by"
+                  + " follower.replication.throttled.rate.");
   public static final Setting<Integer> INDEX_INTERVAL_BYTES =
       KEYS.topic("index.interval.bytes", int32(0), 4096)
-          .text("Bytes between entries of the index.");
+          .text("The number of bytes between entries in the offset index.");
   public static final Setting<List<String>> LEADER_THROTTLED =
       KEYS.topic("leader.replication.throttled.replicas", REPLICAS)
           .withoutSynonym()
           .text(
-              "Leaders (PARTITION:BROKER, or *) that leader.replication.throttled.rate holds"
-                  + " back.");
+              "The leader replicas (PARTITION:BROKER, or * for all) that are throttled by"
+                  + " leader.replication.throttled.rate.");
   public static final Setting<Long> LOCAL_RETENTION_BYTES =
       KEYS.topic("local.retention.bytes", int64(-2), -2)
-          .text("Without effect: no topic is tiered.");
+          .text("Has no effect, because tiered storage is not supported.");
   public static final Setting<Long> LOCAL_RETENTION_MS =
-      KEYS.topic("local.retention.ms", int64(-2), -2).text("Without effect: no topic is tiered.");
+      KEYS.topic("local.retention.ms", int64(-2), -2)
+          .text("Has no effect, because tiered storage is not supported.");
   public static final Setting<Long> MAX_COMPACTION_LAG_MS =
       KEYS.topic("max.compaction.lag.ms", int64(1), Long.MAX_VALUE)
           .synonym("log.cleaner.max.compaction.lag.ms")
-          .text("Longest time a record may stay uncompacted.");
+          .text("The maximum time that a record remains uncompacted in the log.");
   public static final Setting<Integer> MAX_DECOMPRESSED_BYTES =
       KEYS.topic("max.decompressed.message.bytes", int32(0), NO_DECOMPRESSION_LIMIT)
           .synonym("max.decompressed.message.bytes")
-          .text("Largest record of a compressed batch, after decompression.");
+          .text("The maximum size of a record in a compressed batch, after decompression.");
   public static final Setting<Integer> MAX_MESSAGE_BYTES =
       KEYS.topic("max.message.bytes", int32(0).in("bytes"), 1_048_588)
-          .synonym("message.max.bytes", "The largest batch a producer may send.")
-          .text("Largest batch, after compression.");
+          .synonym("message.max.bytes", "The largest record batch size that a producer may send.")
+          .text("The largest allowed record batch size, after compression.");
   public static final Setting<Long> TIMESTAMP_AFTER_MAX_MS =
       KEYS.topic("message.timestamp.after.max.ms", int64(0), 3_600_000)
-          .text("How far ahead of now a timestamp may be.");
+          .text(
+              "The maximum time by which a record's timestamp may be later than the broker's time.");
   public static final Setting<Long> TIMESTAMP_BEFORE_MAX_MS =
       KEYS.topic("message.timestamp.before.max.ms", int64(0), Long.MAX_VALUE)
-          .text("How far behind now a timestamp may be.");
+          .text(
+              "The maximum time by which a record's timestamp may be earlier than the broker's time.");
   public static final Setting<String> TIMESTAMP_TYPE =
       KEYS.topic("message.timestamp.type", oneOf("CreateTime", "LogAppendTime"), "CreateTime")
-          .text("Whose time a record carries.");
+          .text(
+              "Defines whether the timestamp of a record is its create time or the log append time.");
   public static final Setting<Double> MIN_CLEANABLE_DIRTY_RATIO =
       KEYS.topic("min.cleanable.dirty.ratio", RATIO, "0.5")
           .synonym("log.cleaner.min.cleanable.ratio")
-          .text("Share of uncompacted bytes from which compaction starts.");
+          .text(
+              "The minimum ratio of uncompacted bytes to total bytes at which a log is compacted.");
   public static final Setting<Long> MIN_COMPACTION_LAG_MS =
       KEYS.topic("min.compaction.lag.ms", int64(0), 0)
           .synonym("log.cleaner.min.compaction.lag.ms")
-          .text("Shortest time a record stays uncompacted.");
+          .text("The minimum time that a record remains uncompacted in the log.");
   public static final Setting<Integer> MIN_INSYNC_REPLICAS =
       KEYS.topic("min.insync.replicas", int32(1), 1)
           .synonym(
               "min.insync.replicas",
-              "A record is acknowledged when a majority of its replicas hold it on disk, or"
-                  + " so many if that is more.")
+              "The minimum number of replicas that must have a record on disk before it is"
+                  + " acknowledged. At least a majority of the replicas is always required.")
           .text(
-              "Copies that must be durable before a write is acknowledged; at least a"
-                  + " majority.");
+              "The minimum number of replicas on which a write must be durable before it is"
+                  + " acknowledged. At least a majority of the replicas is always required.");
   public static final Setting<Boolean> PREALLOCATE =
       KEYS.topic("preallocate", BOOLEAN, "false")
-          .text("Whether segment files are made at full size.");
+          .text("Enables preallocation of the file when a new segment is created.");
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
       KEYS.topic("remote.log.copy.disable", BOOLEAN, "false")
           .withoutSynonym()
-          .text("Without effect: no topic is tiered.");
+          .text("Has no effect, because tiered storage is not supported.");
   public static final Setting<Boolean> REMOTE_LOG_DELETE_ON_DISABLE =
       KEYS.topic("remote.log.delete.on.disable", BOOLEAN, "false")
           .withoutSynonym()
-          .text("Without effect: no topic is tiered.");
+          .text("Has no effect, because tiered storage is not supported.");
   public static final Setting<Long> REMOTE_COPY_LAG_BYTES =
       KEYS.topic("remote.copy.lag.bytes", int64(-2), -1)
-          .text("Without effect: no topic is tiered.");
+          .text("Has no effect, because tiered storage is not supported.");
   public static final Setting<Long> REMOTE_COPY_LAG_MS =
-      KEYS.topic("remote.copy.lag.ms", int64(-2), 0).text("Without effect: no topic is tiered.");
+      KEYS.topic("remote.copy.lag.ms", int64(-2), 0)
+          .text("Has no effect, because tiered storage is not supported.");
   public static final Setting<Boolean> REMOTE_STORAGE_ENABLE =
       KEYS.topic("remote.storage.enable", BOOLEAN, "false")
           .withoutSynonym()
-          .text("Whether the topic is tiered; not supported.");
+          .text("Enables tiered storage for the topic. Not supported.");
   public static final Setting<Long> RETENTION_BYTES =
-      KEYS.topic("retention.bytes", int64(-1), -1).text("Bytes kept per partition; -1: no limit.");
+      KEYS.topic("retention.bytes", int64(-1), -1)
+          .text(
+              "The maximum size of a partition before old records are deleted. If set to -1, no"
+                  + " size limit is applied.");
   public static final Setting<Long> RETENTION_MS =
       KEYS.topic("retention.ms", int64(-1), 604_800_000)
-          .text("Time that records are kept; -1: for ever.");
+          .text(
+              "The maximum time to retain records before they are deleted. If set to -1, no time"
+                  + " limit is applied.");
   public static final Setting<Integer> SEGMENT_BYTES =
       KEYS.topic("segment.bytes", int32(1 << 20).in("bytes"), 1_073_741_824)
-          .synonym(
-              "log.segment.bytes",
-              "A partition's segment file is followed by a new one at this size.")
-          .text("Size at which a segment is closed.");
+          .synonym("log.segment.bytes", "The maximum size of a single log segment file.")
+          .text("The size at which a new segment is rolled.");
   public static final Setting<Integer> SEGMENT_INDEX_BYTES =
       KEYS.topic("segment.index.bytes", int32(4), 10_485_760)
           .synonym("log.index.size.max.bytes")
-          .text("Largest size of an index.");
+          .text("The maximum size of a segment's index.");
   public static final Setting<Long> SEGMENT_JITTER_MS =
       KEYS.topic("segment.jitter.ms", int64(0), 0)
           .synonym("log.roll.jitter.ms")
-          .text("Spread of the times at which segments are closed.");
+          .text("The maximum random jitter applied to the segment roll time.");
   public static final Setting<Long> SEGMENT_MS =
       KEYS.topic("segment.ms", int64(1), 604_800_000)
           .synonym("log.roll.ms")
-          .text("Age at which a segment is closed.");
+          .text("The time after which a new segment is rolled.");
   public static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
       KEYS.topic("unclean.leader.election.enable", BOOLEAN, "false")
           .synonym("unclean.leader.election.enable")
           .text(
-              "Without effect: only durability=replicated lets a leader lack acknowledged"
-                  + " records.");
+              "Has no effect. A leader can be missing acknowledged records only with"
+                  + " durability=replicated.");
 
   /** Allows smaller segments than {@link #SEGMENT_BYTES}; Kafka's own tests use it. */
   public static final Setting<Integer> INTERNAL_SEGMENT_BYTES =
       KEYS.topic("internal.segment.bytes", int32(1), 1 << 30)
           .withoutSynonym()
           .with(INTERNAL)
-          .text("Size at which a segment is closed, for tests.");
+          .text("The size at which a new segment is rolled. For testing only.");
 
   private TopicKeys() {}
 }

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The values that a setting can have, and how they are parsed. Immutable. */
+/** The allowed values of a setting and their parser. Immutable. */
 public final class ValueType<T> {
   /** The type as DescribeConfigs returns it, with Kafka's code. */
   public enum Code {
@@ -30,14 +30,17 @@ public final class ValueType<T> {
     }
   }
 
-  /** The smallest and the largest value of a whole number. */
+  /** The minimum and maximum value of an integer setting. */
   public record Bounds(long min, long max) {}
 
   interface Parser<T> {
     T parse(String text) throws InvalidValue;
   }
 
-  /** A restriction on new values. Stored values are exempt: an earlier release accepted them. */
+  /**
+   * A restriction on new values. Stored values are exempt, because an earlier release may have
+   * accepted them.
+   */
   private interface Constraint<T> {
     void check(String text, T value) throws InvalidValue;
   }
@@ -45,7 +48,7 @@ public final class ValueType<T> {
   static final ValueType<Boolean> BOOLEAN =
       new ValueType<>(Code.BOOLEAN, "true or false", ValueType::parseBoolean);
   static final ValueType<String> PASSWORD =
-      new ValueType<>(Code.PASSWORD, "any text", String::trim);
+      new ValueType<>(Code.PASSWORD, "any string", String::trim);
   static final ValueType<List<String>> LIST =
       new ValueType<>(Code.LIST, "a list", ValueType::items);
   static final ValueType<Double> RATIO =
@@ -86,7 +89,7 @@ public final class ValueType<T> {
   }
 
   public static ValueType<Integer> int32(int min, int max) {
-    return whole(Code.INT, min, max, text -> (int) parseWhole(text, Code.INT));
+    return integer(Code.INT, min, max, text -> (int) parseInteger(text, Code.INT));
   }
 
   static ValueType<Long> int64(long min) {
@@ -94,10 +97,10 @@ public final class ValueType<T> {
   }
 
   static ValueType<Long> int64(long min, long max) {
-    return whole(Code.LONG, min, max, text -> parseWhole(text, Code.LONG));
+    return integer(Code.LONG, min, max, text -> parseInteger(text, Code.LONG));
   }
 
-  private static <N extends Number> ValueType<N> whole(
+  private static <N extends Number> ValueType<N> integer(
       Code code, long min, long max, Parser<N> parser) {
     Constraint<N> inRange =
         (_, value) -> checkRange(value.longValue() >= min, value.longValue() <= max, min, max);
@@ -109,19 +112,22 @@ public final class ValueType<T> {
     return new ValueType<>(Code.STRING, range, String::trim);
   }
 
-  /** A list without its empty items. */
+  /** Returns a list type that drops empty items. */
   static ValueType<List<String>> strings(String range) {
     return new ValueType<>(
         Code.LIST, range, text -> items(text).stream().filter(item -> !item.isEmpty()).toList());
   }
 
-  /** Exactly one of the choices. */
+  /** Returns a type that accepts exactly one of the choices. */
   static ValueType<String> oneOf(String... choices) {
     return new ValueType<String>(Code.STRING, String.join(", ", choices), text -> text)
         .where((_, value) -> checkChoices(List.of(value), choices));
   }
 
-  /** One of the choices in any case; the value is in lower case. */
+  /**
+   * Returns a type that accepts one of the choices, ignoring case. The parsed value is in lower
+   * case.
+   */
   static ValueType<String> choice(String... choices) {
     Parser<String> lowerCase = text -> text.trim().toLowerCase(Locale.ROOT);
     return new ValueType<>(Code.STRING, String.join(", ", choices), lowerCase)
@@ -133,28 +139,31 @@ public final class ValueType<T> {
         .where((_, value) -> checkChoices(value, choices));
   }
 
-  /** Whether a class of Kafka is named whose function is built in. No other class is accepted. */
+  /**
+   * Returns a type that accepts only the name of one Kafka class whose function is built in. The
+   * parsed value is whether the class is specified.
+   */
   static ValueType<Boolean> onlyClass(String name) {
-    return new ValueType<Boolean>(Code.CLASS, name + " or nothing", text -> !text.isBlank())
+    return new ValueType<Boolean>(Code.CLASS, name + " or empty", text -> !text.isBlank())
         .where((text, isNamed) -> {
           if (isNamed && !text.trim().equals(name)) {
-            throw new InvalidValue("classes of one's own are not loaded");
+            throw new InvalidValue("custom classes are not supported");
           }
         });
   }
 
-  /** This type with a unit, for the help text. */
+  /** Returns this type with a unit for the help text. */
   ValueType<T> in(String newUnit) {
     return new ValueType<>(code, range, newUnit, bounds, parser, constraint);
   }
 
-  /** This type, and -1, which stands for {@code none}. */
+  /** Returns this type extended by -1, which is parsed as {@code none}. */
   ValueType<T> orNone(T none) {
     Parser<T> either = text -> text.strip().equals("-1") ? none : read(text);
     return new ValueType<>(code, "-1, " + range, unit, bounds, either, (_, _) -> {});
   }
 
-  /** This type, restricted to texts that match. */
+  /** Returns this type restricted to strings that match the regular expression. */
   ValueType<T> matching(String regex, String advice) {
     Pattern pattern = Pattern.compile(regex);
     return where((text, value) -> {
@@ -181,12 +190,12 @@ public final class ValueType<T> {
     return unit;
   }
 
-  /** Empty unless the value is a whole number. */
+  /** Returns the bounds, or empty if this is not an integer type. */
   public Optional<Bounds> bounds() {
     return bounds;
   }
 
-  /** Parses and checks a value that is given at startup under this key. */
+  /** Parses and validates the startup value of the given key. */
   public T read(String key, String text) throws ConfigException {
     try {
       return read(text);
@@ -195,10 +204,10 @@ public final class ValueType<T> {
     }
   }
 
-  /** The error for a value that is given at startup. */
+  /** Returns the error for an invalid startup value. */
   public ConfigException rejected(String key, String text, String reason) {
     return new ConfigException(
-        "%s=%s is refused: %s; allowed: %s".formatted(key, text, reason, range));
+        "%s=%s is invalid: %s; allowed: %s".formatted(key, text, reason, range));
   }
 
   T read(String text) throws InvalidValue {
@@ -207,7 +216,7 @@ public final class ValueType<T> {
     return value;
   }
 
-  /** Parses a stored value without checking its range; empty if it is not of this type. */
+  /** Parses a stored value without checking its range. Returns empty if it is not of this type. */
   Optional<T> stored(String text) {
     try {
       return Optional.of(parser.parse(text));
@@ -216,7 +225,7 @@ public final class ValueType<T> {
     }
   }
 
-  /** The items of a comma-separated list. */
+  /** Returns the items of a comma-separated list. */
   public static List<String> items(String text) {
     return text.isBlank() ? List.of() : Arrays.stream(text.split(",")).map(String::strip).toList();
   }
@@ -224,12 +233,12 @@ public final class ValueType<T> {
   private static boolean parseBoolean(String text) throws InvalidValue {
     boolean value = text.strip().equalsIgnoreCase("true");
     if (!value && !text.strip().equalsIgnoreCase("false")) {
-      throw new InvalidValue("neither true nor false", "Expected value to be either true or false");
+      throw new InvalidValue("not a boolean", "Expected value to be either true or false");
     }
     return value;
   }
 
-  private static long parseWhole(String text, Code code) throws InvalidValue {
+  private static long parseInteger(String text, Code code) throws InvalidValue {
     try {
       long value = Long.parseLong(text.strip());
       if (code == Code.INT && value != (int) value) {
@@ -237,7 +246,7 @@ public final class ValueType<T> {
       }
       return value;
     } catch (NumberFormatException _) {
-      throw new InvalidValue("not a whole number", "Not a number of type " + code);
+      throw new InvalidValue("not an integer", "Not a number of type " + code);
     }
   }
 
@@ -245,7 +254,7 @@ public final class ValueType<T> {
     try {
       return Double.parseDouble(text.strip());
     } catch (NumberFormatException _) {
-      throw new InvalidValue("Not a number of type DOUBLE");
+      throw new InvalidValue("not a number", "Not a number of type DOUBLE");
     }
   }
 
@@ -260,7 +269,7 @@ public final class ValueType<T> {
   private static void checkChoices(List<String> items, String[] choices) throws InvalidValue {
     if (!List.of(choices).containsAll(items)) {
       throw new InvalidValue(
-          "not one of these", "String must be one of: " + String.join(", ", choices));
+          "unknown value", "String must be one of: " + String.join(", ", choices));
     }
   }
 }

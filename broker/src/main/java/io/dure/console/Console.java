@@ -1,18 +1,18 @@
 package io.dure.console;
 
 import io.dure.base.Endpoint;
-import io.dure.console.access.VisitorRights;
+import io.dure.console.access.UserPermissions;
 import io.dure.console.api.Api;
 import io.dure.console.api.ConsoleLinks;
-import io.dure.console.api.VisitorApis;
+import io.dure.console.api.UserApis;
 import io.dure.console.http.ConsoleSettings;
 import io.dure.console.http.HttpGateway;
 import io.dure.console.http.HttpLogin;
 import io.dure.console.http.HttpLogin.HttpPage;
 import io.dure.console.http.Page;
 import io.dure.console.http.StaticPages;
-import io.dure.console.login.Rights;
-import io.dure.console.login.Visitor;
+import io.dure.console.login.ConsoleUser;
+import io.dure.console.login.Permissions;
 import io.dure.console.metrics.HealthPages;
 import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.ClusterClient;
@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The console of one node. It serves the pages, and answers the consoles of other nodes, even if
- * its own pages are switched off.
+ * The web console of one broker. It serves the pages, and responds to the consoles of other brokers
+ * even if its own pages are disabled.
  *
  * <p>Thread-safe.
  */
@@ -42,7 +42,7 @@ public final class Console implements AutoCloseable {
   private final Events events;
   private final History history;
   private final ConsoleRpcHandler consoleRpcHandler;
-  private Optional<HttpGateway> door = Optional.empty();
+  private Optional<HttpGateway> gateway = Optional.empty();
 
   public Console(
       NodeView nodeView, ClusterClient clusterClient, LocalRecordReader localRecordReader) {
@@ -53,20 +53,23 @@ public final class Console implements AutoCloseable {
     this.consoleRpcHandler = new ConsoleRpcHandler(nodeView, localRecordReader, history);
   }
 
-  /** Takes a newer committed image. Images must come in order, from one thread at a time. */
+  /** Applies a newer committed image. Images must be passed in order, from one thread at a time. */
   public void onImage(ClusterImage image) {
     events.onImage(image);
   }
 
-  /** Handles a request of any node's console. May block; empty if this node has no response. */
+  /**
+   * Handles a request from the console of any broker. May block. Returns empty if this broker has
+   * no response.
+   */
   public <R> Optional<R> handle(ConsoleRequest<R> request) {
     return consoleRpcHandler.handle(request);
   }
 
   /**
-   * Starts to serve the pages, and returns their address.
+   * Starts serving the pages and returns their address.
    *
-   * <p>@throws IOException if the address cannot be used
+   * @throws IOException if the address cannot be bound
    */
   public synchronized Endpoint open(ConsoleSettings settings) throws IOException {
     var lag = new GroupLag(nodeView, clusterClient);
@@ -76,19 +79,20 @@ public final class Console implements AutoCloseable {
             .login()
             .map(asked -> new HttpLogin(asked.accounts(), Console::nowMs, opened.address().port()));
     var apis =
-        new VisitorApis(visitor ->
+        new UserApis(visitor ->
             Api.of(
                 nodeView,
                 clusterClient,
                 events,
                 lag,
-                rights(settings, visitor),
-                (principal, host) -> rights(settings, new Visitor(principal, host, false)).rights(),
+                permissions(settings, visitor),
+                (principal, host) ->
+                    permissions(settings, new ConsoleUser(principal, host, false)).permissions(),
                 opened.mayWrite()));
     var metrics = new MetricsPage(nodeView, clusterClient, events, lag);
     Page metricsOfVisitor =
-        VisitorRights.explaining(query -> {
-          rights(settings, query.visitor()).needCluster();
+        UserPermissions.explaining(query -> {
+          permissions(settings, query.visitor()).requireDescribeCluster();
           return metrics.answer(query);
         });
     boolean hasOpenMetrics = settings.login().filter(ConsoleSettings.Login::forMetrics).isEmpty();
@@ -104,21 +108,23 @@ public final class Console implements AutoCloseable {
     opened.start();
     history.start();
     consoleRpcHandler.announce(ConsoleLinks.report(opened, settings.hosts().stream().findFirst()));
-    door = Optional.of(opened);
+    gateway = Optional.of(opened);
     if (settings.tls().isPresent() && login.isEmpty()) {
       log.info(
           opened.isEncrypted()
-              ? "the console at {} uses HTTPS, with the certificates of the broker's port"
-              : "the console at {} uses no TLS, as only this machine reaches it: whoever may log in"
-                  + " here may use it",
+              ? "the console at {} uses HTTPS with the certificates of the broker port"
+              : "the console at {} does not use TLS because it listens on loopback only; any"
+                  + " local user can access it",
           opened.address());
     }
     if (login.isPresent()) {
-      log.info("the console at {} asks for a login of the cluster's users", opened.address());
+      log.info(
+          "the console at {} requires users to log in with their cluster credentials",
+          opened.address());
       if (!opened.isEncrypted() && !opened.isLoopback()) {
         log.warn(
-            "passwords for the console at {} are not encrypted: give the broker's port TLS, or put"
-                + " a proxy with HTTPS before the console",
+            "passwords for the console at {} are sent unencrypted; enable TLS on the broker"
+                + " port, or put an HTTPS proxy in front of the console",
             opened.address());
       }
     }
@@ -129,16 +135,16 @@ public final class Console implements AutoCloseable {
     return System.nanoTime() / 1_000_000;
   }
 
-  private static VisitorRights rights(ConsoleSettings settings, Visitor visitor) {
-    return new VisitorRights(
+  private static UserPermissions permissions(ConsoleSettings settings, ConsoleUser visitor) {
+    return new UserPermissions(
         visitor,
         settings
             .login()
-            .map(asked -> asked.accounts().rights(visitor.principal(), visitor.host()))
-            .orElse(Rights.ALL));
+            .map(asked -> asked.accounts().permissions(visitor.principal(), visitor.host()))
+            .orElse(Permissions.ALL));
   }
 
-  /** The page for everybody. */
+  /** Serves a page without authentication. */
   private static HttpPage open(Page page) {
     return (_, query) -> page.answer(query);
   }
@@ -147,18 +153,18 @@ public final class Console implements AutoCloseable {
     return login.map(asked -> asked.guard(page)).orElseGet(() -> open(page));
   }
 
-  /** Uses the certificates that are in use now for new connections. */
+  /** Applies the current certificates to new connections. */
   public synchronized void refreshCertificates() {
-    door.ifPresent(HttpGateway::refresh);
+    gateway.ifPresent(HttpGateway::refresh);
   }
 
   @Override
   public synchronized void close() {
-    door.ifPresent(HttpGateway::close);
+    gateway.ifPresent(HttpGateway::close);
     history.close();
   }
 
-  /** The 99th percentile of flush times in the newest sample; empty if there is none. */
+  /** Returns the p99 flush time of the latest sample, or empty if it is not available. */
   public Optional<Double> flushP99Ms() {
     return Optional.of(history.newest("flushP99")).filter(ms -> ms >= 0);
   }

@@ -36,7 +36,7 @@ final class ConsoleRpcHandler {
   private final RecordSearch search;
   private final History history;
 
-  /** Empty while this node serves no pages. */
+  /** Empty while this broker is not serving pages. */
   private volatile Optional<Link.Response> link = Optional.empty();
 
   ConsoleRpcHandler(NodeView nodeView, LocalRecordReader reader, History history) {
@@ -50,7 +50,10 @@ final class ConsoleRpcHandler {
     link = Optional.of(served);
   }
 
-  /** Blocks. Empty if this node lacks the topic, or does not lead the partition. */
+  /**
+   * Handles a request and may block. Returns empty if this broker does not have the topic or does
+   * not lead the partition.
+   */
   @SuppressWarnings("unchecked") // each case returns the response that its request declares
   <R> Optional<R> handle(ConsoleRequest<R> request) {
     Optional<?> response =
@@ -79,7 +82,7 @@ final class ConsoleRpcHandler {
 
   private Rendered replicas(TopicImage topic, Replicas request) {
     var json = new JsonWriter().beginArray();
-    for (NodeView.Copy copy : nodeView.copies()) {
+    for (NodeView.LocalReplica copy : nodeView.replicas()) {
       int index = copy.partition().index();
       if (copy.partition().topic().equals(topic.id())
           && index >= request.from()
@@ -117,7 +120,7 @@ final class ConsoleRpcHandler {
   private Sizes.Response sizes(List<TopicPartition> partitions) {
     Set<TopicPartition> wanted = Set.copyOf(partitions);
     Map<TopicPartition, Long> bytes = new HashMap<>();
-    for (NodeView.Copy copy : nodeView.copies()) {
+    for (NodeView.LocalReplica copy : nodeView.replicas()) {
       nodeView
           .image()
           .topic(copy.partition().topic())

@@ -118,7 +118,7 @@ public final class Controller {
     return state instanceof State.Active;
   }
 
-  /** Advances by one event. The effects must be run in order, all before the next step. */
+  /** Processes one event. The effects must be run in order, all before the next step. */
   public List<ControllerEffect> step(ControllerEvent event) {
     if (event instanceof ControllerEvent.Activated activated) {
       return activate(activated);
@@ -140,16 +140,16 @@ public final class Controller {
     ControllerContext context = new ControllerContext(self, activated, settings, admission);
     State.Active active = State.Active.over(context);
     state = active;
-    context.append(beginnings(context.image(), activated));
+    context.append(bootstrapRecords(context.image(), activated));
     active.partitionElections.takeOver();
     return context.finish();
   }
 
   /**
-   * Records that the metadata log still lacks: those of a new cluster, and feature levels, which a
-   * cluster created by an early release does not have.
+   * Returns the initial records that the metadata log still lacks: those of a new cluster, and the
+   * feature levels, which are missing in a cluster created by an early release.
    */
-  private static List<MetadataRecord> beginnings(
+  private static List<MetadataRecord> bootstrapRecords(
       ClusterImage image, ControllerEvent.Activated activated) {
     List<MetadataRecord> records = new ArrayList<>();
     if (image.clusterId().isEmpty()) {
@@ -169,12 +169,12 @@ public final class Controller {
   }
 
   private static List<ControllerEffect> stepIdle(ControllerEvent event) {
-    if (event instanceof ControllerEvent.Commanded command) {
+    if (event instanceof ControllerEvent.CommandReceived command) {
       return List.of(
           new ControllerEffect.Reply(
               command.id(),
-              new CommandResult.Refused(
-                  CommandResult.Result.refused(
+              new CommandResult.Rejected(
+                  CommandResult.Result.rejected(
                       WireError.NOT_CONTROLLER, "This node is not the active controller."))));
     }
     return List.of();
@@ -183,22 +183,23 @@ public final class Controller {
   private static void step(State.Active active, ControllerEvent event) {
     switch (event) {
       case ControllerEvent.Activated _, ControllerEvent.Deposed _ -> {}
-      case ControllerEvent.Commanded e ->
+      case ControllerEvent.CommandReceived e ->
           active.context.reply(e.id(), decideOrReject(active, e.command()));
       case ControllerEvent.RegistrationRequested e ->
-          lives(active, active.brokerRegistrations.onRegistrationRequested(e));
-      case ControllerEvent.FencesAnswered e -> active.partitionElections.onAnswers(e);
+          notifyLive(active, active.brokerRegistrations.onRegistrationRequested(e));
+      case ControllerEvent.FenceResponsesReceived e ->
+          active.partitionElections.onFenceResponses(e);
       case ControllerEvent.QuorumWaited e -> active.partitionElections.onQuorumWaited(e);
-      case ControllerEvent.InSyncReported e -> active.inSync.reported(e);
+      case ControllerEvent.InSyncReported e -> active.inSync.onInSyncReported(e);
       case ControllerEvent.LoadsReported e -> active.balancerExecutor.onLoadsReported(e);
-      case ControllerEvent.OpenedReported e -> active.inSync.opened(e);
-      case ControllerEvent.CannotLeadReported e -> active.stuckLeaders.reported(e);
-      case ControllerEvent.BrokerHeard e -> {
+      case ControllerEvent.OpenedReported e -> active.inSync.onOpenedReported(e);
+      case ControllerEvent.CannotLeadReported e -> active.stuckLeaders.onReported(e);
+      case ControllerEvent.BrokerContacted e -> {
         active.context.advanceTo(e.nowMs());
-        lives(active, active.liveness.onHeard(e.node(), e.process()));
+        notifyLive(active, active.liveness.onContact(e.node(), e.process()));
       }
       case ControllerEvent.ShutdownRequested e -> active.controlledShutdowns.onShutdownRequested(e);
-      case ControllerEvent.QuorumSettled e -> active.quorumVoterPlanner.settled(e.inSync());
+      case ControllerEvent.QuorumSettled e -> active.quorumVoterPlanner.onQuorumSettled(e.inSync());
       case ControllerEvent.BrokerGone e ->
           active.partitionElections.onLost(active.liveness.onGone(e.node()));
       case ControllerEvent.Tick e -> {
@@ -215,7 +216,7 @@ public final class Controller {
     }
   }
 
-  private static void lives(State.Active active, Optional<NodeId> node) {
+  private static void notifyLive(State.Active active, Optional<NodeId> node) {
     node.ifPresent(active.partitionElections::onLive);
   }
 
@@ -223,7 +224,7 @@ public final class Controller {
     try {
       return decide(active, command);
     } catch (UnsupportedLevelException e) {
-      return new CommandResult.Refused(e.rejection());
+      return new CommandResult.Rejected(e.rejection());
     }
   }
 

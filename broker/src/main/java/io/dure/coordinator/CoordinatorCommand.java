@@ -3,6 +3,6 @@ package io.dure.coordinator;
 /**
  * A command for a coordinator.
  *
- * @param <A> the type of its answer
+ * @param <A> the response type
  */
 public interface CoordinatorCommand<A> {}

@@ -6,17 +6,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The result of a coordinator's command or tick. The core has already applied the records, and its
- * host appends them at once. When these and all earlier records are committed, the host runs the
- * effects and sends the replies. If the append fails, the core is dropped and the log replayed, so
- * nothing has to be undone.
+ * The result of a coordinator command or tick. The core has already applied the records, and its
+ * host appends them immediately. Once these and all earlier records are committed, the host runs
+ * the effects and sends the replies. If the append fails, the core is discarded and the log is
+ * replayed, so nothing has to be rolled back.
  *
- * @param <R> type of the records
- * @param <A> type of the answers
- * @param <E> type of the effects; {@link Void} if there are none
+ * @param <R> the record type
+ * @param <A> the response type
+ * @param <E> the effect type, or {@link Void} if there are no effects
  */
 public record Decision<R, A, E>(List<R> records, List<Reply<A>> replies, List<E> effects) {
-  /** The ticket of a command of the coordinator itself, whose reply is discarded. */
+  /** The ticket for the coordinator's internal commands, whose replies are discarded. */
   public static final long OWN_TICKET = -1;
 
   public Decision {
@@ -26,12 +26,12 @@ public record Decision<R, A, E>(List<R> records, List<Reply<A>> replies, List<E>
   }
 
   /**
-   * The answer to the command with this ticket. Each ticket gets one reply, possibly from a later
-   * decision, or an error from the host.
+   * The response to the command with the given ticket. Each ticket gets exactly one reply, possibly
+   * from a later decision, or an error from the host.
    */
-  public record Reply<A>(long ticket, A answer) {}
+  public record Reply<A>(long ticket, A response) {}
 
-  /** This decision followed by {@code next}. */
+  /** Returns this decision followed by {@code next}. */
   public Decision<R, A, E> and(Decision<R, A, E> next) {
     return new Decision<>(
         Stream.concat(records.stream(), next.records.stream()).toList(),
@@ -39,7 +39,10 @@ public record Decision<R, A, E>(List<R> records, List<Reply<A>> replies, List<E>
         Stream.concat(effects.stream(), next.effects.stream()).toList());
   }
 
-  /** The form for the host: encoded records, and one task that runs all effects. */
+  /**
+   * Converts the decision to the form that the host uses: encoded records, and a single task that
+   * runs all effects.
+   */
   public <S> Decision<S, A, Runnable> encoded(Function<R, S> encoder, Consumer<List<E>> runner) {
     return new Decision<>(
         records.stream().map(encoder).toList(),

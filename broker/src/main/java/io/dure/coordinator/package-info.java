@@ -1,6 +1,4 @@
-/**
- * The types that the cores of all coordinators share. {@code broker.coordinator} runs the cores.
- */
+/** Types shared by all coordinator cores. {@code broker.coordinator} runs the cores. */
 @NullMarked
 package io.dure.coordinator;
 

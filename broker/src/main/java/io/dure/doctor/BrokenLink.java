@@ -14,19 +14,23 @@ import java.util.Optional;
  * @param from the broker whose messages do not arrive
  * @param to the broker that does not receive them
  * @param bothWays whether {@code from} does not receive {@code to}'s messages either; false if
- *     {@code from} reports nothing
- * @param silentMs how long no message has arrived; the shorter time if the link is broken both ways
+ *     {@code from} did not report
+ * @param silentMs the time since the last message; the shorter time if the link is broken in both
+ *     directions
  */
 public record BrokenLink(int from, int to, boolean bothWays, long silentMs) {
-  /** A connection that breaks is open again within a second or two. */
-  private static final long PATIENCE_MS = 3_000;
+  /**
+   * The time without messages after which a link is reported. A dropped connection is normally
+   * reestablished within a second or two.
+   */
+  private static final long MIN_SILENCE_MS = 3_000;
 
   /**
-   * Returns the broken links, each pair of brokers once, ordered by broker id.
+   * Returns the broken links, one per pair of brokers, sorted by broker ID.
    *
    * @param live the live brokers
-   * @param unheard for each reporting broker: the live brokers from which it receives no messages,
-   *     and for how many milliseconds. A broker that does not report counts as receiving all
+   * @param unheard for each reporting broker, the live brokers from which it receives no messages,
+   *     with the duration in milliseconds. A broker that does not report is assumed to receive all
    *     messages
    */
   public static List<BrokenLink> among(
@@ -34,10 +38,10 @@ public record BrokenLink(int from, int to, boolean bothWays, long silentMs) {
     List<BrokenLink> links = new ArrayList<>();
     unheard.forEach((to, silent) ->
         silent.forEach((from, silentMs) -> {
-          if (live.contains(to) && live.contains(from) && silentMs >= PATIENCE_MS) {
+          if (live.contains(to) && live.contains(from) && silentMs >= MIN_SILENCE_MS) {
             Optional<Long> back =
                 Optional.ofNullable(unheard.getOrDefault(from, Map.of()).get(to))
-                    .filter(ms -> ms >= PATIENCE_MS);
+                    .filter(ms -> ms >= MIN_SILENCE_MS);
             if (back.isEmpty()) {
               links.add(new BrokenLink(from, to, false, silentMs));
             } else if (from < to) {

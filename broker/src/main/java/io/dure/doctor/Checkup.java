@@ -8,7 +8,7 @@ import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
 import io.dure.doctor.Observations.Partition;
-import io.dure.doctor.Observations.Reach;
+import io.dure.doctor.Observations.Reachability;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,51 +20,58 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Checks the observations of a cluster. Stateless: the same observations give the same findings.
+ * Derives findings from the observations of a cluster. The same observations always produce the
+ * same findings.
  */
 public final class Checkup {
   /**
-   * How long a replica may be out of sync before it is reported, as elections and restarts cause
-   * short lags.
+   * The time for which a replica may be out of sync before it is reported. Elections and restarts
+   * cause brief lag.
    */
-  private static final long PATIENCE_MS = 10_000;
+  private static final long OUT_OF_SYNC_GRACE_MS = 10_000;
 
   private static final long DAY_MS = 86_400_000;
 
-  /** A certificate that ends within this time is a finding. */
-  private static final long CERTIFICATE_MS = 14 * DAY_MS;
+  /** A certificate that expires within this time is reported. */
+  private static final long CERTIFICATE_WARNING_MS = 14 * DAY_MS;
 
   private static final long CERTIFICATE_URGENT_MS = 2 * DAY_MS;
-  private static final long CLOCK_MS = 2_000;
+  private static final long MAX_CLOCK_SKEW_MS = 2_000;
   private static final double DISK_LOW = 0.10;
   private static final double DISK_FULL = 0.05;
   private static final double SLOW_FLUSH_MS = 200;
   private static final double SLOWER_THAN_OTHERS = 5;
   private static final long VOTER_BEHIND_RECORDS = 1_000;
-  private static final int NAMED = 5;
+  private static final int MAX_NAMES = 5;
 
-  /** Clients that waited for less within ten minutes hardly notice. */
-  private static final long WAITED_MS = 1_000;
+  /** The minimum throttle time within ten minutes that is reported. Clients barely notice less. */
+  private static final long MIN_THROTTLE_MS = 1_000;
 
-  /** So long a wait is reported also when it is over. */
-  private static final long WAITED_LONG_MS = 30_000;
+  /** A throttle time of at least this duration is reported even after the throttling has ended. */
+  private static final long LONG_THROTTLE_MS = 30_000;
 
-  /** Between two waits a client goes on for a moment. */
-  private static final long STILL_WAITS_MS = 10_000;
+  /**
+   * The time after its last delay for which a client still counts as throttled, because it runs
+   * briefly between delays.
+   */
+  private static final long STILL_THROTTLED_MS = 10_000;
 
-  private final Observations seen;
+  private final Observations observations;
   private final Set<Integer> live;
   private final List<Finding> findings = new ArrayList<>();
 
-  private Checkup(Observations seen) {
-    this.seen = seen;
+  private Checkup(Observations observations) {
+    this.observations = observations;
     this.live =
-        seen.brokers().stream().filter(Broker::live).map(Broker::id).collect(Collectors.toSet());
+        observations.brokers().stream()
+            .filter(Broker::live)
+            .map(Broker::id)
+            .collect(Collectors.toSet());
   }
 
-  /** Returns the findings, the most urgent first. */
-  public static List<Finding> of(Observations seen) {
-    var checkup = new Checkup(seen);
+  /** Returns the findings, most urgent first. */
+  public static List<Finding> of(Observations observations) {
+    var checkup = new Checkup(observations);
     checkup.quorum();
     checkup.brokers();
     checkup.links();
@@ -72,11 +79,11 @@ public final class Checkup {
     checkup.partitions();
     checkup.followers();
     checkup.disks();
-    checkup.spread();
+    checkup.distribution();
     checkup.quotas();
     checkup.unflushed();
-    checkup.strangers();
-    checkup.findings.addAll(MemoryCheck.of(seen.memory()));
+    checkup.openAccess();
+    checkup.findings.addAll(MemoryCheck.of(observations.memory()));
     return sorted(checkup.findings);
   }
 
@@ -91,21 +98,22 @@ public final class Checkup {
   }
 
   private boolean isLive(int voter, Observations.Quorum quorum) {
-    boolean listed = seen.brokers().stream().anyMatch(broker -> broker.id() == voter);
+    boolean listed = observations.brokers().stream().anyMatch(broker -> broker.id() == voter);
     return listed ? live.contains(voter) : quorum.responsive().contains(voter);
   }
 
   private void quorum() {
-    seen.quorum()
+    observations
+        .quorum()
         .ifPresent(quorum -> {
-          List<Integer> away =
+          List<Integer> offlineVoters =
               quorum.voters().stream().filter(voter -> !isLive(voter, quorum)).toList();
           List<Integer> voters =
               quorum.voters().isEmpty()
-                  ? seen.brokers().stream().map(Broker::id).toList()
+                  ? observations.brokers().stream().map(Broker::id).toList()
                   : quorum.voters();
           int majority = voters.size() / 2 + 1;
-          int there = quorum.voters().size() - away.size();
+          int liveCount = quorum.voters().size() - offlineVoters.size();
           if (quorum.leader().isEmpty()) {
             add(
                 Code.NO_CONTROLLER,
@@ -114,8 +122,8 @@ public final class Checkup {
                 numbers(voters),
                 "majority",
                 String.valueOf(majority));
-          } else if (!away.isEmpty() && there <= majority) {
-            add(Code.MAJORITY_AT_RISK, Severity.MEDIUM, "brokers", numbers(away));
+          } else if (!offlineVoters.isEmpty() && liveCount <= majority) {
+            add(Code.MAJORITY_AT_RISK, Severity.MEDIUM, "brokers", numbers(offlineVoters));
           }
           if (quorum.voters().size() == 1 && live.size() >= 3) {
             add(Code.ONE_VOTER, Severity.LOW, "voters", numbers(quorum.voters()));
@@ -136,14 +144,14 @@ public final class Checkup {
   }
 
   private void brokers() {
-    for (Broker broker : seen.brokers()) {
+    for (Broker broker : observations.brokers()) {
       String id = String.valueOf(broker.id());
       if (!broker.live()) {
         add(Code.BROKER_AWAY, Severity.MEDIUM, "broker", id, "address", broker.address());
       }
       broker
           .clockAheadMs()
-          .filter(ahead -> Math.abs(ahead) > CLOCK_MS)
+          .filter(ahead -> Math.abs(ahead) > MAX_CLOCK_SKEW_MS)
           .ifPresent(ahead ->
               add(
                   Code.CLOCK_SKEW,
@@ -154,7 +162,7 @@ public final class Checkup {
                   "%.1f".formatted(ahead / 1e3)));
       broker
           .certificateLeftMs()
-          .filter(leftMs -> leftMs < CERTIFICATE_MS)
+          .filter(leftMs -> leftMs < CERTIFICATE_WARNING_MS)
           .ifPresent(leftMs ->
               add(
                   Code.CERTIFICATE_EXPIRES,
@@ -168,7 +176,8 @@ public final class Checkup {
 
   private void links() {
     Map<Integer, Map<Integer, Long>> unheard = new HashMap<>();
-    seen.brokers()
+    observations
+        .brokers()
         .forEach(broker -> broker.unheard().ifPresent(silent -> unheard.put(broker.id(), silent)));
     for (BrokenLink link : BrokenLink.among(live, unheard)) {
       String seconds = String.valueOf(Math.round(link.silentMs() / 1e3));
@@ -185,7 +194,7 @@ public final class Checkup {
 
   private void addresses() {
     Map<String, List<Integer>> byAddress = new TreeMap<>();
-    for (Broker broker : seen.brokers()) {
+    for (Broker broker : observations.brokers()) {
       byAddress.computeIfAbsent(broker.address(), _ -> new ArrayList<>()).add(broker.id());
       if (broker.live()) {
         address(broker);
@@ -201,12 +210,12 @@ public final class Checkup {
   private void address(Broker broker) {
     String id = String.valueOf(broker.id());
     switch (broker.reach()) {
-      case Reach.NotTried _, Reach.Answers _ -> {}
-      case Reach.Unresolved _ ->
+      case Reachability.NotTried _, Reachability.Reachable _ -> {}
+      case Reachability.Unresolved _ ->
           add(Code.ADDRESS_UNRESOLVED, Severity.HIGH, "broker", id, "address", broker.address());
-      case Reach.Silent silent ->
+      case Reachability.Unreachable silent ->
           add(
-              seen.fromOutside() && isLoopback(broker.address())
+              observations.fromOutside() && isLoopback(broker.address())
                   ? Code.ADDRESS_LOOPBACK
                   : Code.ADDRESS_SILENT,
               Severity.HIGH,
@@ -215,8 +224,8 @@ public final class Checkup {
               "address",
               broker.address(),
               "why",
-              silent.why());
-      case Reach.Somebody other ->
+              silent.reason());
+      case Reachability.WrongServer other ->
           add(
               Code.ADDRESS_OF_ANOTHER,
               Severity.HIGH,
@@ -225,7 +234,7 @@ public final class Checkup {
               "address",
               broker.address(),
               "who",
-              other.who());
+              other.description());
     }
   }
 
@@ -237,42 +246,43 @@ public final class Checkup {
 
   private void partitions() {
     List<Partition> offline = new ArrayList<>();
-    List<Partition> refusing = new ArrayList<>();
+    List<Partition> rejecting = new ArrayList<>();
     List<Partition> behind = new ArrayList<>();
-    for (Partition partition : seen.partitions()) {
-      long there = partition.replicas().stream().filter(live::contains).count();
-      boolean patient = partition.troubledForMs().filter(forMs -> forMs < PATIENCE_MS).isPresent();
+    for (Partition partition : observations.partitions()) {
+      long liveCount = partition.replicas().stream().filter(live::contains).count();
+      boolean withinGrace =
+          partition.unhealthyForMs().filter(forMs -> forMs < OUT_OF_SYNC_GRACE_MS).isPresent();
       if (partition.leader().isEmpty()) {
         offline.add(partition);
-      } else if (there < partition.quorum()) {
-        refusing.add(partition);
-      } else if (!patient
+      } else if (liveCount < partition.quorum()) {
+        rejecting.add(partition);
+      } else if (!withinGrace
           && !partition.moving()
           && !partition.inSync().containsAll(partition.replicas())) {
         behind.add(partition);
       }
     }
     if (!offline.isEmpty()) {
-      add(Code.PARTITION_OFFLINE, Severity.HIGH, about(offline));
+      add(Code.PARTITION_OFFLINE, Severity.HIGH, partitionFacts(offline));
     }
-    if (!refusing.isEmpty()) {
-      add(Code.WRITES_REFUSED, Severity.HIGH, about(refusing));
+    if (!rejecting.isEmpty()) {
+      add(Code.WRITES_REFUSED, Severity.HIGH, partitionFacts(rejecting));
     }
     if (!behind.isEmpty()) {
-      add(Code.UNDER_REPLICATED, Severity.MEDIUM, about(behind));
+      add(Code.UNDER_REPLICATED, Severity.MEDIUM, partitionFacts(behind));
     }
   }
 
   /**
-   * Returns the facts of a finding about partitions: their number, some of their names (user topics
-   * first), and the brokers whose replicas are not in sync.
+   * Returns the facts of a finding about partitions: their count, some of their names (user topics
+   * first), and the brokers with out-of-sync replicas.
    */
-  private static String[] about(List<Partition> partitions) {
+  private static String[] partitionFacts(List<Partition> partitions) {
     String named =
         partitions.stream()
             .map(Partition::name)
             .sorted(Comparator.comparing(name -> name.startsWith("__")))
-            .limit(NAMED)
+            .limit(MAX_NAMES)
             .collect(Collectors.joining(", "));
     Set<Integer> missing = new TreeSet<>();
     for (Partition partition : partitions) {
@@ -282,28 +292,29 @@ public final class Checkup {
     }
     return new String[] {
       "count", String.valueOf(partitions.size()),
-      "partitions", named + (partitions.size() > NAMED ? ", …" : ""),
+      "partitions", named + (partitions.size() > MAX_NAMES ? ", …" : ""),
       "brokers", numbers(List.copyOf(missing))
     };
   }
 
   /**
-   * Finds live brokers on which at least half of the follower replicas are out of sync: their disk
-   * or network is slow.
+   * Finds live brokers on which at least half of the follower replicas are out of sync, which
+   * indicates a slow disk or network.
    */
   private void followers() {
-    Map<Integer, int[]> copies = new TreeMap<>();
-    for (Partition partition : seen.partitions()) {
-      boolean patient = partition.troubledForMs().orElse(PATIENCE_MS) < PATIENCE_MS;
+    Map<Integer, int[]> replicaCounts = new TreeMap<>();
+    for (Partition partition : observations.partitions()) {
+      boolean withinGrace =
+          partition.unhealthyForMs().orElse(OUT_OF_SYNC_GRACE_MS) < OUT_OF_SYNC_GRACE_MS;
       for (int replica : partition.replicas()) {
         if (partition.leader().isPresent() && partition.leader().get() != replica) {
-          int[] counts = copies.computeIfAbsent(replica, _ -> new int[2]);
+          int[] counts = replicaCounts.computeIfAbsent(replica, _ -> new int[2]);
           counts[0]++;
-          counts[1] += partition.inSync().contains(replica) || patient ? 0 : 1;
+          counts[1] += partition.inSync().contains(replica) || withinGrace ? 0 : 1;
         }
       }
     }
-    copies.forEach((broker, counts) -> {
+    replicaCounts.forEach((broker, counts) -> {
       if (live.contains(broker) && counts[1] > 0 && counts[1] * 2 >= counts[0]) {
         add(
             Code.SLOW_FOLLOWER,
@@ -329,15 +340,18 @@ public final class Checkup {
           "count",
           String.valueOf(failed.size()),
           "folders",
-          failed.stream().limit(NAMED).collect(Collectors.joining(", "))
-              + (failed.size() > NAMED ? ", …" : ""));
+          failed.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
+              + (failed.size() > MAX_NAMES ? ", …" : ""));
     }
   }
 
   private void disks() {
     List<Double> flushes =
-        seen.brokers().stream().flatMap(broker -> broker.flushP99Ms().stream()).sorted().toList();
-    for (Broker broker : seen.brokers()) {
+        observations.brokers().stream()
+            .flatMap(broker -> broker.flushP99Ms().stream())
+            .sorted()
+            .toList();
+    for (Broker broker : observations.brokers()) {
       failedReplicas(broker);
       broker.disk().filter(disk -> disk.totalBytes() > 0).ifPresent(disk -> disk(broker, disk));
       broker
@@ -370,7 +384,7 @@ public final class Checkup {
           "mib",
           String.valueOf(disk.usableBytes() >> 20),
           "folder",
-          disk.folder());
+          disk.directory());
     } else if (free < DISK_LOW) {
       add(
           Code.DISK_FULL,
@@ -380,13 +394,14 @@ public final class Checkup {
           "percent",
           String.valueOf(Math.round(100 * (1 - free))),
           "folder",
-          disk.folder());
+          disk.directory());
     }
   }
 
   private void quotas() {
     Map<String, Map<Integer, QuotaWait>> byClient = new TreeMap<>();
-    seen.waits()
+    observations
+        .waits()
         .forEach((broker, waits) -> {
           for (QuotaWait each : waits) {
             byClient
@@ -397,8 +412,8 @@ public final class Checkup {
     for (Map<Integer, QuotaWait> waits : byClient.values()) {
       long waitedMs = waits.values().stream().mapToLong(QuotaWait::waitedMs).sum();
       boolean waitsNow =
-          waits.values().stream().anyMatch(each -> each.overForMs() < STILL_WAITS_MS);
-      if (waitedMs >= (waitsNow ? WAITED_MS : WAITED_LONG_MS)) {
+          waits.values().stream().anyMatch(each -> each.overForMs() < STILL_THROTTLED_MS);
+      if (waitedMs >= (waitsNow ? MIN_THROTTLE_MS : LONG_THROTTLE_MS)) {
         QuotaWait one = waits.values().iterator().next();
         add(
             Code.CLIENT_THROTTLED,
@@ -417,12 +432,12 @@ public final class Checkup {
     }
   }
 
-  private void spread() {
-    Map<Integer, Integer> copies = new HashMap<>();
+  private void distribution() {
+    Map<Integer, Integer> replicaCounts = new HashMap<>();
     Set<String> single = new TreeSet<>();
-    int strayed = 0;
-    for (Partition partition : seen.partitions()) {
-      partition.replicas().forEach(replica -> copies.merge(replica, 1, Integer::sum));
+    int nonPreferredLeaders = 0;
+    for (Partition partition : observations.partitions()) {
+      partition.replicas().forEach(replica -> replicaCounts.merge(replica, 1, Integer::sum));
       if (partition.replicas().size() == 1) {
         single.add(partition.topic());
       }
@@ -432,36 +447,37 @@ public final class Checkup {
           && live.contains(first)
           && partition.inSync().contains(first)
           && !partition.moving()) {
-        strayed++;
+        nonPreferredLeaders++;
       }
     }
-    if (strayed > 0 && strayed * 10 >= seen.partitions().size()) {
-      add(Code.LEADERS_UNEVEN, Severity.LOW, "count", String.valueOf(strayed));
+    if (nonPreferredLeaders > 0 && nonPreferredLeaders * 10 >= observations.partitions().size()) {
+      add(Code.LEADERS_UNEVEN, Severity.LOW, "count", String.valueOf(nonPreferredLeaders));
     }
     for (int broker : new TreeSet<>(live)) {
-      if (seen.partitions().size() >= 2 * live.size() && !copies.containsKey(broker)) {
+      if (observations.partitions().size() >= 2 * live.size()
+          && !replicaCounts.containsKey(broker)) {
         add(Code.BROKER_EMPTY, Severity.LOW, "broker", String.valueOf(broker));
       }
     }
     if (live.size() >= 2 && !single.isEmpty()) {
-      add(Code.SINGLE_COPY, Severity.LOW, aboutTopics(single));
+      add(Code.SINGLE_COPY, Severity.LOW, topicFacts(single));
     }
   }
 
   private void unflushed() {
     Set<String> topics =
-        seen.partitions().stream()
+        observations.partitions().stream()
             .filter(Partition::unflushed)
             .map(Partition::topic)
             .collect(Collectors.toCollection(TreeSet::new));
     if (!topics.isEmpty()) {
-      add(Code.ACKNOWLEDGED_UNFLUSHED, Severity.LOW, aboutTopics(topics));
+      add(Code.ACKNOWLEDGED_UNFLUSHED, Severity.LOW, topicFacts(topics));
     }
   }
 
-  private void strangers() {
+  private void openAccess() {
     List<Integer> open =
-        seen.brokers().stream()
+        observations.brokers().stream()
             .filter(each -> each.live() && each.openToAll())
             .map(Broker::id)
             .toList();
@@ -470,13 +486,13 @@ public final class Checkup {
     }
   }
 
-  private static String[] aboutTopics(Set<String> topics) {
+  private static String[] topicFacts(Set<String> topics) {
     return new String[] {
       "count",
       String.valueOf(topics.size()),
       "topics",
-      topics.stream().limit(NAMED).collect(Collectors.joining(", "))
-          + (topics.size() > NAMED ? ", …" : "")
+      topics.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
+          + (topics.size() > MAX_NAMES ? ", …" : "")
     };
   }
 

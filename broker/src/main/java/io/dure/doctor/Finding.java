@@ -4,22 +4,23 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A problem of the cluster.
+ * A problem found in the cluster.
  *
- * @param facts the values for the placeholders in its text: brokers, partitions, figures
+ * @param facts the values for the placeholders in its text, such as brokers, partitions, and
+ *     measurements
  */
 public record Finding(Code code, Severity severity, Map<String, String> facts) {
-  /** The most urgent first. */
+  /** The severity of a finding, most urgent first. */
   public enum Severity {
-    /** Something does not work. */
+    /** Part of the cluster is not working. */
     HIGH,
-    /** Something is slow, or one more failure would stop it. */
+    /** The cluster is degraded, or one more failure would cause an outage. */
     MEDIUM,
-    /** Something could be better. */
+    /** A recommendation. */
     LOW
   }
 
-  /** The kind of problem. {@link FindingTexts} has the texts. */
+  /** The kind of problem. The messages are in {@link FindingTexts}. */
   public enum Code {
     BOOTSTRAP_UNRESOLVED,
     BOOTSTRAP_REFUSED,
@@ -66,7 +67,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     facts = Map.copyOf(facts);
   }
 
-  /** Creates a finding. {@code facts} are name, value, name, value, … */
+  /** Creates a finding. {@code facts} contains alternating names and values. */
   public static Finding of(Code code, Severity severity, String... facts) {
     var map = new HashMap<String, String>();
     for (int i = 0; i + 1 < facts.length; i += 2) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds the shares of the brokers' heaps that are nearly full or have rejected state. */
+/** Finds the heap shares of each broker that are nearly full or have rejected requests. */
 final class MemoryCheck {
   private static final int NEARLY_FULL_PERCENT = 90;
 
@@ -26,7 +26,8 @@ final class MemoryCheck {
         .forEach((broker, shares) -> {
           for (MemoryUse use : shares) {
             long percent = 100 * use.usedBytes() / Math.max(1, use.limitBytes());
-            // These shares keep reserves, and coordinators reject when their own part is full.
+            // These shares can reject requests below the threshold, because they keep reserves and
+            // each coordinator has its own limit.
             boolean rejected = rejectsWhenFull(use.share()) && use.rejections() > 0;
             if (percent >= NEARLY_FULL_PERCENT || rejected) {
               findings.add(finding(broker, use, percent));
@@ -55,7 +56,10 @@ final class MemoryCheck {
         String.valueOf(use.evictions()));
   }
 
-  /** The other shares make room without an operator, by delays or evictions. */
+  /**
+   * Returns whether a full share rejects requests. The other shares free memory automatically by
+   * delaying clients or evicting entries.
+   */
   private static boolean rejectsWhenFull(MemoryShare share) {
     return switch (share) {
       case GROUPS, TRANSACTIONS, METADATA -> true;

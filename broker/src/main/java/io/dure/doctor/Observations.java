@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The state of a cluster as observed at one moment. What the observer cannot see is empty, and is
- * not checked.
+ * The state of a cluster as observed at one point in time. Values that could not be observed are
+ * empty and are not checked.
  *
  * @param quorum empty if no broker reported it
- * @param waits what brokers tell of clients that had to wait because of quotas, by broker
- * @param memory the shares of the heap, by broker
+ * @param waits the clients that were throttled by quotas, by broker
+ * @param memory the heap shares, by broker
  * @param fromOutside whether the observer connects over a network instead of running on a broker's
  *     machine
  */
@@ -34,22 +34,22 @@ public record Observations(
   /**
    * A broker of the cluster.
    *
-   * @param address the address that clients are given
+   * @param address the advertised address
    * @param live whether the controller considers it live
    * @param clockAheadMs how far its clock is ahead of the observer's; negative if behind
-   * @param flushP99Ms recent 99th percentile of its flush times
-   * @param failedReplicas folders of replicas that are out of use because the disk failed
-   * @param unheard other live brokers from which it receives no messages, and for how many
+   * @param flushP99Ms the recent p99 of its flush times
+   * @param failedReplicas the directories of replicas that are offline because of a disk failure
+   * @param unheard the other live brokers from which it receives no messages, with the duration in
    *     milliseconds; empty if it does not report this
-   * @param certificateLeftMs how long its certificate is still valid; negative after its end, empty
+   * @param certificateLeftMs the time until its certificate expires; negative if expired, empty
    *     without TLS
-   * @param openToAll whether everybody who reaches it from another machine may do everything
+   * @param openToAll whether any remote client has unrestricted access
    */
   public record Broker(
       int id,
       String address,
       boolean live,
-      Reach reach,
+      Reachability reach,
       Optional<Disk> disk,
       Optional<Long> clockAheadMs,
       Optional<Double> flushP99Ms,
@@ -62,12 +62,12 @@ public record Observations(
       unheard = unheard.map(Map::copyOf);
     }
 
-    /** A broker of which no certificate is known. */
+    /** Creates a broker without certificate information. */
     public Broker(
         int id,
         String address,
         boolean live,
-        Reach reach,
+        Reachability reach,
         Optional<Disk> disk,
         Optional<Long> clockAheadMs,
         Optional<Double> flushP99Ms,
@@ -87,12 +87,12 @@ public record Observations(
           false);
     }
 
-    /** A broker without failed replicas and without a report about its links. */
+    /** Creates a broker without failed replicas or link information. */
     public Broker(
         int id,
         String address,
         boolean live,
-        Reach reach,
+        Reachability reach,
         Optional<Disk> disk,
         Optional<Long> clockAheadMs,
         Optional<Double> flushP99Ms) {
@@ -101,29 +101,29 @@ public record Observations(
   }
 
   /**
-   * The volume that holds a data folder.
+   * The volume that contains a data directory.
    *
-   * @param low whether the broker refuses producers' records for lack of space
+   * @param low whether the broker rejects produce requests for lack of space
    */
-  public record Disk(String folder, long totalBytes, long usableBytes, boolean low) {}
+  public record Disk(String directory, long totalBytes, long usableBytes, boolean low) {}
 
-  /** The result of connecting to a broker's address as a client does. */
-  public sealed interface Reach {
-    record NotTried() implements Reach {}
+  /** The result of connecting to a broker's advertised address as a client. */
+  public sealed interface Reachability {
+    record NotTried() implements Reachability {}
 
-    record Answers() implements Reach {}
+    record Reachable() implements Reachability {}
 
-    record Unresolved() implements Reach {}
+    record Unresolved() implements Reachability {}
 
-    record Silent(String why) implements Reach {}
+    record Unreachable(String reason) implements Reachability {}
 
-    /** Another broker or program answers at the address. */
-    record Somebody(String who) implements Reach {}
+    /** A different broker or program responds at the address. */
+    record WrongServer(String description) implements Reachability {}
   }
 
   /**
-   * @param quorum how many replicas must have a record before it is committed
-   * @param troubledForMs for how long it has had no leader or a replica out of sync
+   * @param quorum the number of replicas that must have a record before it is committed
+   * @param unhealthyForMs how long the partition has been leaderless or under-replicated
    * @param unflushed whether records are acknowledged before they are flushed
    */
   public record Partition(
@@ -134,7 +134,7 @@ public record Observations(
       List<Integer> inSync,
       int quorum,
       boolean moving,
-      Optional<Long> troubledForMs,
+      Optional<Long> unhealthyForMs,
       boolean unflushed) {
     public Partition {
       replicas = List.copyOf(replicas);
@@ -149,9 +149,9 @@ public record Observations(
   /**
    * The metadata quorum.
    *
-   * @param behind how many records a voter lacks, if that is known
-   * @param responsive voters that have caught up lately. This shows the state of controller-only
-   *     nodes, which are not listed to clients.
+   * @param behind the lag of each voter in records, if known
+   * @param responsive the voters that have caught up recently. This reveals the state of
+   *     controller-only nodes, which are not listed to clients.
    */
   public record Quorum(
       Optional<Integer> leader,

@@ -1,7 +1,7 @@
 /**
- * Finds problems of a cluster, and says what to do about them. The checks are pure functions of
- * what was observed at one moment. The console observes from inside a node, {@code ./dure doctor}
- * as a client. Start reading at {@link io.dure.doctor.Checkup}.
+ * Diagnoses cluster problems and suggests remedies. The checks are pure functions of the
+ * observations at one point in time. The console observes from inside a broker, and {@code ./dure
+ * doctor} observes as a client. Start reading at {@link io.dure.doctor.Checkup}.
  */
 @NullMarked
 package io.dure.doctor;

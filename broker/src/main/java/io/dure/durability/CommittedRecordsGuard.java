@@ -6,8 +6,8 @@ import io.dure.replication.ReplicaMessage;
 import java.util.Optional;
 
 /**
- * Detects a leader that lacks records which this replica knows to be committed. That happens only
- * after an unclean election, or after faults that no check has detected. This replica may then hold
+ * Detects a leader that lacks records that this replica knows to be committed. This happens only
+ * after an unclean election, or after faults that no check has detected. This replica may then have
  * the last copy of those records, so it must not truncate them silently. Stateless.
  */
 public final class CommittedRecordsGuard {
@@ -17,8 +17,8 @@ public final class CommittedRecordsGuard {
    * Describes the committed records that the sender of {@code message} lacks; empty if it lacks
    * none, or if the message does not make the replica compare its log.
    *
-   * @param storedEnd the end (exclusive) that was stored as durable and committed; 1 only says that
-   *     the log has had records
+   * @param storedEnd the offset (exclusive) that was stored as durable and committed; 1 only
+   *     indicates that the log has had records
    */
   public static Optional<String> violation(
       ReplicaMessage message, Replica replica, long storedEnd) {

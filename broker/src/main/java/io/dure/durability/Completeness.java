@@ -5,8 +5,9 @@ import io.dure.replication.ReplicaState;
 import java.util.Optional;
 
 /**
- * The decision table for the question "is this replica complete?". Each constant is a row, and the
- * first row that matches the {@link Evidence} decides. docs/design/durability.md prints the table.
+ * The decision table that determines whether a replica is complete. Each constant is a row, and the
+ * first row that matches the {@link Evidence} applies. The table is shown in
+ * docs/design/durability.md.
  */
 public enum Completeness {
   LOG_DAMAGED(Verdict.INCOMPLETE),
@@ -24,17 +25,20 @@ public enum Completeness {
     this.verdict = verdict;
   }
 
-  /** The row that decides. */
+  /** Returns the first matching row. */
   public static Completeness of(Evidence evidence) {
     for (Completeness row : values()) {
       if (row.matches(evidence)) {
         return row;
       }
     }
-    throw new AssertionError("the last row matches all evidence");
+    throw new AssertionError("the last row must match all evidence");
   }
 
-  /** Why the replica may hold less than it has acknowledged; empty if no evidence says so. */
+  /**
+   * Returns why the replica may lack records that it has acknowledged; empty if there is no
+   * evidence of a loss.
+   */
   public static Optional<String> loss(Evidence evidence) {
     Completeness row = of(evidence);
     return row.verdict.excludes() ? Optional.of(row.reason(evidence)) : Optional.empty();
@@ -57,15 +61,16 @@ public enum Completeness {
     return verdict;
   }
 
-  /** The reason for the verdict, as text for operators. */
+  /** Returns the reason for the verdict, as text for operators. */
   private String reason(Evidence evidence) {
     return switch (this) {
       case LOG_DAMAGED -> evidence.damage().orElseThrow();
       case LOG_TOO_SHORT ->
-          "it ends at offset %d, but had reached %d"
+          "the log ends at offset %d, but had previously reached offset %d"
               .formatted(evidence.logEnd(), evidence.storedEnd());
       case STORED_AS_INCOMPLETE, STORED_AS_TAIL_LOST ->
-          "the data directory lost data earlier, or is not the one that this broker used last";
+          "the data directory lost data earlier, or is not the directory that this broker"
+              + " last used";
       case JOURNAL_DAMAGED -> "its newest records were in the journal, which is damaged";
       case ACKNOWLEDGED_FROM_MEMORY ->
           "the broker did not stop cleanly, and may have acknowledged records that were not flushed";

@@ -12,20 +12,21 @@ import java.util.Optional;
  * Decides for one log when its records may be acknowledged, as a protocol core: events in, effects
  * out. Owned by the event loop that owns the log. {@link Mode} shows the states.
  *
- * <p>The rules, with their reasons:
+ * <p>The rules and their reasons:
  *
  * <ul>
- *   <li>A record is acknowledged before the log is flushed only while a durable mark says so. The
- *       mark is removed only when all such records are flushed.
+ *   <li>A record is acknowledged before the log is flushed only while a durable mark indicates
+ *       this. The mark is removed only when all such records are flushed.
  *   <li>Nothing is acknowledged early until the replica has joined its epoch and every truncation
- *       is flushed. So a lost page cache takes only the newest records of the joined epoch.
+ *       is flushed. Losing the page cache therefore loses only the newest records of the joined
+ *       epoch.
  *   <li>The journal continues the flushed part of the log without a gap, because a replay cannot
- *       cross one.
- *   <li>Before a truncation, the log is flushed and a journal mark is removed durably. Otherwise a
- *       replay could bring truncated records back. Until the first flush this includes a mark that
+ *       cross a gap.
+ *   <li>Before a truncation, the log is flushed and any journal mark is durably removed. Otherwise
+ *       a replay could restore truncated records. Until the first flush this includes a mark that
  *       an earlier process has removed, because that removal may not be durable.
- *   <li>No record is acknowledged until it is stored, outside the directory, that the log has
- *       records ({@link StoredEnd}).
+ *   <li>No record is acknowledged until the fact that the log has records is stored outside its
+ *       directory ({@link StoredEnd}).
  * </ul>
  *
  * <p>Every "end" is exclusive.
@@ -49,18 +50,21 @@ public final class Durability {
 
   private long flushedEnd;
 
-  /** Everything before it is flushed or in the journal. */
+  /** All records before this offset are flushed or in the journal. */
   private long durableEnd;
 
-  /** No record from here on was acknowledged early, or passed to the journal for that. */
+  /**
+   * No record at or after this offset was acknowledged early, or passed to the journal for that
+   * purpose.
+   */
   private long earlyEnd;
 
   private boolean awaitsTurnEnd;
   private List<DurabilityEffect> effects = List.of();
 
   /**
-   * @param evidence what was found when the log was opened
-   * @param flushedEnd the end of what is known to be flushed
+   * @param evidence the findings from opening the log
+   * @param flushedEnd the offset up to which the log is known to be flushed
    */
   public Durability(Policy policy, JournalLimits limits, Evidence evidence, long flushedEnd) {
     this.policy = policy;
@@ -78,7 +82,7 @@ public final class Durability {
         };
   }
 
-  /** Advances by one event. */
+  /** Processes one event. */
   public List<DurabilityEffect> step(DurabilityEvent event) {
     switch (event) {
       case DurabilityEvent.Appended e -> onAppended(e.records());
@@ -102,7 +106,11 @@ public final class Durability {
       case DurabilityEvent.MarkFailed _ -> mode = new Mode.MarkFailed();
       case DurabilityEvent.EndStored e -> onEndStored(e.sequence());
     }
-    Check.that(durableEnd <= logEnd, "durable to %d past the log end %d", durableEnd, logEnd);
+    Check.that(
+        durableEnd <= logEnd,
+        "durable offset %d exceeds the log end offset %d",
+        durableEnd,
+        logEnd);
     List<DurabilityEffect> taken = effects;
     effects = List.of();
     return taken;
@@ -112,7 +120,7 @@ public final class Durability {
     return mode;
   }
 
-  /** Whether everything is flushed. */
+  /** Returns whether everything is flushed. */
   public boolean isIdle() {
     return schedule.isIdle();
   }
@@ -121,12 +129,12 @@ public final class Durability {
     return schedule.isInProgress();
   }
 
-  /** The end that is stored outside the log's directory; see {@link StoredEnd}. */
+  /** Returns the end offset that is stored outside the log's directory; see {@link StoredEnd}. */
   public long storedEnd() {
     return stored.end();
   }
 
-  /** Whether the next start would accept that the log was truncated to nothing. */
+  /** Returns whether the next startup would accept a log that was truncated to empty. */
   public boolean mayBeEmptied() {
     return stored.allowsEmptyLog();
   }
@@ -145,7 +153,10 @@ public final class Durability {
     awaitTurnEnd();
   }
 
-  /** Decides once for all appends of a turn, so that they share a flush or a journal entry. */
+  /**
+   * Decides once for all appends of an event loop iteration, so that they share a flush or a
+   * journal entry.
+   */
   private void onTurnEnded(Conditions conditions) {
     awaitsTurnEnd = false;
     if (mode instanceof Mode.Flush && isWorthMarking(conditions)) {
@@ -212,7 +223,9 @@ public final class Durability {
       if (mode instanceof Mode.Flush
           || mode instanceof Mode.Marking
           || mode instanceof Mode.Memory) {
-        emit(new DurabilityEffect.LeaveJournal()); // the entry was in flight when the log left
+        emit(
+            new DurabilityEffect
+                .LeaveJournal()); // the entry was in flight when the log left the journal
       }
       return;
     }
@@ -224,7 +237,8 @@ public final class Durability {
     }
     boolean holdsOlderFile = appends.onWritten(entry.file().getAsInt());
     if (entry.end() <= flushedEnd) {
-      releaseJournal(entry.file().getAsInt()); // a flush was faster, and no other may follow
+      releaseJournal(
+          entry.file().getAsInt()); // a flush completed first, and there may be no further flush
     } else if (holdsOlderFile) {
       emit(new DurabilityEffect.AdvanceQueue());
     }

@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * An action that {@link Durability} asks its host to run. The host runs the effects of a step in
- * order. A {@link Report} may lead to further events, so it is always the last effect of its step.
+ * An action for the host of a {@link Durability}. The host runs the effects of a step in order. A
+ * {@link Report} may lead to further events, so it is always the last effect of its step.
  */
 public sealed interface DurabilityEffect {
-  /** Report {@code TurnEnded} when the event loop has handled all that is ready now. */
+  /** Report {@code TurnEnded} when the event loop has handled all work that is currently ready. */
   record AwaitTurnEnd() implements DurabilityEffect {}
 
   /** Flush the log in the background, then report {@code Flushed}. */
@@ -17,10 +17,13 @@ public sealed interface DurabilityEffect {
   /** Flush the log's records and directory before the next effect. */
   record FlushNow() implements DurabilityEffect {}
 
-  /** Queue the log behind the other journaled logs, and report {@code FlushDue} at its turn. */
+  /**
+   * Queue the log behind the other journaled logs, and report {@code FlushDue} when it reaches the
+   * head of the queue.
+   */
   record QueueFlush() implements DurabilityEffect {}
 
-  /** The journal has moved on to another file: flush queued logs that hold on to older ones. */
+  /** The journal has rolled to a new file: flush the queued logs that still need older files. */
   record AdvanceQueue() implements DurabilityEffect {}
 
   /** Write the mark for {@code policy} in the background, then report {@code MarkWritten}. */
@@ -54,6 +57,6 @@ public sealed interface DurabilityEffect {
   /** Records before {@code end} are flushed and may be acknowledged. */
   record AcknowledgeFlushed(long generation, long end) implements Report {}
 
-  /** The truncation that {@code EmptyingRequested} announced may take place now. */
+  /** The truncation that {@code EmptyingRequested} announced may now proceed. */
   record AllowEmptying() implements Report {}
 }

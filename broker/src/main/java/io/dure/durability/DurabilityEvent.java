@@ -40,10 +40,10 @@ public sealed interface DurabilityEvent {
   /** The replica joins an epoch. The host stores {@link Durability#storedEnd} with that epoch. */
   record Joining(long highWatermark) implements DurabilityEvent {}
 
-  /** A leader asks for a truncation of the whole log; see {@link Durability#mayBeEmptied}. */
+  /** A leader requests a truncation of the whole log; see {@link Durability#mayBeEmptied}. */
   record EmptyingRequested() implements DurabilityEvent {}
 
-  /** The stored end is wanted now instead of with the next period. */
+  /** The end offset should be stored now instead of in the next period. */
   record StoreEndRequested(long highWatermark) implements DurabilityEvent {}
 
   /** The replica was incomplete, and is durably complete again. */
@@ -62,7 +62,8 @@ public sealed interface DurabilityEvent {
   // ---- completed disk work ----
 
   /**
-   * Responds to {@link DurabilityEffect.Flush}. A failed flush is not reported: it ends the log.
+   * Responds to {@link DurabilityEffect.Flush}. A failed flush is not reported, because it takes
+   * the log offline.
    */
   record Flushed(long generation, long end, int newestFile) implements DurabilityEvent {}
 
@@ -74,7 +75,7 @@ public sealed interface DurabilityEvent {
   /**
    * Responds to {@link DurabilityEffect.WriteJournal}.
    *
-   * @param file the number of the file that holds the entry; empty if the journal rejected it
+   * @param file the number of the file that contains the entry; empty if the journal rejected it
    */
   record JournalWritten(long generation, long end, OptionalInt file) implements DurabilityEvent {}
 

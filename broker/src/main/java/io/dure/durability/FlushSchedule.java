@@ -1,15 +1,15 @@
 package io.dure.durability;
 
 /**
- * When a log is flushed next. At most one flush is in progress, and everything that is written
- * meanwhile becomes durable with the next one: this is the group commit. Owned by one {@link
+ * Schedules the flushes of a log. At most one flush is in progress, and everything that is written
+ * in the meantime becomes durable with the next flush (group commit). Owned by one {@link
  * Durability}.
  */
 final class FlushSchedule {
   /** Records whose flush is deferred are flushed once they reach this size. */
   private static final int MAX_DEFERRED_BYTES = 16 << 20;
 
-  /** What the log needs for the changes that no flush in progress includes. */
+  /** The kind of flush required for the changes that no flush in progress covers. */
   private enum Need {
     NONE,
     /** The records are acknowledged early, or that is decided at the end of the turn. */
@@ -21,7 +21,7 @@ final class FlushSchedule {
   private boolean inProgress;
   private long deferredBytes;
 
-  /** The time of the first tick with a deferred flush; in the future until there is one. */
+  /** The time of the first tick with a deferred flush; {@code Long.MAX_VALUE} until then. */
   private long deferredSinceMs = Long.MAX_VALUE;
 
   void onAppended(int bytes) {
@@ -37,7 +37,7 @@ final class FlushSchedule {
     need = Need.URGENT;
   }
 
-  /** Ends the deferral of a flush, if there is one. */
+  /** Makes a deferred flush, if any, urgent. */
   void expedite() {
     if (isDeferred()) {
       need = Need.URGENT;
@@ -48,7 +48,7 @@ final class FlushSchedule {
     return need == Need.DEFERRED;
   }
 
-  /** Records a tick, and returns for how long the flush has been deferred. */
+  /** Records a tick, and returns how long the flush has been deferred. */
   long onDeferredTick(long nowMs) {
     deferredSinceMs = Math.min(deferredSinceMs, nowMs);
     return nowMs - deferredSinceMs;

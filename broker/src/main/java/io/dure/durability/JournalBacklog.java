@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The appends of one log that are not flushed, and how far the journal covers them. What is
- * acknowledged through the journal begins where the log is flushed and has no gaps. Owned by one
- * {@link Durability}, from the first append until the log idles or is truncated.
+ * The unflushed appends of one log, and how far the journal covers them. The range that is
+ * acknowledged through the journal starts at the log's flushed offset and has no gaps. Owned by one
+ * {@link Durability}, from the first append until the log becomes idle or is truncated.
  */
 final class JournalBacklog {
-  /** A log stops using the journal while it holds on to a file that is this many files old. */
+  /**
+   * A log stops using the journal while it still needs a file that is this many files behind the
+   * newest.
+   */
   private static final int MAX_FILES_BEHIND = 2;
 
   private final JournalLimits limits;
@@ -47,8 +50,9 @@ final class JournalBacklog {
   }
 
   /**
-   * A producer of large batches has several in flight, which one flush of the log serves. A
-   * follower receives many batches in one append, so the size of the append does not show that.
+   * Returns whether the first batch is large. A producer of large batches has several in flight,
+   * which one flush of the log covers. A follower receives many batches in one append, so the size
+   * of the append is not a reliable indicator.
    */
   private boolean hasLargeBatch(BatchSpan records) {
     ByteBuffer bytes = records.bytes();
@@ -62,7 +66,7 @@ final class JournalBacklog {
     pendingBytes = 0;
   }
 
-  /** Whether the log has had enough appends to make a mark worth its cost. */
+  /** Returns whether the log has had enough appends to justify the cost of a mark. */
   boolean isBusy() {
     return appends >= limits.minAppends();
   }
@@ -90,7 +94,7 @@ final class JournalBacklog {
     return batches;
   }
 
-  /** Records an entry in {@code file}, and returns whether the log also holds an older file. */
+  /** Records an entry in {@code file}, and returns whether the log also needs an older file. */
   boolean onWritten(int file) {
     if (!holdsFile()) {
       oldestFile = file;

@@ -1,9 +1,9 @@
 package io.dure.durability;
 
 /**
- * How a log makes its appends durable at present. Only the {@link Early} modes acknowledge a record
- * before the log is flushed. They require a durable <em>mark</em> in the log's directory, from
- * which the next process learns that the log alone may lack acknowledged records.
+ * The way in which a log currently makes its appends durable. Only the {@link Early} modes
+ * acknowledge a record before the log is flushed. They require a durable <em>mark</em> in the log's
+ * directory, which indicates to the next process that the log alone may lack acknowledged records.
  *
  * <pre>
  *   Flush ─▶ Marking ─▶ Journal | Memory ─▶ Draining ─▶ Unmarking ─▶ Flush
@@ -23,7 +23,7 @@ public sealed interface Mode {
   sealed interface Early extends Mode {}
 
   /**
-   * A record is acknowledged when the journal holds it.
+   * A record is acknowledged when it is in the journal.
    *
    * @param mark the number in the mark; only journal entries with this number are replayed
    */
@@ -33,15 +33,18 @@ public sealed interface Mode {
   record Memory() implements Early {}
 
   /**
-   * The mark is that of an earlier process or policy. It stays until the records that it covers are
-   * flushed.
+   * The mark belongs to an earlier process or policy. It remains until the records that it covers
+   * are flushed.
    */
   record Draining() implements Mode {}
 
-  /** The mark is being removed. A power cut can still bring it back. */
+  /** The mark is being removed. A power failure can still restore it. */
   record Unmarking() implements Mode {}
 
-  /** The mark could not be written or removed, and may exist. It is removed when the log idles. */
+  /**
+   * The mark could not be written or removed, and may exist. It is removed when the log becomes
+   * idle.
+   */
   record MarkFailed() implements Mode {}
 
   /**

@@ -4,7 +4,7 @@ package io.dure.durability;
 public enum Policy {
   /** When the log is flushed. Used by the metadata log. */
   FLUSH,
-  /** When the log is flushed or the journal holds the record: {@code durability=flushed}. */
+  /** When the log is flushed or the record is in the journal: {@code durability=flushed}. */
   JOURNAL,
   /** When the record is in the page cache: {@code durability=replicated}. */
   MEMORY

@@ -3,34 +3,36 @@ package io.dure.durability;
 import java.util.Optional;
 
 /**
- * The end of a log that is stored outside its directory. At the next start it reveals a directory
- * that is lost or older than it should be. Owned by one {@link Durability}.
+ * The end offset of a log, stored outside its directory. At the next startup it reveals a lost or
+ * stale directory. Owned by one {@link Durability}.
  *
- * <p>The end covers only records that are both durable and committed, because others may be
- * truncated. It is at least 1 before any record is acknowledged, which distinguishes a lost log
- * from one that was always empty. It falls only when the log is truncated below it.
+ * <p>The offset covers only records that are both durable and committed, because other records may
+ * be truncated. It is at least 1 before any record is acknowledged, which distinguishes a lost log
+ * from a log that was always empty. It decreases only when the log is truncated below it.
  */
 final class StoredEnd {
-  /** All logs store their ends at the same moments, so that one flush serves them all. */
+  /** All logs store their end offsets at the same time, so that they share one flush. */
   private static final long PERIOD_MS = 2_000;
 
   private enum State {
-    /** It is stored that the log may be empty. */
+    /** The stored state allows an empty log. */
     EMPTY,
-    /** The end 1 is being stored. */
+    /** The end offset 1 is being stored. */
     FILLING,
-    /** It is stored that the log has records. */
+    /** The stored state indicates that the log has records. */
     FILLED,
-    /** The end 0 is being stored. */
+    /** The end offset 0 is being stored. */
     EMPTYING
   }
 
   private State state;
 
-  /** The last end that was passed to the store. It may not be durable yet. */
+  /** The last end offset that was passed to the store. It may not be durable yet. */
   private long end;
 
-  /** Numbers the changes of state that wait for the store; only the newest one completes. */
+  /**
+   * The sequence number of state changes that wait for the store; only the newest change completes.
+   */
   private int sequence;
 
   private long period;
@@ -48,17 +50,17 @@ final class StoredEnd {
     return end;
   }
 
-  /** Whether it is durable that the log has records. */
+  /** Returns whether it is durably stored that the log has records. */
   boolean isFilled() {
     return state == State.FILLED;
   }
 
-  /** Whether the next start would accept an empty log. */
+  /** Returns whether the next startup would accept an empty log. */
   boolean allowsEmptyLog() {
     return state == State.EMPTY;
   }
 
-  /** The log has durable records that are to be acknowledged. */
+  /** Starts storing that the log has records, before its durable records are acknowledged. */
   Optional<DurabilityEffect> fill() {
     return switch (state) {
       case EMPTY, EMPTYING -> await(State.FILLING, 1);
@@ -66,7 +68,7 @@ final class StoredEnd {
     };
   }
 
-  /** The log is to be truncated to nothing. */
+  /** Starts storing that the log may be empty, before it is truncated completely. */
   Optional<DurabilityEffect> empty() {
     return switch (state) {
       case FILLING, FILLED -> await(State.EMPTYING, 0);
@@ -99,7 +101,7 @@ final class StoredEnd {
     return Optional.of(new DurabilityEffect.StoreEnd(end, ++sequence));
   }
 
-  /** As {@link #advance}, but at most once in a period. */
+  /** Like {@link #advance}, but at most once per period. */
   Optional<DurabilityEffect> onTick(long nowMs, long wanted) {
     if (nowMs / PERIOD_MS == period) {
       return Optional.empty();
@@ -109,8 +111,8 @@ final class StoredEnd {
   }
 
   /**
-   * The host stores the end together with a joined epoch. No acknowledgement counts before that
-   * epoch is durable, so nothing has to wait for this write.
+   * Records that the host stores the end offset together with a joined epoch. No acknowledgment
+   * counts before that epoch is durable, so nothing has to wait for this write.
    */
   void onJoining(long wanted) {
     end = Math.max(end, wanted);

@@ -2,13 +2,13 @@ package io.dure.durability;
 
 import io.dure.replication.ReplicaState;
 
-/** Whether a replica holds everything that it has acknowledged. */
+/** Whether a replica still has all records that it has acknowledged. */
 public enum Verdict {
-  /** It does. */
+  /** The replica has all acknowledged records. */
   COMPLETE,
   /**
-   * No evidence shows a loss, but after an unclean stop some losses leave none. An election with a
-   * bare majority waits for another replica.
+   * There is no evidence of a loss, but after an unclean shutdown some losses leave no evidence. An
+   * election with a bare majority waits for another replica.
    */
   UNVERIFIED,
   /**
@@ -19,16 +19,16 @@ public enum Verdict {
   /** Any record may be lost. The replica is excluded from elections and commits. */
   INCOMPLETE;
 
-  /** Whether the replica is excluded from elections and commits until it has caught up. */
+  /** Returns whether the replica is excluded from elections and commits until it has caught up. */
   public boolean excludes() {
     return this == TAIL_LOST || this == INCOMPLETE;
   }
 
-  /** The state with which the replica starts. */
+  /** Returns the state with which the replica starts. */
   public ReplicaState applyTo(ReplicaState stored) {
     return switch (this) {
       case COMPLETE, UNVERIFIED -> stored;
-      case TAIL_LOST -> stored.withoutEnd();
+      case TAIL_LOST -> stored.withLostTail();
       case INCOMPLETE -> stored.incomplete();
     };
   }

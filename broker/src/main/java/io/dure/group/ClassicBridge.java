@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Handles JoinGroup, SyncGroup, Heartbeat and LeaveGroup of classic members in a group of the new
- * protocol (KIP-848). The coordinator itself assigns partitions, so no such member is told that it
- * leads, and each request is answered at once.
+ * Handles JoinGroup, SyncGroup, Heartbeat and LeaveGroup requests from classic members of a
+ * consumer group (KIP-848). The coordinator computes the assignment itself, so no classic member is
+ * designated the leader, and every request gets an immediate response.
  */
 final class ClassicBridge {
   private final GroupTable table;
@@ -32,14 +32,14 @@ final class ClassicBridge {
   }
 
   /**
-   * Returns the group if it is of the new protocol and has members. An empty one is deleted by
-   * {@link #giveWay}, and the classic protocol takes over.
+   * Returns the group if it is a non-empty KIP-848 group. An empty group is deleted by {@link
+   * #deleteIfEmpty}, and the classic protocol takes over.
    */
-  Optional<ConsumerGroup> serves(String groupId) {
+  Optional<ConsumerGroup> nonEmptyConsumerGroup(String groupId) {
     return table.find(groupId).flatMap(Group::consumer).filter(g -> !g.isEmpty());
   }
 
-  void giveWay(String groupId, GroupDecisionBuilder decision) {
+  void deleteIfEmpty(String groupId, GroupDecisionBuilder decision) {
     table
         .find(groupId)
         .flatMap(Group::consumer)
@@ -55,24 +55,24 @@ final class ClassicBridge {
       GroupCommand.Join join,
       String newId,
       GroupDecisionBuilder decision) {
-    GroupEnvironment environment = groupClusterView.rules(group.id());
+    GroupEnvironment environment = groupClusterView.environment(group.id());
     MemberRef ref = join.member();
     List<String> names = join.protocols().stream().map(Protocol::name).toList();
     if (environment.settings().migration() == MigrationPolicy.DISABLED
         || !join.protocolType().equals(ConsumerProtocol.TYPE)
         || !ClassicMembers.accept(group, names)) {
-      refuse(ticket, WireError.INCONSISTENT_GROUP_PROTOCOL, "", decision);
+      reject(ticket, WireError.INCONSISTENT_GROUP_PROTOCOL, "", decision);
       return;
     }
     Optional<ConsumerMember> named = ref.instanceId().flatMap(group::staticMember);
     boolean unknown = ref.memberId().isEmpty();
     boolean member = named.isPresent() || group.member(ref.memberId()).isPresent();
     if (!member && group.size() >= environment.settings().maxMembers()) {
-      refuse(ticket, WireError.GROUP_MAX_SIZE_REACHED, "", decision);
-    } else if (unknown && ref.instanceId().isEmpty() && join.knownMembersOnly()) {
-      refuse(ticket, WireError.MEMBER_ID_REQUIRED, newId, decision);
+      reject(ticket, WireError.GROUP_MAX_SIZE_REACHED, "", decision);
+    } else if (unknown && ref.instanceId().isEmpty() && join.requireKnownMemberId()) {
+      reject(ticket, WireError.MEMBER_ID_REQUIRED, newId, decision);
     } else if (!unknown && named.isPresent() && !named.get().id().equals(ref.memberId())) {
-      refuse(ticket, WireError.FENCED_INSTANCE_ID, ref.memberId(), decision);
+      reject(ticket, WireError.FENCED_INSTANCE_ID, ref.memberId(), decision);
     } else {
       ConsumerProtocol.subscription(join.protocols().getFirst().metadata())
           .ifPresentOrElse(
@@ -85,7 +85,7 @@ final class ClassicBridge {
                       subscription,
                       decision),
               () ->
-                  refuse(ticket, WireError.INCONSISTENT_GROUP_PROTOCOL, ref.memberId(), decision));
+                  reject(ticket, WireError.INCONSISTENT_GROUP_PROTOCOL, ref.memberId(), decision));
     }
   }
 
@@ -97,15 +97,15 @@ final class ClassicBridge {
       ConsumerProtocol.Subscription subscription,
       GroupDecisionBuilder decision) {
     MemberSubscription terms = terms(join, subscription);
-    GroupEnvironment environment = groupClusterView.rules(group.id());
+    GroupEnvironment environment = groupClusterView.environment(group.id());
     if (!ConsumerSize.admit(group, memberId, terms, environment.memory())) {
-      refuse(ticket, WireError.POLICY_VIOLATION, join.member().memberId(), decision);
+      reject(ticket, WireError.POLICY_VIOLATION, join.member().memberId(), decision);
       return;
     }
     ConsumerMember joined =
         ClassicMembers.join(group, memberId, terms, subscription, environment, decision.journal());
     decision.reply(ticket, joined(joined));
-    conversion.downIfOnlyClassicAreLeft(group.id(), decision);
+    conversion.maybeDowngrade(group.id(), decision);
   }
 
   private static MemberSubscription terms(
@@ -125,8 +125,8 @@ final class ClassicBridge {
         Optional.of(new ClassicMemberMetadata(join.sessionTimeoutMs(), protocols)));
   }
 
-  private static GroupAnswer.Joined joined(ConsumerMember member) {
-    return new GroupAnswer.Joined(
+  private static GroupResponse.Joined joined(ConsumerMember member) {
+    return new GroupResponse.Joined(
         WireError.NONE,
         member.id(),
         member.epoch(),
@@ -137,9 +137,9 @@ final class ClassicBridge {
         List.of());
   }
 
-  private static void refuse(
+  private static void reject(
       long ticket, WireError error, String memberId, GroupDecisionBuilder decision) {
-    decision.reply(ticket, GroupAnswer.Joined.refused(error, memberId));
+    decision.reply(ticket, GroupResponse.Joined.rejected(error, memberId));
   }
 
   // ---- sync and heartbeat
@@ -149,26 +149,26 @@ final class ClassicBridge {
     decision.reply(ticket, synced(group, sync, decision));
   }
 
-  private GroupAnswer.Synced synced(
+  private GroupResponse.Synced synced(
       ConsumerGroup group, GroupCommand.Sync sync, GroupDecisionBuilder decision) {
-    WireError refusal = refusal(group, sync.member(), sync.generation());
-    if (refusal != WireError.NONE) {
-      return GroupAnswer.Synced.refused(refusal);
+    WireError rejection = rejection(group, sync.member(), sync.generation());
+    if (rejection != WireError.NONE) {
+      return GroupResponse.Synced.rejected(rejection);
     }
     ConsumerMember member = group.member(sync.member().memberId()).orElseThrow();
     String protocol = ClassicMembers.protocol(member);
     boolean otherType =
         sync.protocolType().filter(t -> !t.equals(ConsumerProtocol.TYPE)).isPresent();
     if (otherType || sync.protocol().filter(p -> !p.equals(protocol)).isPresent()) {
-      return GroupAnswer.Synced.refused(WireError.INCONSISTENT_GROUP_PROTOCOL);
+      return GroupResponse.Synced.rejected(WireError.INCONSISTENT_GROUP_PROTOCOL);
     }
-    GroupEnvironment environment = groupClusterView.rules(group.id());
-    if (ClassicMembers.isLeftBehind(group, member)) {
+    GroupEnvironment environment = groupClusterView.environment(group.id());
+    if (ClassicMembers.hasStaleAssignment(group, member)) {
       ClassicMembers.expectJoin(group, member, decision.journal());
-      return GroupAnswer.Synced.refused(WireError.REBALANCE_IN_PROGRESS);
+      return GroupResponse.Synced.rejected(WireError.REBALANCE_IN_PROGRESS);
     }
-    ClassicMembers.heard(group, member, environment, decision.journal());
-    return new GroupAnswer.Synced(
+    ClassicMembers.renewSession(group, member, environment, decision.journal());
+    return new GroupResponse.Synced(
         WireError.NONE,
         Optional.of(ConsumerProtocol.TYPE),
         Optional.of(protocol),
@@ -180,22 +180,24 @@ final class ClassicBridge {
       ConsumerGroup group,
       GroupCommand.Heartbeat beat,
       GroupDecisionBuilder decision) {
-    WireError refusal = refusal(group, beat.member(), beat.generation());
-    if (refusal == WireError.NONE) {
+    WireError rejection = rejection(group, beat.member(), beat.generation());
+    if (rejection == WireError.NONE) {
       ConsumerMember member = group.member(beat.member().memberId()).orElseThrow();
-      ClassicMembers.heard(group, member, groupClusterView.rules(group.id()), decision.journal());
-      if (ClassicMembers.shouldJoinAgain(group, member)) {
+      ClassicMembers.renewSession(
+          group, member, groupClusterView.environment(group.id()), decision.journal());
+      if (ClassicMembers.shouldRejoin(group, member)) {
         ClassicMembers.expectJoin(group, member, decision.journal());
-        refusal = WireError.REBALANCE_IN_PROGRESS;
+        rejection = WireError.REBALANCE_IN_PROGRESS;
       }
     }
-    decision.reply(ticket, new GroupAnswer.HeartbeatAccepted(refusal));
+    decision.reply(ticket, new GroupResponse.HeartbeatAccepted(rejection));
   }
 
   /**
-   * Returns why the caller is not a classic member of this group in this generation; NONE if it is.
+   * Validates that the caller is a classic member of this group in the given generation. Returns
+   * the error, or NONE.
    */
-  private static WireError refusal(ConsumerGroup group, MemberRef ref, int generation) {
+  private static WireError rejection(ConsumerGroup group, MemberRef ref, int generation) {
     if (ref.instanceId().isPresent()) {
       Optional<ConsumerMember> named = group.staticMember(ref.instanceId().get());
       if (named.isEmpty()) {
@@ -217,7 +219,7 @@ final class ClassicBridge {
 
   void leave(
       long ticket, ConsumerGroup group, GroupCommand.Leave leave, GroupDecisionBuilder decision) {
-    var left = new ArrayList<GroupAnswer.LeftMember>();
+    var left = new ArrayList<GroupResponse.LeftMember>();
     var gone = new ArrayList<ConsumerMember>();
     for (MemberRef ref : leave.members()) {
       Optional<ConsumerMember> named = ref.instanceId().flatMap(group::staticMember);
@@ -232,12 +234,13 @@ final class ClassicBridge {
       } else {
         gone.add(meant.get());
       }
-      left.add(new GroupAnswer.LeftMember(ref, error));
+      left.add(new GroupResponse.LeftMember(ref, error));
     }
     if (!gone.isEmpty()) {
-      MemberRemovals.remove(group, gone, groupClusterView.rules(group.id()), decision.journal());
+      MemberRemovals.remove(
+          group, gone, groupClusterView.environment(group.id()), decision.journal());
     }
-    decision.reply(ticket, new GroupAnswer.Left(WireError.NONE, left));
-    conversion.downIfOnlyClassicAreLeft(group.id(), decision);
+    decision.reply(ticket, new GroupResponse.Left(WireError.NONE, left));
+    conversion.maybeDowngrade(group.id(), decision);
   }
 }

@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Handles the commands for groups of the new protocol (KIP-848): finds or creates the group,
- * converts a classic group that such a member joins, and applies the rules of {@code
- * group.consumer}.
+ * Handles the commands for KIP-848 groups: finds or creates the group, upgrades a classic group
+ * when a KIP-848 member joins it, and applies the rules in {@code group.consumer}.
  */
 final class ConsumerGroups {
   private final GroupTable table;
@@ -33,14 +32,15 @@ final class ConsumerGroups {
     this.conversion = conversion;
   }
 
-  void beat(long ticket, GroupCommand.ConsumerHeartbeat command, GroupDecisionBuilder decision) {
-    decision.reply(ticket, new GroupAnswer.ConsumerHeartbeatAccepted(answer(command, decision)));
+  void heartbeat(
+      long ticket, GroupCommand.ConsumerHeartbeat command, GroupDecisionBuilder decision) {
+    decision.reply(ticket, new GroupResponse.ConsumerHeartbeatAccepted(answer(command, decision)));
   }
 
   private HeartbeatResponse answer(
       GroupCommand.ConsumerHeartbeat command, GroupDecisionBuilder decision) {
     String groupId = command.groupId();
-    GroupEnvironment environment = groupClusterView.rules(groupId);
+    GroupEnvironment environment = groupClusterView.environment(groupId);
     Optional<HeartbeatResponse> malformed =
         Heartbeats.malformed(
             command.heartbeatRequest(), environment.settings(), settings.maxSubscriptionBytes());
@@ -48,16 +48,16 @@ final class ConsumerGroups {
       return malformed.get();
     }
     if (!table.admission().admitHeartbeat(command.heartbeatRequest(), environment.topics())) {
-      return HeartbeatResponse.refused(WireError.POLICY_VIOLATION, GroupAdmission.NO_MEMORY);
+      return HeartbeatResponse.rejected(WireError.POLICY_VIOLATION, GroupAdmission.NO_MEMORY);
     }
     Optional<Group> known = table.find(groupId);
     if (command.heartbeatRequest().memberEpoch() == 0) {
-      Optional<HeartbeatResponse> refusal = makeRoom(known, environment, decision);
-      if (refusal.isPresent()) {
-        return refusal.get();
+      Optional<HeartbeatResponse> rejection = prepareForJoin(known, environment, decision);
+      if (rejection.isPresent()) {
+        return rejection.get();
       }
     } else if (known.flatMap(Group::consumer).isEmpty()) {
-      return HeartbeatResponse.refused(
+      return HeartbeatResponse.rejected(
           WireError.GROUP_ID_NOT_FOUND,
           known.isPresent()
               ? "Group " + groupId + " is not a consumer group."
@@ -67,33 +67,35 @@ final class ConsumerGroups {
     }
     Optional<ConsumerGroup> existing = table.find(groupId).flatMap(Group::consumer);
     ConsumerGroup group =
-        existing.orElseGet(() -> table.findOrMake(groupId, decision.wallMs()).adopt());
-    HeartbeatResponse answer =
-        Heartbeats.beat(group, command.heartbeatRequest(), environment, decision.journal());
+        existing.orElseGet(() -> table.getOrCreate(groupId, decision.wallMs()).adopt());
+    HeartbeatResponse response =
+        Heartbeats.handle(group, command.heartbeatRequest(), environment, decision.journal());
     table.find(groupId).ifPresent(table::dropIfUnused);
-    conversion.downIfOnlyClassicAreLeft(groupId, decision);
-    return answer;
+    conversion.maybeDowngrade(groupId, decision);
+    return response;
   }
 
   /**
-   * Prepares the group for a joining member of the new protocol: checks the limit on groups, and
-   * converts a classic group. Returns the refusal if the member cannot join.
+   * Prepares the group for a joining KIP-848 member: checks the group limit and upgrades a classic
+   * group. Returns the error response if the member cannot join.
    */
-  private Optional<HeartbeatResponse> makeRoom(
+  private Optional<HeartbeatResponse> prepareForJoin(
       Optional<Group> known, GroupEnvironment environment, GroupDecisionBuilder decision) {
     if (known.isEmpty()) {
       return table.size() < settings.maxGroups()
           ? Optional.empty()
           : Optional.of(
-              HeartbeatResponse.refused(
+              HeartbeatResponse.rejected(
                   WireError.POLICY_VIOLATION,
-                  "There are " + settings.maxGroups() + " groups already: delete some."));
+                  "The coordinator has reached its limit of "
+                      + settings.maxGroups()
+                      + " groups. Delete unused groups."));
     }
     Group group = known.get();
     if (group.consumer().isPresent()) {
       return Optional.empty();
     }
-    return conversion.up(group, environment, decision);
+    return conversion.upgrade(group, environment, decision);
   }
 
   void connectionLost(
@@ -105,10 +107,10 @@ final class ConsumerGroups {
             MemberRemovals.connectionLost(
                 group,
                 hint.memberId(),
-                hint.lastBeat(),
-                groupClusterView.rules(hint.groupId()),
+                hint.lastHeartbeatId(),
+                groupClusterView.environment(hint.groupId()),
                 decision.journal()));
-    decision.reply(ticket, new GroupAnswer.Noted());
+    decision.reply(ticket, new GroupResponse.Noted());
   }
 
   void describe(
@@ -119,13 +121,13 @@ final class ConsumerGroups {
         ticket,
         found
             .map(group ->
-                GroupAnswer.ConsumerDescribed.of(
+                GroupResponse.ConsumerDescribed.of(
                     group,
                     TargetAssignments.assignorName(
-                        group, groupClusterView.rules(group.id()).settings()),
+                        group, groupClusterView.environment(group.id()).settings()),
                     groupClusterView.topics()))
             .orElse(
-                GroupAnswer.ConsumerDescribed.refused(
+                GroupResponse.ConsumerDescribed.rejected(
                     WireError.GROUP_ID_NOT_FOUND,
                     known.isEmpty()
                         ? "Group " + describe.groupId() + " not found."
@@ -134,16 +136,16 @@ final class ConsumerGroups {
 
   /** Removes the members whose session has expired or that have not revoked partitions in time. */
   void onTime(ConsumerGroup group, GroupDecisionBuilder decision) {
-    GroupEnvironment environment = groupClusterView.rules(group.id());
+    GroupEnvironment environment = groupClusterView.environment(group.id());
     List<ConsumerMember> overdue = MemberRemovals.overdue(group, decision.nowMs());
     if (!overdue.isEmpty()) {
       MemberRemovals.remove(group, overdue, environment, decision.journal());
     }
     MemberRemovals.onTime(group, environment, decision.journal());
-    conversion.downIfOnlyClassicAreLeft(group.id(), decision);
+    conversion.maybeDowngrade(group.id(), decision);
   }
 
-  /** Queues all groups to take up a new image of the cluster. */
+  /** Queues all groups for a refresh against the new cluster image. */
   void onTopics() {
     for (Group group : table.all()) {
       if (group.consumer().filter(g -> !g.isEmpty()).isPresent()) {
@@ -152,7 +154,7 @@ final class ConsumerGroups {
     }
   }
 
-  /** Does a bounded part of the queued work. */
+  /** Runs a bounded amount of the queued work. */
   void refreshTopics(GroupDecisionBuilder decision) {
     groupClusterView
         .refresh()
@@ -164,7 +166,7 @@ final class ConsumerGroups {
                     .flatMap(Group::consumer)
                     .ifPresent(g ->
                         TargetAssignments.onTopics(
-                            g, groupClusterView.rules(id), decision.journal())));
+                            g, groupClusterView.environment(id), decision.journal())));
   }
 
   void onResume(GroupDecisionBuilder decision) {
@@ -175,9 +177,9 @@ final class ConsumerGroups {
       table
           .find(group.id())
           .flatMap(Group::consumer)
-          .ifPresent(
-              g -> MemberRemovals.onResume(g, groupClusterView.rules(g.id()), decision.journal()));
-      conversion.downIfOnlyClassicAreLeft(group.id(), decision);
+          .ifPresent(g ->
+              MemberRemovals.onResume(g, groupClusterView.environment(g.id()), decision.journal()));
+      conversion.maybeDowngrade(group.id(), decision);
     }
   }
 }

@@ -25,12 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Converts a classic group into one of the new protocol when the first member of that protocol
- * joins, and back when the last one leaves. Members keep their partitions.
+ * Upgrades a classic group to a KIP-848 group when the first KIP-848 member joins, and downgrades
+ * it when the last such member leaves. Members keep their partitions.
  *
- * <p>All records of the new kind are written before the classic group's record is deleted. The
- * group epoch is written last and deleted first. So a coordinator that replays records of both
- * kinds knows which are complete, even if a conversion was cut off between two batches.
+ * <p>All KIP-848 records are written before the classic group's record is deleted. The group epoch
+ * is written last and deleted first. A coordinator that replays records of both kinds can therefore
+ * determine which set is complete, even if a conversion was interrupted between two batches.
  */
 final class Conversion {
   private final GroupTable table;
@@ -44,52 +44,53 @@ final class Conversion {
   }
 
   /**
-   * Converts a classic group so that a member of the new protocol can join. Returns the refusal if
-   * it must stay classic.
+   * Upgrades a classic group so that a KIP-848 member can join. Returns the error response if the
+   * group must remain classic.
    */
-  Optional<HeartbeatResponse> up(
+  Optional<HeartbeatResponse> upgrade(
       Group group, GroupEnvironment environment, GroupDecisionBuilder decision) {
     if (group.isEmpty()) {
-      forgetEmpty(group, decision);
+      deleteEmpty(group, decision);
       return Optional.empty();
     }
     if (!group.isConsumerGroup()) {
       return Optional.of(
-          HeartbeatResponse.refused(
+          HeartbeatResponse.rejected(
               WireError.GROUP_ID_NOT_FOUND, "Group " + group.id() + " is not a consumer group."));
     }
-    if (!environment.settings().migration().allowsUp()) {
+    if (!environment.settings().migration().allowsUpgrade()) {
       return Optional.of(
-          HeartbeatResponse.refused(
+          HeartbeatResponse.rejected(
               WireError.GROUP_ID_NOT_FOUND,
               "Group "
                   + group.id()
-                  + " is not a consumer group, and group.consumer.migration.policy does not let it"
-                  + " become one while it has members."));
+                  + " is not a consumer group, and group.consumer.migration.policy does not"
+                  + " allow upgrading it while it has members."));
     }
     if (group.size() >= environment.settings().maxMembers()) {
       return Optional.of(
-          HeartbeatResponse.refused(
+          HeartbeatResponse.rejected(
               WireError.GROUP_MAX_SIZE_REACHED,
               "The consumer group has reached its maximum capacity of "
                   + environment.settings().maxMembers()
                   + " members."));
     }
-    return convertUp(group, environment, decision);
+    return upgradeNonEmpty(group, environment, decision);
   }
 
-  private static void forgetEmpty(Group group, GroupDecisionBuilder decision) {
+  private static void deleteEmpty(Group group, GroupDecisionBuilder decision) {
     if (group.generation() > 0 || !group.protocolType().isEmpty() || group.pendingCount() > 0) {
       decision.store(new GroupRecord.GroupForgotten(group.id()));
     }
   }
 
   /**
-   * Converts the group in any phase. Members with a waiting JoinGroup or SyncGroup are told to join
-   * again, which they do as members of the converted group. A member without an assignment is left
-   * out: it holds nothing, and may not know its member id yet, so it joins as a new one.
+   * Upgrades the group in any phase. Members with a pending JoinGroup or SyncGroup are instructed
+   * to rejoin, and do so as members of the upgraded group. A member without an assignment is
+   * omitted: it owns no partitions and may not have received its member ID yet, so it joins as a
+   * new member.
    */
-  private Optional<HeartbeatResponse> convertUp(
+  private Optional<HeartbeatResponse> upgradeNonEmpty(
       Group group, GroupEnvironment environment, GroupDecisionBuilder decision) {
     List<Member> settled = group.members().stream().filter(m -> !m.isNew()).toList();
     var terms = new HashMap<String, MemberSubscription>();
@@ -103,15 +104,16 @@ final class Conversion {
           ConsumerProtocol.assignment(member.assignment(), environment.topics());
       if (subscription.isEmpty() || assigned.isEmpty()) {
         return Optional.of(
-            HeartbeatResponse.refused(
+            HeartbeatResponse.rejected(
                 WireError.GROUP_ID_NOT_FOUND,
                 "Group "
                     + group.id()
-                    + " has members that do not speak the consumer protocol: it stays classic."));
+                    + " cannot be upgraded because some of its members do not use the consumer"
+                    + " embedded protocol."));
       }
-      if (ConsumerProtocol.saysMore(member.assignment())) {
+      if (ConsumerProtocol.hasUserData(member.assignment())) {
         return Optional.of(
-            HeartbeatResponse.refused(
+            HeartbeatResponse.rejected(
                 WireError.GROUP_ID_NOT_FOUND,
                 "Cannot upgrade classic group "
                     + group.id()
@@ -125,31 +127,31 @@ final class Conversion {
       taken = taken.plus(assigned.get());
     }
     for (Member member : settled) {
-      // A cooperative member keeps reading a partition until it is told to revoke it, so what it
-      // said it owns counts as held.
+      // A cooperative member keeps consuming a partition until it is instructed to revoke it, so
+      // the partitions that it reported as owned count as assigned.
       PartitionSet more = owned.getOrDefault(member.id(), PartitionSet.NONE).minus(taken);
       holdings.merge(member.id(), more, PartitionSet::plus);
       taken = taken.plus(more);
     }
-    group.members().forEach(m -> askToJoinAgain(m, decision));
+    group.members().forEach(m -> requestRejoin(m, decision));
     if (settled.isEmpty()) {
-      forgetEmpty(group, decision);
+      deleteEmpty(group, decision);
     } else {
       store(group, settled, terms, holdings, environment, decision);
     }
     return Optional.empty();
   }
 
-  private static void askToJoinAgain(Member member, GroupDecisionBuilder decision) {
+  private static void requestRejoin(Member member, GroupDecisionBuilder decision) {
     switch (member.waiting()) {
       case Member.Waiting.ForJoin(long ticket) ->
           decision.reply(
-              ticket, GroupAnswer.Joined.refused(WireError.REBALANCE_IN_PROGRESS, member.id()));
+              ticket, GroupResponse.Joined.rejected(WireError.REBALANCE_IN_PROGRESS, member.id()));
       case Member.Waiting.ForSync(long ticket) ->
-          decision.reply(ticket, GroupAnswer.Synced.refused(WireError.REBALANCE_IN_PROGRESS));
+          decision.reply(ticket, GroupResponse.Synced.rejected(WireError.REBALANCE_IN_PROGRESS));
       case Member.Waiting.Nothing _ -> {}
     }
-    member.waitNoMore();
+    member.stopWaiting();
   }
 
   private static MemberSubscription terms(
@@ -186,7 +188,7 @@ final class Conversion {
       recordSink.store(new ConsumerRecord.MemberStored(id, member.id(), its));
       recordSink.store(new ConsumerRecord.TargetStored(id, member.id(), held));
       recordSink.store(
-          new ConsumerRecord.HoldingStored(
+          new ConsumerRecord.AssignmentStored(
               id,
               member.id(),
               new MemberAssignment(epoch, epoch, MemberAssignment.Stage.STABLE, held)));
@@ -204,34 +206,34 @@ final class Conversion {
   }
 
   /**
-   * Converts the group to a classic one if only classic members are left, and starts a rebalance.
+   * Downgrades the group to a classic group if only classic members remain, and starts a rebalance.
    */
-  void downIfOnlyClassicAreLeft(String groupId, GroupDecisionBuilder decision) {
+  void maybeDowngrade(String groupId, GroupDecisionBuilder decision) {
     Optional<Group> found = table.find(groupId);
     Optional<ConsumerGroup> consumer = found.flatMap(Group::consumer);
     if (consumer.isEmpty()
-        || !TargetAssignments.becomesClassic(
-            consumer.get(), groupClusterView.rules(groupId).settings())) {
+        || !TargetAssignments.shouldDowngrade(
+            consumer.get(), groupClusterView.environment(groupId).settings())) {
       return;
     }
     Group group = found.orElseThrow();
     Collection<ConsumerMember> before = consumer.get().members();
     decision.store(classic(consumer.get(), decision.wallMs()));
-    before.forEach(m -> group.member(m.id()).ifPresent(now -> now.knows(m.epoch())));
+    before.forEach(m -> group.member(m.id()).ifPresent(now -> now.setFormerEpoch(m.epoch())));
     forget(consumer.get(), decision);
     group.members().forEach(m -> decision.expect(group, m, m.sessionTimeoutMs()));
     rebalance.prepare(group, decision);
   }
 
   /**
-   * Returns the record of the classic group. It names no leader: a coordinator that replays it so
-   * knows that the partitions of the members that left still have to be assigned.
+   * Returns the classic group record. The record has no leader, which indicates to a coordinator
+   * that replays it that the partitions of the departed members still have to be assigned.
    */
   private GroupRecord.GroupStored classic(ConsumerGroup group, long wallMs) {
     String protocol = commonProtocol(group);
     var members = new ArrayList<GroupRecord.StoredMember>();
     for (ConsumerMember member : group.members()) {
-      ClassicMemberMetadata terms = member.terms().classic().orElseThrow();
+      ClassicMemberMetadata terms = member.subscription().classic().orElseThrow();
       Blob subscription =
           terms.protocols().stream()
               .filter(p -> p.name().equals(protocol))
@@ -245,10 +247,10 @@ final class Conversion {
       members.add(
           new GroupRecord.StoredMember(
               member.id(),
-              member.terms().instanceId(),
-              member.terms().clientId(),
-              member.terms().clientHost(),
-              member.terms().rebalanceTimeoutMs(),
+              member.subscription().instanceId(),
+              member.subscription().clientId(),
+              member.subscription().clientHost(),
+              member.subscription().rebalanceTimeoutMs(),
               terms.sessionTimeoutMs(),
               subscription,
               ConsumerProtocol.assignment(
@@ -265,14 +267,14 @@ final class Conversion {
   }
 
   /**
-   * Returns an assignor that all members support. There is one, as {@link ClassicBridge} refuses
-   * members without it.
+   * Returns an assignor that all members support. One always exists, because {@link ClassicBridge}
+   * rejects members that have none in common with the group.
    */
   private static String commonProtocol(ConsumerGroup group) {
     List<List<String>> offered =
         group.members().stream()
             .map(m ->
-                m.terms().classic().orElseThrow().protocols().stream()
+                m.subscription().classic().orElseThrow().protocols().stream()
                     .map(ClassicMemberMetadata.Supported::name)
                     .toList())
             .toList();
@@ -282,7 +284,7 @@ final class Conversion {
         .orElse("");
   }
 
-  /** Deletes all records of a group of the new protocol except its offsets. */
+  /** Deletes all records of a KIP-848 group except its offsets. */
   static void forget(ConsumerGroup group, GroupDecisionBuilder decision) {
     group.tombstones().forEach(r -> decision.store(new GroupRecord.OfConsumer(r)));
   }

@@ -17,12 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One group: its members in the order in which they joined, its phase and its offsets. Confined to
- * its shard.
+ * A group: its members in join order, its phase and its offsets. Confined to its shard.
  *
- * <p>Invariants: the leader is a member, unless there are no members or no generation has begun
- * since the group was converted from the new protocol; an instance id belongs to one member; an
- * Empty group has no chosen protocol.
+ * <p>Invariants: the leader is a member, unless there are no members or no generation has started
+ * since the group was downgraded from KIP-848; an instance ID belongs to a single member; an Empty
+ * group has no selected protocol.
  */
 final class Group {
   private final String id;
@@ -53,17 +52,17 @@ final class Group {
     this.groupPhase = new GroupPhase.Empty(wallMs);
   }
 
-  // ---- state under the new protocol
+  // ---- KIP-848 state
 
   /**
-   * The members and epochs of a group of the new protocol; empty for a classic group. If present,
+   * Returns the members and epochs of a KIP-848 group, or empty for a classic group. If present,
    * the classic membership is empty.
    */
   Optional<ConsumerGroup> consumer() {
     return consumer.filter(g -> !g.isGone());
   }
 
-  /** Makes this a group of the new protocol. No record of it exists yet. */
+  /** Turns this group into a KIP-848 group, for which no record exists yet. */
   ConsumerGroup adopt() {
     ConsumerGroup of = new ConsumerGroup(id);
     consumer = Optional.of(of);
@@ -76,7 +75,7 @@ final class Group {
     consumer = Optional.of(of).filter(g -> !g.isGone());
   }
 
-  /** Returns a copy without the classic members: same offsets, same state of the new protocol. */
+  /** Returns a copy with the same offsets and KIP-848 state, but without the classic members. */
   Group withoutMembers() {
     var bare = new Group(id, 0, offsets);
     bare.consumer = consumer;
@@ -89,7 +88,7 @@ final class Group {
     if (members.isEmpty()) {
       leader = Optional.of(member.id());
     }
-    forgetPending(member.id());
+    removePending(member.id());
     put(member);
   }
 
@@ -108,22 +107,22 @@ final class Group {
     if (isLeader(member.id())) {
       leader = members.keySet().stream().findFirst();
     }
-    forgetSync(member.id());
+    removePendingSync(member.id());
   }
 
   /**
-   * Replaces {@code leaver} by {@code taker}, which keeps its position and, if it led, the
-   * leadership.
+   * Replaces {@code oldMember} with {@code newMember}, which inherits its position and, if
+   * applicable, its leadership.
    */
-  void replace(Member leaver, Member taker) {
+  void replace(Member oldMember, Member newMember) {
     var all = new ArrayList<>(members.values());
-    all.replaceAll(m -> m == leaver ? taker : m);
+    all.replaceAll(m -> m == oldMember ? newMember : m);
     members.clear();
     all.forEach(this::put);
-    if (isLeader(leaver.id())) {
-      leader = Optional.of(taker.id());
+    if (isLeader(oldMember.id())) {
+      leader = Optional.of(newMember.id());
     }
-    forgetSync(leaver.id());
+    removePendingSync(oldMember.id());
   }
 
   Optional<Member> member(String memberId) {
@@ -134,8 +133,8 @@ final class Group {
     return Optional.ofNullable(staticIds.get(instanceId)).flatMap(this::member);
   }
 
-  /** Returns why the caller is not the member that it names; NONE if it is. */
-  WireError refusal(MemberRef ref) {
+  /** Validates the caller's member ID and instance ID. Returns the error, or NONE. */
+  WireError rejection(MemberRef ref) {
     if (ref.instanceId().isPresent()) {
       Optional<Member> known = staticMember(ref.instanceId().get());
       if (known.isEmpty()) {
@@ -161,23 +160,26 @@ final class Group {
   }
 
   /**
-   * Returns whether {@code claimed} is the member's current generation. While {@link #lacksLeader},
-   * the last epoch that the member knew under the new protocol is accepted too, as no generation
-   * has begun since.
+   * Returns whether {@code claimed} is the member's current generation. While {@link #lacksLeader}
+   * is true, the member's last KIP-848 epoch is also accepted, because no generation has started
+   * since the downgrade.
    */
   boolean isCurrent(String memberId, int claimed) {
     return claimed == generation
         || (lacksLeader() && member(memberId).filter(m -> m.formerEpoch() == claimed).isPresent());
   }
 
-  /** Returns whether the group was converted to a classic one and no generation has begun since. */
+  /**
+   * Returns whether the group was downgraded to a classic group and no generation has started
+   * since.
+   */
   boolean lacksLeader() {
     return leader.isEmpty() && !members.isEmpty();
   }
 
   /**
-   * Makes a member that has joined again the leader if the current leader has not. Returns false if
-   * no member has joined again.
+   * Elects a rejoined member as the leader if the current leader has not rejoined. Returns false if
+   * no member has rejoined.
    */
   boolean electJoinedLeader() {
     Optional<Member> current = leader.flatMap(this::member);
@@ -201,7 +203,7 @@ final class Group {
     return members.values().stream().mapToInt(Member::rebalanceTimeoutMs).max().orElse(0);
   }
 
-  // ---- pending members: they have a member id and have to join with it (KIP-394)
+  // ---- pending members: assigned a member ID, but not yet joined with it (KIP-394)
 
   void expectJoinOf(String memberId, long deadlineMs) {
     if (pendingDeadlines.isEmpty()) {
@@ -216,7 +218,7 @@ final class Group {
     return pendingDeadlines.containsKey(memberId);
   }
 
-  void forgetPending(String memberId) {
+  void removePending(String memberId) {
     if (pendingDeadlines.remove(memberId) != null) {
       pendingBytes -= GroupSize.ofPendingMember(memberId);
     }
@@ -235,7 +237,7 @@ final class Group {
 
   // ---- protocols
 
-  /** Whether a joiner and all members have a protocol in common. */
+  /** Returns whether a joining member has a protocol in common with all current members. */
   boolean accepts(String type, List<Protocol> offered) {
     if (members.isEmpty()) {
       return !type.isEmpty() && !offered.isEmpty();
@@ -250,8 +252,8 @@ final class Group {
   }
 
   /**
-   * Returns the protocol with most votes among those that all members support; of equals, the one
-   * that got its first vote earliest.
+   * Returns the protocol with the most votes among those that all members support. A tie goes to
+   * the protocol that received its first vote earliest.
    */
   String selectProtocol() {
     Set<String> candidates = new LinkedHashSet<>();
@@ -273,8 +275,7 @@ final class Group {
   }
 
   /**
-   * The topics to which the members subscribe; empty if they cannot be read from the members'
-   * metadata.
+   * Returns the subscribed topics, or empty if they cannot be parsed from the members' metadata.
    */
   Optional<Set<String>> subscribedTopics() {
     if (consumer().isPresent()) {
@@ -312,12 +313,12 @@ final class Group {
     protocol = Optional.of(selectProtocol());
   }
 
-  void forgetSync(String memberId) {
+  void removePendingSync(String memberId) {
     switch (groupPhase) {
       case GroupPhase.Completing c ->
-          groupPhase = new GroupPhase.Completing(c.endsMs(), without(c.yetToSync(), memberId));
+          groupPhase = new GroupPhase.Completing(c.endsMs(), without(c.pendingSync(), memberId));
       case GroupPhase.Stable s ->
-          groupPhase = new GroupPhase.Stable(s.endsMs(), without(s.yetToSync(), memberId));
+          groupPhase = new GroupPhase.Stable(s.endsMs(), without(s.pendingSync(), memberId));
       case GroupPhase.Empty _, GroupPhase.Gathering _, GroupPhase.Rejoining _ -> {}
     }
   }
@@ -335,7 +336,7 @@ final class Group {
    * Returns the record of a stable group with these assignments. A member without an entry gets an
    * empty assignment.
    */
-  GroupRecord.GroupStored settled(Map<String, Blob> assignments, long wallMs) {
+  GroupRecord.GroupStored toStableRecord(Map<String, Blob> assignments, long wallMs) {
     String chosen = protocol.orElse("");
     var stored = new ArrayList<GroupRecord.StoredMember>();
     members
@@ -346,12 +347,12 @@ final class Group {
   }
 
   /** Returns the record of a group without members. */
-  GroupRecord.GroupStored emptied(long wallMs) {
+  GroupRecord.GroupStored toEmptyRecord(long wallMs) {
     return new GroupRecord.GroupStored(
         id, protocolType, generation + 1, Optional.empty(), Optional.empty(), wallMs, List.of());
   }
 
-  /** Applies a group record. Members that are already known keep their waiting requests. */
+  /** Applies a group record. Existing members keep their pending requests. */
   void restore(GroupRecord.GroupStored stored) {
     Map<String, Member> before = new HashMap<>(members);
     members = Collections.emptyMap();
@@ -372,7 +373,7 @@ final class Group {
     if (members.isEmpty()) {
       groupPhase = new GroupPhase.Empty(stored.settledMs());
     } else if (groupPhase instanceof GroupPhase.Completing c) {
-      groupPhase = new GroupPhase.Stable(c.endsMs(), c.yetToSync());
+      groupPhase = new GroupPhase.Stable(c.endsMs(), c.pendingSync());
     } else if (!(groupPhase instanceof GroupPhase.Stable)) {
       groupPhase = new GroupPhase.Stable(Long.MAX_VALUE, Set.of());
     }
@@ -380,7 +381,10 @@ final class Group {
 
   // ---- memory
 
-  /** Estimates the heap of the classic members again. Takes time in proportion to their number. */
+  /**
+   * Recomputes the estimated heap usage of the classic members. Runs in time linear in the number
+   * of members.
+   */
   void measureMembers() {
     memberBytes = 0;
     for (Member member : members.values()) {
@@ -388,7 +392,7 @@ final class Group {
     }
   }
 
-  /** The estimated heap of the classic members, including pending ones. */
+  /** Returns the estimated heap usage of the classic members, including pending members. */
   long membershipBytes() {
     long bytes = memberBytes + pendingBytes;
     if (bytes > 0) {
@@ -397,7 +401,7 @@ final class Group {
     return protocolType.isEmpty() ? 0 : HeapSize.of(protocolType);
   }
 
-  /** Returns by how many bytes the group has grown since the last call. */
+  /** Returns the number of bytes by which the group has grown since the last call. */
   long recount() {
     long before = countedBytes;
     countedBytes =
@@ -408,7 +412,7 @@ final class Group {
     return countedBytes - before;
   }
 
-  /** The size at the last {@link #recount}. */
+  /** Returns the size as of the last {@link #recount}. */
   long countedBytes() {
     return countedBytes;
   }

@@ -28,7 +28,7 @@ final class GroupAdminRules {
             .filter(g -> g.consumer().isEmpty())
             .map(GroupAdminRules::described)
             .orElse(
-                new GroupAnswer.Described(
+                new GroupResponse.Described(
                     WireError.GROUP_ID_NOT_FOUND,
                     found.isEmpty()
                         ? "Group " + describe.groupId() + " not found."
@@ -40,16 +40,16 @@ final class GroupAdminRules {
   }
 
   /**
-   * Members' metadata are described in a stable group only, as in Kafka: before that, no protocol
-   * is chosen.
+   * Describes a classic group. As in Kafka, member metadata is included only for a stable group,
+   * because no protocol is selected before that.
    */
-  private static GroupAnswer.Described described(Group group) {
+  private static GroupResponse.Described described(Group group) {
     boolean settled = group.phase() instanceof GroupPhase.Stable;
     String protocol = settled ? group.protocol().orElse("") : "";
-    var members = new ArrayList<GroupAnswer.DescribedMember>();
+    var members = new ArrayList<GroupResponse.DescribedMember>();
     for (Member m : group.members()) {
       members.add(
-          new GroupAnswer.DescribedMember(
+          new GroupResponse.DescribedMember(
               m.id(),
               m.instanceId(),
               m.clientId(),
@@ -57,7 +57,7 @@ final class GroupAdminRules {
               settled ? m.metadataFor(protocol) : Blob.EMPTY,
               m.assignment()));
     }
-    return new GroupAnswer.Described(
+    return new GroupResponse.Described(
         WireError.NONE, "", group.phase().wireName(), group.protocolType(), protocol, members);
   }
 
@@ -70,7 +70,7 @@ final class GroupAdminRules {
         list.types().stream().map(s -> s.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
     decision.reply(
         ticket,
-        new GroupAnswer.Listed(
+        new GroupResponse.Listed(
             table.all().stream()
                 .map(GroupAdminRules::listed)
                 .filter(g -> types.isEmpty() || types.contains(g.type()))
@@ -79,14 +79,14 @@ final class GroupAdminRules {
                 .toList()));
   }
 
-  private static GroupAnswer.ListedGroup listed(Group group) {
+  private static GroupResponse.ListedGroup listed(Group group) {
     return group
         .consumer()
         .map(g ->
-            new GroupAnswer.ListedGroup(
+            new GroupResponse.ListedGroup(
                 g.id(), ConsumerProtocol.TYPE, g.stateName(), CONSUMER_TYPE))
         .orElseGet(() ->
-            new GroupAnswer.ListedGroup(
+            new GroupResponse.ListedGroup(
                 group.id(), group.protocolType(), group.phase().wireName(), CLASSIC_TYPE));
   }
 
@@ -94,18 +94,18 @@ final class GroupAdminRules {
     Optional<Group> found = table.find(delete.groupId());
     if (found.isEmpty() || !found.get().isEmpty()) {
       WireError error = found.isEmpty() ? WireError.GROUP_ID_NOT_FOUND : WireError.NON_EMPTY_GROUP;
-      decision.reply(ticket, new GroupAnswer.Deleted(error));
+      decision.reply(ticket, new GroupResponse.Deleted(error));
       return;
     }
-    forgetGroup(found.get(), decision);
-    decision.reply(ticket, new GroupAnswer.Deleted(WireError.NONE));
+    deleteGroup(found.get(), decision);
+    decision.reply(ticket, new GroupResponse.Deleted(WireError.NONE));
   }
 
-  static void forgetGroup(Group group, GroupDecisionBuilder decision) {
+  static void deleteGroup(Group group, GroupDecisionBuilder decision) {
     var records = new ArrayList<GroupRecord>();
     group
         .offsets()
-        .forEachPlace((topic, partition, _) ->
+        .forEachPartition((topic, partition, _) ->
             records.add(new GroupRecord.OffsetForgotten(group.id(), topic, partition)));
     group
         .consumer()

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether the shard has memory for a request, before the request changes anything. A
- * request that adds nothing is always admitted. Each rejection is counted.
+ * Checks that the shard has enough memory for a request before the request changes any state. A
+ * request that uses no additional memory is always admitted. Every rejection is counted.
  */
 final class GroupAdmission {
-  /** The error message in responses that have one. */
+  /** The error message for responses that carry one. */
   static final String NO_MEMORY =
-      "The memory of the group coordinator is exhausted. Delete unused groups, or give all brokers"
-          + " a larger heap.";
+      "The group coordinator has reached its memory limit. Delete unused groups, or"
+          + " increase the heap size of all brokers.";
 
   private final GroupTable table;
   private final MemoryAllowance memory;
@@ -29,9 +29,9 @@ final class GroupAdmission {
   }
 
   /**
-   * Admits a commit of offsets.
+   * Admits an offset commit.
    *
-   * @param producer present if the offsets stay pending until its transaction ends
+   * @param producer present if the offsets remain pending until this producer's transaction ends
    */
   boolean admitOffsets(
       String groupId, List<GroupCommand.OffsetToCommit> offsets, Optional<ProducerRef> producer) {
@@ -48,7 +48,7 @@ final class GroupAdmission {
   /**
    * Admits a JoinGroup request.
    *
-   * @param newId the id that a new member would get
+   * @param newId the ID that a new member would be assigned
    */
   boolean admitJoin(GroupCommand.Join join, String newId) {
     MemberRef ref = join.member();
@@ -67,21 +67,21 @@ final class GroupAdmission {
     if (known.isPresent()) {
       return memory.admit(Growth.OPERATION, bytes - known.get().sizeBytes());
     }
-    // A group that is still being created does not get the last reserve.
+    // A group that is still being created may not use the last reserve.
     boolean established = group.generation() > 0 || !group.offsets().isEmpty();
     return memory.admit(
         established ? memory.stepOf(group.membershipBytes()) : Growth.EXTENSION,
         bytes + (group.size() == 0 ? membership : 0));
   }
 
-  /** Admits the assignments of a classic group's leader. */
+  /** Admits the assignments sent by the leader of a classic group. */
   boolean admitAssignments(Group group, GroupRecord.GroupStored record) {
     long before = group.members().stream().mapToLong(m -> m.assignment().sizeBytes()).sum();
     long after = record.members().stream().mapToLong(m -> m.assignment().sizeBytes()).sum();
     return memory.admit(Growth.OPERATION, after - before);
   }
 
-  /** Admits a heartbeat of the new protocol, which may add a member or change a subscription. */
+  /** Admits a KIP-848 heartbeat, which may add a member or change a subscription. */
   boolean admitHeartbeat(HeartbeatRequest request, Topics topics) {
     Optional<Group> group = table.find(request.groupId());
     Optional<ConsumerGroup> consumer = group.flatMap(Group::consumer);

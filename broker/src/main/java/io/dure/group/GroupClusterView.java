@@ -14,8 +14,8 @@ import io.dure.metadata.ConfigResource;
 import java.util.Map;
 
 /**
- * The last image of the cluster that the shard received, and the group settings in it. Confined to
- * its shard.
+ * The latest cluster image that the shard has received, and the group settings that it contains.
+ * Confined to its shard.
  */
 final class GroupClusterView {
   private final GroupSettings settings;
@@ -31,8 +31,8 @@ final class GroupClusterView {
     this.self = self;
   }
 
-  /** Stores the image; returns false if it is the one already stored. */
-  boolean take(ClusterImage now) {
+  /** Stores the image. Returns false if the same image is already stored. */
+  boolean update(ClusterImage now) {
     if (Identity.same(now, image)) {
       return false;
     }
@@ -49,18 +49,18 @@ final class GroupClusterView {
     return topics;
   }
 
-  /** The settings and topics that apply to the group. */
-  GroupEnvironment rules(String groupId) {
+  /** Returns the settings and topics that apply to the group. */
+  GroupEnvironment environment(String groupId) {
     return new GroupEnvironment(settings(groupId), topics, refresh, memory);
   }
 
   /**
-   * The group's own settings take precedence over the broker's, and settings changed at runtime
-   * over those that the broker was started with.
+   * Returns the group's effective settings. Group overrides take precedence over broker settings,
+   * and dynamic settings over startup settings.
    */
   private ConsumerSettings settings(String groupId) {
     Map<String, String> own = image.configs().of(ConfigResource.group(groupId));
-    ConsumerSettings all = ofAllGroups();
+    ConsumerSettings all = defaultSettings();
     return own.isEmpty()
         ? all
         : all.withTimes(
@@ -70,12 +70,12 @@ final class GroupClusterView {
                 GroupKeys.ASSIGNMENT_INTERVAL_MS.in(own).orElse(all.assignmentIntervalMs()));
   }
 
-  private ConsumerSettings ofAllGroups() {
+  private ConsumerSettings defaultSettings() {
     ConsumerSettings started = settings.consumer();
     int intervalMs =
         image
             .configs()
-            .inForce(
+            .effective(
                 self,
                 CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS,
                 started.assignmentIntervalMs());

@@ -13,7 +13,7 @@ final class GroupDecisionBuilder {
   private final GroupTable table;
   private final Moment at;
   private final List<GroupRecord> records = new ArrayList<>();
-  private final List<Decision.Reply<GroupAnswer>> replies = new ArrayList<>();
+  private final List<Decision.Reply<GroupResponse>> replies = new ArrayList<>();
 
   GroupDecisionBuilder(GroupTable table, Moment at) {
     this.table = table;
@@ -29,15 +29,15 @@ final class GroupDecisionBuilder {
   }
 
   /**
-   * Adds a record to the decision and applies it at once, so that the rest of the decision sees its
-   * effect.
+   * Adds a record to the decision and applies it immediately, so that the rest of the decision sees
+   * its effect.
    */
   void store(GroupRecord record) {
     records.add(record);
     table.apply(record);
   }
 
-  /** The sink to which a group of the new protocol writes its records. */
+  /** Returns the sink to which a KIP-848 group writes its records. */
   RecordSink journal() {
     return new RecordSink() {
       @Override
@@ -62,8 +62,8 @@ final class GroupDecisionBuilder {
     };
   }
 
-  void reply(long ticket, GroupAnswer answer) {
-    replies.add(new Decision.Reply<>(ticket, answer));
+  void reply(long ticket, GroupResponse response) {
+    replies.add(new Decision.Reply<>(ticket, response));
   }
 
   void enter(Group group, GroupPhase groupPhase, long endsMs) {
@@ -73,7 +73,7 @@ final class GroupDecisionBuilder {
 
   /** Sets the member's deadline for its next request to {@code withinMs} from now. */
   void expect(Group group, Member member, long withinMs) {
-    member.expectBy(at.nowMs() + withinMs);
+    member.setDeadline(at.nowMs() + withinMs);
     table.arm(group, member.deadlineMs());
   }
 
@@ -82,7 +82,7 @@ final class GroupDecisionBuilder {
     table.arm(group, at.nowMs() + withinMs);
   }
 
-  Decision<GroupRecord, GroupAnswer, Void> done() {
+  Decision<GroupRecord, GroupResponse, Void> done() {
     return new Decision<>(records, replies, List.of());
   }
 }

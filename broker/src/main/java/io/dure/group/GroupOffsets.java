@@ -11,40 +11,41 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets of one group: the committed ones, and the pending ones, which producers have sent in
+ * The offsets of a group: committed offsets, and pending offsets that producers have sent in
  * transactions that are still open. Confined to its shard.
  *
- * <p>Of two commits for one partition, the one whose record is later in the log wins, whichever
- * takes effect first. So a transaction that ends late does not overwrite a plain commit made after
- * its own. And a log in which compaction has kept only the last record of each partition gives the
- * same state. Deleting the offset of a partition also deletes its pending offsets.
+ * <p>For each partition, the commit that is later in the log wins, regardless of which takes effect
+ * first. A transaction that ends late therefore does not overwrite a later non-transactional
+ * commit, and a log in which compaction has kept only the last record of each partition yields the
+ * same state. Deleting a partition's offset also deletes its pending offsets.
  */
 final class GroupOffsets {
   /**
    * An offset with its position in the log.
    *
-   * @param order increases with each record, in the order of the log
+   * @param order increases with each record, in log order
    */
-  private record Placed(long order, StoredOffset offset) {}
+  private record OrderedOffset(long order, StoredOffset offset) {}
 
   /** Offsets by topic and partition. A topic without offsets has no entry. */
-  private final class Places {
-    private final Map<String, Map<Integer, Placed>> topics = new TreeMap<>();
+  private final class OffsetMap {
+    private final Map<String, Map<Integer, OrderedOffset>> topics = new TreeMap<>();
     private long sizeBytes;
 
-    void put(String topic, int partition, Placed placed) {
+    void put(String topic, int partition, OrderedOffset placed) {
       if (!topics.containsKey(topic)) {
         sizeBytes += GroupSize.ofTopic(topic);
       }
-      Placed replaced = topics.computeIfAbsent(topic, _ -> new TreeMap<>()).put(partition, placed);
+      OrderedOffset replaced =
+          topics.computeIfAbsent(topic, _ -> new TreeMap<>()).put(partition, placed);
       sizeBytes += bytesOf(placed) - bytesOf(replaced);
     }
 
-    private long bytesOf(@Nullable Placed placed) {
+    private long bytesOf(@Nullable OrderedOffset placed) {
       return placed == null ? 0 : GroupSize.ofOffset(groupId, placed.offset().metadata());
     }
 
-    /** The most by which these offsets would increase the size. */
+    /** Returns an upper bound on the size that these offsets would add. */
     long growth(List<GroupCommand.OffsetToCommit> offsets) {
       Set<String> newTopics = new HashSet<>();
       long bytes = 0;
@@ -59,18 +60,18 @@ final class GroupOffsets {
       return bytes;
     }
 
-    void putIfLater(String topic, int partition, Placed placed) {
+    void putIfLater(String topic, int partition, OrderedOffset placed) {
       if (get(topic, partition).filter(other -> other.order() > placed.order()).isEmpty()) {
         put(topic, partition, placed);
       }
     }
 
-    Optional<Placed> get(String topic, int partition) {
+    Optional<OrderedOffset> get(String topic, int partition) {
       return Optional.ofNullable(topics.getOrDefault(topic, Map.of()).get(partition));
     }
 
     void remove(String topic, int partition) {
-      Map<Integer, Placed> ofTopic = topics.get(topic);
+      Map<Integer, OrderedOffset> ofTopic = topics.get(topic);
       if (ofTopic != null) {
         sizeBytes -= bytesOf(ofTopic.remove(partition));
         if (ofTopic.isEmpty()) {
@@ -91,40 +92,40 @@ final class GroupOffsets {
     void visit(String topic, int partition, StoredOffset offset);
   }
 
-  private final Places committed = new Places();
+  private final OffsetMap committed = new OffsetMap();
   private final String groupId;
 
-  /** Allocated when it is first written. */
-  private Map<Long, Places> pending = Collections.emptyMap();
+  /** Allocated on the first write. */
+  private Map<Long, OffsetMap> pending = Collections.emptyMap();
 
   GroupOffsets(String groupId) {
     this.groupId = groupId;
   }
 
-  /** The estimated heap of all offsets, committed and pending. */
+  /** Returns the estimated heap usage of all offsets, committed and pending. */
   long sizeBytes() {
     long bytes = committed.sizeBytes;
-    for (Places its : pending.values()) {
+    for (OffsetMap its : pending.values()) {
       bytes += GroupSize.TRANSACTION_BYTES + its.sizeBytes;
     }
     return bytes;
   }
 
-  /** The most by which these offsets would increase the size once they are committed. */
+  /** Returns an upper bound on the size that these offsets would add once they are committed. */
   long growth(List<GroupCommand.OffsetToCommit> offsets) {
     return committed.growth(offsets);
   }
 
-  /** The most by which they would increase it while they are pending. */
+  /** Returns an upper bound on the size that these offsets would add while they are pending. */
   long pendingGrowth(long producerId, List<GroupCommand.OffsetToCommit> offsets) {
-    Places its = pending.get(producerId);
+    OffsetMap its = pending.get(producerId);
     return its == null
-        ? GroupSize.TRANSACTION_BYTES + new Places().growth(offsets)
+        ? GroupSize.TRANSACTION_BYTES + new OffsetMap().growth(offsets)
         : its.growth(offsets);
   }
 
   void store(long order, String topic, int partition, StoredOffset offset) {
-    committed.put(topic, partition, new Placed(order, offset));
+    committed.put(topic, partition, new OrderedOffset(order, offset));
   }
 
   /** Stores a pending offset; {@link #complete} commits or drops it. */
@@ -133,13 +134,13 @@ final class GroupOffsets {
       pending = new HashMap<>(2);
     }
     pending
-        .computeIfAbsent(producerId, _ -> new Places())
-        .put(topic, partition, new Placed(order, offset));
+        .computeIfAbsent(producerId, _ -> new OffsetMap())
+        .put(topic, partition, new OrderedOffset(order, offset));
   }
 
   /** Ends the producer's transaction: commits its pending offsets, or drops them. */
   void complete(long producerId, boolean commit) {
-    Places its = pending.remove(producerId);
+    OffsetMap its = pending.remove(producerId);
     if (its != null && commit) {
       its.topics.forEach((topic, partitions) ->
           partitions.forEach((p, placed) -> committed.putIfLater(topic, p, placed)));
@@ -153,7 +154,7 @@ final class GroupOffsets {
   }
 
   Optional<StoredOffset> get(String topic, int partition) {
-    return committed.get(topic, partition).map(Placed::offset);
+    return committed.get(topic, partition).map(OrderedOffset::offset);
   }
 
   /** Returns whether the partition has an offset, committed or pending. */
@@ -177,11 +178,11 @@ final class GroupOffsets {
   }
 
   /**
-   * Visits each partition with an offset once: with the committed offset if there is one, else with
-   * a pending one.
+   * Visits each partition that has an offset once, with the committed offset if there is one and a
+   * pending offset otherwise.
    */
-  void forEachPlace(Visitor visitor) {
-    var all = new Places();
+  void forEachPartition(Visitor visitor) {
+    var all = new OffsetMap();
     pending
         .values()
         .forEach(its ->

@@ -8,14 +8,14 @@ import java.util.Set;
  * <pre>
  *   Empty ── first join ─▶ Gathering ── delay over ─▶ Completing ── leader's sync ─▶ Stable
  *                                                        ▲                            │
- *                          Rejoining ── all rejoined ────┘    ◀── member came or left ┘
- *   Gathering, Rejoining ── nobody is left ─▶ Empty
+ *                          Rejoining ── all rejoined ────┘    ◀── membership change ──┘
+ *   Gathering, Rejoining ── no members left ─▶ Empty
  * </pre>
  *
  * <p>Clients see both Gathering and Rejoining as PreparingRebalance.
  */
 sealed interface GroupPhase {
-  /** Kafka's name of the state. */
+  /** Returns Kafka's name for the state. */
   String wireName();
 
   /** The group has no members, but may have offsets. */
@@ -27,10 +27,10 @@ sealed interface GroupPhase {
   }
 
   /**
-   * The first members of an empty group have joined, and the coordinator waits for more.
+   * The first members have joined an empty group, and the coordinator is waiting for more.
    *
-   * @param remainingMs for how much longer the wait may be prolonged after {@code endsMs}
-   * @param grew whether a member has joined since the wait was last prolonged
+   * @param remainingMs the time by which the wait can still be extended beyond {@code endsMs}
+   * @param grew whether a member has joined since the wait was last extended
    */
   record Gathering(long endsMs, long remainingMs, boolean grew) implements GroupPhase {
     @Override
@@ -39,7 +39,7 @@ sealed interface GroupPhase {
     }
   }
 
-  /** The members have until {@code endsMs} to join again. */
+  /** The members must rejoin by {@code endsMs}. */
   record Rejoining(long endsMs) implements GroupPhase {
     @Override
     public String wireName() {
@@ -48,11 +48,12 @@ sealed interface GroupPhase {
   }
 
   /**
-   * All members have joined. The leader has to send the assignments, the others to ask for theirs.
+   * All members have joined. The leader must send the assignments, and the other members must
+   * request theirs.
    */
-  record Completing(long endsMs, Set<String> yetToSync) implements GroupPhase {
+  record Completing(long endsMs, Set<String> pendingSync) implements GroupPhase {
     public Completing {
-      yetToSync = Set.copyOf(yetToSync);
+      pendingSync = Set.copyOf(pendingSync);
     }
 
     @Override
@@ -62,12 +63,12 @@ sealed interface GroupPhase {
   }
 
   /**
-   * Every member has an assignment. Those in {@code yetToSync} have until {@code endsMs} to ask for
-   * theirs.
+   * Every member has an assignment. The members in {@code pendingSync} must request theirs by
+   * {@code endsMs}.
    */
-  record Stable(long endsMs, Set<String> yetToSync) implements GroupPhase {
+  record Stable(long endsMs, Set<String> pendingSync) implements GroupPhase {
     public Stable {
-      yetToSync = Set.copyOf(yetToSync);
+      pendingSync = Set.copyOf(pendingSync);
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.dure.group.consumer.ConsumerRecord;
 import java.util.List;
 import java.util.Optional;
 
-/** One change of a group's durable state, as stored in {@code __consumer_offsets}. */
+/** A change to a group's durable state, as stored in {@code __consumer_offsets}. */
 public sealed interface GroupRecord {
   String groupId();
 
@@ -14,8 +14,8 @@ public sealed interface GroupRecord {
       implements GroupRecord {}
 
   /**
-   * An offset of an open transaction. It takes effect when the log has the transaction's commit
-   * marker.
+   * An offset in an open transaction. It takes effect when the transaction's commit marker is in
+   * the log.
    */
   record OffsetPending(ProducerRef producer, OffsetStored offset) implements GroupRecord {
     @Override
@@ -27,9 +27,9 @@ public sealed interface GroupRecord {
   record OffsetForgotten(String groupId, String topic, int partition) implements GroupRecord {}
 
   /**
-   * A classic group after a rebalance: stable if it has members, else empty.
+   * A classic group after a rebalance: stable if it has members, empty otherwise.
    *
-   * @param settledMs wall time
+   * @param settledMs the wall-clock time
    */
   record GroupStored(
       String groupId,
@@ -62,7 +62,7 @@ public sealed interface GroupRecord {
 
   record GroupForgotten(String groupId) implements GroupRecord {}
 
-  /** A change of a group of the new protocol. */
+  /** A change to a KIP-848 group. */
   record OfConsumer(ConsumerRecord change) implements GroupRecord {
     @Override
     public String groupId() {

@@ -3,25 +3,26 @@ package io.dure.group;
 import io.dure.group.consumer.ConsumerSettings;
 
 /**
- * The settings and limits of groups. Times are in milliseconds.
+ * Group settings and limits. Times are in milliseconds.
  *
- * @param minSessionMs smallest session timeout a member may ask for (inclusive)
- * @param maxSessionMs largest session timeout a member may ask for (inclusive)
- * @param initialDelayMs how long an empty group waits for further members after the first one.
- *     Kafka waits 3 s, which delays every start of a single consumer. This wait can be shorter
- *     because it is prolonged, step by step up to the rebalance timeout, while members keep
- *     joining: consumers that start together still cause only one rebalance
- * @param newMemberJoinMs how long the JoinGroup of a new member may wait for its answer
- * @param maxMembers members of one group
- * @param maxGroups groups of one shard
- * @param maxSubscriptionBytes size of what one member subscribes to: the protocols in a JoinGroup
- *     with their metadata, or the topic names in a ConsumerGroupHeartbeat. Kafka refuses what
- *     exceeds {@code max.message.bytes} of its offsets topic, which is 1 MiB by default
- * @param maxGroupRecordBytes size of a stable group's record
- * @param maxOffsetMetadataChars length of the text stored with an offset
- * @param offsetRetentionMs how long offsets are kept after their group's last use
- * @param expiryCheckMs how often expired offsets are looked for
- * @param consumer the settings of groups of the new protocol that have none of their own
+ * @param minSessionMs the minimum session timeout that a member may request (inclusive)
+ * @param maxSessionMs the maximum session timeout that a member may request (inclusive)
+ * @param initialDelayMs how long an empty group waits for more members after the first one joins.
+ *     Kafka waits 3 s, which delays every startup of a single consumer. This delay can be shorter
+ *     because it is extended in steps, up to the rebalance timeout, while members keep joining, so
+ *     consumers that start together still cause only one rebalance
+ * @param newMemberJoinMs how long a new member's JoinGroup may wait for a response
+ * @param maxMembers the maximum number of members per group
+ * @param maxGroups the maximum number of groups per shard
+ * @param maxSubscriptionBytes the maximum size of a member's subscription: the protocols in a
+ *     JoinGroup with their metadata, or the topic names in a ConsumerGroupHeartbeat. Kafka rejects
+ *     a subscription that exceeds {@code max.message.bytes} of its offsets topic, which is 1 MiB by
+ *     default
+ * @param maxGroupRecordBytes the maximum size of a stable group's record
+ * @param maxOffsetMetadataChars the maximum length of the metadata stored with an offset
+ * @param offsetRetentionMs how long offsets are retained after their group was last used
+ * @param expiryCheckMs the interval between checks for expired offsets
+ * @param consumer the default settings of KIP-848 groups
  */
 public record GroupSettings(
     int minSessionMs,

@@ -8,17 +8,17 @@ import io.dure.metadata.ClusterImage;
 import java.util.Optional;
 
 /**
- * The groups of one partition of {@code __consumer_offsets}, as a state machine: commands and time
- * go in, records and replies come out. Confined to the event loop of its partition; rebuilt by
- * replaying the partition's log.
+ * The state machine for the groups in one partition of {@code __consumer_offsets}. Its inputs are
+ * commands and time; its outputs are records and replies. Confined to the event loop of its
+ * partition, and rebuilt by replaying the partition's log.
  *
  * <pre>
  *   new ── apply(record) … ──▶ resume(now) ── decide(command), tick(now) … ──▶ dropped
  * </pre>
  *
- * <p>The reply to a JoinGroup or SyncGroup may be part of a later decision, as a member waits for
- * the others. The shard uses no clock and no random numbers, so the same commands at the same times
- * give the same decisions.
+ * <p>The reply to a JoinGroup or SyncGroup may be part of a later decision, because a member waits
+ * for the other members. The shard uses no clock and no random numbers, so the same commands at the
+ * same times produce the same decisions.
  */
 public final class GroupShard {
   private final GroupSettings settings;
@@ -36,7 +36,7 @@ public final class GroupShard {
   private final Rebalance rebalance;
   private long nextExpiryMs = Long.MAX_VALUE;
 
-  /** Creates a shard without a limit on its memory. */
+  /** Creates a shard with no memory limit. */
   public GroupShard(GroupSettings settings, NodeId self) {
     this(settings, self, MemoryAllowance.unlimited());
   }
@@ -65,27 +65,31 @@ public final class GroupShard {
   }
 
   /**
-   * Applies a record during the replay of the log. Must not be called after {@link #resume}, as
-   * records decided later are already applied.
+   * Applies a record during log replay. Must not be called after {@link #resume}, because records
+   * produced by later decisions are already applied.
    */
   public void apply(GroupRecord record) {
     table.apply(record);
   }
 
   /**
-   * Ends a producer's transaction, as its marker in the log says. The replay calls this at the
-   * marker's position among the records; later it is called as soon as the marker is committed.
+   * Completes a producer's transaction according to its marker in the log. During replay this is
+   * called at the marker's position among the records; afterwards it is called as soon as the
+   * marker is committed.
    */
   public void endTransaction(long producerId, boolean commit) {
     table.complete(producerId, commit);
   }
 
-  /** Ends the replay. Every member's session begins anew, as if it had just sent a heartbeat. */
-  public Decision<GroupRecord, GroupAnswer, Void> resume(ClusterImage image, Moment now) {
+  /**
+   * Finishes the replay. Every member's session timer is reset, as if the member had just sent a
+   * heartbeat.
+   */
+  public Decision<GroupRecord, GroupResponse, Void> resume(ClusterImage image, Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
     memory.markLoaded();
-    groupClusterView.take(image);
+    groupClusterView.update(image);
     consumers.onResume(decision);
     for (Group group : table.all()) {
       group.members().forEach(m -> decision.expect(group, m, m.sessionTimeoutMs()));
@@ -98,45 +102,45 @@ public final class GroupShard {
   }
 
   /**
-   * Takes a new image of the cluster. Groups of the new protocol whose topics changed begin a new
-   * epoch; if that is much work, in later ticks.
+   * Handles a new cluster image. KIP-848 groups whose topics have changed bump their epoch; if
+   * there is too much work, the remainder is deferred to later ticks.
    */
-  public Decision<GroupRecord, GroupAnswer, Void> onImage(ClusterImage image, Moment now) {
+  public Decision<GroupRecord, GroupResponse, Void> onImage(ClusterImage image, Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
-    if (groupClusterView.take(image)) {
+    if (groupClusterView.update(image)) {
       consumers.onTopics();
       consumers.refreshTopics(decision);
     }
     return decision.done();
   }
 
-  /** Decides on a command. The reply for {@code ticket} is in this decision or in a later one. */
-  public Decision<GroupRecord, GroupAnswer, Void> decide(
+  /** Processes a command. The reply for {@code ticket} is part of this decision or a later one. */
+  public Decision<GroupRecord, GroupResponse, Void> decide(
       long ticket, GroupCommand<?> command, Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
-    if (deletes(command)) {
+    if (isDeletion(command)) {
       onTime(decision);
     }
     switch (command) {
-      case GroupCommand.ConsumerHeartbeat c -> consumers.beat(ticket, c, decision);
+      case GroupCommand.ConsumerHeartbeat c -> consumers.heartbeat(ticket, c, decision);
       case GroupCommand.ConnectionLost c -> consumers.connectionLost(ticket, c, decision);
       case GroupCommand.ConsumerDescribe c -> consumers.describe(ticket, c, decision);
       case GroupCommand.Join c -> joinGroupRules.join(ticket, c, decision);
       case GroupCommand.Sync c ->
           bridge
-              .serves(c.groupId())
+              .nonEmptyConsumerGroup(c.groupId())
               .ifPresentOrElse(
                   g -> bridge.sync(ticket, g, c, decision),
                   () -> syncGroupRules.sync(ticket, c, decision));
       case GroupCommand.Heartbeat c ->
           bridge
-              .serves(c.groupId())
+              .nonEmptyConsumerGroup(c.groupId())
               .ifPresentOrElse(
                   g -> bridge.heartbeat(ticket, g, c, decision),
                   () -> syncGroupRules.heartbeat(ticket, c, decision));
       case GroupCommand.Leave c ->
           bridge
-              .serves(c.groupId())
+              .nonEmptyConsumerGroup(c.groupId())
               .ifPresentOrElse(
                   g -> bridge.leave(ticket, g, c, decision),
                   () -> leaveGroupRules.leave(ticket, c, decision));
@@ -145,7 +149,8 @@ public final class GroupShard {
       case GroupCommand.FetchOffsets c -> offsets.fetch(ticket, c, decision);
       case GroupCommand.FetchAllOffsets c -> offsets.fetchAll(ticket, c, decision);
       case GroupCommand.DeleteOffsets c -> offsets.delete(ticket, c, decision);
-      case GroupCommand.ForgetMissingTopics c -> offsets.forgetMissing(ticket, c, decision);
+      case GroupCommand.ForgetMissingTopics c ->
+          offsets.deleteForMissingTopics(ticket, c, decision);
       case GroupCommand.Describe c -> groupAdminRules.describe(ticket, c, decision);
       case GroupCommand.ListGroups c -> groupAdminRules.list(ticket, c, decision);
       case GroupCommand.DeleteGroup c -> groupAdminRules.delete(ticket, c, decision);
@@ -154,7 +159,7 @@ public final class GroupShard {
     return decision.done();
   }
 
-  /** The group whose classic members the command may change without a record. */
+  /** Returns the group whose classic members the command may change without writing a record. */
   private static Optional<String> changedMembership(GroupCommand<?> command) {
     return switch (command) {
       case GroupCommand.Join c -> Optional.of(c.groupId());
@@ -165,17 +170,17 @@ public final class GroupShard {
   }
 
   /**
-   * Returns whether the command is an administrator's deletion. Expired members must not block one,
-   * even if no tick has come since they expired. For other commands only ticks remove members: one
-   * that is late but sends its request before the next tick stays.
+   * Returns whether the command is an administrative deletion. Expired members must not block a
+   * deletion, even if no tick has run since they expired. For all other commands, only ticks remove
+   * members, so a late member remains in the group if its request arrives before the next tick.
    */
-  private static boolean deletes(GroupCommand<?> command) {
+  private static boolean isDeletion(GroupCommand<?> command) {
     return command instanceof GroupCommand.DeleteGroup
         || command instanceof GroupCommand.DeleteOffsets;
   }
 
-  /** Removes expired members, ends phases that are over, and deletes expired offsets. */
-  public Decision<GroupRecord, GroupAnswer, Void> tick(Moment now) {
+  /** Removes expired members, completes phases that have timed out, and deletes expired offsets. */
+  public Decision<GroupRecord, GroupResponse, Void> tick(Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     onTime(decision);
     consumers.refreshTopics(decision);

@@ -5,11 +5,11 @@ import io.dure.group.consumer.ConsumerSize;
 import java.util.List;
 import java.util.Optional;
 
-/** Estimates the heap that a group, its offsets and its classic members take. */
+/** Estimates the heap usage of a group, its offsets and its classic members. */
 final class GroupSize {
   private static final int GROUP_BYTES = 256;
 
-  /** The tables of a group with members, its phase and its alarm. */
+  /** The size of a non-empty group's tables, phase and alarm. */
   private static final int MEMBERSHIP_BYTES = 480;
 
   private static final int MEMBER_BYTES = 232;
@@ -18,22 +18,22 @@ final class GroupSize {
   private static final int TOPIC_BYTES = 72;
   private static final int OFFSET_BYTES = 120;
 
-  /** The tables of one producer's pending offsets in a group. */
+  /** The size of the tables for one producer's pending offsets in a group. */
   static final int TRANSACTION_BYTES = 400;
 
   private GroupSize() {}
 
-  /** A group without members and offsets. */
+  /** Returns the size of a group with no members or offsets. */
   static long ofGroup(String groupId) {
     return GROUP_BYTES + HeapSize.of(groupId);
   }
 
-  /** What a group takes in addition while it has classic members. */
+  /** Returns the additional size of a group while it has classic members. */
   static long ofMembership(String protocolType) {
     return MEMBERSHIP_BYTES + HeapSize.of(protocolType);
   }
 
-  /** A member without its assignment. */
+  /** Returns the size of a member, excluding its assignment. */
   static long ofMember(
       String id,
       Optional<String> instanceId,
@@ -56,7 +56,7 @@ final class GroupSize {
     return PENDING_MEMBER_BYTES + HeapSize.of(id);
   }
 
-  /** The table of one topic's offsets. */
+  /** Returns the size of the offset table for one topic. */
   static long ofTopic(String topic) {
     return TOPIC_BYTES + HeapSize.of(topic);
   }

@@ -33,7 +33,7 @@ final class GroupTable {
     return new GroupAdmission(this, memory);
   }
 
-  /** Counts the memory of a group whose classic members may have changed. */
+  /** Updates the memory accounting for a group whose classic members may have changed. */
   void recountMembers(String groupId) {
     find(groupId).ifPresent(Group::measureMembers);
     recount(groupId);
@@ -47,13 +47,14 @@ final class GroupTable {
     return Optional.ofNullable(groups.get(groupId));
   }
 
-  /** Returns the group, or creates one that has no record yet. */
-  Group findOrMake(String groupId, long wallMs) {
+  /** Returns the group, creating it without a record if it does not exist. */
+  Group getOrCreate(String groupId, long wallMs) {
     return groups.computeIfAbsent(groupId, id -> new Group(id, wallMs));
   }
 
   /**
-   * Drops a group that has no state and no record, such as one created for a join that was refused.
+   * Drops a group that has no state and no record, such as a group created for a join that was
+   * rejected.
    */
   void dropIfUnused(Group group) {
     if (group.isEmpty()
@@ -74,19 +75,19 @@ final class GroupTable {
   }
 
   /**
-   * Applies a record. Durable state changes only here and in {@link #complete}: when a record is
-   * decided, and again in every replay.
+   * Applies a record. Durable state changes only here and in {@link #complete}: once when the
+   * record is produced, and again on every replay.
    */
   void apply(GroupRecord record) {
     applied++;
     switch (record) {
       case GroupRecord.OffsetStored r ->
-          findOrMake(r.groupId(), r.offset().commitMs())
+          getOrCreate(r.groupId(), r.offset().commitMs())
               .offsets()
               .store(applied, r.topic(), r.partition(), r.offset());
       case GroupRecord.OffsetPending r -> {
         GroupRecord.OffsetStored o = r.offset();
-        findOrMake(o.groupId(), o.offset().commitMs())
+        getOrCreate(o.groupId(), o.offset().commitMs())
             .offsets()
             .storePending(applied, r.producer().id(), o.topic(), o.partition(), o.offset());
         groupsInTransactions
@@ -95,7 +96,7 @@ final class GroupTable {
       }
       case GroupRecord.OffsetForgotten r ->
           find(r.groupId()).ifPresent(g -> g.offsets().forget(r.topic(), r.partition()));
-      case GroupRecord.GroupStored r -> findOrMake(r.groupId(), r.settledMs()).restore(r);
+      case GroupRecord.GroupStored r -> getOrCreate(r.groupId(), r.settledMs()).restore(r);
       case GroupRecord.GroupForgotten r -> {
         Optional<Group> group = find(r.groupId());
         drop(r.groupId());
@@ -105,7 +106,7 @@ final class GroupTable {
             .ifPresent(g -> groups.put(r.groupId(), g));
       }
       case GroupRecord.OfConsumer r -> {
-        Group group = findOrMake(r.groupId(), 0);
+        Group group = getOrCreate(r.groupId(), 0);
         group.apply(r.change());
         dropIfUnused(group);
       }
@@ -114,8 +115,8 @@ final class GroupTable {
   }
 
   /**
-   * Ends a producer's transaction: its pending offsets are committed or dropped. The marker in the
-   * log makes this as durable as a record.
+   * Completes a producer's transaction by committing or dropping its pending offsets. The marker in
+   * the log makes this as durable as a record.
    */
   void complete(long producerId, boolean commit) {
     Set<String> concerned = groupsInTransactions.remove(producerId);
@@ -157,7 +158,7 @@ final class GroupTable {
   }
 
   /**
-   * Removes and returns the groups whose check is due. The caller has to schedule their next check.
+   * Removes and returns the groups whose check is due. The caller must schedule their next check.
    */
   List<Group> due(long nowMs) {
     var due = new ArrayList<Group>();

@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Handles JoinGroup: a new member joins, or a known one joins the next generation. */
+/**
+ * Handles JoinGroup requests from new members, and from existing members that join the next
+ * generation.
+ */
 final class JoinGroupRules {
-  /** Longest prefix of a member id, which is the client id or the instance id. */
+  /** The maximum length of a member ID's prefix, which is the client ID or the instance ID. */
   private static final int NAME_CHARS = 1_000;
 
-  /**
-   * Most member ids that a group may have given out without a join, if {@code group.max.size}
-   * allows more.
-   */
+  /** The maximum number of pending member IDs per group, if {@code group.max.size} allows more. */
   private static final int MAX_PENDING = 100_000;
 
   private final GroupTable table;
@@ -37,33 +37,33 @@ final class JoinGroupRules {
   void join(long ticket, GroupCommand.Join join, GroupDecisionBuilder decision) {
     WireError malformed = malformed(join);
     if (malformed != WireError.NONE) {
-      refuse(ticket, malformed, join.member().memberId(), decision);
+      reject(ticket, malformed, join.member().memberId(), decision);
       return;
     }
-    Optional<ConsumerGroup> served = bridge.serves(join.groupId());
+    Optional<ConsumerGroup> served = bridge.nonEmptyConsumerGroup(join.groupId());
     if (served.isPresent()) {
       bridge.join(ticket, served.get(), join, newId(join), decision);
       return;
     }
-    bridge.giveWay(join.groupId(), decision);
+    bridge.deleteIfEmpty(join.groupId(), decision);
     boolean unknown = join.member().memberId().isEmpty();
     Optional<Group> known = table.find(join.groupId());
     if (known.isEmpty() && !unknown) {
-      refuse(ticket, WireError.UNKNOWN_MEMBER_ID, join.member().memberId(), decision);
+      reject(ticket, WireError.UNKNOWN_MEMBER_ID, join.member().memberId(), decision);
     } else if (known.isEmpty() && table.size() >= settings.maxGroups()) {
-      refuse(ticket, WireError.POLICY_VIOLATION, "", decision);
+      reject(ticket, WireError.POLICY_VIOLATION, "", decision);
     } else if (!table.admission().admitJoin(join, newId(join))) {
-      refuse(ticket, WireError.POLICY_VIOLATION, join.member().memberId(), decision);
+      reject(ticket, WireError.POLICY_VIOLATION, join.member().memberId(), decision);
     } else {
-      Group group = table.findOrMake(join.groupId(), decision.wallMs());
+      Group group = table.getOrCreate(join.groupId(), decision.wallMs());
       if (!hasRoomFor(group, join.member())) {
         rejectJoin(ticket, group, join, decision);
       } else if (!group.accepts(join.protocolType(), join.protocols())) {
-        refuse(ticket, WireError.INCONSISTENT_GROUP_PROTOCOL, join.member().memberId(), decision);
+        reject(ticket, WireError.INCONSISTENT_GROUP_PROTOCOL, join.member().memberId(), decision);
       } else if (unknown) {
         joinNew(ticket, group, join, decision);
       } else {
-        joinAgain(ticket, group, join, decision);
+        joinExisting(ticket, group, join, decision);
       }
       table.dropIfUnused(group);
     }
@@ -95,8 +95,8 @@ final class JoinGroupRules {
   }
 
   /**
-   * {@code group.max.size} counts the members that have rejoined during a rebalance, and all
-   * members otherwise.
+   * Returns whether the group can accept the member. During a rebalance, {@code group.max.size}
+   * counts only the members that have rejoined; otherwise it counts all members.
    */
   private boolean hasRoomFor(Group group, MemberRef ref) {
     Optional<Member> member =
@@ -116,9 +116,9 @@ final class JoinGroupRules {
 
   private void rejectJoin(
       long ticket, Group group, GroupCommand.Join join, GroupDecisionBuilder decision) {
-    group.forgetPending(join.member().memberId());
+    group.removePending(join.member().memberId());
     group.member(join.member().memberId()).ifPresent(group::remove);
-    refuse(ticket, WireError.GROUP_MAX_SIZE_REACHED, "", decision);
+    reject(ticket, WireError.GROUP_MAX_SIZE_REACHED, "", decision);
     rebalance.completeIfAllJoined(group, decision);
   }
 
@@ -128,9 +128,9 @@ final class JoinGroupRules {
     Optional<Member> before = join.member().instanceId().flatMap(group::staticMember);
     if (before.isPresent()) {
       replaceStatic(ticket, group, before.get(), memberId, join, decision);
-    } else if (join.member().instanceId().isEmpty() && join.knownMembersOnly()) {
+    } else if (join.member().instanceId().isEmpty() && join.requireKnownMemberId()) {
       decision.expectPending(group, memberId, join.sessionTimeoutMs());
-      refuse(ticket, WireError.MEMBER_ID_REQUIRED, memberId, decision);
+      reject(ticket, WireError.MEMBER_ID_REQUIRED, memberId, decision);
     } else {
       admit(ticket, group, memberId, join, decision);
     }
@@ -140,7 +140,7 @@ final class JoinGroupRules {
     return shortened(join.member().instanceId().orElse(join.clientId())) + "-" + join.freshId();
   }
 
-  /** Cuts the name to {@link #NAME_CHARS}, but never within a surrogate pair. */
+  /** Truncates the name to {@link #NAME_CHARS} without splitting a surrogate pair. */
   private static String shortened(String name) {
     if (name.length() <= NAME_CHARS) {
       return name;
@@ -168,16 +168,16 @@ final class JoinGroupRules {
     rebalance.onChange(group, decision);
   }
 
-  private void joinAgain(
+  private void joinExisting(
       long ticket, Group group, GroupCommand.Join join, GroupDecisionBuilder decision) {
     MemberRef ref = join.member();
     if (group.isPending(ref.memberId()) && ref.instanceId().isEmpty()) {
       admit(ticket, group, ref.memberId(), join, decision);
       return;
     }
-    WireError refusal = group.refusal(ref);
-    if (refusal != WireError.NONE) {
-      refuse(ticket, refusal, ref.memberId(), decision);
+    WireError rejection = group.rejection(ref);
+    if (rejection != WireError.NONE) {
+      reject(ticket, rejection, ref.memberId(), decision);
       return;
     }
     Member member = group.member(ref.memberId()).orElseThrow();
@@ -189,21 +189,21 @@ final class JoinGroupRules {
         if (changed) {
           rejoin(ticket, group, member, join, decision);
         } else {
-          // The member probably did not receive the answer to its previous join: repeat it.
+          // The member probably did not receive the response to its previous join, so resend it.
           sendGeneration(ticket, group, member, group.isLeader(member.id()), decision);
         }
       }
       case GroupPhase.Stable _ -> {
         if (changed || group.isLeader(member.id())) {
-          // A leader joins again to assign anew, for example because its topics have more
-          // partitions.
+          // A leader rejoins to trigger a new assignment, for example because its topics have
+          // gained partitions.
           rejoin(ticket, group, member, join, decision);
         } else {
           sendGeneration(ticket, group, member, false, decision);
         }
       }
       case GroupPhase.Empty _ ->
-          refuse(ticket, WireError.UNKNOWN_MEMBER_ID, ref.memberId(), decision);
+          reject(ticket, WireError.UNKNOWN_MEMBER_ID, ref.memberId(), decision);
     }
   }
 
@@ -213,20 +213,24 @@ final class JoinGroupRules {
       Member member,
       GroupCommand.Join join,
       GroupDecisionBuilder decision) {
-    member.takeTerms(join);
+    member.updateFrom(join);
     park(ticket, member, decision);
     rebalance.onChange(group, decision);
   }
 
   private static void sendGeneration(
-      long ticket, Group group, Member member, boolean tellMembers, GroupDecisionBuilder decision) {
-    decision.reply(ticket, Rebalance.joined(group, member, tellMembers, group.leader(), false));
+      long ticket,
+      Group group,
+      Member member,
+      boolean includeMembers,
+      GroupDecisionBuilder decision) {
+    decision.reply(ticket, Rebalance.joined(group, member, includeMembers, group.leader(), false));
   }
 
   /**
-   * Replaces a static member that joined again without its member id, usually after a restart. The
-   * old member id is fenced. A stable group needs no rebalance if it would still choose the same
-   * protocol.
+   * Replaces a static member that rejoined without its member ID, usually after a restart. The old
+   * member ID is fenced. A stable group does not need to rebalance if it would still select the
+   * same protocol.
    */
   private void replaceStatic(
       long ticket,
@@ -243,7 +247,7 @@ final class JoinGroupRules {
     switch (group.phase()) {
       case GroupPhase.Stable _ -> {
         if (group.protocol().orElse("").equals(group.selectProtocol())) {
-          decision.store(group.settled(assignments(group), decision.wallMs()));
+          decision.store(group.toStableRecord(assignments(group), decision.wallMs()));
           boolean skips = join.maySkipAssignment() && group.isLeader(memberId);
           String leader = join.maySkipAssignment() ? group.leader() : formerLeader;
           decision.reply(ticket, Rebalance.joined(group, member, skips, leader, skips));
@@ -253,7 +257,7 @@ final class JoinGroupRules {
         }
       }
       case GroupPhase.Completing _ -> {
-        // The leader may be assigning to the old member id right now.
+        // The leader may be computing an assignment for the old member ID.
         park(ticket, member, decision);
         rebalance.prepare(group, decision);
       }
@@ -273,30 +277,30 @@ final class JoinGroupRules {
   private static void fence(Member before, GroupDecisionBuilder decision) {
     switch (before.waiting()) {
       case Member.Waiting.ForJoin(long ticket) ->
-          refuse(ticket, WireError.FENCED_INSTANCE_ID, before.id(), decision);
+          reject(ticket, WireError.FENCED_INSTANCE_ID, before.id(), decision);
       case Member.Waiting.ForSync(long ticket) ->
-          decision.reply(ticket, GroupAnswer.Synced.refused(WireError.FENCED_INSTANCE_ID));
+          decision.reply(ticket, GroupResponse.Synced.rejected(WireError.FENCED_INSTANCE_ID));
       case Member.Waiting.Nothing _ -> {}
     }
   }
 
   /**
-   * Keeps the request until all members have joined. An earlier request of the same member is
-   * refused: the client has sent another one over a new connection.
+   * Holds the request until all members have joined. An earlier request from the same member is
+   * rejected, because the client has resent it on a new connection.
    */
   private static void park(long ticket, Member member, GroupDecisionBuilder decision) {
     switch (member.waiting()) {
       case Member.Waiting.ForJoin(long earlier) ->
-          refuse(earlier, WireError.REBALANCE_IN_PROGRESS, member.id(), decision);
+          reject(earlier, WireError.REBALANCE_IN_PROGRESS, member.id(), decision);
       case Member.Waiting.ForSync(long earlier) ->
-          decision.reply(earlier, GroupAnswer.Synced.refused(WireError.REBALANCE_IN_PROGRESS));
+          decision.reply(earlier, GroupResponse.Synced.rejected(WireError.REBALANCE_IN_PROGRESS));
       case Member.Waiting.Nothing _ -> {}
     }
     member.waitFor(new Member.Waiting.ForJoin(ticket));
   }
 
-  private static void refuse(
+  private static void reject(
       long ticket, WireError error, String memberId, GroupDecisionBuilder decision) {
-    decision.reply(ticket, GroupAnswer.Joined.refused(error, memberId));
+    decision.reply(ticket, GroupResponse.Joined.rejected(error, memberId));
   }
 }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Removes members that send LeaveGroup or whose session has expired, and ends the phases of a
- * rebalance in time.
+ * Removes members that send LeaveGroup or whose session has expired, and enforces the deadlines of
+ * rebalance phases.
  */
 final class LeaveGroupRules {
   private final GroupTable table;
@@ -22,33 +22,33 @@ final class LeaveGroupRules {
   void leave(long ticket, GroupCommand.Leave leave, GroupDecisionBuilder decision) {
     Optional<Group> found = table.find(leave.groupId());
     if (leave.groupId().isEmpty()) {
-      decision.reply(ticket, new GroupAnswer.Left(WireError.INVALID_GROUP_ID, List.of()));
+      decision.reply(ticket, new GroupResponse.Left(WireError.INVALID_GROUP_ID, List.of()));
       return;
     }
     if (found.isEmpty()) {
-      List<GroupAnswer.LeftMember> unknown =
+      List<GroupResponse.LeftMember> unknown =
           leave.members().stream()
-              .map(ref -> new GroupAnswer.LeftMember(ref, WireError.UNKNOWN_MEMBER_ID))
+              .map(ref -> new GroupResponse.LeftMember(ref, WireError.UNKNOWN_MEMBER_ID))
               .toList();
-      decision.reply(ticket, new GroupAnswer.Left(WireError.NONE, unknown));
+      decision.reply(ticket, new GroupResponse.Left(WireError.NONE, unknown));
       return;
     }
     Group group = found.get();
-    var left = new ArrayList<GroupAnswer.LeftMember>();
+    var left = new ArrayList<GroupResponse.LeftMember>();
     boolean anyLeft = false;
     for (MemberRef ref : leave.members()) {
       WireError error = leave(group, ref, decision);
       anyLeft |= error == WireError.NONE;
-      left.add(new GroupAnswer.LeftMember(ref, error));
+      left.add(new GroupResponse.LeftMember(ref, error));
     }
     if (anyLeft) {
       rebalance.onDeparture(group, decision);
     }
-    decision.reply(ticket, new GroupAnswer.Left(WireError.NONE, left));
+    decision.reply(ticket, new GroupResponse.Left(WireError.NONE, left));
     table.dropIfUnused(group);
   }
 
-  /** An administrator may name a static member by its instance id alone. */
+  /** Removes one member. An administrator may identify a static member by its instance ID alone. */
   private static WireError leave(Group group, MemberRef ref, GroupDecisionBuilder decision) {
     if (ref.memberId().isEmpty()) {
       Optional<Member> named = ref.instanceId().flatMap(group::staticMember);
@@ -56,41 +56,41 @@ final class LeaveGroupRules {
       return named.isPresent() ? WireError.NONE : WireError.UNKNOWN_MEMBER_ID;
     }
     if (group.isPending(ref.memberId())) {
-      group.forgetPending(ref.memberId());
+      group.removePending(ref.memberId());
       return WireError.NONE;
     }
-    WireError refusal = group.refusal(ref);
-    if (refusal == WireError.NONE) {
+    WireError rejection = group.rejection(ref);
+    if (rejection == WireError.NONE) {
       remove(group, group.member(ref.memberId()).orElseThrow(), decision);
     }
-    return refusal;
+    return rejection;
   }
 
   /**
-   * Removes the member. Its waiting request is refused, so that a client that is still alive joins
-   * again.
+   * Removes the member. Its pending request is rejected, so that the client rejoins if it is still
+   * alive.
    */
   private static void remove(Group group, Member member, GroupDecisionBuilder decision) {
     switch (member.waiting()) {
       case Member.Waiting.ForJoin(long ticket) ->
-          decision.reply(ticket, GroupAnswer.Joined.refused(WireError.UNKNOWN_MEMBER_ID, ""));
+          decision.reply(ticket, GroupResponse.Joined.rejected(WireError.UNKNOWN_MEMBER_ID, ""));
       case Member.Waiting.ForSync(long ticket) ->
-          decision.reply(ticket, GroupAnswer.Synced.refused(WireError.UNKNOWN_MEMBER_ID));
+          decision.reply(ticket, GroupResponse.Synced.rejected(WireError.UNKNOWN_MEMBER_ID));
       case Member.Waiting.Nothing _ -> {}
     }
-    member.waitNoMore();
+    member.stopWaiting();
     group.remove(member);
   }
 
   /**
-   * Removes members whose deadline has passed, ends phases that are over, and schedules the next
-   * check.
+   * Removes members whose deadline has passed, completes phases that have timed out, and schedules
+   * the next check.
    */
   void onTime(Group group, GroupDecisionBuilder decision) {
     boolean departed = false;
     for (var pending : group.pendingDeadlines().entrySet()) {
       if (pending.getValue() <= decision.nowMs()) {
-        group.forgetPending(pending.getKey());
+        group.removePending(pending.getKey());
         rebalance.completeIfAllJoined(group, decision);
       }
     }
@@ -109,9 +109,9 @@ final class LeaveGroupRules {
       case GroupPhase.Rejoining r when r.endsMs() <= decision.nowMs() ->
           rebalance.complete(group, decision);
       case GroupPhase.Completing c when c.endsMs() <= decision.nowMs() ->
-          endSync(group, c.yetToSync(), decision);
+          endSync(group, c.pendingSync(), decision);
       case GroupPhase.Stable s when s.endsMs() <= decision.nowMs() ->
-          endSync(group, s.yetToSync(), decision);
+          endSync(group, s.pendingSync(), decision);
       case GroupPhase.Empty _,
           GroupPhase.Gathering _,
           GroupPhase.Rejoining _,
@@ -122,9 +122,9 @@ final class LeaveGroupRules {
     table.dropIfUnused(group);
   }
 
-  private void endSync(Group group, Set<String> yetToSync, GroupDecisionBuilder decision) {
-    if (!yetToSync.isEmpty()) {
-      rebalance.onSyncOverdue(group, yetToSync, decision);
+  private void endSync(Group group, Set<String> pendingSync, GroupDecisionBuilder decision) {
+    if (!pendingSync.isEmpty()) {
+      rebalance.onSyncOverdue(group, pendingSync, decision);
     } else if (group.phase() instanceof GroupPhase.Stable) {
       group.enter(new GroupPhase.Stable(Long.MAX_VALUE, Set.of()));
     }

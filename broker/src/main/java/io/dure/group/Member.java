@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A member of a classic group, with its waiting request. Confined to its shard. */
+/** A member of a classic group, with its pending request. Confined to its shard. */
 final class Member {
-  /** The request of a member that is not answered yet. */
+  /** The member's request that is awaiting a response. */
   sealed interface Waiting {
     record Nothing() implements Waiting {}
 
@@ -64,7 +64,10 @@ final class Member {
     return member;
   }
 
-  /** Restores a member from a group record, which has only the chosen protocol's metadata. */
+  /**
+   * Restores a member from a group record, which contains only the metadata of the selected
+   * protocol.
+   */
   static Member restored(GroupRecord.StoredMember stored, Optional<String> protocol) {
     var member =
         new Member(
@@ -80,7 +83,7 @@ final class Member {
   }
 
   /**
-   * Returns the member that replaces this static one, with a new member id and the same assignment.
+   * Returns the replacement for this static member, with a new member ID and the same assignment.
    */
   Member replacedBy(String newId, GroupCommand.Join join) {
     Member member = joining(newId, join);
@@ -89,7 +92,7 @@ final class Member {
     return member;
   }
 
-  /** The estimated heap of the member, without its assignment. */
+  /** Returns the estimated heap usage of the member, excluding its assignment. */
   long sizeBytes() {
     return GroupSize.ofMember(id, instanceId, clientId, clientHost, protocols);
   }
@@ -98,7 +101,7 @@ final class Member {
     return protocols;
   }
 
-  void takeTerms(GroupCommand.Join join) {
+  void updateFrom(GroupCommand.Join join) {
     protocols = join.protocols();
     rebalanceTimeoutMs = join.rebalanceTimeoutMs();
     sessionTimeoutMs = join.sessionTimeoutMs();
@@ -108,15 +111,12 @@ final class Member {
     waiting = what;
   }
 
-  void waitNoMore() {
+  void stopWaiting() {
     waiting = NOTHING;
   }
 
-  /**
-   * Stores the member's last epoch under the new protocol, which it uses as its generation until it
-   * joins again.
-   */
-  void knows(int epoch) {
+  /** Stores the member's last KIP-848 epoch, which it uses as its generation until it rejoins. */
+  void setFormerEpoch(int epoch) {
     formerEpoch = epoch;
   }
 
@@ -137,13 +137,13 @@ final class Member {
     assignment = newAssignment;
   }
 
-  void expectBy(long newDeadlineMs) {
+  void setDeadline(long newDeadlineMs) {
     deadlineMs = newDeadlineMs;
   }
 
   /**
-   * Returns whether the member's deadline has passed. A member whose request is waiting for an
-   * answer sends no heartbeats, so it has no deadline, unless it is new.
+   * Returns whether the member's deadline has passed. A member that is awaiting a response sends no
+   * heartbeats, so it has no deadline unless it is new.
    */
   boolean isOverdue(long nowMs) {
     return canBeOverdue() && nowMs >= deadlineMs;
@@ -165,7 +165,7 @@ final class Member {
     return protocols.equals(others);
   }
 
-  /** The member's first choice among the candidates. */
+  /** Returns the member's preferred protocol among the candidates. */
   Optional<String> vote(Set<String> candidates) {
     return protocols.stream().map(Protocol::name).filter(candidates::contains).findFirst();
   }
@@ -183,8 +183,8 @@ final class Member {
   }
 
   /**
-   * The metadata for this protocol, or for the member's first one if it does not support this one
-   * any more.
+   * Returns the metadata for the given protocol, or for the member's first protocol if it no longer
+   * supports the given one.
    */
   Blob metadataForAny(String protocol) {
     return supports(protocol) ? metadataFor(protocol) : protocols.getFirst().metadata();

@@ -3,10 +3,11 @@ package io.dure.group;
 import java.util.Optional;
 
 /**
- * The ids by which a request names a member.
+ * The IDs by which a request identifies a member.
  *
- * @param memberId assigned by the coordinator; empty text if the client does not know it
- * @param instanceId the name that a static member chose for itself (KIP-345)
+ * @param memberId the ID assigned by the coordinator; an empty string if the client does not have
+ *     one
+ * @param instanceId the instance ID of a static member (KIP-345)
  */
 public record MemberRef(String memberId, Optional<String> instanceId) {
   public static MemberRef dynamic(String memberId) {

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;
 
-/** Deletes offsets that were unused for the retention time, and empty groups without offsets. */
+/**
+ * Deletes offsets that have been unused for the retention period, and empty groups that have no
+ * offsets.
+ */
 final class OffsetExpiry {
   private final GroupTable table;
   private final GroupSettings settings;
@@ -22,34 +25,35 @@ final class OffsetExpiry {
           .offsets()
           .forEach((topic, partition, offset) -> {
             if (!group.offsets().hasPending(topic, partition)
-                && isPast(group, read, topic, offset, decision.wallMs())) {
+                && isExpired(group, read, topic, offset, decision.wallMs())) {
               gone.add(new GroupRecord.OffsetForgotten(group.id(), topic, partition));
             }
           });
       gone.forEach(decision::store);
       boolean stillThere = table.find(group.id()).isPresent();
       if (stillThere && group.isEmpty() && group.offsets().isEmpty() && group.pendingCount() == 0) {
-        GroupAdminRules.forgetGroup(group, decision);
+        GroupAdminRules.deleteGroup(group, decision);
       }
     }
   }
 
   /**
-   * Returns whether an offset has expired. Its retention time begins
+   * Returns whether an offset has expired. The retention period starts
    *
    * <ul>
-   *   <li>in an empty classic group: when the group became empty or, if later, at the commit;
+   *   <li>in an empty classic group: when the group became empty, or at the commit if that is
+   *       later;
    *   <li>in a group that never had members, and for topics to which no member subscribes: at the
    *       commit.
    * </ul>
    *
    * <p>A retention time sent by the client (OffsetCommit up to version 4) takes precedence.
    */
-  private boolean isPast(
+  private boolean isExpired(
       Group group, Optional<Set<String>> read, String topic, StoredOffset offset, long wallMs) {
     if (group.consumer().isPresent()) {
       boolean isRead = read.isPresent() && read.get().contains(topic);
-      return !isRead && isPast(offset, offset.commitMs(), wallMs);
+      return !isRead && isExpired(offset, offset.commitMs(), wallMs);
     }
     return switch (group.phase()) {
       case GroupPhase.Empty e -> {
@@ -57,17 +61,17 @@ final class OffsetExpiry {
             group.protocolType().isEmpty()
                 ? offset.commitMs()
                 : Math.max(e.sinceWallMs(), offset.commitMs());
-        yield isPast(offset, sinceMs, wallMs);
+        yield isExpired(offset, sinceMs, wallMs);
       }
       case GroupPhase.Stable _ ->
           read.isPresent()
               && !read.get().contains(topic)
-              && isPast(offset, offset.commitMs(), wallMs);
+              && isExpired(offset, offset.commitMs(), wallMs);
       case GroupPhase.Gathering _, GroupPhase.Rejoining _, GroupPhase.Completing _ -> false;
     };
   }
 
-  private boolean isPast(StoredOffset offset, long sinceMs, long wallMs) {
+  private boolean isExpired(StoredOffset offset, long sinceMs, long wallMs) {
     return offset.expireMs() >= 0
         ? wallMs >= offset.expireMs()
         : wallMs - sinceMs >= settings.offsetRetentionMs();

@@ -3,17 +3,17 @@ package io.dure.group;
 import java.util.Optional;
 
 /**
- * The sender of an OffsetFetch, and whether it needs stable offsets.
+ * The sender of an OffsetFetch, and whether it requires stable offsets.
  *
- * @param memberId empty if the client does not name a member
- * @param memberEpoch -1 if the client does not name a member
- * @param requireStable return an error instead of an offset that an open transaction may change
- *     (KIP-447)
+ * @param memberId empty if the client specifies no member
+ * @param memberEpoch -1 if the client specifies no member
+ * @param requireStable whether to return an error instead of an offset that an open transaction may
+ *     change (KIP-447)
  */
 public record OffsetReader(Optional<String> memberId, int memberEpoch, boolean requireStable) {
-  /** Not a member; reads committed offsets even if a transaction may change them. */
-  public static final OffsetReader ANYONE = new OffsetReader(Optional.empty(), -1, false);
+  /** A non-member that reads committed offsets even if a transaction may change them. */
+  public static final OffsetReader NON_MEMBER = new OffsetReader(Optional.empty(), -1, false);
 
-  /** Not a member; needs stable offsets. */
+  /** A non-member that requires stable offsets. */
   public static final OffsetReader STABLE = new OffsetReader(Optional.empty(), -1, true);
 }

@@ -30,16 +30,16 @@ final class Offsets {
   }
 
   void commit(long ticket, GroupCommand.CommitOffsets commit, GroupDecisionBuilder decision) {
-    WireError refusal = refusal(commit);
-    if (refusal == WireError.NONE) {
+    WireError rejection = rejection(commit);
+    if (rejection == WireError.NONE) {
       table.find(commit.groupId()).ifPresent(g -> countAsHeartbeat(g, commit.member(), decision));
     }
     store(
         ticket,
         commit.offsets(),
-        refusal == WireError.NONE
+        rejection == WireError.NONE
             ? admit(commit.groupId(), commit.offsets(), Optional.empty())
-            : refusal,
+            : rejection,
         o -> decision.store(stored(commit, o, decision)),
         decision);
   }
@@ -51,7 +51,7 @@ final class Offsets {
     if (commit.retentionMs() < 0) {
       return stored(commit.groupId(), o, decision);
     }
-    // The record format has either an expiry time or the leader epoch and topic id.
+    // The record format holds either an expiry time or the leader epoch and topic ID.
     long expireMs = decision.wallMs() + commit.retentionMs();
     return new GroupRecord.OffsetStored(
         commit.groupId(),
@@ -71,18 +71,18 @@ final class Offsets {
   }
 
   /**
-   * Decides on offsets in a transaction. All records of this decision belong to the producer, so
-   * they can be one batch with its producer id.
+   * Handles a transactional offset commit. All records of this decision belong to the producer, so
+   * they can be written as one batch with its producer ID.
    */
   void commitInTransaction(
       long ticket, GroupCommand.CommitInTransaction commit, GroupDecisionBuilder decision) {
-    WireError refusal = refusal(commit);
+    WireError rejection = rejection(commit);
     store(
         ticket,
         commit.offsets(),
-        refusal == WireError.NONE
+        rejection == WireError.NONE
             ? admit(commit.groupId(), commit.offsets(), Optional.of(commit.producer()))
-            : refusal,
+            : rejection,
         o ->
             decision.store(
                 new GroupRecord.OffsetPending(
@@ -95,10 +95,12 @@ final class Offsets {
         || !FieldWriter.fits(offset.metadata());
   }
 
-  /** Returns why there is no memory for the offsets of a request; NONE if there is. */
+  /**
+   * Checks that there is enough memory for the offsets in a request. Returns the error, or NONE.
+   */
   private WireError admit(
       String groupId, List<GroupCommand.OffsetToCommit> offsets, Optional<ProducerRef> producer) {
-    // The request has the group id once, but each record repeats it.
+    // The request contains the group ID once, but every record repeats it.
     if (ConsumerSize.ofKey(groupId) * offsets.size() > MAX_KEY_BYTES) {
       return WireError.INVALID_COMMIT_OFFSET_SIZE;
     }
@@ -111,87 +113,92 @@ final class Offsets {
   private void store(
       long ticket,
       List<GroupCommand.OffsetToCommit> offsets,
-      WireError refusal,
+      WireError rejection,
       Consumer<GroupCommand.OffsetToCommit> store,
       GroupDecisionBuilder decision) {
     var errors = new ArrayList<WireError>();
     for (GroupCommand.OffsetToCommit offset : offsets) {
       boolean tooLong = isTooLong(offset);
-      if (refusal == WireError.NONE && !tooLong) {
+      if (rejection == WireError.NONE && !tooLong) {
         store.accept(offset);
       }
       errors.add(
-          refusal == WireError.NONE && tooLong ? WireError.OFFSET_METADATA_TOO_LARGE : refusal);
+          rejection == WireError.NONE && tooLong ? WireError.OFFSET_METADATA_TOO_LARGE : rejection);
     }
-    decision.reply(ticket, new GroupAnswer.Committed(errors));
+    decision.reply(ticket, new GroupResponse.Committed(errors));
   }
 
-  private WireError refusal(GroupCommand.CommitOffsets commit) {
+  private WireError rejection(GroupCommand.CommitOffsets commit) {
     Optional<Group> found = table.find(commit.groupId());
     if (found.isEmpty()) {
       WireError unknown =
-          commit.tellsNotFound() ? WireError.GROUP_ID_NOT_FOUND : WireError.ILLEGAL_GENERATION;
-      return refusalOfNew(commit.groupId(), commit.generation(), unknown);
+          commit.supportsGroupNotFound()
+              ? WireError.GROUP_ID_NOT_FOUND
+              : WireError.ILLEGAL_GENERATION;
+      return rejectionOfNew(commit.groupId(), commit.generation(), unknown);
     }
     Group group = found.get();
     if (group.consumer().isPresent()) {
-      // Requests before version 9 cannot name a member epoch.
+      // Requests before version 9 cannot specify a member epoch.
       return group
           .consumer()
           .get()
-          .commitRefusal(
+          .commitRejection(
               commit.member().memberId(),
               commit.generation(),
-              commit.tellsNotFound(),
+              commit.supportsGroupNotFound(),
               partitions(commit.offsets()));
     }
     if (commit.generation() < 0 && group.isEmpty()) {
       return WireError.NONE;
     }
-    if (commit.generation() < 0 && !tellsMember(commit.member())) {
+    if (commit.generation() < 0 && !specifiesMember(commit.member())) {
       return WireError.UNKNOWN_MEMBER_ID;
     }
-    WireError refusal = refusal(group, commit.member(), commit.generation(), commit.offsets());
+    WireError rejection = rejection(group, commit.member(), commit.generation(), commit.offsets());
     boolean assigning = group.phase() instanceof GroupPhase.Completing;
-    return refusal == WireError.NONE && assigning ? WireError.REBALANCE_IN_PROGRESS : refusal;
+    return rejection == WireError.NONE && assigning ? WireError.REBALANCE_IN_PROGRESS : rejection;
   }
 
   /**
-   * A commit in a transaction is accepted while the leader assigns, too: the transaction has to end
-   * before the consumer revokes its partitions. Clients before KIP-447 name no member.
+   * Validates a transactional commit. It is also accepted while the leader is computing the
+   * assignment, because the transaction must end before the consumer revokes its partitions.
+   * Clients that predate KIP-447 specify no member.
    */
-  private WireError refusal(GroupCommand.CommitInTransaction commit) {
+  private WireError rejection(GroupCommand.CommitInTransaction commit) {
     Optional<Group> found = table.find(commit.groupId());
     if (found.isEmpty()) {
       WireError unknown =
-          commit.knowsEpochs() ? WireError.GROUP_ID_NOT_FOUND : WireError.ILLEGAL_GENERATION;
-      return refusalOfNew(commit.groupId(), commit.generation(), unknown);
+          commit.supportsEpochErrors()
+              ? WireError.GROUP_ID_NOT_FOUND
+              : WireError.ILLEGAL_GENERATION;
+      return rejectionOfNew(commit.groupId(), commit.generation(), unknown);
     }
-    boolean plain = commit.generation() < 0 && !tellsMember(commit.member());
+    boolean plain = commit.generation() < 0 && !specifiesMember(commit.member());
     Optional<ConsumerGroup> consumer = found.get().consumer();
     if (consumer.isPresent() && !plain) {
-      WireError refusal =
+      WireError rejection =
           consumer
               .get()
-              .commitRefusal(
+              .commitRejection(
                   commit.member().memberId(),
                   commit.generation(),
                   true,
                   partitions(commit.offsets()));
-      boolean stale = refusal == WireError.STALE_MEMBER_EPOCH;
-      return stale && !commit.knowsEpochs() ? WireError.ILLEGAL_GENERATION : refusal;
+      boolean stale = rejection == WireError.STALE_MEMBER_EPOCH;
+      return stale && !commit.supportsEpochErrors() ? WireError.ILLEGAL_GENERATION : rejection;
     }
     if (plain || (commit.generation() < 0 && found.get().isEmpty())) {
       return WireError.NONE;
     }
-    return refusal(found.get(), commit.member(), commit.generation(), commit.offsets());
+    return rejection(found.get(), commit.member(), commit.generation(), commit.offsets());
   }
 
   /**
-   * Decides on a commit to a group that does not exist. A client that is not a member creates the
-   * group by its commit: a consumer that assigns partitions to itself, or an administrator.
+   * Validates a commit to a group that does not exist. A commit from a non-member, such as a
+   * consumer with manual assignment or an administrator, creates the group.
    */
-  private WireError refusalOfNew(String groupId, int generation, WireError unknown) {
+  private WireError rejectionOfNew(String groupId, int generation, WireError unknown) {
     if (!FieldWriter.fits(groupId)) {
       return WireError.INVALID_GROUP_ID;
     }
@@ -202,29 +209,30 @@ final class Offsets {
   }
 
   private static PartitionSet partitions(List<GroupCommand.OffsetToCommit> offsets) {
-    var draft = new PartitionSet.Draft();
+    var draft = new PartitionSet.Builder();
     offsets.forEach(o -> draft.add(o.key().topicId(), o.key().partition()));
-    return draft.done();
+    return draft.build();
   }
 
-  private static boolean tellsMember(MemberRef ref) {
+  private static boolean specifiesMember(MemberRef ref) {
     return !ref.memberId().isEmpty() || ref.instanceId().isPresent();
   }
 
-  private static WireError refusal(
+  private static WireError rejection(
       Group group, MemberRef ref, int generation, List<GroupCommand.OffsetToCommit> offsets) {
-    WireError refusal = group.refusal(ref);
+    WireError rejection = group.rejection(ref);
     boolean stale =
-        !group.isCurrent(ref.memberId(), generation) || gaveUpSome(group, ref.memberId(), offsets);
-    return refusal == WireError.NONE && stale ? WireError.ILLEGAL_GENERATION : refusal;
+        !group.isCurrent(ref.memberId(), generation)
+            || hasRevokedAny(group, ref.memberId(), offsets);
+    return rejection == WireError.NONE && stale ? WireError.ILLEGAL_GENERATION : rejection;
   }
 
   /**
-   * Returns whether the member no longer holds one of the partitions. After a conversion from the
-   * new protocol it may still use its old epoch, but another member may have held the partition
-   * since.
+   * Returns whether any of the partitions is no longer assigned to the member. After a downgrade
+   * from KIP-848 the member may still use its old epoch, but another member may have owned the
+   * partition in the meantime.
    */
-  private static boolean gaveUpSome(
+  private static boolean hasRevokedAny(
       Group group, String memberId, List<GroupCommand.OffsetToCommit> offsets) {
     Optional<Member> member = group.member(memberId).filter(_ -> group.lacksLeader());
     return member.isPresent()
@@ -239,13 +247,13 @@ final class Offsets {
   }
 
   void fetch(long ticket, GroupCommand.FetchOffsets fetch, GroupDecisionBuilder decision) {
-    WireError refusal = refusal(fetch.groupId(), fetch.reader());
-    if (refusal != WireError.NONE) {
-      decision.reply(ticket, new GroupAnswer.Fetched(refusal, List.of()));
+    WireError rejection = rejection(fetch.groupId(), fetch.reader());
+    if (rejection != WireError.NONE) {
+      decision.reply(ticket, new GroupResponse.Fetched(rejection, List.of()));
       return;
     }
     Optional<GroupOffsets> offsets = table.find(fetch.groupId()).map(Group::offsets);
-    var fetched = new ArrayList<GroupAnswer.FetchedOffset>();
+    var fetched = new ArrayList<GroupResponse.FetchedOffset>();
     for (OffsetKey key : fetch.keys()) {
       boolean unstable =
           fetch.reader().requireStable()
@@ -253,36 +261,38 @@ final class Offsets {
       fetched.add(
           unstable
               ? unstable(key)
-              : new GroupAnswer.FetchedOffset(
+              : new GroupResponse.FetchedOffset(
                   key,
                   WireError.NONE,
                   offsets
                       .flatMap(o -> o.get(key.topic(), key.partition()))
-                      .filter(o -> o.fits(key.topicId()))));
+                      .filter(o -> o.matchesTopic(key.topicId()))));
     }
-    decision.reply(ticket, new GroupAnswer.Fetched(WireError.NONE, fetched));
+    decision.reply(ticket, new GroupResponse.Fetched(WireError.NONE, fetched));
   }
 
-  private static GroupAnswer.FetchedOffset unstable(OffsetKey key) {
-    return new GroupAnswer.FetchedOffset(key, WireError.UNSTABLE_OFFSET_COMMIT, Optional.empty());
+  private static GroupResponse.FetchedOffset unstable(OffsetKey key) {
+    return new GroupResponse.FetchedOffset(key, WireError.UNSTABLE_OFFSET_COMMIT, Optional.empty());
   }
 
-  /** Only members of the new protocol name their member id and epoch in OffsetFetch (KIP-848). */
-  private WireError refusal(String groupId, OffsetReader reader) {
+  /**
+   * Validates the sender of an OffsetFetch. Only KIP-848 members include their member ID and epoch.
+   */
+  private WireError rejection(String groupId, OffsetReader reader) {
     return table
         .find(groupId)
         .flatMap(Group::consumer)
-        .map(g -> g.fetchRefusal(reader.memberId(), reader.memberEpoch()))
+        .map(g -> g.fetchRejection(reader.memberId(), reader.memberEpoch()))
         .orElse(WireError.NONE);
   }
 
   void fetchAll(long ticket, GroupCommand.FetchAllOffsets fetch, GroupDecisionBuilder decision) {
-    WireError refusal = refusal(fetch.groupId(), fetch.reader());
-    if (refusal != WireError.NONE) {
-      decision.reply(ticket, new GroupAnswer.Fetched(refusal, List.of()));
+    WireError rejection = rejection(fetch.groupId(), fetch.reader());
+    if (rejection != WireError.NONE) {
+      decision.reply(ticket, new GroupResponse.Fetched(rejection, List.of()));
       return;
     }
-    var fetched = new ArrayList<GroupAnswer.FetchedOffset>();
+    var fetched = new ArrayList<GroupResponse.FetchedOffset>();
     table
         .find(fetch.groupId())
         .map(Group::offsets)
@@ -294,16 +304,16 @@ final class Offsets {
               fetched.add(
                   unstable
                       ? unstable(key)
-                      : new GroupAnswer.FetchedOffset(key, WireError.NONE, Optional.of(offset)));
+                      : new GroupResponse.FetchedOffset(key, WireError.NONE, Optional.of(offset)));
             }));
-    decision.reply(ticket, new GroupAnswer.Fetched(WireError.NONE, fetched));
+    decision.reply(ticket, new GroupResponse.Fetched(WireError.NONE, fetched));
   }
 
   void delete(long ticket, GroupCommand.DeleteOffsets delete, GroupDecisionBuilder decision) {
     Optional<Group> found = table.find(delete.groupId());
     if (found.isEmpty() || !(found.get().isEmpty() || found.get().isConsumerGroup())) {
       WireError error = found.isEmpty() ? WireError.GROUP_ID_NOT_FOUND : WireError.NON_EMPTY_GROUP;
-      decision.reply(ticket, new GroupAnswer.OffsetsDeleted(error, List.of()));
+      decision.reply(ticket, new GroupResponse.OffsetsDeleted(error, List.of()));
       return;
     }
     Group group = found.get();
@@ -317,24 +327,24 @@ final class Offsets {
       }
       errors.add(inUse ? WireError.GROUP_SUBSCRIBED_TO_TOPIC : WireError.NONE);
     }
-    decision.reply(ticket, new GroupAnswer.OffsetsDeleted(WireError.NONE, errors));
+    decision.reply(ticket, new GroupResponse.OffsetsDeleted(WireError.NONE, errors));
   }
 
-  void forgetMissing(
+  void deleteForMissingTopics(
       long ticket, GroupCommand.ForgetMissingTopics command, GroupDecisionBuilder decision) {
     int forgotten = 0;
     for (Group group : table.all()) {
       var gone = new ArrayList<GroupRecord>();
       group
           .offsets()
-          .forEachPlace((topic, partition, offset) -> {
-            if (command.existing().apply(topic).filter(offset::fits).isEmpty()) {
+          .forEachPartition((topic, partition, offset) -> {
+            if (command.existing().apply(topic).filter(offset::matchesTopic).isEmpty()) {
               gone.add(new GroupRecord.OffsetForgotten(group.id(), topic, partition));
             }
           });
       gone.forEach(decision::store);
       forgotten += gone.size();
     }
-    decision.reply(ticket, new GroupAnswer.Forgotten(forgotten));
+    decision.reply(ticket, new GroupResponse.Forgotten(forgotten));
   }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Moves a classic group from one generation to the next: members that join again stay, others are
- * removed.
+ * Moves a classic group from one generation to the next. Members that rejoin remain in the group;
+ * the others are removed.
  */
 final class Rebalance {
   private final GroupSettings settings;
@@ -19,7 +19,7 @@ final class Rebalance {
     this.settings = settings;
   }
 
-  /** Starts a rebalance, or continues one, after members joined, left or changed their metadata. */
+  /** Starts or continues a rebalance after members have joined, left or changed their metadata. */
   void onChange(Group group, GroupDecisionBuilder decision) {
     switch (group.phase()) {
       case GroupPhase.Empty _, GroupPhase.Completing _, GroupPhase.Stable _ ->
@@ -35,17 +35,17 @@ final class Rebalance {
     }
   }
 
-  /** Starts a rebalance: all members have to join again. */
+  /** Starts a rebalance, which requires all members to rejoin. */
   void prepare(Group group, GroupDecisionBuilder decision) {
     if (group.phase() instanceof GroupPhase.Completing) {
-      refuseSyncs(group, WireError.REBALANCE_IN_PROGRESS, decision);
+      rejectSyncs(group, WireError.REBALANCE_IN_PROGRESS, decision);
     }
     if (group.isEmpty() && settings.initialDelayMs() > 0) {
       long remainingMs = Math.max(group.rebalanceTimeoutMs() - settings.initialDelayMs(), 0);
       gather(group, settings.initialDelayMs(), remainingMs, decision);
     } else if (group.isEmpty()) {
-      // Clients that got a member id may never join with it, so the first member does not wait for
-      // them.
+      // Clients that were assigned a member ID may never join with it, so the first member does not
+      // wait for them.
       complete(group, decision);
     } else {
       waitForRejoins(group, decision);
@@ -64,13 +64,13 @@ final class Rebalance {
     decision.enter(group, new GroupPhase.Rejoining(endsMs), endsMs);
   }
 
-  /** Refuses all waiting SyncGroup requests, and clears all assignments. */
-  void refuseSyncs(Group group, WireError error, GroupDecisionBuilder decision) {
+  /** Rejects all pending SyncGroup requests and clears all assignments. */
+  void rejectSyncs(Group group, WireError error, GroupDecisionBuilder decision) {
     for (Member member : group.members()) {
       member.assign(Blob.EMPTY);
       if (member.waiting() instanceof Member.Waiting.ForSync(long ticket)) {
-        decision.reply(ticket, GroupAnswer.Synced.refused(error));
-        member.waitNoMore();
+        decision.reply(ticket, GroupResponse.Synced.rejected(error));
+        member.stopWaiting();
         decision.expect(group, member, member.sessionTimeoutMs());
       }
     }
@@ -83,8 +83,8 @@ final class Rebalance {
   }
 
   /**
-   * Ends the wait for the first members, or prolongs it if members have joined since it was last
-   * prolonged.
+   * Ends the initial rebalance delay, or extends it if members have joined since it was last
+   * extended.
    */
   void onGathered(Group group, GroupPhase.Gathering phase, GroupDecisionBuilder decision) {
     if (phase.grew() && phase.remainingMs() > 0) {
@@ -96,8 +96,8 @@ final class Rebalance {
   }
 
   /**
-   * Ends the wait for members to join again. Dynamic members that did not are removed. Static
-   * members stay until their session expires, so that a restart moves no partitions (KIP-345).
+   * Completes the join phase. Dynamic members that did not rejoin are removed. Static members
+   * remain until their session expires, so that a restart does not move partitions (KIP-345).
    */
   void complete(Group group, GroupDecisionBuilder decision) {
     for (Member member : group.members()) {
@@ -106,7 +106,7 @@ final class Rebalance {
       }
     }
     if (group.size() == 0) {
-      decision.store(group.emptied(decision.wallMs()));
+      decision.store(group.toEmptyRecord(decision.wallMs()));
     } else if (!group.electJoinedLeader()) {
       waitForRejoins(group, decision);
     } else {
@@ -116,40 +116,40 @@ final class Rebalance {
 
   private static void startGeneration(Group group, GroupDecisionBuilder decision) {
     group.startGeneration();
-    Set<String> yetToSync = new LinkedHashSet<>();
-    group.members().forEach(m -> yetToSync.add(m.id()));
+    Set<String> pendingSync = new LinkedHashSet<>();
+    group.members().forEach(m -> pendingSync.add(m.id()));
     long endsMs = decision.nowMs() + group.rebalanceTimeoutMs();
-    decision.enter(group, new GroupPhase.Completing(endsMs, yetToSync), endsMs);
+    decision.enter(group, new GroupPhase.Completing(endsMs, pendingSync), endsMs);
     for (Member member : group.members()) {
       if (member.waiting() instanceof Member.Waiting.ForJoin(long ticket)) {
         decision.reply(
             ticket, joined(group, member, group.isLeader(member.id()), group.leader(), false));
-        member.waitNoMore();
+        member.stopWaiting();
       }
       member.settle();
       decision.expect(group, member, member.sessionTimeoutMs());
     }
   }
 
-  /** Removes the members that never asked for their assignment, and starts a rebalance. */
-  void onSyncOverdue(Group group, Set<String> yetToSync, GroupDecisionBuilder decision) {
-    group.members().stream().filter(m -> yetToSync.contains(m.id())).forEach(group::remove);
+  /** Removes the members that never requested their assignment, and starts a rebalance. */
+  void onSyncOverdue(Group group, Set<String> pendingSync, GroupDecisionBuilder decision) {
+    group.members().stream().filter(m -> pendingSync.contains(m.id())).forEach(group::remove);
     prepare(group, decision);
   }
 
-  /** Returns the JoinGroup answer for a member of the current generation. */
-  static GroupAnswer.Joined joined(
-      Group group, Member member, boolean tellMembers, String leader, boolean skipAssignment) {
-    List<GroupAnswer.JoinedMember> all = new ArrayList<>();
-    if (tellMembers) {
+  /** Returns the JoinGroup response for a member of the current generation. */
+  static GroupResponse.Joined joined(
+      Group group, Member member, boolean includeMembers, String leader, boolean skipAssignment) {
+    List<GroupResponse.JoinedMember> all = new ArrayList<>();
+    if (includeMembers) {
       String protocol = group.protocol().orElse("");
       group
           .members()
           .forEach(m ->
               all.add(
-                  new GroupAnswer.JoinedMember(m.id(), m.instanceId(), m.metadataFor(protocol))));
+                  new GroupResponse.JoinedMember(m.id(), m.instanceId(), m.metadataFor(protocol))));
     }
-    return new GroupAnswer.Joined(
+    return new GroupResponse.Joined(
         WireError.NONE,
         member.id(),
         group.generation(),

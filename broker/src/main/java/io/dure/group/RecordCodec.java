@@ -19,14 +19,14 @@ import java.util.Optional;
  *   offset key   1: group, topic, partition
  *   offset value 1: offset, metadata, committed at, expires at
  *                3: offset, leader epoch, metadata, committed at
- *                4: the same with compact strings and, as tagged field 0, the topic's id
+ *                4: the same with compact strings and, as tagged field 0, the topic ID
  *   group key    2: group
  *   group value  3: type, generation, protocol, leader, settled at, members
  * </pre>
  *
- * <p>Keys of version 3 and above belong to {@link ConsumerCodec}. It writes offset values of
- * version 1 (with an expiry), 3 and 4 (with a topic id) and group values of version 3, and reads
- * all of Kafka's versions. A null value (a tombstone) deletes.
+ * <p>Keys of version 3 and above belong to {@link ConsumerCodec}. This class writes offset values
+ * of version 1 (with an expiry), 3 and 4 (with a topic ID) and group values of version 3, and reads
+ * all of Kafka's versions. A null value is a tombstone.
  */
 public final class RecordCodec {
   private static final short OFFSET_KEY_OLD = 0;
@@ -47,7 +47,7 @@ public final class RecordCodec {
     };
   }
 
-  /** The record's value; empty for a tombstone. */
+  /** Returns the record's value, or empty for a tombstone. */
   public static Optional<byte[]> value(GroupRecord record) {
     return switch (record) {
       case GroupRecord.OffsetStored r -> Optional.of(offsetValue(r.offset()));
@@ -58,7 +58,7 @@ public final class RecordCodec {
     };
   }
 
-  /** Decodes a record; empty if it is of another kind, such as a share group's. */
+  /** Decodes a record. Returns empty for other record types, such as those of share groups. */
   public static Optional<GroupRecord> decode(byte[] key, Optional<byte[]> value) {
     var in = new FieldReader(key);
     return switch (in.int16()) {
@@ -130,7 +130,7 @@ public final class RecordCodec {
       return new GroupRecord.OffsetForgotten(groupId, topic, partition);
     }
     var in = new FieldReader(value.get());
-    int version = known(in.int16());
+    int version = checkVersion(in.int16());
     long offset = in.int64();
     int leaderEpoch = version >= 3 ? in.int32() : -1;
     String metadata = version >= COMPACT_FROM ? in.compactString() : in.string();
@@ -172,7 +172,7 @@ public final class RecordCodec {
       return new GroupRecord.GroupForgotten(groupId);
     }
     var in = new FieldReader(value.get());
-    int version = known(in.int16());
+    int version = checkVersion(in.int16());
     boolean compact = version >= COMPACT_FROM;
     String protocolType = compact ? in.compactString() : in.string();
     int generation = in.int32();
@@ -214,7 +214,10 @@ public final class RecordCodec {
         assignment);
   }
 
-  /** Reads a section of tagged fields. Only the topic id, tag 0, is known; others are skipped. */
+  /**
+   * Reads a section of tagged fields. Only the topic ID (tag 0) is recognized; other tags are
+   * skipped.
+   */
   private static TopicId tag0(FieldReader in) {
     TopicId id = TopicId.ZERO;
     int count = in.varint();
@@ -230,9 +233,10 @@ public final class RecordCodec {
     return id;
   }
 
-  private static int known(short version) {
+  private static int checkVersion(short version) {
     if (version < 0 || version > 4) {
-      throw new MalformedData("value version " + version + " is not within 0 to 4");
+      throw new MalformedData(
+          "value version " + version + " is outside the supported range of 0 to 4");
     }
     return version;
   }

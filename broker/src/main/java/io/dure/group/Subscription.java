@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the topics from the metadata that a consumer sends with JoinGroup. The assignor's data
- * after them are ignored.
+ * Parses the topics from the metadata that a consumer sends with JoinGroup. The assignor data that
+ * follows the topics is ignored.
  */
 final class Subscription {
   static final String PROTOCOL_TYPE = "consumer";
@@ -17,8 +17,8 @@ final class Subscription {
   private Subscription() {}
 
   /**
-   * Returns the topics; empty if the bytes are not a subscription. Other programs may use the
-   * protocol type's name for something else.
+   * Returns the topics, or empty if the bytes are not a valid subscription. Other applications may
+   * use the same protocol type name with a different format.
    */
   static Optional<List<String>> topics(Blob metadata) {
     try {

@@ -5,7 +5,10 @@ import io.dure.wire.WireError;
 import java.util.Map;
 import java.util.Optional;
 
-/** Handles SyncGroup, by which members get their assignments, and Heartbeat. */
+/**
+ * Handles SyncGroup requests, through which members receive their assignments, and Heartbeat
+ * requests.
+ */
 final class SyncGroupRules {
   private final GroupTable table;
   private final GroupSettings settings;
@@ -19,38 +22,38 @@ final class SyncGroupRules {
 
   void sync(long ticket, GroupCommand.Sync sync, GroupDecisionBuilder decision) {
     Optional<Group> found = table.find(sync.groupId());
-    WireError refusal =
-        sync.groupId().isEmpty() ? WireError.INVALID_GROUP_ID : refusal(found, sync);
-    if (refusal != WireError.NONE) {
-      decision.reply(ticket, GroupAnswer.Synced.refused(refusal));
+    WireError rejection =
+        sync.groupId().isEmpty() ? WireError.INVALID_GROUP_ID : rejection(found, sync);
+    if (rejection != WireError.NONE) {
+      decision.reply(ticket, GroupResponse.Synced.rejected(rejection));
       return;
     }
     Group group = found.orElseThrow();
     Member member = group.member(sync.member().memberId()).orElseThrow();
     switch (group.phase()) {
       case GroupPhase.Empty _ ->
-          decision.reply(ticket, GroupAnswer.Synced.refused(WireError.UNKNOWN_MEMBER_ID));
+          decision.reply(ticket, GroupResponse.Synced.rejected(WireError.UNKNOWN_MEMBER_ID));
       case GroupPhase.Gathering _, GroupPhase.Rejoining _ ->
-          decision.reply(ticket, GroupAnswer.Synced.refused(WireError.REBALANCE_IN_PROGRESS));
+          decision.reply(ticket, GroupResponse.Synced.rejected(WireError.REBALANCE_IN_PROGRESS));
       case GroupPhase.Completing _ -> {
         park(ticket, member, decision);
-        group.forgetSync(member.id());
+        group.removePendingSync(member.id());
         if (group.isLeader(member.id())) {
-          settle(group, sync.assignments(), decision);
+          completeSync(group, sync.assignments(), decision);
         }
       }
       case GroupPhase.Stable _ -> {
-        group.forgetSync(member.id());
+        group.removePendingSync(member.id());
         decision.reply(ticket, synced(group, member));
         decision.expect(group, member, member.sessionTimeoutMs());
       }
     }
   }
 
-  private static WireError refusal(Optional<Group> group, GroupCommand.Sync sync) {
-    WireError refusal = refusal(group, sync.member(), sync.generation());
-    if (refusal != WireError.NONE) {
-      return refusal;
+  private static WireError rejection(Optional<Group> group, GroupCommand.Sync sync) {
+    WireError rejection = rejection(group, sync.member(), sync.generation());
+    if (rejection != WireError.NONE) {
+      return rejection;
     }
     Group known = group.orElseThrow();
     boolean otherType =
@@ -60,14 +63,17 @@ final class SyncGroupRules {
     return otherType || otherProtocol ? WireError.INCONSISTENT_GROUP_PROTOCOL : WireError.NONE;
   }
 
-  /** Returns why the caller is not a member of the group's current generation; NONE if it is. */
-  private static WireError refusal(Optional<Group> group, MemberRef ref, int generation) {
+  /**
+   * Validates that the caller is a member of the group's current generation. Returns the error, or
+   * NONE.
+   */
+  private static WireError rejection(Optional<Group> group, MemberRef ref, int generation) {
     if (group.isEmpty()) {
       return WireError.UNKNOWN_MEMBER_ID;
     }
-    WireError refusal = group.get().refusal(ref);
-    if (refusal != WireError.NONE) {
-      return refusal;
+    WireError rejection = group.get().rejection(ref);
+    if (rejection != WireError.NONE) {
+      return rejection;
     }
     return group.get().isCurrent(ref.memberId(), generation)
         ? WireError.NONE
@@ -76,20 +82,21 @@ final class SyncGroupRules {
 
   private static void park(long ticket, Member member, GroupDecisionBuilder decision) {
     if (member.waiting() instanceof Member.Waiting.ForSync(long earlier)) {
-      decision.reply(earlier, GroupAnswer.Synced.refused(WireError.REBALANCE_IN_PROGRESS));
+      decision.reply(earlier, GroupResponse.Synced.rejected(WireError.REBALANCE_IN_PROGRESS));
     }
     member.waitFor(new Member.Waiting.ForSync(ticket));
   }
 
   /**
-   * Stores the leader's assignments and answers all waiting SyncGroup requests. Assignments too
-   * large for a record or for the memory are refused, and the group rebalances.
+   * Stores the leader's assignments and responds to all pending SyncGroup requests. Assignments
+   * that exceed the record size limit or the memory limit are rejected, and the group rebalances.
    */
-  private void settle(Group group, Map<String, Blob> assignments, GroupDecisionBuilder decision) {
-    GroupRecord.GroupStored record = group.settled(assignments, decision.wallMs());
+  private void completeSync(
+      Group group, Map<String, Blob> assignments, GroupDecisionBuilder decision) {
+    GroupRecord.GroupStored record = group.toStableRecord(assignments, decision.wallMs());
     if (sizeBytes(record) > settings.maxGroupRecordBytes()
         || !table.admission().admitAssignments(group, record)) {
-      rebalance.refuseSyncs(group, WireError.POLICY_VIOLATION, decision);
+      rebalance.rejectSyncs(group, WireError.POLICY_VIOLATION, decision);
       rebalance.onChange(group, decision);
       return;
     }
@@ -97,7 +104,7 @@ final class SyncGroupRules {
     for (Member member : group.members()) {
       if (member.waiting() instanceof Member.Waiting.ForSync(long ticket)) {
         decision.reply(ticket, synced(group, member));
-        member.waitNoMore();
+        member.stopWaiting();
         decision.expect(group, member, member.sessionTimeoutMs());
       }
     }
@@ -112,30 +119,30 @@ final class SyncGroupRules {
         .sum();
   }
 
-  private static GroupAnswer.Synced synced(Group group, Member member) {
-    return new GroupAnswer.Synced(
+  private static GroupResponse.Synced synced(Group group, Member member) {
+    return new GroupResponse.Synced(
         WireError.NONE, Optional.of(group.protocolType()), group.protocol(), member.assignment());
   }
 
   void heartbeat(long ticket, GroupCommand.Heartbeat beat, GroupDecisionBuilder decision) {
     Optional<Group> found = table.find(beat.groupId());
-    WireError refusal =
+    WireError rejection =
         beat.groupId().isEmpty()
             ? WireError.INVALID_GROUP_ID
-            : refusal(found, beat.member(), beat.generation());
-    if (refusal != WireError.NONE) {
-      decision.reply(ticket, new GroupAnswer.HeartbeatAccepted(refusal));
+            : rejection(found, beat.member(), beat.generation());
+    if (rejection != WireError.NONE) {
+      decision.reply(ticket, new GroupResponse.HeartbeatAccepted(rejection));
       return;
     }
     Group group = found.orElseThrow();
     Member member = group.member(beat.member().memberId()).orElseThrow();
     decision.expect(group, member, member.sessionTimeoutMs());
-    WireError answer =
+    WireError response =
         switch (group.phase()) {
           case GroupPhase.Empty _ -> WireError.UNKNOWN_MEMBER_ID;
           case GroupPhase.Gathering _, GroupPhase.Rejoining _ -> WireError.REBALANCE_IN_PROGRESS;
           case GroupPhase.Completing _, GroupPhase.Stable _ -> WireError.NONE;
         };
-    decision.reply(ticket, new GroupAnswer.HeartbeatAccepted(answer));
+    decision.reply(ticket, new GroupResponse.HeartbeatAccepted(response));
   }
 }

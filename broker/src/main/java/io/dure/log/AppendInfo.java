@@ -3,11 +3,11 @@ package io.dure.log;
 import io.dure.log.format.BatchSpan;
 
 /**
- * The result of a leader's append.
+ * The result of a leader append.
  *
- * @param records the batches as they stand in the log now, to be pushed to followers
- * @param appendTimeMs the log append time that all records got, or -1 if they keep the producer's
- *     timestamps
+ * @param records the batches as written to the log, to be pushed to followers
+ * @param appendTimeMs the log append time assigned to all records, or -1 if they keep the
+ *     producer's timestamps
  */
 public record AppendInfo(BatchSpan records, long appendTimeMs) {
   /** Offset of the first record (inclusive). */

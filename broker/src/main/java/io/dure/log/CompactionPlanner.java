@@ -9,32 +9,34 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which segments may be compacted and when that is worthwhile, and installs compacted
+ * Decides which segments may be compacted and when compaction is due, and installs compacted
  * segments. Confined to the log's event loop.
  *
- * <p>Only segments are compacted that are closed, below the recovery point and the high watermark,
- * without an open transaction, and old enough. None of them is ever cut, so compaction and
- * replication do not affect each other.
+ * <p>A segment is compacted only if it is closed, is below the recovery point and the high
+ * watermark, contains no open transaction, and is old enough. Such segments are never truncated, so
+ * compaction and replication do not affect each other.
  */
 final class CompactionPlanner {
-  private final LogState body;
+  private final LogState logState;
   private final RecoveryPointManager points;
 
-  CompactionPlanner(LogState body, RecoveryPointManager points) {
-    this.body = body;
+  CompactionPlanner(LogState logState, RecoveryPointManager points) {
+    this.logState = logState;
     this.points = points;
   }
 
-  /** How many of the oldest segments may be compacted now. */
+  /** Returns the number of leading segments that may be compacted now. */
   private int cleanable(long committed, long wallMs) {
-    long lagMs = body.settings().compactionSettings().minLagMs();
-    long stable = Math.min(committed, body.firstUnstable());
+    long lagMs = logState.settings().compactionSettings().minLagMs();
+    long stable = Math.min(committed, logState.firstUnstable());
     int count = 0;
-    while (count < body.segments.size() - 1) {
-      Segment segment = body.segments.get(count);
+    while (count < logState.segments.size() - 1) {
+      Segment segment = logState.segments.get(count);
       boolean young =
-          lagMs > 0 && body.endOf(count) > body.cleanedEnd() && largestMs(segment) > wallMs - lagMs;
-      if (segment.base() >= points.lastBase() || body.endOf(count) > stable || young) {
+          lagMs > 0
+              && logState.endOf(count) > logState.cleanedEnd()
+              && largestMs(segment) > wallMs - lagMs;
+      if (segment.base() >= points.lastBase() || logState.endOf(count) > stable || young) {
         break;
       }
       count++;
@@ -43,25 +45,25 @@ final class CompactionPlanner {
   }
 
   private long largestMs(Segment segment) {
-    return segment.largest(Long.MAX_VALUE, Long.MAX_VALUE, body.settings()).timestampMs();
+    return segment.largest(Long.MAX_VALUE, Long.MAX_VALUE, logState.settings()).timestampMs();
   }
 
   /**
-   * How urgent a compaction is: 0 if none is due; otherwise the share of the compactable bytes that
-   * were never cleaned, plus 1 if a record has waited for longer than allowed.
+   * Returns the compaction priority: 0 if no compaction is due; otherwise the dirty ratio of the
+   * cleanable bytes, plus 1 if a record has exceeded the maximum compaction lag.
    */
-  double worth(long committed, long wallMs) {
-    CompactionSettings compactionSettings = body.settings().compactionSettings();
+  double priority(long committed, long wallMs) {
+    CompactionSettings compactionSettings = logState.settings().compactionSettings();
     int count = compactionSettings.enabled() ? cleanable(committed, wallMs) : 0;
     long bytes = 0;
     long dirty = 0;
     boolean late = false;
     for (int i = 0; i < count; i++) {
-      Segment segment = body.segments.get(i);
+      Segment segment = logState.segments.get(i);
       bytes += segment.sizeBytes();
-      if (body.endOf(i) > body.cleanedEnd()) {
+      if (logState.endOf(i) > logState.cleanedEnd()) {
         dirty += segment.sizeBytes();
-        late |= compactionSettings.maxLagMs() < Long.MAX_VALUE && isLate(segment, wallMs);
+        late |= compactionSettings.maxLagMs() < Long.MAX_VALUE && exceedsMaxLag(segment, wallMs);
       }
     }
     if (dirty == 0) {
@@ -71,50 +73,50 @@ final class CompactionPlanner {
     return late ? 1 + share : share >= compactionSettings.minDirtyRatio() ? share : 0;
   }
 
-  /** Whether the segment's oldest record has waited for longer than allowed. */
-  private boolean isLate(Segment segment, long wallMs) {
-    long firstMs = segment.foundFirstTimestamp();
-    return firstMs >= 0 && firstMs <= wallMs - body.settings().compactionSettings().maxLagMs();
+  /** Returns whether the segment's oldest record has exceeded the maximum compaction lag. */
+  private boolean exceedsMaxLag(Segment segment, long wallMs) {
+    long firstMs = segment.loadFirstTimestamp();
+    return firstMs >= 0 && firstMs <= wallMs - logState.settings().compactionSettings().maxLagMs();
   }
 
-  Optional<Compaction> begin(long committed, long wallMs, int mostKeys, long purgeLimit) {
+  Optional<Compaction> begin(long committed, long wallMs, int maxKeys, long purgeLimit) {
     int count = cleanable(committed, wallMs);
     List<Compaction.Source> sources = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      Segment segment = body.segments.get(i);
+      Segment segment = logState.segments.get(i);
       sources.add(
-          new Compaction.Source(segment, segment.file(), body.endOf(i), segment.sizeBytes()));
+          new Compaction.Source(segment, segment.file(), logState.endOf(i), segment.sizeBytes()));
     }
-    if (sources.isEmpty() || sources.getLast().end() <= body.cleanedEnd()) {
+    if (sources.isEmpty() || sources.getLast().end() <= logState.cleanedEnd()) {
       return Optional.empty();
     }
     long from = sources.getFirst().base();
     return Optional.of(
         new Compaction(
             new Compaction.Start(
-                body.disk,
-                body.folder,
-                body.settings(),
+                logState.disk,
+                logState.directory,
+                logState.settings(),
                 sources,
-                body.cleanedEnd(),
-                body.history(),
-                body.reading(() ->
-                    body.abortedIn(
-                        Math.max(from, body.history().start()), sources.getLast().end())),
-                body.producers().remembered(),
+                logState.cleanedEnd(),
+                logState.history(),
+                logState.readWithIndexRetry(() ->
+                    logState.abortedIn(
+                        Math.max(from, logState.history().start()), sources.getLast().end())),
+                logState.producers().remembered(),
                 wallMs,
-                mostKeys,
+                maxKeys,
                 purgeLimit)));
   }
 
   /**
-   * Replaces the compaction's current group by the segment that is ready. A durable recovery point
-   * lists the new segment before any file is renamed. Returns false if the log no longer holds the
-   * group.
+   * Replaces the compaction's current group with the compacted segment. A durable recovery point
+   * lists the new segment before any file is renamed. Returns false if the log no longer contains
+   * the group.
    */
   boolean swap(Compaction compaction) {
     if (compaction.purgedEnd() > points.last().purgedEnd()) {
-      points.purgedThrough(compaction.purgedEnd());
+      points.storePurgedEndSync(compaction.purgedEnd());
     }
     boolean swapped = swap(compaction.group(), compaction.written());
     if (swapped) {
@@ -126,34 +128,37 @@ final class CompactionPlanner {
   }
 
   /**
-   * Replaces {@code group} by {@code written}. Returns false, and does nothing, if the log no
-   * longer holds the group.
+   * Replaces {@code group} with {@code written}. Returns false and does nothing if the log no
+   * longer contains the group.
    */
   boolean swap(Compaction.Group group, SegmentWriter written) {
     List<Segment> sources = group.sources().stream().map(Compaction.Source::segment).toList();
-    int first = body.segments.indexOf(sources.getFirst());
+    int first = logState.segments.indexOf(sources.getFirst());
     if (first < 0
-        || first + sources.size() >= body.segments.size()
-        || !body.segments.subList(first, first + sources.size()).equals(sources)) {
+        || first + sources.size() >= logState.segments.size()
+        || !logState.segments.subList(first, first + sources.size()).equals(sources)) {
       return false;
     }
     Segment into = written.segment();
-    body.clearRecent();
-    points.compactedThrough(into, group.end());
+    logState.clearRecent();
+    points.recordCompactionSync(into, group.end());
     written.rename(); // this replaces the first source's file
-    sources.getFirst().release().ifPresent(body::closeLater);
-    sources.subList(1, sources.size()).forEach(body::delete);
-    body.segments.subList(first, first + sources.size()).clear();
-    body.segments.add(first, into);
-    into.finish(body.settings());
+    sources.getFirst().release().ifPresent(logState::closeLater);
+    sources.subList(1, sources.size()).forEach(logState::delete);
+    logState.segments.subList(first, first + sources.size()).clear();
+    logState.segments.add(first, into);
+    into.finish(logState.settings());
     into.unloadIndexes();
     return true;
   }
 
-  /** Records the end of a compaction. If it is complete, the log is clean up to its end. */
+  /**
+   * Records the end of a compaction. If it completed, the log is clean up to the compaction's end
+   * offset.
+   */
   void finished(Compaction compaction) {
     if (compaction.isComplete()) {
-      body.cleanedTo(compaction.end());
+      logState.cleanedTo(compaction.end());
     }
   }
 }

@@ -6,16 +6,16 @@ import io.dure.log.format.EpochHistory;
 import java.nio.ByteBuffer;
 
 /**
- * A stretch of a segment that was durable, and is now corrupt or cannot be read.
+ * A range of a segment that was durable and is now corrupt or unreadable.
  *
  * @param segment the base offset of the segment
- * @param version how often the segment had been compacted when the damage was found
- * @param generation how often the log had been cut by then
- * @param position the byte of the file at which the stretch begins
- * @param sizeBytes the length of the stretch
- * @param from the first offset that it held (inclusive)
- * @param end the offset where the next readable batch begins, or the segment ends (exclusive)
- * @param flaw what is wrong, as text for operators
+ * @param version the number of times the segment had been compacted when the damage was found
+ * @param generation the number of times the log had been truncated at that time
+ * @param position the file position at which the range starts
+ * @param sizeBytes the length of the range
+ * @param from the first offset in the range (inclusive)
+ * @param end the offset at which the next readable batch starts or the segment ends (exclusive)
+ * @param flaw a description of the problem for operators
  */
 public record Damage(
     long segment,
@@ -26,19 +26,19 @@ public record Damage(
     long from,
     long end,
     String flaw) {
-  /** The byte of the file after the stretch. */
+  /** Returns the file position at which the range ends (exclusive). */
   int endPosition() {
     return position + sizeBytes;
   }
 
-  /** Whether the batches are intact, and have the offsets and epochs of this stretch. */
+  /** Returns whether the batches are intact and match the offsets and epochs of this range. */
   boolean isCoveredBy(ByteBuffer batches, EpochHistory history) {
     return endOf(from, batches, history) == end;
   }
 
   /**
-   * The end offset (exclusive) of contiguous whole batches that begin at {@code start}; -1 if they
-   * do not begin there, or one of them is damaged.
+   * Returns the end offset (exclusive) of contiguous complete batches that start at {@code start},
+   * or -1 if they start elsewhere or any of them is corrupt.
    */
   public static long endOf(long start, ByteBuffer batches) {
     return endOf(start, batches, EpochHistory.EMPTY);

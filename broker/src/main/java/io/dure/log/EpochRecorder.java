@@ -10,13 +10,13 @@ import java.util.List;
  * <ul>
  *   <li>The file is written before the first batch of an epoch, and the next flush of the log
  *       includes it. Other appends and flushes do not touch it.
- *   <li>If the replica has not durably adopted that epoch yet, which is rare, the file is flushed
- *       before the batch is written. So a crash cannot leave a batch whose epoch is in neither
- *       place, and recovery knows such a batch to be damaged.
- *   <li>Entries of batches that were truncated or lost are removed durably before other batches
- *       take their offsets. After a power cut they would make these batches look damaged.
- *   <li>The file is created at storage version 1. Once it exists it is maintained whatever the
- *       settings say, because a log may be opened before the version is known.
+ *   <li>In the rare case that the replica has not yet durably adopted that epoch, the file is
+ *       flushed before the batch is written. A crash therefore cannot leave a batch whose epoch is
+ *       recorded in neither place, and recovery can treat such a batch as corrupt.
+ *   <li>Entries for truncated or lost batches are removed durably before their offsets are reused.
+ *       Otherwise the new batches would appear corrupt after a power loss.
+ *   <li>The file is created at storage version 1. Once it exists, it is maintained regardless of
+ *       the settings, because a log may be opened before the version is known.
  * </ul>
  */
 final class EpochRecorder {
@@ -27,42 +27,44 @@ final class EpochRecorder {
     CURRENT
   }
 
-  private final LogState body;
+  private final LogState logState;
   private final RecoveryPointManager points;
   private State state = State.UNKNOWN;
   private int adoptedEpoch = -1;
 
-  EpochRecorder(LogState body, RecoveryPointManager points) {
-    this.body = body;
+  EpochRecorder(LogState logState, RecoveryPointManager points) {
+    this.logState = logState;
     this.points = points;
   }
 
   /**
-   * Has the next flush include the file if an epoch starts past the recovery point: its entry may
-   * exist only in the page cache.
+   * Schedules the file for the next flush if an epoch starts past the recovery point, because its
+   * entry may exist only in the page cache.
    *
-   * @param recoveryPointEnd the end (exclusive) of what was known to be durable
+   * @param recoveryPointEnd the end offset (exclusive) of the data known to be durable
    */
   void onOpened(long recoveryPointEnd) {
-    EpochHistory history = body.history();
+    EpochHistory history = logState.history();
     if (!history.entries().isEmpty() && history.entries().getLast().start() >= recoveryPointEnd) {
       reconcile(history, history.lastEpoch());
     }
   }
 
-  /** The replica has durably adopted {@code epoch}. */
+  /** Called after the replica has durably adopted {@code epoch}. */
   void onAdopted(int epoch) {
     adoptedEpoch = epoch;
   }
 
-  /** The log was truncated or reset. */
+  /** Called when the log is truncated or reset. */
   void onTruncated() {
     state = State.UNKNOWN;
   }
 
-  /** To be called before batches are written that extend the log's history to {@code extended}. */
+  /**
+   * Must be called before writing batches that extend the log's epoch history to {@code extended}.
+   */
   void beforeAppend(EpochHistory extended) {
-    EpochHistory history = body.history();
+    EpochHistory history = logState.history();
     switch (state) {
       case UNKNOWN -> reconcile(extended, extended.epochAt(history.end()));
       case ABSENT -> createIfEnabled(extended);
@@ -74,7 +76,7 @@ final class EpochRecorder {
     }
     int epoch = extended.lastEpoch();
     if (state == State.CURRENT && epoch != history.lastEpoch() && epoch > adoptedEpoch) {
-      body.epochFile().flush();
+      logState.epochFile().flush();
     }
   }
 
@@ -82,11 +84,11 @@ final class EpochRecorder {
    * @param nextEpoch the lowest epoch that a batch at the log's end can have
    */
   private void reconcile(EpochHistory history, int nextEpoch) {
-    EpochFile file = body.epochFile();
+    EpochFile file = logState.epochFile();
     boolean obsolete =
         file.read()
             .map(List::getLast)
-            .filter(last -> last.start() > body.history().end() || last.epoch() > nextEpoch)
+            .filter(last -> last.start() > logState.history().end() || last.epoch() > nextEpoch)
             .isPresent();
     if (!file.exists()) {
       state = State.ABSENT;
@@ -101,15 +103,15 @@ final class EpochRecorder {
   }
 
   private void createIfEnabled(EpochHistory history) {
-    if (body.settings().recordsEpochs()) {
+    if (logState.settings().recordsEpochs()) {
       write(history);
-      points.newNames();
+      points.markDirectoryDirty();
       state = State.CURRENT;
     }
   }
 
   private void write(EpochHistory history) {
-    body.epochFile().write(history.entries());
+    logState.epochFile().write(history.entries());
     points.epochsWritten();
   }
 }

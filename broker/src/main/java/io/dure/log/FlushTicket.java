@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One flush of one log: what to flush, and how far the log is durable afterwards. Taken on the
- * log's event loop by {@link PartitionLog#beginFlush}. {@link #run} blocks and may run on another
- * thread; then the event loop passes the ticket to {@link PartitionLog#flushed}. Immutable.
+ * A single flush of a log: the files to flush, and the offset up to which the log is durable
+ * afterward. Created on the log's event loop by {@link PartitionLog#beginFlush}. {@link #run}
+ * blocks and may run on another thread; the event loop then passes the ticket to {@link
+ * PartitionLog#flushed}. Immutable.
  */
 public final class FlushTicket {
   private final Scope scope;
@@ -20,28 +21,28 @@ public final class FlushTicket {
   private final Optional<byte[]> producers;
 
   /**
-   * The files and folders to flush.
+   * The files and directories to flush.
    *
    * @param files files that stay open
-   * @param passing files that are closed after their flush
-   * @param namesVersion the version of the folders' contents that becomes durable
+   * @param closeAfterFlush files that are closed after they are flushed
+   * @param directoryVersion the version of the directory contents that becomes durable
    * @param checkpointSequence the sequence number of the recovery point among the files, or -1
-   * @param epochFile present if it was written since its last flush
+   * @param epochFile present if it has been written since its last flush
    * @param epochsVersion the version of the epoch file that becomes durable
    */
   record Scope(
       Disk disk,
       List<DiskFile> files,
-      List<DiskFile> passing,
-      List<String> folders,
-      long namesVersion,
+      List<DiskFile> closeAfterFlush,
+      List<String> directories,
+      long directoryVersion,
       long checkpointSequence,
       Optional<EpochFile> epochFile,
       long epochsVersion) {
     Scope {
       files = List.copyOf(files);
-      passing = List.copyOf(passing);
-      folders = List.copyOf(folders);
+      closeAfterFlush = List.copyOf(closeAfterFlush);
+      directories = List.copyOf(directories);
     }
   }
 
@@ -59,30 +60,33 @@ public final class FlushTicket {
   }
 
   /**
-   * Blocks until everything that the log held when the ticket was taken is durable. A failed flush
-   * must not be repeated.
+   * Blocks until all data that the log contained when the ticket was created is durable. A failed
+   * flush must not be retried.
    */
   public void run() {
     scope.epochFile().ifPresent(EpochFile::flush);
     for (DiskFile file : scope.files()) {
       file.flush();
     }
-    for (DiskFile file : scope.passing()) {
+    for (DiskFile file : scope.closeAfterFlush()) {
       file.flush();
       file.close();
     }
-    for (String folder : scope.folders()) {
-      scope.disk().flushFolder(folder);
+    for (String directory : scope.directories()) {
+      scope.disk().flushDirectory(directory);
     }
   }
 
-  /** The log's generation when the ticket was taken; see {@link PartitionLog#generation}. */
+  /**
+   * Returns the log's generation when the ticket was created; see {@link PartitionLog#generation}.
+   */
   public long generation() {
     return generation;
   }
 
   /**
-   * Everything below (exclusive) is durable after {@link #run}, unless the log was cut meanwhile.
+   * Returns the offset (exclusive) up to which the log is durable after {@link #run}, unless it has
+   * been truncated in the meantime.
    */
   public long end() {
     return end;
@@ -92,12 +96,14 @@ public final class FlushTicket {
     return scope;
   }
 
-  /** The recovery point that becomes valid with this flush, if one is due. */
+  /** Returns the recovery point that becomes valid with this flush, if one is due. */
   Optional<RecoveryPoint> checkpoint() {
     return checkpoint;
   }
 
-  /** The encoded producer table as of {@link #end}, to be stored with the recovery point. */
+  /**
+   * Returns the encoded producer table as of {@link #end}, to be stored with the recovery point.
+   */
   Optional<byte[]> producers() {
     return producers;
   }

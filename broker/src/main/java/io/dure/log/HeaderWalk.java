@@ -6,47 +6,55 @@ import io.dure.log.segment.Segment;
 import java.util.Optional;
 
 /**
- * Finds the batches of a read in one segment, and verifies the base offset, length and leader epoch
- * of each, which no checksum covers. Offsets and lengths are proven by the chain of {@link
- * BatchCursor}, epochs by the log's history. Confined to the log's event loop.
+ * Locates the batches of a read within one segment and verifies the base offset, length and leader
+ * epoch of each, which the checksum does not cover. {@link BatchCursor} verifies offsets and
+ * lengths against adjacent batches; epochs are verified against the log's epoch history. Confined
+ * to the log's event loop.
  */
 final class HeaderWalk {
-  private final LogState body;
+  private final LogState logState;
   private final Segment segment;
   private final long segmentEnd;
 
   /**
    * @param index the index of the segment in the log
    */
-  HeaderWalk(LogState body, int index) {
-    this.body = body;
-    this.segment = body.segments.get(index);
-    this.segmentEnd = body.endOf(index);
+  HeaderWalk(LogState logState, int index) {
+    this.logState = logState;
+    this.segment = logState.segments.get(index);
+    this.segmentEnd = logState.endOf(index);
   }
 
-  /** A cursor at the batch that holds {@code offset}, whose base offset is verified. */
+  /**
+   * Returns a cursor at the batch that contains {@code offset}. The batch's base offset is
+   * verified.
+   */
   BatchCursor seek(long offset) {
-    Optional<RecentAppends.Entry> recent = body.recentAt(offset);
+    Optional<RecentAppends.Entry> recent = logState.recentAt(offset);
     if (recent.isPresent()) {
       return segment.cursorAt(recent.get().position(), offset).seek(offset);
     }
-    // The chain cannot cross damage, but the scrub has verified the batch that follows it.
-    return body.damagedStretches()
+    // The cursor cannot cross a damaged range, but the scrub has verified the batch that follows
+    // it.
+    return logState
+        .damagedRanges()
         .lastBefore(segment, offset)
-        .filter(damage -> damage.endPosition() > segment.positionBefore(offset, body.settings()))
+        .filter(
+            damage -> damage.endPosition() > segment.positionBefore(offset, logState.settings()))
         .map(damage -> segment.cursorAt(damage.endPosition(), damage.end()))
-        .orElseGet(() -> segment.cursorBefore(offset, body.settings()))
+        .orElseGet(() -> segment.cursorBefore(offset, logState.settings()))
         .seek(offset);
   }
 
   /**
-   * Whole batches from the one that holds {@code offset}: the first however large it is, then as
-   * many as fit {@code maxBytes}, all ending at or before {@code end}; empty if there is none.
+   * Returns complete batches, starting with the batch that contains {@code offset}. The first batch
+   * is returned regardless of its size, followed by as many as fit in {@code maxBytes}. All batches
+   * end at or before {@code end}; the slice is empty if no batch qualifies.
    *
-   * @throws io.dure.base.DiskException if a header is damaged
+   * @throws io.dure.base.DiskException if a header is corrupt
    */
   LogSlice slice(long offset, int maxBytes, long end) {
-    Optional<RecentWalks.Walk> earlier = body.recentWalk(segment, offset, maxBytes, end);
+    Optional<RecentWalks.Walk> earlier = logState.recentWalk(segment, offset, maxBytes, end);
     LogSlice slice;
     if (earlier.isPresent()) {
       slice = resume(earlier.get().slice(), maxBytes, end);
@@ -57,7 +65,7 @@ final class HeaderWalk {
           extend(
               new LogSlice(segment.file(), first.position(), 0, base, base), first, maxBytes, end);
     }
-    body.addWalk(segment, offset, slice, earlier);
+    logState.addWalk(segment, offset, slice, earlier);
     return slice.sizeBytes() > 0
         ? slice
         : new LogSlice(slice.file(), slice.position(), 0, offset, offset);
@@ -71,7 +79,7 @@ final class HeaderWalk {
         : withEnd(verified, verified.sizeBytes(), verified.end());
   }
 
-  /** Adds the batch at the cursor and the following ones to the slice, as far as they fit. */
+  /** Adds the batch at the cursor and subsequent batches to the slice while they fit. */
   private LogSlice extend(LogSlice verified, BatchCursor cursor, int maxBytes, long end) {
     int sizeBytes = verified.sizeBytes();
     long reached = verified.end();
@@ -80,11 +88,12 @@ final class HeaderWalk {
       if (cursor.endOffset() > end || (sizeBytes > 0 && longer > maxBytes)) {
         break;
       }
-      cursor.verifyEpoch(body.history());
+      cursor.verifyEpoch(logState.history());
       sizeBytes = (int) longer;
       reached = cursor.endOffset();
     } while (reached < end && cursor.next());
-    // A first batch that ends past the limit is verified too, as a damaged header looks the same.
+    // Also verify a first batch that ends past the limit, because a corrupt header would look the
+    // same.
     if (sizeBytes == 0 || reached == cursor.endOffset()) {
       cursor.verifyEnd(segmentEnd);
     }

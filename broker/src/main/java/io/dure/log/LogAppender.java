@@ -9,12 +9,12 @@ import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Appends batches to a log, and starts new segments. Confined to the log's event loop. */
-record LogAppender(LogState body, RecoveryPointManager points, EpochRecorder epochRecorder) {
+/** Appends batches to a log and rolls new segments. Confined to the log's event loop. */
+record LogAppender(LogState logState, RecoveryPointManager points, EpochRecorder epochRecorder) {
   /** See {@link PartitionLog#appendAsLeader}. */
   AppendInfo appendAsLeader(ByteBuffer batches, int epoch, long wallMs) {
-    LogSettings settings = body.settings();
-    long from = body.history().end();
+    LogSettings settings = logState.settings();
+    long from = logState.history().end();
     long end = from;
     int at = batches.position();
     while (at < batches.limit()) {
@@ -26,7 +26,7 @@ record LogAppender(LogState body, RecoveryPointManager points, EpochRecorder epo
       end = BatchFormat.endOffset(batches, at);
       at += size;
     }
-    Check.that(end > from, "append of nothing");
+    Check.that(end > from, "cannot append an empty set of records");
     var span =
         new BatchSpan(
             batches.slice().asReadOnlyBuffer(),
@@ -40,23 +40,23 @@ record LogAppender(LogState body, RecoveryPointManager points, EpochRecorder epo
   /** See {@link PartitionLog#append}. */
   void append(BatchSpan span) {
     Check.that(
-        span.from() == body.history().end(),
-        "append at %d to a log that ends at %d",
+        span.from() == logState.history().end(),
+        "cannot append at offset %d: the log end offset is %d",
         span.from(),
-        body.history().end());
+        logState.history().end());
     ByteBuffer bytes = span.bytes();
     Segment active = segmentFor(span);
     int position = active.sizeBytes();
-    EpochHistory extended = extended(body.history(), span);
+    EpochHistory extended = extended(logState.history(), span);
     epochRecorder.beforeAppend(extended);
-    active.append(bytes, body.settings());
-    body.history(extended);
+    active.append(bytes, logState.settings());
+    logState.history(extended);
     int at = bytes.position();
     while (at < bytes.limit()) {
-      body.producers().apply(bytes, at).ifPresent(body::addAborted);
+      logState.producers().apply(bytes, at).ifPresent(logState::addAborted);
       at += (int) BatchFormat.sizeBytes(bytes, at);
     }
-    body.addRecent(span, active, position);
+    logState.addRecent(span, active, position);
     points.appended(bytes.remaining());
   }
 
@@ -71,14 +71,14 @@ record LogAppender(LogState body, RecoveryPointManager points, EpochRecorder epo
   }
 
   private Segment segmentFor(BatchSpan span) {
-    Segment active = body.active();
-    LogSettings settings = body.settings();
+    Segment active = logState.active();
+    LogSettings settings = logState.settings();
     if (active.sizeBytes() > 0) {
       long timestampMs = BatchFormat.maxTimestamp(span.bytes(), span.bytes().position());
       boolean full = (long) active.sizeBytes() + span.sizeBytes() > settings.segmentBytes();
       if (full
-          || new LogRetention(body).isOld(active, timestampMs)
-          || active.indexIsFull(settings)
+          || new LogRetention(logState).isOld(active, timestampMs)
+          || active.isIndexFull(settings)
           || span.end() - active.base() > Integer.MAX_VALUE) {
         return roll();
       }
@@ -87,20 +87,20 @@ record LogAppender(LogState body, RecoveryPointManager points, EpochRecorder epo
   }
 
   /**
-   * Starts a new segment. Every step that can fail for lack of space or file descriptors comes
-   * before the log changes.
+   * Rolls a new segment. All steps that can fail for lack of disk space or file descriptors run
+   * before the log is modified.
    */
   Segment roll() {
-    Segment full = body.active();
-    full.finish(body.settings());
+    Segment full = logState.active();
+    full.finish(logState.settings());
     full.unloadIndexes();
-    var next = Segment.empty(body.disk, body.folder, body.history().end());
+    var next = Segment.empty(logState.disk, logState.directory, logState.history().end());
     next.file();
-    if (body.settings().preallocate()) {
-      next.preallocate(body.settings());
+    if (logState.settings().preallocate()) {
+      next.preallocate(logState.settings());
     }
     points.rolling(next.base(), full.openIndexFiles());
-    body.segments.add(next);
+    logState.segments.add(next);
     return next;
   }
 }

@@ -17,40 +17,40 @@ import java.util.Optional;
 
 /** Finds batches of a log by offset and by timestamp. Confined to the log's event loop. */
 final class LogReader {
-  /** The most offsets in one span: batches without records may stand for many offsets each. */
-  private static final long MOST_OFFSETS = 1L << 30;
+  /** The maximum number of offsets in one span. A single empty batch may cover many offsets. */
+  private static final long MAX_OFFSETS = 1L << 30;
 
-  private final LogState body;
+  private final LogState logState;
 
-  LogReader(LogState body) {
-    this.body = body;
+  LogReader(LogState logState) {
+    this.logState = logState;
   }
 
   /**
-   * Reads whole batches from the one that holds {@code offset}: the first however large it is, then
-   * as many as fit {@code maxBytes}, all ending at or before {@code endExclusive}; empty if there
-   * is none. Their headers are verified, and so are the checksums of those that this process has
-   * not written.
+   * Reads complete batches, starting with the batch that contains {@code offset}. The first batch
+   * is returned regardless of its size, followed by as many as fit in {@code maxBytes}. All batches
+   * end at or before {@code endExclusive}; the slice is empty if no batch qualifies. Headers are
+   * always verified, and checksums are verified for batches that this process did not write.
    *
-   * @throws io.dure.base.DiskException if they are damaged
+   * @throws io.dure.base.DiskException if a batch is corrupt
    */
   LogSlice read(long offset, int maxBytes, long endExclusive) {
     LogSlice slice = locate(offset, maxBytes, endExclusive);
-    body.segments.get(body.indexOf(offset)).readCheck().verify(slice, body.history());
+    logState.segments.get(logState.indexOf(offset)).readCheck().verify(slice, logState.history());
     return slice;
   }
 
-  /** As {@link #read}, but verifies only the headers. */
+  /** Like {@link #read}, but verifies only the headers. */
   LogSlice locate(long offset, int maxBytes, long endExclusive) {
     checkReadable(offset);
-    return body.reading(() -> find(offset, maxBytes, endExclusive));
+    return logState.readWithIndexRetry(() -> find(offset, maxBytes, endExclusive));
   }
 
   /**
-   * As {@link #read}, for consumers: skips batches that compaction has emptied, across as many
-   * segments as necessary, because many clients ask for the same offset again when they get only an
-   * empty batch. If no record follows below {@code endExclusive}, the last empty batch is returned,
-   * so that clients that evaluate it reach the end.
+   * Like {@link #read}, but for consumers: skips batches that compaction has emptied, across as
+   * many segments as necessary, because many clients fetch the same offset again if they receive
+   * only an empty batch. If no record follows below {@code endExclusive}, the last empty batch is
+   * returned so that clients that process it can reach the end.
    */
   LogSlice readRecords(long offset, int maxBytes, long endExclusive) {
     LogSlice slice = read(offset, maxBytes, endExclusive);
@@ -93,23 +93,25 @@ final class LogReader {
 
   private LogSlice find(long offset, int maxBytes, long endExclusive) {
     long end =
-        body.damagedStretches().readableTo(offset, Math.min(endExclusive, body.history().end()));
-    int index = body.indexOf(offset);
+        logState
+            .damagedRanges()
+            .readableTo(offset, Math.min(endExclusive, logState.history().end()));
+    int index = logState.indexOf(offset);
     return offset < end
-        ? new HeaderWalk(body, index).slice(offset, maxBytes, end)
-        : new LogSlice(body.segments.get(index).file(), 0, 0, offset, offset);
+        ? new HeaderWalk(logState, index).slice(offset, maxBytes, end)
+        : new LogSlice(logState.segments.get(index).file(), 0, 0, offset, offset);
   }
 
   /**
-   * As {@link #read}, but copies the bytes to the heap and verifies their checksums. {@code offset}
-   * must be the start of a batch, or lie within an empty batch, which is then shortened to start
-   * there.
+   * Like {@link #read}, but copies the bytes to the heap and verifies their checksums. {@code
+   * offset} must be the start of a batch or fall within an empty batch, which is then shortened to
+   * start at that offset.
    *
    * @throws io.dure.base.DiskException if a batch is corrupt
    */
   BatchSpan readSpan(long offset, int maxBytes, long endExclusive) {
     LogSlice slice = locate(offset, maxBytes, endExclusive);
-    Check.that(slice.sizeBytes() > 0, "nothing to read from %d to %d", offset, endExclusive);
+    Check.that(slice.sizeBytes() > 0, "no batches between offsets %d and %d", offset, endExclusive);
     ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
     slice.file().read(slice.position(), bytes);
     return spanOf(slice, offset, bytes.flip());
@@ -121,16 +123,17 @@ final class LogReader {
     long next = slice.from();
     int at = 0;
     while (at < bytes.limit()) {
-      String flaw = BatchCheck.flaw(bytes, at, bytes.limit() - at, next, body.history());
+      String flaw = BatchCheck.flaw(bytes, at, bytes.limit() - at, next, logState.history());
       if (!flaw.isEmpty()) {
         throw BatchCursor.corrupt(slice.file(), slice.position() + at, flaw);
       }
       if (next < wanted && EmptyBatch.is(bytes, at)) {
-        // An empty batch of another replica may have ended here, so this one has to start here.
+        // An empty batch on another replica may have ended at this offset, so this batch must start
+        // here.
         EmptyBatch.startAt(bytes, at, wanted);
         from = wanted;
       }
-      if (BatchFormat.endOffset(bytes, at) - from > MOST_OFFSETS && at > 0) {
+      if (BatchFormat.endOffset(bytes, at) - from > MAX_OFFSETS && at > 0) {
         bytes.limit(at);
         break;
       }
@@ -146,54 +149,64 @@ final class LogReader {
 
   private void checkReadable(long offset) {
     Check.that(
-        offset >= body.history().start() && offset <= body.history().end(),
-        "read at %d outside of the log (start or end %d)",
+        offset >= logState.history().start() && offset <= logState.history().end(),
+        "read offset %d is out of range (the nearest log boundary is %d)",
         offset,
-        offset < body.history().start() ? body.history().start() : body.history().end());
+        offset < logState.history().start()
+            ? logState.history().start()
+            : logState.history().end());
   }
 
   /**
-   * The byte position of the batch that begins at {@code offset}, which must lie in segment {@code
-   * index} and below the log's end.
+   * Returns the file position of the batch that starts at {@code offset}, which must be in segment
+   * {@code index} and below the log end offset.
    */
   int boundaryAt(int index, long offset) {
-    Segment segment = body.segments.get(index);
+    Segment segment = logState.segments.get(index);
     if (offset == segment.base()) {
       return 0;
     }
-    BatchCursor batch = body.reading(() -> new HeaderWalk(body, index).seek(offset));
+    BatchCursor batch =
+        logState.readWithIndexRetry(() -> new HeaderWalk(logState, index).seek(offset));
     long boundary = batch.baseOffset();
     if (boundary != offset) {
-      // Throws if the batch is damaged: a changed header may claim offsets that it never had.
+      // Throws if the batch is corrupt, because a corrupt header may report the wrong offsets.
       batch.verify();
     }
-    Check.that(boundary == offset, "cut to %d within the batch at %d", offset, boundary);
+    Check.that(
+        boundary == offset,
+        "cannot truncate to offset %d, which is inside the batch at offset %d",
+        offset,
+        boundary);
     return (int) batch.position();
   }
 
   /**
-   * The first offset of the batch that holds {@code offset}; at the log's end, {@code offset}
-   * itself.
+   * Returns the base offset of the batch that contains {@code offset}, or {@code offset} itself if
+   * it is the log end offset.
    */
   long batchStart(int index, long offset) {
-    Segment segment = body.segments.get(index);
-    if (offset == segment.base() || offset == body.history().end()) {
+    Segment segment = logState.segments.get(index);
+    if (offset == segment.base() || offset == logState.history().end()) {
       return offset;
     }
-    BatchCursor batch = body.reading(() -> new HeaderWalk(body, index).seek(offset));
-    batch.verifyEnd(body.endOf(index));
+    BatchCursor batch =
+        logState.readWithIndexRetry(() -> new HeaderWalk(logState, index).seek(offset));
+    batch.verifyEnd(logState.endOf(index));
     return batch.baseOffset();
   }
 
   /**
-   * The first record below {@code endExclusive} with a timestamp at or after {@code timestampMs}.
+   * Returns the first record below {@code endExclusive} with a timestamp at or after {@code
+   * timestampMs}.
    */
   Optional<TimedOffset> firstAtOrAfter(long timestampMs, long endExclusive) {
-    return body.reading(() -> new TimeLookup(body).firstAtOrAfter(timestampMs, endExclusive));
+    return logState.readWithIndexRetry(
+        () -> new TimeLookup(logState).firstAtOrAfter(timestampMs, endExclusive));
   }
 
-  /** The first record with the largest timestamp of all below {@code endExclusive}. */
+  /** Returns the first record with the largest timestamp below {@code endExclusive}. */
   Optional<TimedOffset> maxTimestamp(long endExclusive) {
-    return body.reading(() -> new TimeLookup(body).largest(endExclusive));
+    return logState.readWithIndexRetry(() -> new TimeLookup(logState).largest(endExclusive));
   }
 }

@@ -16,50 +16,55 @@ import java.util.Optional;
 
 /**
  * Finds damage in the flushed part of a log and repairs it from another replica. Obtained from
- * {@link PartitionLog#repair}. Confined to the log's event loop, except the blocking tasks that it
- * returns.
+ * {@link PartitionLog#repair}. Confined to the log's event loop, except for the blocking tasks that
+ * it returns.
  */
 public final class LogRepair {
   /**
-   * Target size of one response to a replica that repairs its log; a larger batch is sent whole.
+   * The target size of a response to a replica that is repairing its log. A larger batch is sent in
+   * full.
    */
   private static final int AS_WRITTEN_BYTES = 1 << 20;
 
-  private final LogState body;
+  private final LogState logState;
   private final LogReader reads;
   private final RecoveryPointManager points;
   private final CompactionPlanner compactions;
 
   LogRepair(
-      LogState body, LogReader reads, RecoveryPointManager points, CompactionPlanner compactions) {
-    this.body = body;
+      LogState logState,
+      LogReader reads,
+      RecoveryPointManager points,
+      CompactionPlanner compactions) {
+    this.logState = logState;
     this.reads = reads;
     this.points = points;
     this.compactions = compactions;
   }
 
   /**
-   * Has the recovery point, up to which {@link #scrub} verifies, reach the end of the log: now, or
-   * with the next flush if one is under way or due. By itself it moves only when much was written,
-   * or nothing for a while.
+   * Advances the recovery point, which limits what {@link #scrub} verifies, to the log end offset.
+   * This happens immediately, or with the next flush if one is in progress or due. Otherwise the
+   * recovery point advances only after a large amount of data has been written or the log has been
+   * idle.
    *
-   * @param flushed whether everything is flushed
+   * @param flushed whether the entire log is flushed
    */
   public void moveRecoveryPoint(boolean flushed) {
     if (flushed) {
       points.catchUp();
     } else {
-      points.want();
+      points.requestRecoveryPoint();
     }
   }
 
   /**
-   * Starts to verify the segment that holds {@code offset}, as far as it lies below the recovery
-   * point; empty if none of it does.
+   * Starts verifying the part of the segment containing {@code offset} that is below the recovery
+   * point. Returns empty if there is no such part.
    */
   public Optional<SegmentScrub> scrub(long offset) {
-    int index = body.indexOf(offset);
-    Segment segment = body.segments.get(index);
+    int index = logState.indexOf(offset);
+    Segment segment = logState.segments.get(index);
     RecoveryPoint point = points.last();
     boolean whole = segment.base() < point.last().base();
     if (!whole && (segment.base() > point.last().base() || offset >= point.end())) {
@@ -67,27 +72,29 @@ public final class LogRepair {
     }
     return Optional.of(
         new SegmentScrub(
-            body,
+            logState,
             segment,
             whole ? segment.sizeBytes() : point.last().sizeBytes(),
-            whole ? body.endOf(index) : point.end(),
+            whole ? logState.endOf(index) : point.end(),
             !whole));
   }
 
   /**
-   * Records a damaged stretch that a scrub has found. Readers do not get it until it is repaired.
-   * Returns false, and does nothing, if the log has changed there since.
+   * Records a damaged range found by a scrub. The range is not returned to readers until it is
+   * repaired. Returns false and does nothing if that part of the log has changed since the scrub.
    */
-  public boolean noteDamage(Damage damage) {
-    return body.damagedStretches().add(damage);
+  public boolean recordDamage(Damage damage) {
+    return logState.damagedRanges().add(damage);
   }
 
-  /** Damaged stretches that are not repaired yet. */
+  /** Returns the damaged ranges that have not been repaired yet. */
   public List<Damage> damages() {
-    return body.damagedStretches().all();
+    return logState.damagedRanges().all();
   }
 
-  /** The damaged stretches of one segment, which begins at {@code base}; by their positions. */
+  /**
+   * Returns the damaged ranges of the segment with base offset {@code base}, ordered by position.
+   */
   public List<Damage> damagesIn(long base) {
     return damages().stream()
         .filter(damage -> damage.segment() == base)
@@ -96,32 +103,34 @@ public final class LogRepair {
   }
 
   /**
-   * Reads whole batches from {@code from} (inclusive) to at most {@code end} (exclusive), about 1
-   * MiB, as the leader wrote them. Empty if this log has compacted them or no longer holds them.
+   * Reads about 1 MiB of complete batches from {@code from} (inclusive) to at most {@code end}
+   * (exclusive), as the leader wrote them. Returns empty if this log has compacted them or no
+   * longer contains them.
    *
-   * @throws io.dure.base.DiskException if they are damaged here, too
+   * @throws io.dure.base.DiskException if they are also corrupt in this log
    */
-  public Optional<BatchSpan> asWritten(long from, long end) {
-    return holds(from, end)
-            && body.segments.get(body.indexOf(from)).version() == 0
+  public Optional<BatchSpan> readAsWritten(long from, long end) {
+    return containsRange(from, end)
+            && logState.segments.get(logState.indexOf(from)).version() == 0
             && hasBatchWithin(from, end)
         ? Optional.of(reads.readSpan(from, AS_WRITTEN_BYTES, end))
         : Optional.empty();
   }
 
   /**
-   * Reads the same range as {@link #asWritten}, also from compacted segments, with the records that
-   * compaction has kept.
+   * Reads the same range as {@link #readAsWritten}, but includes compacted segments, returning the
+   * records that compaction retained.
    */
-  public Optional<BatchSpan> asCompacted(long from, long end) {
-    if (!holds(from, end)) {
+  public Optional<BatchSpan> readAsCompacted(long from, long end) {
+    if (!containsRange(from, end)) {
       return Optional.empty();
     }
     if (hasBatchWithin(from, end)) {
       return Optional.of(reads.readSpan(from, AS_WRITTEN_BYTES, end));
     }
-    // The range lies in one empty batch that continues past the end. Build one that stops there.
-    int epoch = body.history().epochAt(from);
+    // The range is inside a single empty batch that extends past the end. Build a batch that stops
+    // at the end.
+    int epoch = logState.history().epochAt(from);
     return Optional.of(
         new BatchSpan(
             EmptyBatch.of(from, end, epoch),
@@ -130,46 +139,47 @@ public final class LogRepair {
             List.of(new EpochHistory.Entry(epoch, from))));
   }
 
-  /** False if the range lies within one empty batch that continues past {@code end}. */
+  /** Returns false if the range is inside a single empty batch that extends past {@code end}. */
   private boolean hasBatchWithin(long from, long end) {
     return reads.locate(from, AS_WRITTEN_BYTES, end).sizeBytes() > 0;
   }
 
-  private boolean holds(long from, long end) {
-    return from >= body.history().start() && end <= body.history().end() && from < end;
+  private boolean containsRange(long from, long end) {
+    return from >= logState.history().start() && end <= logState.history().end() && from < end;
   }
 
   /**
-   * Has the log's first batch follow the stretch, if all its records are deleted. Damage may have
-   * kept the start from moving that far, and no other replica has these records any more.
+   * Moves the start of the log past the range if all of its records have been deleted. The damage
+   * may have prevented the start from moving that far, and no other replica still has these
+   * records.
    *
-   * @return whether the start of the log's history has moved
+   * @return whether the start of the log's history moved
    */
   public boolean dropIfDeleted(Damage damage) {
     boolean moves =
-        body.damagedStretches().contains(damage)
-            && damage.end() > body.history().start()
-            && damage.end() <= body.visibleStart();
+        logState.damagedRanges().contains(damage)
+            && damage.end() > logState.history().start()
+            && damage.end() <= logState.visibleStart();
     if (moves) {
-      body.startAt(damage.end(), body.visibleStart());
+      logState.startAt(damage.end(), logState.visibleStart());
     }
     return moves;
   }
 
   /**
-   * The first offset (inclusive) of a damaged stretch to fetch from another replica. Offsets below
-   * the log's start are not needed.
+   * Returns the first offset (inclusive) of a damaged range to fetch from another replica. Offsets
+   * below the log start offset are not needed.
    */
   public long neededFrom(Damage damage) {
-    return Math.clamp(body.history().start(), damage.from(), damage.end());
+    return Math.clamp(logState.history().start(), damage.from(), damage.end());
   }
 
   /**
-   * Another replica's batches from {@link #neededFrom} on, after an empty batch of {@code room}
-   * bytes for the deleted offsets.
+   * Returns another replica's batches, which start at {@link #neededFrom}, preceded by an empty
+   * batch of {@code room} bytes that covers the deleted offsets.
    */
   private ByteBuffer withDeleted(Damage damage, ByteBuffer batches, int room) {
-    List<EpochHistory.Entry> epochs = body.history().entries();
+    List<EpochHistory.Entry> epochs = logState.history().entries();
     int epoch = epochs.isEmpty() ? 0 : epochs.getFirst().epoch();
     return ByteBuffer.allocate(room + batches.remaining())
         .put(EmptyBatch.of(damage.from(), neededFrom(damage), epoch, room))
@@ -178,22 +188,23 @@ public final class LogRepair {
   }
 
   /**
-   * Prepares the repair of a damaged stretch with another replica's batches, which begin at {@link
+   * Prepares to repair a damaged range with another replica's batches, which start at {@link
    * #neededFrom}. The returned task writes and flushes them; it blocks and may run on any thread.
-   * Call {@link #mended} after it. Empty if the batches do not fill the stretch exactly, or the log
-   * has changed.
+   * Call {@link #markRepaired} afterward. Returns empty if the batches do not fill the range
+   * exactly or the log has changed.
    */
-  public Optional<Runnable> mending(Damage damage, ByteBuffer batches) {
+  public Optional<Runnable> prepareRepair(Damage damage, ByteBuffer batches) {
     int room = damage.sizeBytes() - batches.remaining();
     boolean deleted = neededFrom(damage) > damage.from();
-    if (!body.damagedStretches().contains(damage) || (deleted && room < BatchFormat.HEADER_BYTES)) {
+    if (!logState.damagedRanges().contains(damage)
+        || (deleted && room < BatchFormat.HEADER_BYTES)) {
       return Optional.empty();
     }
     ByteBuffer bytes = deleted ? withDeleted(damage, batches, room) : batches;
-    if (bytes.remaining() != damage.sizeBytes() || !damage.isCoveredBy(bytes, body.history())) {
+    if (bytes.remaining() != damage.sizeBytes() || !damage.isCoveredBy(bytes, logState.history())) {
       return Optional.empty();
     }
-    DiskFile file = body.segments.get(body.indexOf(damage.from())).file();
+    DiskFile file = logState.segments.get(logState.indexOf(damage.from())).file();
     return Optional.of(() -> {
       file.write(damage.position(), bytes.duplicate());
       file.flush();
@@ -201,37 +212,38 @@ public final class LogRepair {
   }
 
   /**
-   * What takes the place of a damaged stretch when its segment is rewritten: batches that another
-   * replica may have compacted differently, from {@link #neededFrom} on. Empty if they do not hold
-   * the same offsets and abort markers, or the log has changed.
+   * Returns the replacement for a damaged range when its segment is rewritten. The batches start at
+   * {@link #neededFrom} and come from another replica, which may have compacted them differently.
+   * Returns empty if they do not contain the same offsets and abort markers, or if the log has
+   * changed.
    */
   public Optional<SegmentRewrite.Patch> patch(Damage damage, ByteBuffer batches) {
-    if (!body.damagedStretches().contains(damage)) {
+    if (!logState.damagedRanges().contains(damage)) {
       return Optional.empty();
     }
     ByteBuffer bytes =
         neededFrom(damage) > damage.from()
             ? withDeleted(damage, batches, BatchFormat.HEADER_BYTES)
             : batches;
-    int index = body.indexOf(damage.from());
-    AbortedIndex aborted = body.reading(() -> body.aborted(index));
-    return damage.isCoveredBy(bytes, body.history())
-            && SegmentRewrite.endsAborted(aborted, damage, bytes)
+    int index = logState.indexOf(damage.from());
+    AbortedIndex aborted = logState.readWithIndexRetry(() -> logState.aborted(index));
+    return damage.isCoveredBy(bytes, logState.history())
+            && SegmentRewrite.containsAbortMarkers(aborted, damage, bytes)
         ? Optional.of(new SegmentRewrite.Patch(damage, bytes))
         : Optional.empty();
   }
 
   /**
-   * Prepares a segment without damage.
+   * Prepares to rewrite a segment without its damaged ranges.
    *
-   * @param patches for all damaged stretches of the segment, by their positions
-   * @return empty if the log has changed, or while the segment is not closed below the recovery
-   *     point
+   * @param patches the patches for all damaged ranges of the segment, ordered by position
+   * @return empty if the log has changed, or if the segment is not yet closed and below the
+   *     recovery point
    */
-  public Optional<SegmentRewrite> rewriting(List<SegmentRewrite.Patch> patches) {
+  public Optional<SegmentRewrite> prepareRewrite(List<SegmentRewrite.Patch> patches) {
     Damage first = patches.getFirst().damage();
-    int index = body.indexOf(first.from());
-    Segment segment = body.segments.get(index);
+    int index = logState.indexOf(first.from());
+    Segment segment = logState.segments.get(index);
     boolean isWhole =
         damagesIn(first.segment())
             .equals(patches.stream().map(SegmentRewrite.Patch::damage).toList());
@@ -239,26 +251,28 @@ public final class LogRepair {
       return Optional.empty();
     }
     var source =
-        new Compaction.Source(segment, segment.file(), body.endOf(index), segment.sizeBytes());
-    AbortedIndex aborted = body.reading(() -> body.aborted(index));
-    return Optional.of(new SegmentRewrite(body, source, aborted, patches));
+        new Compaction.Source(segment, segment.file(), logState.endOf(index), segment.sizeBytes());
+    AbortedIndex aborted = logState.readWithIndexRetry(() -> logState.aborted(index));
+    return Optional.of(new SegmentRewrite(logState, source, aborted, patches));
   }
 
   /**
-   * Puts the rewritten segment in place; durable on return. Returns false if the log has changed.
+   * Installs the rewritten segment. The change is durable on return. Returns false if the log has
+   * changed.
    */
   public boolean replace(SegmentRewrite rewrite) {
     return rewrite.patches().stream()
-            .allMatch(patch -> body.damagedStretches().contains(patch.damage()))
+            .allMatch(patch -> logState.damagedRanges().contains(patch.damage()))
         && compactions.swap(rewrite.group(), rewrite.written());
   }
 
-  /** Marks the stretch as repaired: readers get it again. */
-  public void mended(Damage damage) {
-    if (neededFrom(damage) > damage.from() && body.damagedStretches().contains(damage)) {
-      // One empty batch has replaced the deleted ones, at which index entries may point.
-      body.segments.get(body.indexOf(damage.from())).markIndexesStale();
+  /** Marks the range as repaired, which makes it readable again. */
+  public void markRepaired(Damage damage) {
+    if (neededFrom(damage) > damage.from() && logState.damagedRanges().contains(damage)) {
+      // A single empty batch has replaced the deleted batches, which index entries may still
+      // reference.
+      logState.segments.get(logState.indexOf(damage.from())).markIndexesStale();
     }
-    body.damagedStretches().mended(damage);
+    logState.damagedRanges().markRepaired(damage);
   }
 }

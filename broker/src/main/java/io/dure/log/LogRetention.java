@@ -5,36 +5,36 @@ import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
 
 /**
- * Retention: decides which segments have expired, and when the active segment is old enough to be
- * closed. Deletes nothing itself: the partition's leader asks at intervals ({@code LogStartOffset}
- * in the runtime), and every replica then deletes the segments by {@link PartitionLog#moveStart}.
+ * Decides which segments have expired and when the active segment is old enough to roll. This class
+ * deletes nothing: the partition leader queries it periodically ({@code LogStartOffset} in the
+ * runtime), and every replica then deletes the segments with {@link PartitionLog#moveStart}.
  * Confined to the log's event loop.
  */
 final class LogRetention {
-  private final LogState body;
+  private final LogState logState;
 
-  LogRetention(LogState body) {
-    this.body = body;
+  LogRetention(LogState logState) {
+    this.logState = logState;
   }
 
   /**
-   * Where the log should start according to its retention settings: after the oldest segments that
-   * exceed the limit of age or size and lie below {@code committed} (exclusive). Only whole
+   * Returns the log start offset required by the retention settings: the end of the oldest segments
+   * that exceed the time or size limit and are below {@code committed} (exclusive). Only whole
    * segments expire.
    */
-  long keptFrom(long committed, long wallMs) {
-    Retention retention = body.settings().retention();
-    long kept = body.visibleStart();
+  long retentionStartOffset(long committed, long wallMs) {
+    Retention retention = logState.settings().retention();
+    long kept = logState.visibleStart();
     if (!retention.isLimited()) {
       return kept;
     }
     long sizeBytes = 0;
-    for (Segment segment : body.segments) {
+    for (Segment segment : logState.segments) {
       sizeBytes += segment.sizeBytes();
     }
-    for (int i = 0; i < body.segments.size(); i++) {
-      Segment segment = body.segments.get(i);
-      long end = body.endOf(i);
+    for (int i = 0; i < logState.segments.size(); i++) {
+      Segment segment = logState.segments.get(i);
+      long end = logState.endOf(i);
       boolean tooMuch =
           retention.bytes() >= 0 && sizeBytes - segment.sizeBytes() >= retention.bytes();
       if (segment.sizeBytes() == 0
@@ -49,17 +49,18 @@ final class LogRetention {
   }
 
   /**
-   * When a segment expires by age. Compaction may leave a segment without any timestamp; it is
-   * taken to be as old as the next one that has a timestamp. If none has, only the size limit or
-   * DeleteRecords removes it.
+   * Returns the time at which a segment expires. Compaction may leave a segment without a
+   * timestamp, in which case the timestamp of the next segment that has one is used. If there is no
+   * such segment, only the size limit or DeleteRecords removes it.
    */
   private long expiryMs(int index, Retention retention) {
     long largestMs = -1;
-    for (int i = index; i < body.segments.size() && largestMs < 0; i++) {
+    for (int i = index; i < logState.segments.size() && largestMs < 0; i++) {
       largestMs =
-          body.segments
+          logState
+              .segments
               .get(i)
-              .largest(Long.MAX_VALUE, Long.MAX_VALUE, body.settings())
+              .largest(Long.MAX_VALUE, Long.MAX_VALUE, logState.settings())
               .timestampMs();
     }
     long expiryMs = largestMs + retention.ms();
@@ -67,8 +68,8 @@ final class LogRetention {
   }
 
   /**
-   * Whether the active segment must be closed before a batch of this time, because its first batch
-   * is too much older.
+   * Returns whether the active segment must be rolled before appending a batch with this timestamp,
+   * because its first batch is too old.
    */
   boolean isOld(Segment active, long timestampMs) {
     long firstMs = active.firstTimestamp();
@@ -76,7 +77,7 @@ final class LogRetention {
   }
 
   private long rollMs(Segment segment) {
-    LogSettings settings = body.settings();
+    LogSettings settings = logState.settings();
     long ageMs =
         settings.compactionSettings().enabled()
             ? Math.min(settings.segmentMs(), settings.compactionSettings().maxLagMs())
@@ -85,8 +86,9 @@ final class LogRetention {
     if (jitterMs == 0) {
       return ageMs;
     }
-    // Spread by a hash, so that the result is the same for every call.
-    long hash = ((body.folder.hashCode() * 31L + segment.base()) * 0x9E3779B97F4A7C15L) >>> 1;
+    // Derive the jitter from a hash so that every call returns the same result.
+    long hash =
+        ((logState.directory.hashCode() * 31L + segment.base()) * 0x9E3779B97F4A7C15L) >>> 1;
     return Math.max(1, ageMs - hash % jitterMs);
   }
 }

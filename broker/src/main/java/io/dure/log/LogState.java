@@ -32,35 +32,35 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The in-memory state of one log: its segments, epoch history and producers, and data derived from
- * them. {@link PartitionLog} owns it; the classes for reading, truncation and recovery points work
- * on it. Confined to the log's event loop.
+ * The in-memory state of a log: its segments, epoch history, producers and derived data. Owned by
+ * {@link PartitionLog} and shared with the classes that implement reads, truncation and recovery
+ * points. Confined to the log's event loop.
  */
 public final class LogState {
   private static final int LOADED_SEGMENTS = 4;
 
   /**
-   * The file of a segment that was not used for at least this many milliseconds is closed. Longer
-   * than a reader may take over one response: a slower reader would lose its connection at the same
-   * records again and again.
+   * The time in milliseconds after which the file of an unused segment is closed. It must exceed
+   * the time a reader may take to receive one response, or a slow reader would repeatedly lose its
+   * connection at the same records.
    */
   public static final long UNUSED_MS = 180_000;
 
-  /** The same limit while file descriptors are running short. */
-  public static final long UNUSED_WHEN_SHORT_MS = 20_000;
+  /** The same timeout when the process is low on file descriptors. */
+  public static final long UNUSED_LOW_DESCRIPTORS_MS = 20_000;
 
   final Disk disk;
-  final String folder;
+  final String directory;
   final List<Segment> segments;
   private final PackedProducers producers;
 
-  /** Absent while the log rests. */
+  /** Absent while the log is idle. */
   private Optional<RecentAppends> recent = Optional.empty();
 
-  /** Absent until a large slice is read, and while the log rests. */
+  /** Absent until a large slice is read, and while the log is idle. */
   private Optional<RecentWalks> walks = Optional.empty();
 
-  /** Monotonic milliseconds. Without them no walk is reused. */
+  /** A monotonic clock in milliseconds. If it is absent, walks are not reused. */
   private Optional<LongSupplier> time = Optional.empty();
 
   /**
@@ -69,10 +69,10 @@ public final class LogState {
    */
   private List<Segment> retired;
 
-  /** Absent while there are none. */
+  /** Absent if no files are waiting to be closed. */
   private Optional<DeletedFiles> deleted = Optional.empty();
 
-  /** See {@link DamagedStretches}. */
+  /** See {@link DamagedRanges}. */
   List<Damage> damages = List.of();
 
   private LogSettings settings;
@@ -83,11 +83,11 @@ public final class LogState {
   private long generation;
   private long unusedSinceMs = Long.MIN_VALUE;
   private Optional<UnreadableBatch> unreadable = Optional.empty();
-  private boolean unreadableTold;
+  private boolean unreadableReported;
 
-  LogState(Disk disk, String folder, LogSettings settings, LogRecovery.Result found) {
+  LogState(Disk disk, String directory, LogSettings settings, LogRecovery.Result found) {
     this.disk = disk;
-    this.folder = folder;
+    this.directory = directory;
     this.settings = settings;
     this.segments = new ArrayList<>(found.segments());
     this.retired = List.copyOf(found.leftovers());
@@ -95,7 +95,7 @@ public final class LogState {
     this.history = found.history();
     this.flushedEnd = found.recoveryPoint().end();
     this.cleanedEnd = found.recoveryPoint().cleanedEnd();
-    // A log that was cut because of damage may end below its visible start.
+    // A log that was truncated because of corruption may end below its visible start offset.
     this.visibleStart =
         Math.clamp(found.recoveryPoint().visibleStart(), history.start(), history.end());
   }
@@ -114,15 +114,15 @@ public final class LogState {
   }
 
   ProducerSnapshots snapshots() {
-    return new ProducerSnapshots(disk, folder);
+    return new ProducerSnapshots(disk, directory);
   }
 
   EpochFile epochFile() {
-    return new EpochFile(disk, folder);
+    return new EpochFile(disk, directory);
   }
 
-  DamagedStretches damagedStretches() {
-    return new DamagedStretches(this);
+  DamagedRanges damagedRanges() {
+    return new DamagedRanges(this);
   }
 
   void addRecent(BatchSpan span, Segment segment, int position) {
@@ -132,7 +132,7 @@ public final class LogState {
     recent.get().add(span, segment, position);
   }
 
-  /** The recent append that starts exactly at {@code offset}. */
+  /** Returns the recent append that starts exactly at {@code offset}. */
   Optional<RecentAppends.Entry> recentAt(long offset) {
     return recent.flatMap(appends -> appends.startingAt(offset));
   }
@@ -148,9 +148,9 @@ public final class LogState {
   }
 
   /**
-   * Remembers a slice whose headers were verified, if it is large.
+   * Caches a slice whose headers have been verified, if it is large.
    *
-   * @param resumed the walk that verified its first part
+   * @param resumed the walk that verified the first part of the slice
    */
   void addWalk(Segment segment, long offset, LogSlice slice, Optional<RecentWalks.Walk> resumed) {
     if (time.isEmpty() || slice.sizeBytes() < RecentWalks.MIN_BYTES) {
@@ -168,8 +168,8 @@ public final class LogState {
     walks = Optional.empty();
   }
 
-  /** Frees the memory that only appends and reads need. */
-  void rest() {
+  /** Frees the memory that is needed only for appends and reads. */
+  void releaseMemory() {
     clearRecent();
     segments.forEach(Segment::unloadIndexes);
     producers.pack();
@@ -192,15 +192,15 @@ public final class LogState {
   }
 
   /**
-   * The first offset that readers get (inclusive). It lies within the first batch kept, or at its
-   * start.
+   * Returns the first offset visible to readers (inclusive). It is within, or at the start of, the
+   * first retained batch.
    */
   long visibleStart() {
     return visibleStart;
   }
 
   /**
-   * Moves the start of the log: the first batch kept begins at {@code batchStart}, and readers
+   * Moves the start of the log. The first retained batch starts at {@code batchStart}, and readers
    * start at {@code visible} (inclusive).
    */
   void startAt(long batchStart, long visible) {
@@ -208,7 +208,7 @@ public final class LogState {
     visibleStart = Math.max(visibleStart, visible);
   }
 
-  /** Everything below (exclusive) was compacted. */
+  /** Returns the offset (exclusive) up to which the log has been compacted. */
   long cleanedEnd() {
     return cleanedEnd;
   }
@@ -217,7 +217,7 @@ public final class LogState {
     cleanedEnd = Math.max(cleanedEnd, end);
   }
 
-  /** Everything below (exclusive) is durable. */
+  /** Returns the offset (exclusive) up to which the log is durable. */
   long flushedEnd() {
     return flushedEnd;
   }
@@ -226,12 +226,12 @@ public final class LogState {
     flushedEnd = Math.max(flushedEnd, end);
   }
 
-  /** The log was cut to {@code end} (exclusive), so no more than that is durable. */
-  void cutFlushedTo(long end) {
+  /** Lowers the flushed offset after the log has been truncated to {@code end} (exclusive). */
+  void truncateFlushedTo(long end) {
     flushedEnd = Math.min(flushedEnd, end);
   }
 
-  /** The log restarts empty; its next record has offset {@code start}. */
+  /** Resets the offsets for an empty log whose next record has offset {@code start}. */
   void restartedAt(long start) {
     history = EpochHistory.emptyAt(start);
     visibleStart = start;
@@ -239,21 +239,21 @@ public final class LogState {
     flushedEnd = start;
   }
 
-  /** Notes that the records of a batch cannot be unpacked. */
+  /** Records that a batch cannot be decoded. */
   void unreadable(long offset, String why) {
     if (unreadable.isEmpty()) {
       unreadable = Optional.of(new UnreadableBatch(offset, why));
     }
   }
 
-  /** The first such batch, once. */
+  /** Returns the first unreadable batch. It is returned only once. */
   Optional<UnreadableBatch> takeUnreadable() {
-    Optional<UnreadableBatch> first = unreadableTold ? Optional.empty() : unreadable;
-    unreadableTold |= first.isPresent();
+    Optional<UnreadableBatch> first = unreadableReported ? Optional.empty() : unreadable;
+    unreadableReported |= first.isPresent();
     return first;
   }
 
-  /** How often the log was cut since it was opened. */
+  /** Returns the number of times the log has been truncated since it was opened. */
   long generation() {
     return generation;
   }
@@ -263,21 +263,21 @@ public final class LogState {
   }
 
   /**
-   * Runs a read. If the read finds corruption, runs it again with rebuilt indexes, as an outdated
-   * index file may be the cause.
+   * Runs a read. If it finds corruption, retries with rebuilt indexes, because a stale index file
+   * may be the cause.
    */
-  <T> T reading(Supplier<T> read) {
-    return IndexVerification.reading(segments, read);
+  <T> T readWithIndexRetry(Supplier<T> read) {
+    return IndexVerification.readWithIndexRetry(segments, read);
   }
 
-  /** The transactions whose abort marker is in segment {@code i}. */
+  /** Returns the transactions whose abort marker is in segment {@code i}. */
   AbortedIndex aborted(int i) {
     return abortedBefore(i, endOf(i));
   }
 
   /** Adds a transaction whose abort marker was just appended to the active segment. */
   void addAborted(AbortedTxn aborted) {
-    reading(() -> abortedBefore(segments.size() - 1, aborted.lastOffset())).add(aborted);
+    readWithIndexRetry(() -> abortedBefore(segments.size() - 1, aborted.lastOffset())).add(aborted);
   }
 
   private AbortedIndex abortedBefore(int i, long end) {
@@ -286,8 +286,8 @@ public final class LogState {
   }
 
   /**
-   * The aborted transactions that a reader of {@code from} (inclusive) to {@code end} (exclusive)
-   * has to skip, ordered by first offset; see {@link AbortedTxn}.
+   * Returns the aborted transactions that a read from {@code from} (inclusive) to {@code end}
+   * (exclusive) must skip, ordered by first offset; see {@link AbortedTxn}.
    */
   List<AbortedTxn> abortedIn(long from, long end) {
     List<AbortedTxn> found = new ArrayList<>(0);
@@ -311,11 +311,14 @@ public final class LogState {
   int indexOfBase(long base) {
     int i = indexOf(base);
     Check.that(
-        segments.get(i).base() == base, "no segment %d (nearest %d)", base, segments.get(i).base());
+        segments.get(i).base() == base,
+        "no segment has base offset %d (the nearest is %d)",
+        base,
+        segments.get(i).base());
     return i;
   }
 
-  /** Index of the segment that holds, or would hold, {@code offset}. */
+  /** Returns the index of the segment that contains, or would contain, {@code offset}. */
   int indexOf(long offset) {
     for (int i = segments.size() - 1; i > 0; i--) {
       if (segments.get(i).base() <= offset) {
@@ -335,14 +338,15 @@ public final class LogState {
     }
   }
 
-  /** Where segment {@code i} ends (exclusive). */
+  /** Returns the end offset (exclusive) of segment {@code i}. */
   long endOf(int i) {
     return i + 1 < segments.size() ? segments.get(i + 1).base() : history.end();
   }
 
   /**
-   * Segments that are no longer in the log and have unflushed data. As long as a durable recovery
-   * point lists them, what follows them is lost in a power cut if they are not whole.
+   * Returns the segments that are no longer in the log but have unflushed data. While a durable
+   * recovery point lists them, a power loss that leaves them incomplete also loses all subsequent
+   * data.
    */
   List<Segment> unflushedRetired() {
     List<Segment> found = new ArrayList<>(0);
@@ -354,14 +358,18 @@ public final class LogState {
     return found;
   }
 
-  /** Removes the first segments from the log. Their files are deleted once that is durable. */
+  /**
+   * Removes the first segments from the log. Their files are deleted once the removal is durable.
+   */
   void retire(int count) {
     List<Segment> first = segments.subList(0, count);
     retired = Stream.concat(retired.stream(), first.stream()).toList();
     first.clear();
   }
 
-  /** Closes a file that no segment uses any more, once its readers have had time to finish. */
+  /**
+   * Closes a file that is no longer used by any segment, after its readers have had time to finish.
+   */
   void closeLater(DiskFile file) {
     if (deleted.isEmpty()) {
       deleted = Optional.of(new DeletedFiles());
@@ -369,7 +377,7 @@ public final class LogState {
     deleted.get().add(file);
   }
 
-  /** Closes the files of {@link #closeLater} whose time is over. */
+  /** Closes the files passed to {@link #closeLater} whose delay has elapsed. */
   void closeDeleted(long nowMs) {
     if (deleted.isPresent()) {
       deleted.get().close(nowMs);
@@ -383,22 +391,22 @@ public final class LogState {
   }
 
   /**
-   * Closes the files of segments that were not used lately; they are opened again when needed. A
-   * segment with unflushed data stays open: the system may report a failed write only to
-   * descriptors that were open at that time.
+   * Closes the files of segments that have not been used recently; they are reopened on demand. A
+   * segment with unflushed data stays open, because the operating system may report a failed write
+   * only to descriptors that were open at the time.
    */
   void closeUnused(long nowMs) {
     boolean due =
         unusedSinceMs == Long.MIN_VALUE
             || nowMs - unusedSinceMs >= UNUSED_MS
-            || (nowMs - unusedSinceMs >= UNUSED_WHEN_SHORT_MS && !disk.canOpenFiles());
+            || (nowMs - unusedSinceMs >= UNUSED_LOW_DESCRIPTORS_MS && !disk.canOpenFiles());
     if (!due) {
       return;
     }
     unusedSinceMs = nowMs;
     for (int i = 0; i < segments.size(); i++) {
       Segment segment = segments.get(i);
-      if (!segment.takeUsed() && endOf(i) <= flushedEnd) {
+      if (!segment.getAndClearUsed() && endOf(i) <= flushedEnd) {
         segment.release().ifPresent(this::closeLater);
       }
     }
@@ -413,7 +421,9 @@ public final class LogState {
     segment.release().ifPresent(this::closeLater);
   }
 
-  /** Deletes the removed segments below {@code base}, where a durable recovery point begins. */
+  /**
+   * Deletes the removed segments below {@code base}, the first segment of a durable recovery point.
+   */
   void deleteRetiredBefore(long base) {
     List<Segment> gone = retired.stream().filter(segment -> segment.base() < base).toList();
     if (!gone.isEmpty()) {

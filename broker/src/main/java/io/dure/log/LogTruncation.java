@@ -11,78 +11,86 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Cuts a log at its end and moves its start. Cuts are durable on return, because new records will
- * reuse the offsets; only {@link #moveStart} leaves that to the next flushes. Confined to the log's
- * event loop.
+ * Truncates a log and advances its start offset. Truncations are durable on return, because new
+ * records will reuse the offsets; only {@link #moveStart} defers durability to subsequent flushes.
+ * Confined to the log's event loop.
  */
 final class LogTruncation {
-  private final LogState body;
+  private final LogState logState;
   private final LogReader reads;
   private final RecoveryPointManager points;
 
-  LogTruncation(LogState body, LogReader reads, RecoveryPointManager points) {
-    this.body = body;
+  LogTruncation(LogState logState, LogReader reads, RecoveryPointManager points) {
+    this.logState = logState;
     this.reads = reads;
     this.points = points;
   }
 
   /** See {@link PartitionLog#truncateTo}. */
   void truncateTo(long end) {
-    body.nextGeneration();
-    EpochHistory history = body.history();
+    logState.nextGeneration();
+    EpochHistory history = logState.history();
     if (end >= history.end()) {
       return;
     }
-    Check.that(end >= history.start(), "cut to %d before the start %d", end, history.start());
-    int kept = body.indexOf(end);
-    Segment last = body.segments.get(kept);
+    Check.that(
+        end >= history.start(),
+        "cannot truncate to offset %d, which is below the log start offset %d",
+        end,
+        history.start());
+    int kept = logState.indexOf(end);
+    Segment last = logState.segments.get(kept);
     int position = reads.boundaryAt(kept, end);
     if (last.mayHaveAborted()) {
-      body.reading(() -> body.aborted(kept)); // rebuilding it may need the batches cut off
+      logState.readWithIndexRetry(
+          () -> logState.aborted(kept)); // a rebuild may need the truncated batches
     }
-    body.clearRecent();
-    body.producers()
-        .replaceBy(
-            body.reading(() ->
-                new ProducerReplay(body.snapshots(), body.segments, body.settings()).until(end)));
-    body.history(history.truncateTo(end));
-    body.cutFlushedTo(end);
-    last.cutIndexes(end, position, body.settings());
-    points.lowerTo(end, body.segments.subList(0, kept + 1));
-    boolean removed = body.snapshots().deleteAfter(end);
-    while (body.segments.size() > kept + 1) {
-      body.delete(body.segments.removeLast());
+    logState.clearRecent();
+    logState
+        .producers()
+        .replaceWith(
+            logState.readWithIndexRetry(() ->
+                new ProducerReplay(logState.snapshots(), logState.segments, logState.settings())
+                    .until(end)));
+    logState.history(history.truncateTo(end));
+    logState.truncateFlushedTo(end);
+    last.truncateIndexes(end, position, logState.settings());
+    points.lowerTo(end, logState.segments.subList(0, kept + 1));
+    boolean removed = logState.snapshots().deleteAfter(end);
+    while (logState.segments.size() > kept + 1) {
+      logState.delete(logState.segments.removeLast());
       removed = true;
     }
     if (removed) {
-      body.disk.flushFolder(body.folder);
+      logState.disk.flushDirectory(logState.directory);
     }
-    last.cutFile();
-    points.want();
+    last.truncateFile();
+    points.requestRecoveryPoint();
   }
 
   /** See {@link PartitionLog#resetTo}. */
   void resetTo(long start, ByteBuffer producersBefore) {
-    body.nextGeneration();
-    body.clearRecent();
-    body.restartedAt(start);
-    body.producers().replaceBy(tableOf(producersBefore));
-    if (!body.producers().isEmpty()) {
-      body.snapshots().writeFirstThrough(start, body.producers().encode());
+    logState.nextGeneration();
+    logState.clearRecent();
+    logState.restartedAt(start);
+    logState.producers().replaceWith(tableOf(producersBefore));
+    if (!logState.producers().isEmpty()) {
+      logState.snapshots().writeFirstSync(start, logState.producers().encode());
     }
-    points.restartThrough();
-    body.snapshots().deleteBefore(start);
-    body.snapshots().deleteAfter(body.producers().isEmpty() ? -1 : start);
-    body.deleteRetiredBefore(Long.MAX_VALUE);
-    body.segments.forEach(Segment::delete);
-    body.segments.clear();
-    body.disk.flushFolder(body.folder);
-    var only = Segment.empty(body.disk, body.folder, start);
+    points.resetSync();
+    logState.snapshots().deleteBefore(start);
+    logState.snapshots().deleteAfter(logState.producers().isEmpty() ? -1 : start);
+    logState.deleteRetiredBefore(Long.MAX_VALUE);
+    logState.segments.forEach(Segment::delete);
+    logState.segments.clear();
+    logState.disk.flushDirectory(logState.directory);
+    var only = Segment.empty(logState.disk, logState.directory, start);
     only.file();
-    // At once, because the recovery point lists the file: without it the log may count as damaged.
-    body.disk.flushFolder(body.folder);
-    body.segments.add(only);
-    points.newNames();
+    // Flush now: the recovery point lists the file, so the log may be considered corrupt without
+    // it.
+    logState.disk.flushDirectory(logState.directory);
+    logState.segments.add(only);
+    points.markDirectoryDirty();
   }
 
   private static ProducerTable tableOf(ByteBuffer encoded) {
@@ -91,20 +99,20 @@ final class LogTruncation {
     encoded.duplicate().get(bytes);
     Check.that(
         bytes.length == 0 || table.decode(bytes),
-        "%d bytes are no table of producers",
+        "invalid producer snapshot of %d bytes",
         bytes.length);
     return table;
   }
 
   /** See {@link PartitionLog#producersAtStart}. */
   ByteBuffer producersAtStart() {
-    if (body.producers().isEmpty() && body.snapshots().isEmpty()) {
+    if (logState.producers().isEmpty() && logState.snapshots().isEmpty()) {
       return ByteBuffer.allocate(0);
     }
-    long start = body.history().start();
+    long start = logState.history().start();
     ProducerTable then =
-        body.reading(() ->
-            new ProducerReplay(body.snapshots(), body.segments, body.settings())
+        logState.readWithIndexRetry(() ->
+            new ProducerReplay(logState.snapshots(), logState.segments, logState.settings())
                 .skippingDamage()
                 .until(start));
     return then.isEmpty() ? ByteBuffer.allocate(0) : ByteBuffer.wrap(then.encode());
@@ -112,67 +120,72 @@ final class LogTruncation {
 
   /** See {@link PartitionLog#advanceStart}. */
   void advanceStart(long offset) {
-    EpochHistory history = body.history();
+    EpochHistory history = logState.history();
     if (offset <= history.start()) {
       return;
     }
-    Check.that(offset <= history.end(), "start %d past the end %d", offset, history.end());
-    points.reachThrough(offset);
-    body.startAt(offset, offset);
-    int first = body.indexOf(offset);
-    long base = body.segments.get(first).base();
+    Check.that(
+        offset <= history.end(),
+        "start offset %d is greater than the log end offset %d",
+        offset,
+        history.end());
+    points.advanceToSync(offset);
+    logState.startAt(offset, offset);
+    int first = logState.indexOf(offset);
+    long base = logState.segments.get(first).base();
     if (first > 0) {
-      keepProducersAt(base);
+      snapshotProducersAt(base);
     }
-    points.startThrough(offset, base);
+    points.moveStartSync(offset, base);
     for (int i = 0; i < first; i++) {
-      body.delete(body.segments.removeFirst());
+      logState.delete(logState.segments.removeFirst());
     }
     if (first > 0) {
-      body.snapshots().deleteBefore(base);
+      logState.snapshots().deleteBefore(base);
     }
   }
 
   /**
-   * Makes sure that there is a producer snapshot at the base of the first remaining segment, as the
-   * segments before it will be deleted.
+   * Ensures that a producer snapshot exists at the base offset of the first remaining segment,
+   * because the preceding segments will be deleted.
    */
-  private void keepProducersAt(long base) {
-    boolean none = body.producers().isEmpty() && body.snapshots().isEmpty();
+  private void snapshotProducersAt(long base) {
+    boolean none = logState.producers().isEmpty() && logState.snapshots().isEmpty();
     if (none) {
       return;
     }
-    // Usually it was written when that segment began, and only the copy is missing.
-    Optional<DiskFile> copy = body.snapshots().copyFirst(base);
+    // The snapshot was usually written when that segment was created, so only the copy is missing.
+    Optional<DiskFile> copy = logState.snapshots().copyFirst(base);
     if (copy.isPresent()) {
       points.flushLater(copy.get());
       return;
     }
     ProducerTable then =
-        body.reading(
-            () -> new ProducerReplay(body.snapshots(), body.segments, body.settings()).until(base));
-    body.snapshots().writeFirstThrough(base, then.encode());
+        logState.readWithIndexRetry(() ->
+            new ProducerReplay(logState.snapshots(), logState.segments, logState.settings())
+                .until(base));
+    logState.snapshots().writeFirstSync(base, then.encode());
   }
 
   /** See {@link PartitionLog#moveStart}. */
   void moveStart(long offset) {
-    if (offset <= body.visibleStart()) {
+    if (offset <= logState.visibleStart()) {
       return;
     }
-    long end = body.history().end();
-    Check.that(offset <= end, "start %d past the end %d", offset, end);
-    int first = body.indexOf(offset);
-    long base = body.segments.get(first).base();
-    body.startAt(Math.max(body.history().start(), batchStart(first, offset)), offset);
-    if (first > 0 && canKeepProducersAt(base)) {
-      body.retire(first);
+    long end = logState.history().end();
+    Check.that(offset <= end, "start offset %d is greater than the log end offset %d", offset, end);
+    int first = logState.indexOf(offset);
+    long base = logState.segments.get(first).base();
+    logState.startAt(Math.max(logState.history().start(), batchStart(first, offset)), offset);
+    if (first > 0 && trySnapshotProducersAt(base)) {
+      logState.retire(first);
     }
     points.startMoved();
   }
 
   /**
-   * The first offset of the batch that holds {@code offset}. If the segment is damaged there, its
-   * base is used, and more is kept than necessary.
+   * Returns the base offset of the batch that contains {@code offset}. If that part of the segment
+   * is corrupt, returns the segment's base offset, which retains more data than necessary.
    */
   private long batchStart(int segment, long offset) {
     try {
@@ -181,16 +194,17 @@ final class LogTruncation {
       if (!e.isCorrupt()) {
         throw e;
       }
-      return body.segments.get(segment).base();
+      return logState.segments.get(segment).base();
     }
   }
 
   /**
-   * Returns false if the earlier segments are damaged; they then stay until the start moves again.
+   * Returns false if the earlier segments are corrupt. They are then retained until the start
+   * offset moves again.
    */
-  private boolean canKeepProducersAt(long base) {
+  private boolean trySnapshotProducersAt(long base) {
     try {
-      keepProducersAt(base);
+      snapshotProducersAt(base);
       return true;
     } catch (DiskException e) {
       if (!e.isCorrupt()) {

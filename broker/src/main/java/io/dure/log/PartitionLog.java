@@ -23,211 +23,214 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * The log of one partition: record batches in segments, their leader epochs and their producers.
- * Confined to the partition's event loop, except {@link FlushTicket#run}.
+ * The log of a partition: record batches in segments, with their leader epochs and producer state.
+ * Confined to the partition's event loop, except for {@link FlushTicket#run}.
  *
  * <p>Appends write to the page cache; {@link #beginFlush} and {@link #flushed} make them durable.
- * Cuts ({@link #truncateTo}, {@link #resetTo}) block until they are durable, because new records
- * will reuse the offsets: if a power cut undid the cut, old and new records could stand side by
- * side.
+ * Truncations ({@link #truncateTo}, {@link #resetTo}) block until they are durable, because new
+ * records will reuse the offsets: if a power loss undid the truncation, the log could contain a mix
+ * of old and new records.
  *
- * <p>Invariants: neither {@code startOffset} nor {@code flushedEnd} is above {@code endOffset};
- * segments are contiguous; after any stop, {@link #open} finds a prefix of what was appended that
- * holds at least everything below {@code flushedEnd}.
+ * <p>Invariants: neither {@code startOffset} nor {@code flushedEnd} exceeds {@code endOffset};
+ * segments are contiguous; after any shutdown or crash, {@link #open} recovers a prefix of the
+ * appended records that includes everything below {@code flushedEnd}.
  */
 public final class PartitionLog implements AutoCloseable {
-  private static final long RAREST_EXPIRY_MS = 600_000;
-  private static final long MOST_FREQUENT_EXPIRY_MS = 1_000;
+  private static final long MAX_EXPIRY_INTERVAL_MS = 600_000;
+  private static final long MIN_EXPIRY_INTERVAL_MS = 1_000;
 
   private static final int UNKNOWN_EPOCH = -1;
 
-  private final LogState body;
+  private final LogState logState;
   private final RecoveryPointManager points;
   private final PurgeGuard purgeGuard;
   private final EpochRecorder epochRecorder;
   private long nextExpiryMs;
-  private Optional<String> lacks;
+  private Optional<String> incompleteReason;
 
-  private PartitionLog(LogState body, RecoveryPointManager points, Optional<String> lacks) {
-    this.body = body;
-    this.lacks = lacks;
+  private PartitionLog(
+      LogState logState, RecoveryPointManager points, Optional<String> incompleteReason) {
+    this.logState = logState;
+    this.incompleteReason = incompleteReason;
     this.points = points;
-    this.epochRecorder = new EpochRecorder(body, points);
-    this.purgeGuard = new PurgeGuard(body, points);
+    this.epochRecorder = new EpochRecorder(logState, points);
+    this.purgeGuard = new PurgeGuard(logState, points);
   }
 
-  // These have no state. They are made when needed, as a broker may have thousands of idle logs.
+  // These helpers are stateless and created on demand, because a broker may have thousands of idle
+  // logs.
 
   private LogAppender appends() {
-    return new LogAppender(body, points, epochRecorder);
+    return new LogAppender(logState, points, epochRecorder);
   }
 
   private LogReader reads() {
-    return new LogReader(body);
+    return new LogReader(logState);
   }
 
-  private LogTruncation cuts() {
-    return new LogTruncation(body, reads(), points);
+  private LogTruncation truncation() {
+    return new LogTruncation(logState, reads(), points);
   }
 
   private LogRetention retention() {
-    return new LogRetention(body);
+    return new LogRetention(logState);
   }
 
   private CompactionPlanner compactions() {
-    return new CompactionPlanner(body, points);
+    return new CompactionPlanner(logState, points);
   }
 
   /**
-   * Opens the log in {@code folder}, creating it if there is none. Reads only what was written
-   * after the last recovery point, and cuts torn writes there. A damaged log ends where the damage
-   * begins, see {@link #lacks}.
+   * Opens the log in {@code directory}, creating it if it does not exist. Reads only the data after
+   * the last recovery point and truncates torn writes in it. A corrupt log is truncated at the
+   * start of the corruption; see {@link #incompleteReason}.
    */
-  public static PartitionLog open(Disk disk, String folder, LogSettings settings) {
-    return open(disk, folder, settings, 0, UNKNOWN_EPOCH);
+  public static PartitionLog open(Disk disk, String directory, LogSettings settings) {
+    return open(disk, directory, settings, 0, UNKNOWN_EPOCH);
   }
 
   /**
-   * Opens the log, given what the caller knows of its earlier state.
+   * Opens the log using the caller's information about its previous state.
    *
-   * @param leastEnd everything below (exclusive) was durable. It tells missing files from files
-   *     that were never written. The caller compares it with the end of the log, after it has
-   *     replayed the journal
-   * @param lastEpoch the newest epoch that this replica is known to have adopted, or -1. It must
-   *     not be below an epoch that was passed to {@link #onEpochAdopted}
+   * @param minEnd the offset (exclusive) up to which the log was durable, used to distinguish
+   *     missing files from files that were never written. The caller compares it with the log end
+   *     offset after replaying the journal
+   * @param lastEpoch the latest epoch that this replica is known to have adopted, or -1. It must
+   *     not be lower than any epoch passed to {@link #onEpochAdopted}
    */
   public static PartitionLog open(
-      Disk disk, String folder, LogSettings settings, long leastEnd, int lastEpoch) {
-    var recoveryPointFiles = new RecoveryPointFiles(disk, folder);
+      Disk disk, String directory, LogSettings settings, long minEnd, int lastEpoch) {
+    var recoveryPointFiles = new RecoveryPointFiles(disk, directory);
     var found =
-        new LogRecovery(disk, folder, settings, recoveryPointFiles, leastEnd, lastEpoch).run();
-    var body = new LogState(disk, folder, settings, found);
+        new LogRecovery(disk, directory, settings, recoveryPointFiles, minEnd, lastEpoch).run();
+    var logState = new LogState(disk, directory, settings, found);
     var log =
         new PartitionLog(
-            body,
-            new RecoveryPointManager(body, recoveryPointFiles, found),
-            new DamageQuarantine(disk, folder).reason());
+            logState,
+            new RecoveryPointManager(logState, recoveryPointFiles, found),
+            new DamageQuarantine(disk, directory).reason());
     log.onEpochAdopted(lastEpoch);
     log.epochRecorder.onOpened(found.recoveryPoint().end());
     return log;
   }
 
   /**
-   * Why the log may hold less than was durable in it, as text for operators; empty if nothing is
-   * known to be missing. It stays set, also over restarts, until {@link #markComplete} is called.
+   * Returns the reason, for operators, why the log may have lost durable records, or empty if no
+   * loss is known. The reason persists across restarts until {@link #markComplete} is called.
    */
-  public Optional<String> lacks() {
-    return lacks;
+  public Optional<String> incompleteReason() {
+    return incompleteReason;
   }
 
-  /** Records why the log is incomplete, unless it has a reason already. Durable on return. */
+  /** Records why the log is incomplete, unless a reason is already recorded. Durable on return. */
   public void markIncomplete(String reason) {
-    if (lacks.isEmpty()) {
-      new DamageQuarantine(body.disk, body.folder).markThrough(reason);
-      lacks = Optional.of(reason);
+    if (incompleteReason.isEmpty()) {
+      new DamageQuarantine(logState.disk, logState.directory).markSync(reason);
+      incompleteReason = Optional.of(reason);
     }
   }
 
   /** Marks the log as complete, once all missing records have been copied. Durable on return. */
   public void markComplete() {
-    if (lacks.isPresent()) {
-      new DamageQuarantine(body.disk, body.folder).clear();
-      lacks = Optional.empty();
+    if (incompleteReason.isPresent()) {
+      new DamageQuarantine(logState.disk, logState.directory).clear();
+      incompleteReason = Optional.empty();
     }
   }
 
   public EpochHistory history() {
-    return body.history();
+    return logState.history();
   }
 
   /**
-   * The first offset that readers get (inclusive). Batches are kept whole, so the log itself, see
-   * {@link #history}, may start a little before.
+   * Returns the first offset visible to readers (inclusive). Batches are retained whole, so the log
+   * itself (see {@link #history}) may start slightly earlier.
    */
   public long startOffset() {
-    return body.visibleStart();
+    return logState.visibleStart();
   }
 
-  /** The start offset that survives a power cut, and the loss of one recovery point. */
+  /** Returns the start offset that survives a power loss and the loss of one recovery point. */
   public long durableStart() {
     return points.durableStart();
   }
 
-  /** Applies other settings from now on. */
+  /** Applies new settings. */
   public void settings(LogSettings next) {
     nextExpiryMs = 0;
-    body.settings(next);
+    logState.settings(next);
   }
 
   public LogSettings settings() {
-    return body.settings();
+    return logState.settings();
   }
 
-  /** The offset after the last record (exclusive). */
+  /** Returns the log end offset (exclusive). */
   public long endOffset() {
-    return body.history().end();
+    return logState.history().end();
   }
 
   /**
-   * Everything below (exclusive) is durable. After {@link #open} this may be less than was durable
-   * in fact.
+   * Returns the offset (exclusive) up to which the log is durable. After {@link #open}, this may
+   * underestimate the durable data.
    */
   public long flushedEnd() {
-    return body.flushedEnd();
+    return logState.flushedEnd();
   }
 
-  /** Blocks until all records are durable. {@link #flushedEnd} stays as it is. */
+  /** Blocks until all records are durable. Does not change {@link #flushedEnd}. */
   public void flushRecords() {
     points.flushRecords();
   }
 
   public boolean needsFlush() {
-    return body.flushedEnd() < body.history().end();
+    return logState.flushedEnd() < logState.history().end();
   }
 
   /**
-   * Counts the cuts since the log was opened, from 0. A flush that began in an older generation
-   * does not move {@link #flushedEnd}.
+   * Returns the number of truncations since the log was opened. A flush that started in an earlier
+   * generation does not advance {@link #flushedEnd}.
    */
   public long generation() {
-    return body.generation();
+    return logState.generation();
   }
 
   public ProducerTable producers() {
-    return body.producers();
+    return logState.producers();
   }
 
   public EvictableProducers evictableProducers() {
-    return body.evictableProducers();
+    return logState.evictableProducers();
   }
 
   /** See {@link ProducerTable#firstUnstable}. */
   public long firstUnstable() {
-    return body.firstUnstable();
+    return logState.firstUnstable();
   }
 
-  /** The state of each producer that has not expired by {@code wallMs}. */
+  /** Returns the state of each producer that has not expired by {@code wallMs}. */
   public List<ProducerState> producerStates(long wallMs) {
     expireProducers(wallMs);
-    return body.producers().states();
+    return logState.producers().states();
   }
 
   private void expireProducers(long wallMs) {
-    long expiryMs = body.settings().producerExpiryMs();
-    body.producers().expire(wallMs, expiryMs);
-    nextExpiryMs = wallMs + Math.clamp(expiryMs / 10, MOST_FREQUENT_EXPIRY_MS, RAREST_EXPIRY_MS);
+    long expiryMs = logState.settings().producerExpiryMs();
+    logState.producers().expire(wallMs, expiryMs);
+    nextExpiryMs =
+        wallMs + Math.clamp(expiryMs / 10, MIN_EXPIRY_INTERVAL_MS, MAX_EXPIRY_INTERVAL_MS);
   }
 
-  /** Bytes of all segments, without zeros written ahead. */
+  /** Returns the total size of all segments in bytes, excluding preallocated space. */
   public long sizeBytes() {
     long sum = 0;
-    for (Segment segment : body.segments) {
+    for (Segment segment : logState.segments) {
       sum += segment.sizeBytes();
     }
     return sum;
   }
 
-  /** How many bytes a restart would have to read. */
+  /** Returns the number of bytes that recovery would have to read after a restart. */
   public long bytesSinceCheckpoint() {
     return points.bytesSince();
   }
@@ -235,20 +238,22 @@ public final class PartitionLog implements AutoCloseable {
   // ---- append ----
 
   /**
-   * Notes that the replica has durably adopted {@code epoch}. The first append of a later epoch
-   * blocks for a flush of the epoch file.
+   * Records that the replica has durably adopted {@code epoch}. The first append in a later epoch
+   * blocks while the epoch file is flushed.
    */
   public void onEpochAdopted(int epoch) {
     epochRecorder.onAdopted(epoch);
   }
 
   /**
-   * Appends producers' batches that have passed {@link ProducedBatches#check} and {@link
-   * ProducerTable#check}. Their base offsets and epochs are written in place, so the buffer must be
-   * writable and belongs to the log from now on.
+   * Appends produced batches that have passed {@link ProducedBatches#check} and {@link
+   * ProducerTable#check}. Base offsets and epochs are assigned in place, so the buffer must be
+   * writable, and the log takes ownership of it.
    *
-   * @param epoch the epoch this replica leads; not below that of the last record
-   * @param wallMs milliseconds since 1970, for records that carry the time of their append
+   * @param epoch this replica's leader epoch, which must not be lower than the epoch of the last
+   *     record
+   * @param wallMs the current time in milliseconds since the Unix epoch, used as the log append
+   *     time
    */
   public AppendInfo appendAsLeader(ByteBuffer batches, int epoch, long wallMs) {
     if (wallMs >= nextExpiryMs) {
@@ -257,7 +262,7 @@ public final class PartitionLog implements AutoCloseable {
     return appends().appendAsLeader(batches, epoch, wallMs);
   }
 
-  /** Appends a leader's batches unchanged. They must begin where this log ends. */
+  /** Appends a leader's batches unchanged. They must start at the log end offset. */
   public void append(BatchSpan span) {
     appends().append(span);
   }
@@ -265,8 +270,8 @@ public final class PartitionLog implements AutoCloseable {
   // ---- flush ----
 
   /**
-   * Begins a flush of everything appended so far. Tickets must be run in the order in which they
-   * were taken.
+   * Starts a flush of all data appended so far. Tickets must be run in the order in which they were
+   * created.
    */
   public FlushTicket beginFlush() {
     return points.beginFlush();
@@ -280,17 +285,18 @@ public final class PartitionLog implements AutoCloseable {
   // ---- read ----
 
   /**
-   * Provides monotonic time in milliseconds, with which a large read that is repeated at once need
-   * not verify the same headers again.
+   * Sets a monotonic millisecond clock, which allows a large read that is repeated immediately to
+   * skip verifying the same headers again.
    */
-  public void readTimeFrom(LongSupplier nowMs) {
-    body.time(nowMs);
+  public void setClock(LongSupplier nowMs) {
+    logState.time(nowMs);
   }
 
   /**
-   * Reads whole batches from the one that holds {@code offset}: the first however large it is, then
-   * as many as fit {@code maxBytes}, all ending at or before {@code endExclusive}; empty if there
-   * is none. The base offset, length and leader epoch of each batch are verified.
+   * Reads complete batches, starting with the batch that contains {@code offset}. The first batch
+   * is returned regardless of its size, followed by as many as fit in {@code maxBytes}. All batches
+   * end at or before {@code endExclusive}; the slice is empty if no batch qualifies. The base
+   * offset, length and leader epoch of each batch are verified.
    *
    * @throws io.dure.base.DiskException if a batch is corrupt
    */
@@ -299,7 +305,7 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * As {@link #read}, but skips batches that compaction has emptied: an empty batch is returned
+   * Like {@link #read}, but skips batches that compaction has emptied. An empty batch is returned
    * only if no record follows below {@code endExclusive}.
    */
   public LogSlice readRecords(long offset, int maxBytes, long endExclusive) {
@@ -307,9 +313,9 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * As {@link #read}, but copies the bytes to the heap and verifies their checksums. {@code offset}
-   * must be the start of a batch, or lie within an empty batch, which is then shortened to start
-   * there.
+   * Like {@link #read}, but copies the bytes to the heap and verifies their checksums. {@code
+   * offset} must be the start of a batch or fall within an empty batch, which is then shortened to
+   * start at that offset.
    *
    * @throws io.dure.base.DiskException if a batch is corrupt
    */
@@ -318,128 +324,130 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * The first record below {@code endExclusive} with a timestamp at or after {@code timestampMs}.
+   * Returns the first record below {@code endExclusive} with a timestamp at or after {@code
+   * timestampMs}.
    */
   public Optional<TimedOffset> firstAtOrAfter(long timestampMs, long endExclusive) {
     return reads().firstAtOrAfter(timestampMs, endExclusive);
   }
 
   /**
-   * The aborted transactions that a reader of {@code from} (inclusive) to {@code end} (exclusive)
-   * has to skip, ordered by first offset.
+   * Returns the aborted transactions that a read from {@code from} (inclusive) to {@code end}
+   * (exclusive) must skip, ordered by first offset.
    */
   public List<AbortedTxn> abortedIn(long from, long end) {
-    return body.reading(() -> body.abortedIn(from, end));
+    return logState.readWithIndexRetry(() -> logState.abortedIn(from, end));
   }
 
-  /** The first record with the largest timestamp of all below {@code endExclusive}. */
+  /** Returns the first record with the largest timestamp below {@code endExclusive}. */
   public Optional<TimedOffset> maxTimestamp(long endExclusive) {
     return reads().maxTimestamp(endExclusive);
   }
 
   /**
-   * The first batch whose records a lookup by time could not unpack, for the operator; present only
-   * once.
+   * Returns the first batch that a timestamp lookup could not decode, so that it can be reported to
+   * the operator. It is returned only once.
    */
   public Optional<UnreadableBatch> takeUnreadable() {
-    return body.takeUnreadable();
+    return logState.takeUnreadable();
   }
 
-  // ---- cut ----
+  // ---- truncation ----
 
   /**
-   * Cuts the log so that it ends at {@code end}, a batch boundary at or after the start. Durable on
-   * return.
+   * Truncates the log to {@code end}, which must be a batch boundary at or after the start of the
+   * log. Durable on return.
    */
   public void truncateTo(long end) {
     if (end < endOffset()) {
       epochRecorder.onTruncated();
     }
-    cuts().truncateTo(end);
+    truncation().truncateTo(end);
   }
 
-  /** Drops the whole log; the next record has offset {@code start}. Durable on return. */
+  /** Deletes the entire log; the next record has offset {@code start}. Durable on return. */
   public void resetTo(long start) {
     resetTo(start, ByteBuffer.allocate(0));
   }
 
   /**
-   * Drops the whole log and takes over the producer state of another log.
+   * Deletes the entire log and adopts the producer state of another log.
    *
    * @param start the offset of the next record
-   * @param producers result of the other log's {@link #producersAtStart}, if that log starts at
+   * @param producers the result of the other log's {@link #producersAtStart}, if that log starts at
    *     {@code start}; may be empty
    */
   public void resetTo(long start, ByteBuffer producers) {
     purgeGuard.onReset();
     epochRecorder.onTruncated();
-    cuts().resetTo(start, producers);
+    truncation().resetTo(start, producers);
   }
 
   /**
-   * The encoded producer state as of the log's start, for a replica that begins there; empty if
-   * there were no producers. What damaged batches said of producers is left out: nobody may have
-   * another copy of batches before the start.
+   * Returns the encoded producer state as of the log start offset, for a replica that starts there,
+   * or an empty buffer if there were no producers. State from corrupt batches is omitted, because
+   * batches below the start offset may not exist on any other replica.
    */
   public ByteBuffer producersAtStart() {
-    return purgeGuard.withoutPurgedTransactions(cuts().producersAtStart());
+    return purgeGuard.withoutPurgedTransactions(truncation().producersAtStart());
   }
 
   /**
    * Deletes the records before {@code offset}, which a snapshot replaces, and the segments that
-   * hold nothing else. Durable on return.
+   * contain only such records. Durable on return.
    */
   public void advanceStart(long offset) {
-    cuts().advanceStart(offset);
+    truncation().advanceStart(offset);
   }
 
   /**
-   * Hides the records before {@code offset}, which may lie within a batch (retention,
-   * DeleteRecords). Returns at once: the next flushes make this durable and free the disk space,
-   * see {@link #startIsPending}.
+   * Hides the records before {@code offset}, which may be inside a batch (retention,
+   * DeleteRecords). Returns immediately; subsequent flushes make the change durable and free the
+   * disk space. See {@link #isStartPending}.
    */
   public void moveStart(long offset) {
-    cuts().moveStart(offset);
+    truncation().moveStart(offset);
   }
 
-  /** Asks for the flushes that bring {@link #durableStart} up to {@link #startOffset}. */
+  /** Requests the flushes that advance {@link #durableStart} to {@link #startOffset}. */
   public void makeStartDurable() {
     points.startMoved();
   }
 
-  /** Whether a flush is due because the start has moved, even if nothing was appended. */
-  public boolean startIsPending() {
-    return points.startIsPending();
+  /**
+   * Returns whether a flush is due because the start offset has moved, even if nothing was
+   * appended.
+   */
+  public boolean isStartPending() {
+    return points.isStartPending();
   }
 
-  // ---- age ----
+  // ---- retention ----
 
   /**
-   * Where the log should start according to its retention settings. Only records below {@code
-   * committed} (exclusive) expire. If the whole active segment has expired, it is closed first.
+   * Returns the log start offset required by the retention settings. Only records below {@code
+   * committed} (exclusive) expire. If the entire active segment has expired, it is rolled first.
    */
-  public long keptFrom(long committed, long wallMs) {
-    long kept = retention().keptFrom(committed, wallMs);
-    if (kept == body.history().end() && body.active().sizeBytes() > 0) {
+  public long retentionStartOffset(long committed, long wallMs) {
+    long kept = retention().retentionStartOffset(committed, wallMs);
+    if (kept == logState.history().end() && logState.active().sizeBytes() > 0) {
       appends().roll();
     }
     return kept;
   }
 
-  /**
-   * Closes the active segment if its first batch is old enough for that; returns whether it did.
-   */
+  /** Rolls the active segment if its first batch is old enough. Returns whether it was rolled. */
   public boolean rollIfOld(long wallMs) {
-    boolean old = body.active().sizeBytes() > 0 && retention().isOld(body.active(), wallMs);
+    boolean old = logState.active().sizeBytes() > 0 && retention().isOld(logState.active(), wallMs);
     if (old) {
       appends().roll();
     }
     return old;
   }
 
-  /** Closes the active segment if it holds {@code offset}; returns whether it did. */
+  /** Rolls the active segment if it contains {@code offset}. Returns whether it was rolled. */
   public boolean rollIfActive(long offset) {
-    boolean active = body.active().sizeBytes() > 0 && body.active().base() <= offset;
+    boolean active = logState.active().sizeBytes() > 0 && logState.active().base() <= offset;
     if (active) {
       appends().roll();
     }
@@ -449,41 +457,44 @@ public final class PartitionLog implements AutoCloseable {
   // ---- compaction ----
 
   /**
-   * How urgent a compaction is, given that everything below {@code committed} (exclusive) is
-   * committed: 0 if none is due; larger values first.
+   * Returns the compaction priority, given that all records below {@code committed} (exclusive) are
+   * committed. 0 means that no compaction is due; larger values are more urgent.
    */
-  public double worthCompacting(long committed, long wallMs) {
-    return compactions().worth(committed, wallMs);
+  public double compactionPriority(long committed, long wallMs) {
+    return compactions().priority(committed, wallMs);
   }
 
   /**
-   * Begins a compaction of everything that may be compacted, if there is any; at most one at a
-   * time. For a log without other replicas.
+   * Starts a compaction of all cleanable segments, if any, for a log without other replicas. At
+   * most one compaction may run at a time.
    */
   public Optional<Compaction> beginCompaction(long committed, long wallMs) {
-    return beginCompaction(committed, wallMs, Compaction.MOST_KEYS, Long.MAX_VALUE);
+    return beginCompaction(committed, wallMs, Compaction.MAX_KEYS, Long.MAX_VALUE);
   }
 
   /**
-   * As {@link #beginCompaction(long, long)}, but remembers at most {@code mostKeys} keys. The next
-   * compaction goes on with the rest.
+   * Like {@link #beginCompaction(long, long)}, but tracks at most {@code maxKeys} keys. The next
+   * compaction continues with the remaining keys.
    *
    * @param cleanedByOthers the lowest {@link #cleanedEnd} of the other replicas; tombstones and
-   *     markers from this offset on are kept
+   *     markers at or after this offset are retained
    */
   public Optional<Compaction> beginCompaction(
-      long committed, long wallMs, int mostKeys, long cleanedByOthers) {
-    return compactions().begin(committed, wallMs, mostKeys, purgeGuard.limit(cleanedByOthers));
+      long committed, long wallMs, int maxKeys, long cleanedByOthers) {
+    return compactions().begin(committed, wallMs, maxKeys, purgeGuard.limit(cleanedByOthers));
   }
 
-  /** Keeps replicas consistent when compaction removes tombstones and transaction markers. */
+  /**
+   * Returns the guard that keeps replicas consistent when compaction removes tombstones and
+   * transaction markers.
+   */
   public PurgeGuard purgeGuard() {
     return purgeGuard;
   }
 
   /**
-   * Installs the compacted segment that is ready; durable on return. Returns false, and ends the
-   * compaction, if the log no longer holds the segments that it replaces.
+   * Installs the compacted segment. Durable on return. Returns false and aborts the compaction if
+   * the log no longer contains the segments to be replaced.
    */
   public boolean swap(Compaction compaction) {
     return compactions().swap(compaction);
@@ -494,78 +505,78 @@ public final class PartitionLog implements AutoCloseable {
     compactions().finished(compaction);
   }
 
-  /** Everything below (exclusive) was compacted. */
+  /** Returns the offset (exclusive) up to which the log has been compacted. */
   public long cleanedEnd() {
-    return body.cleanedEnd();
+    return logState.cleanedEnd();
   }
 
   /**
-   * The end (exclusive) of the last segment that was compacted, even if the compaction of others
-   * with it did not end before the process did. Its batches may span offsets of several former
-   * ones.
+   * Returns the end offset (exclusive) of the last compacted segment, even if the process exited
+   * before that compaction completed. Its batches may span the offsets of several original batches.
    */
   public long lastCompactedEnd() {
-    for (int i = body.segments.size() - 1; i >= 0; i--) {
-      if (body.segments.get(i).version() > 0) {
-        return Math.max(body.endOf(i), body.cleanedEnd());
+    for (int i = logState.segments.size() - 1; i >= 0; i--) {
+      if (logState.segments.get(i).version() > 0) {
+        return Math.max(logState.endOf(i), logState.cleanedEnd());
       }
     }
-    return body.cleanedEnd();
+    return logState.cleanedEnd();
   }
 
   // ---- damage ----
 
-  /** Detection and repair of damage. */
+  /** Returns the interface for detecting and repairing damage. */
   public LogRepair repair() {
-    return new LogRepair(body, reads(), points, compactions());
+    return new LogRepair(logState, reads(), points, compactions());
   }
 
-  // ---- rest ----
+  // ---- idle and close ----
 
   /**
-   * Called when the log has been idle for long: frees preallocated disk space and memory, and moves
-   * the recovery point to the end if everything is flushed. Appends may continue.
+   * Frees preallocated disk space and memory after the log has been idle for a long time, and
+   * advances the recovery point to the end if all data is flushed. Appends may continue afterward.
    */
   public void releaseIdleResources() {
-    if (!body.settings().preallocate()) {
-      body.active().trim();
+    if (!logState.settings().preallocate()) {
+      logState.active().trim();
     }
     points.catchUp();
-    body.rest();
+    logState.releaseMemory();
   }
 
   /**
-   * Closes the files of segments that were deleted a while ago, which frees their disk space, and
-   * of segments that were not used for long. Must not be called during a flush or a compaction, as
-   * these may hold the files.
+   * Closes the files of segments that were deleted some time ago, which frees their disk space, and
+   * of segments that have not been used recently. Must not be called during a flush or compaction,
+   * which may be using the files.
    */
   public void closeDeleted(long nowMs) {
-    body.closeUnused(nowMs);
-    body.closeDeleted(nowMs);
+    logState.closeUnused(nowMs);
+    logState.closeDeleted(nowMs);
   }
 
   /** Flushes everything, so that the next {@link #open} reads nothing, and closes the files. */
   @Override
   public void close() {
-    body.active().trim();
-    points.finishThrough();
-    closeAsItIs();
+    logState.active().trim();
+    points.finishSync();
+    closeWithoutFlush();
   }
 
   /**
-   * Closes the log so that the next {@link #open} reads the segment that holds {@code offset} and
-   * what follows, finds what is damaged there, and sets it aside.
+   * Closes the log so that the next {@link #open} scans from the segment that contains {@code
+   * offset}, finds the corrupt data and quarantines it.
    */
   public void closeForRecovery(long offset, String damage) {
-    new DamageQuarantine(body.disk, body.folder).markThrough(damage);
-    points.distrustFrom(body.segments.get(body.indexOf(offset)).base());
-    closeAsItIs();
+    new DamageQuarantine(logState.disk, logState.directory).markSync(damage);
+    points.invalidateFrom(logState.segments.get(logState.indexOf(offset)).base());
+    closeWithoutFlush();
   }
 
   /**
-   * Closes the files without writing anything: the next {@link #open} finds them as after a crash.
+   * Closes the files without writing anything, so the next {@link #open} recovers as it would after
+   * a crash.
    */
-  public void closeAsItIs() {
-    body.closeAll();
+  public void closeWithoutFlush() {
+    logState.closeAll();
   }
 }

@@ -8,28 +8,28 @@ import java.nio.ByteBuffer;
 
 /**
  * The rules that keep replicas consistent when compaction <em>purges</em>, that is, removes expired
- * tombstones and transaction markers. A log that combines its own older records with the purged
- * records of another replica would have a value without its tombstone, or a transaction without its
- * marker. Confined to the log's event loop.
+ * tombstones and transaction markers. A log that combined its own older records with the purged
+ * records of another replica would contain a value without its tombstone, or a transaction without
+ * its marker. Confined to the log's event loop.
  *
  * <ul>
- *   <li>A replica purges only below the offset to which all replicas have compacted ({@link
+ *   <li>A replica purges only below the offset up to which all replicas have compacted ({@link
  *       #limit}), so a replica that was merely offline misses nothing.
- *   <li>Each log stores its {@link #purgedEnd}. A follower copies the records below its leader's
- *       purged end only into an empty log, and only from one leader epoch and one purged end
- *       ({@link #prepareCopy}). This covers replicas that the first rule could not know of, such as
- *       one restored from a backup.
- *   <li>A damaged range is replaced only by that of a replica in a compatible state ({@link
+ *   <li>Each log stores its {@link #purgedEnd}. A follower copies records below its leader's purged
+ *       end only into an empty log, and only within one leader epoch and one purged end ({@link
+ *       #prepareCopy}). This covers replicas that the first rule cannot account for, such as a
+ *       replica restored from a backup.
+ *   <li>A damaged range is repaired only from a replica in a compatible state ({@link
  *       #hasPurgedFor}, {@link #compactedEnd}).
  * </ul>
  */
 public final class PurgeGuard {
   private static final int NO_EPOCH = -1;
 
-  private final LogState body;
+  private final LogState logState;
   private final RecoveryPointManager points;
 
-  /** The leader epoch in which this log began to copy a purged log. Not stored. */
+  /** The leader epoch in which this log started copying a purged log. Not persisted. */
   private int copyEpoch = NO_EPOCH;
 
   /** The leader's purged end at that time. */
@@ -38,46 +38,48 @@ public final class PurgeGuard {
   /** The last leader epoch in which this log was found to be outdated. */
   private int outdatedEpoch = NO_EPOCH;
 
-  PurgeGuard(LogState body, RecoveryPointManager points) {
-    this.body = body;
+  PurgeGuard(LogState logState, RecoveryPointManager points) {
+    this.logState = logState;
     this.points = points;
   }
 
   /**
-   * Tombstones and markers below this offset (exclusive) may have been purged, from this log or
-   * from one that it was copied from.
+   * Returns the offset (exclusive) below which tombstones and markers may have been purged, either
+   * from this log or from a log that it was copied from.
    */
   public long purgedEnd() {
     return points.last().purgedEnd();
   }
 
   /**
-   * The offset below which the next compaction may purge; 0 if it must not purge. Every compaction
-   * that purges raises the purged end, so that a follower's copy in progress is invalidated.
+   * Returns the offset below which the next compaction may purge, or 0 if it must not purge. Every
+   * compaction that purges advances the purged end, which invalidates any copy in progress on a
+   * follower.
    *
    * @param cleanedByOthers the lowest cleaned end of the other replicas
    */
   long limit(long cleanedByOthers) {
-    long cleanedByAll = Math.min(cleanedByOthers, body.cleanedEnd());
+    long cleanedByAll = Math.min(cleanedByOthers, logState.cleanedEnd());
     return cleanedByAll > purgedEnd() ? cleanedByAll : 0;
   }
 
   // ---- copying from a leader ----
 
   /**
-   * Prepares this log for the records of the leader of {@code epoch}. Blocks while it stores the
-   * leader's purged end, which this log needs when it leads later.
+   * Prepares this log to receive records from the leader of {@code epoch}. Blocks while storing the
+   * leader's purged end, which this replica needs if it later becomes leader.
    *
-   * @return false if this log is outdated: it must be reset, and copied again from its start
+   * @return false if this log is outdated and must be reset and copied again from the start
    */
   public boolean prepareCopy(int epoch, long leaderPurgedEnd) {
-    if (body.history().end() >= leaderPurgedEnd
+    if (logState.history().end() >= leaderPurgedEnd
         || (copyEpoch == epoch && copyPurgedEnd == leaderPurgedEnd)) {
       return true;
     }
-    // A transaction whose records were deleted still needs its marker, unless a reset brought it.
-    boolean awaitsMarker = body.firstUnstable() != Long.MAX_VALUE && outdatedEpoch != epoch;
-    if (body.history().start() < body.history().end() || awaitsMarker) {
+    // A transaction whose records were deleted still needs its marker, unless it was loaded by a
+    // reset.
+    boolean awaitsMarker = logState.firstUnstable() != Long.MAX_VALUE && outdatedEpoch != epoch;
+    if (logState.history().start() < logState.history().end() || awaitsMarker) {
       outdatedEpoch = epoch;
       return false;
     }
@@ -87,35 +89,38 @@ public final class PurgeGuard {
     return true;
   }
 
-  /** The log is reset, which also resets its purged end. */
+  /** Called when the log is reset, which also resets its purged end. */
   void onReset() {
     copyEpoch = NO_EPOCH;
   }
 
-  /** To be called before records of a log with that purged end are written. Durable on return. */
+  /**
+   * Must be called before writing records from a log with the given purged end. Durable on return.
+   */
   public void inherit(long otherPurgedEnd) {
     if (otherPurgedEnd > purgedEnd()) {
-      points.purgedThrough(otherPurgedEnd);
+      points.storePurgedEndSync(otherPurgedEnd);
     }
   }
 
   /**
-   * This replica begins to lead. After an unclean election its log may end below the purged end,
-   * and the offsets in between are then used for new records.
+   * Called when this replica becomes leader. After an unclean election, its log may end below the
+   * purged end, and the offsets in between are reused for new records.
    */
-  public void onLeads() {
-    if (purgedEnd() > body.history().end()) {
-      points.purgedThrough(body.history().end());
+  public void onBecomeLeader() {
+    if (purgedEnd() > logState.history().end()) {
+      points.storePurgedEndSync(logState.history().end());
     }
   }
 
   /**
-   * Ends the transactions in a producer snapshot of the log's start whose markers may be purged. A
-   * follower that starts from the snapshot would wait for these markers forever. Records of such a
-   * transaction that are still in the log open it again, and their marker is kept.
+   * Completes the transactions whose markers may have been purged in a producer snapshot of the log
+   * start. A follower that starts from the snapshot would otherwise wait for these markers forever.
+   * Any records of such a transaction that are still in the log reopen it, and their marker is
+   * retained.
    */
   ByteBuffer withoutPurgedTransactions(ByteBuffer snapshot) {
-    long start = body.history().start();
+    long start = logState.history().start();
     byte[] bytes = new byte[snapshot.remaining()];
     snapshot.duplicate().get(bytes);
     var table = new ProducerTable();
@@ -138,26 +143,30 @@ public final class PurgeGuard {
     return ByteBuffer.wrap(table.encode());
   }
 
-  /** Whether the transaction that was open at the log's start is still open at its end. */
+  /**
+   * Returns whether the transaction that was open at the log start offset is still open at the log
+   * end offset.
+   */
   private boolean isOpenSince(ProducerState atStart) {
-    return body.firstUnstable() <= atStart.txnFirstOffset()
-        && body.producers().states().stream()
+    return logState.firstUnstable() <= atStart.txnFirstOffset()
+        && logState.producers().states().stream()
             .anyMatch(now -> now.txnFirstOffset() == atStart.txnFirstOffset());
   }
 
   // ---- repairing from another replica ----
 
   /**
-   * The log has no record that a record or marker below this offset (exclusive) made obsolete,
-   * because it was compacted that far, or copied from a log that was.
+   * Returns the offset (exclusive) up to which this log, or a log that it was copied from, has been
+   * compacted. The log contains no record that was made obsolete by a record or marker below this
+   * offset.
    */
   public long compactedEnd() {
-    return Math.max(body.cleanedEnd(), purgedEnd());
+    return Math.max(logState.cleanedEnd(), purgedEnd());
   }
 
   /**
-   * Whether this log may lack a tombstone or marker from {@code from} on that another replica still
-   * needs, given that replica's {@link #compactedEnd}.
+   * Returns whether this log may be missing a tombstone or marker at or after {@code from} that
+   * another replica still needs, given that replica's {@link #compactedEnd}.
    */
   public boolean hasPurgedFor(long from, long otherCompactedEnd) {
     return purgedEnd() > Math.max(from, otherCompactedEnd);

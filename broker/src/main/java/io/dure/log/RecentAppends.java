@@ -7,14 +7,15 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * File positions of a log's last appends, so that readers at the end of the log need no index
- * lookup. Holds no records: a span is a slice of the request or frame that brought it, and would
- * keep all of that in memory. Bounded by count and by bytes; newest last.
+ * The file positions of a log's most recent appends, so that readers at the end of the log need no
+ * index lookup. Records are not cached, because a span is a slice of the request or frame that
+ * carried it and would keep the entire buffer in memory. Bounded by count and by bytes; the newest
+ * entry is last.
  */
 final class RecentAppends {
-  private static final int MOST = 64;
+  private static final int MAX_ENTRIES = 64;
 
-  /** One append: where it starts, in which segment and at which byte. */
+  /** The base offset, segment and file position of an append. */
   record Entry(long from, int sizeBytes, Segment segment, int position) {}
 
   private final int maxBytes;
@@ -28,12 +29,12 @@ final class RecentAppends {
   void add(BatchSpan span, Segment segment, int position) {
     entries.addLast(new Entry(span.from(), span.sizeBytes(), segment, position));
     bytes += span.sizeBytes();
-    while (bytes > maxBytes || entries.size() > MOST) {
+    while (bytes > maxBytes || entries.size() > MAX_ENTRIES) {
       bytes -= entries.removeFirst().sizeBytes();
     }
   }
 
-  /** The append that starts exactly at {@code offset}. */
+  /** Returns the append that starts exactly at {@code offset}. */
   Optional<Entry> startingAt(long offset) {
     for (Iterator<Entry> newestFirst = entries.descendingIterator(); newestFirst.hasNext(); ) {
       Entry entry = newestFirst.next();

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The last large slices of one log whose headers were verified. A fetch reads the same slice again
- * while it waits for its minimum size, and when the slice did not fit into the previous response.
- * Such a read continues the earlier walk instead of repeating it, for about as long as a verified
- * slice may wait in a send queue anyway. Confined to the log's event loop.
+ * The most recent large slices of a log whose headers have been verified. A fetch reads the same
+ * slice again while it waits for its minimum size, or if the slice did not fit in the previous
+ * response. Such a read resumes the earlier walk instead of repeating it. A walk remains valid for
+ * about as long as a verified slice may wait in a send queue. Confined to the log's event loop.
  */
 final class RecentWalks {
   static final long VALID_MS = 1_000;
@@ -28,7 +28,9 @@ final class RecentWalks {
 
   private final List<Walk> walks = new ArrayList<>(MAX_WALKS);
 
-  /** The valid walk from {@code offset} whose slice is within the limits of the new read. */
+  /**
+   * Returns the valid walk from {@code offset} whose slice is within the limits of the new read.
+   */
   Optional<Walk> find(Segment segment, long offset, int maxBytes, long end, long nowMs) {
     walks.removeIf(walk -> nowMs - walk.startedMs() >= VALID_MS);
     return walks.stream()

@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Makes a log durable and moves its recovery point: decides what a flush includes, when a new
- * recovery point is due, and what must be on disk before it is valid. Confined to the log's event
- * loop.
+ * Makes a log durable and advances its recovery point. Decides what a flush includes, when a new
+ * recovery point is due, and what must be on disk before the recovery point is valid. Confined to
+ * the log's event loop.
  */
 final class RecoveryPointManager {
   private static final int DURABLE_CHECKPOINT_EVERY = 16;
 
-  private final LogState body;
+  private final LogState logState;
   private final RecoveryPointFiles recoveryPointFiles;
   private RecoveryPoint last;
 
@@ -28,119 +28,125 @@ final class RecoveryPointManager {
 
   private long durableStart;
 
-  /** The visible start in the recovery point that became durable last. */
+  /** The visible start offset of the most recent durable recovery point. */
   private long startInNewest;
 
   private boolean startPending;
   private int sinceDurable;
   private long appendedSince;
-  private boolean wanted;
+  private boolean recoveryPointRequested;
   private List<DiskFile> flushAlso = List.of();
-  private long namesVersion = 1;
-  private long flushedNamesVersion;
+  private long directoryVersion = 1;
+  private long flushedDirectoryVersion;
   private long epochsVersion;
   private long flushedEpochsVersion;
 
   RecoveryPointManager(
-      LogState body, RecoveryPointFiles recoveryPointFiles, LogRecovery.Result found) {
-    this.body = body;
+      LogState logState, RecoveryPointFiles recoveryPointFiles, LogRecovery.Result found) {
+    this.logState = logState;
     this.recoveryPointFiles = recoveryPointFiles;
     this.last = found.recoveryPoint();
     this.appendedSince = found.scannedBytes();
   }
 
-  // ---- what is due ----
+  // ---- scheduling ----
 
   void appended(int bytes) {
     appendedSince += bytes;
   }
 
-  /** How many bytes a restart would have to read. */
+  /** Returns the number of bytes that recovery would have to read after a restart. */
   long bytesSince() {
     return appendedSince;
   }
 
-  /** Files were created or deleted: the next flush includes their folder. */
-  void newNames() {
-    namesVersion++;
+  /**
+   * Records that files were created or deleted, so that the next flush includes their directory.
+   */
+  void markDirectoryDirty() {
+    directoryVersion++;
   }
 
-  /** The epoch file was written: the next flush includes it. */
+  /** Records that the epoch file was written, so that the next flush includes it. */
   void epochsWritten() {
     epochsVersion++;
   }
 
   private Optional<EpochFile> unflushedEpochFile() {
-    return epochsVersion > flushedEpochsVersion ? Optional.of(body.epochFile()) : Optional.empty();
+    return epochsVersion > flushedEpochsVersion
+        ? Optional.of(logState.epochFile())
+        : Optional.empty();
   }
 
   /**
-   * The active segment is about to be closed, and the next one begins at {@code base}. Asks for a
-   * durable recovery point past {@code base} soon.
+   * Called before the active segment is rolled and a new segment starts at {@code base}. Requests a
+   * durable recovery point past {@code base}.
    */
   void rolling(long base, List<DiskFile> indexFiles) {
     encodedProducers()
         .ifPresent(bytes -> {
-          body.snapshots().writeAtBase(base, bytes);
-          flushAlso(List.of(body.snapshots().open(base)));
+          logState.snapshots().writeAtBase(base, bytes);
+          flushAlso(List.of(logState.snapshots().open(base)));
         });
     flushAlso(indexFiles);
-    namesVersion++;
-    wanted = true;
+    directoryVersion++;
+    recoveryPointRequested = true;
     sinceDurable = DURABLE_CHECKPOINT_EVERY;
   }
 
-  void want() {
-    wanted = true;
+  void requestRecoveryPoint() {
+    recoveryPointRequested = true;
   }
 
-  /** Has the next flush include a new file, and close it. */
+  /** Schedules a new file to be flushed and closed by the next flush. */
   void flushLater(DiskFile file) {
     flushAlso(List.of(file));
-    namesVersion++;
+    directoryVersion++;
   }
 
   private void flushAlso(List<DiskFile> files) {
     flushAlso = Stream.concat(flushAlso.stream(), files.stream()).toList();
   }
 
-  // ---- with a flush ----
+  // ---- asynchronous flushes ----
 
   FlushTicket beginFlush() {
     List<DiskFile> files = filesToFlush();
     List<DiskFile> passing = new ArrayList<>(flushAlso);
     flushAlso = List.of();
     long flushesCheckpoint = -1;
-    if (recoveryPointFiles.wantsFlush()) {
+    if (recoveryPointFiles.isFlushRequested()) {
       passing.add(recoveryPointFiles.beginFlush());
       flushesCheckpoint = recoveryPointFiles.flushingSequence();
     }
-    List<String> folders = namesVersion > flushedNamesVersion ? foldersUp() : List.of();
+    List<String> directories =
+        directoryVersion > flushedDirectoryVersion ? directoryAndAncestors() : List.of();
     var scope =
         new FlushTicket.Scope(
-            body.disk,
+            logState.disk,
             files,
             passing,
-            folders,
-            namesVersion,
+            directories,
+            directoryVersion,
             flushesCheckpoint,
             unflushedEpochFile(),
             epochsVersion);
-    long end = body.history().end();
-    if (!wanted && appendedSince < body.settings().checkpointBytes()) {
-      return new FlushTicket(scope, body.generation(), end, Optional.empty(), Optional.empty());
+    long end = logState.history().end();
+    if (!recoveryPointRequested && appendedSince < logState.settings().checkpointBytes()) {
+      return new FlushTicket(scope, logState.generation(), end, Optional.empty(), Optional.empty());
     }
-    wanted = false;
+    recoveryPointRequested = false;
     appendedSince = 0;
-    return new FlushTicket(scope, body.generation(), end, Optional.of(here()), encodedProducers());
+    return new FlushTicket(
+        scope, logState.generation(), end, Optional.of(atLogEnd()), encodedProducers());
   }
 
   private List<DiskFile> filesToFlush() {
     List<DiskFile> files = new ArrayList<>(2);
-    if (body.flushedEnd() < body.history().end()) {
-      body.unflushedRetired().forEach(segment -> files.add(segment.file()));
-      for (int i = body.indexOf(body.flushedEnd()); i < body.segments.size(); i++) {
-        files.add(body.segments.get(i).file());
+    if (logState.flushedEnd() < logState.history().end()) {
+      logState.unflushedRetired().forEach(segment -> files.add(segment.file()));
+      for (int i = logState.indexOf(logState.flushedEnd()); i < logState.segments.size(); i++) {
+        files.add(logState.segments.get(i).file());
       }
     }
     return files;
@@ -150,70 +156,76 @@ final class RecoveryPointManager {
   void flushRecords() {
     unflushedEpochFile().ifPresent(EpochFile::flush);
     filesToFlush().forEach(DiskFile::flush);
-    if (namesVersion > flushedNamesVersion) {
-      foldersUp().forEach(body.disk::flushFolder);
+    if (directoryVersion > flushedDirectoryVersion) {
+      directoryAndAncestors().forEach(logState.disk::flushDirectory);
     }
   }
 
   void flushed(FlushTicket ticket) {
-    flushedNamesVersion = Math.max(flushedNamesVersion, ticket.scope().namesVersion());
+    flushedDirectoryVersion = Math.max(flushedDirectoryVersion, ticket.scope().directoryVersion());
     flushedEpochsVersion = Math.max(flushedEpochsVersion, ticket.scope().epochsVersion());
     if (recoveryPointFiles.flushed(ticket.scope().checkpointSequence())
         && flushing.isPresent()
         && flushing.get().sequence() == ticket.scope().checkpointSequence()) {
-      isDurable(flushing.get());
+      onDurable(flushing.get());
       flushing = Optional.empty();
     }
-    if (ticket.generation() != body.generation()) {
+    if (ticket.generation() != logState.generation()) {
       return;
     }
-    body.flushedTo(ticket.end());
+    logState.flushedTo(ticket.end());
     if (ticket.checkpoint().isPresent()) {
       write(ticket.checkpoint().get(), ticket.producers());
     }
   }
 
-  /** If everything is flushed, writes a recovery point at the end, unless there is one. */
+  /**
+   * Writes a recovery point at the log end offset if all data is flushed and no such recovery point
+   * exists.
+   */
   void catchUp() {
-    if (body.flushedEnd() == body.history().end()
-        && isPast(body.history().end(), body.active().base())) {
-      if (body.active().sizeBytes() == 0) {
-        flushNames(); // a recovery point lists only files that a power cut leaves
+    if (logState.flushedEnd() == logState.history().end()
+        && isPast(logState.history().end(), logState.active().base())) {
+      if (logState.active().sizeBytes() == 0) {
+        flushDirectories(); // a recovery point may list only files that survive a power loss
       }
       appendedSince = 0;
-      write(here(), encodedProducers());
+      write(atLogEnd(), encodedProducers());
     }
   }
 
-  /** Whether this is behind the last recovery point: later records, or a later segment. */
+  /** Returns whether the given offset or segment is past the last recovery point. */
   private boolean isPast(long end, long segment) {
     return end > last.end() || segment > last.last().base();
   }
 
   private void write(RecoveryPoint taken, Optional<byte[]> encodedProducers) {
-    boolean moves = durableStart < body.visibleStart();
+    boolean moves = durableStart < logState.visibleStart();
     if (!isPast(taken.end(), taken.last().base()) && !moves) {
       return;
     }
-    // The log's start may have moved past the end of this flush; the next flush covers it.
+    // The log start offset may have moved past the end of this flush; the next flush covers it.
     boolean reaches =
         taken.end() >= last.end()
-            && taken.end() >= body.history().start()
-            && taken.last().base() >= body.segments.getFirst().base();
+            && taken.end() >= logState.history().start()
+            && taken.last().base() >= logState.segments.getFirst().base();
     if (!recoveryPointFiles.mayWrite() || !reaches) {
-      wanted = true;
+      recoveryPointRequested = true;
       return;
     }
-    Segment active = body.segments.get(body.indexOfBase(taken.last().base()));
+    Segment active = logState.segments.get(logState.indexOfBase(taken.last().base()));
     active.writeIndexes();
-    encodedProducers.ifPresent(bytes -> body.snapshots().write(taken.end(), bytes, body.bases()));
+    encodedProducers.ifPresent(
+        bytes -> logState.snapshots().write(taken.end(), bytes, logState.bases()));
     RecoveryPoint next =
         taken
             .withClosed(closedBefore(taken.last().base()))
             .startingAt(
-                body.history().start(), body.visibleStart(), body.segments.getFirst().base())
+                logState.history().start(),
+                logState.visibleStart(),
+                logState.segments.getFirst().base())
             .withPurgedEnd(last.purgedEnd())
-            .numbered(last.sequence() + 1);
+            .withSequence(last.sequence() + 1);
     recoveryPointFiles.write(next);
     last = next;
     if (moves) {
@@ -221,77 +233,86 @@ final class RecoveryPointManager {
     }
     if (++sinceDurable >= DURABLE_CHECKPOINT_EVERY) {
       sinceDurable = 0;
-      namesVersion++;
+      directoryVersion++;
       flushAlso(active.openIndexFiles());
       if (taken.producers() > 0) {
-        flushAlso(List.of(body.snapshots().open(taken.end())));
+        flushAlso(List.of(logState.snapshots().open(taken.end())));
       }
-      recoveryPointFiles.wantFlush();
+      recoveryPointFiles.requestFlush();
       flushing = Optional.of(next);
     }
   }
 
-  /** A recovery point has become durable: deletes the segments that it no longer lists. */
-  private void isDurable(RecoveryPoint recoveryPoint) {
+  /**
+   * Called when a recovery point has become durable. Deletes the segments that it no longer lists.
+   */
+  private void onDurable(RecoveryPoint recoveryPoint) {
     durableStart = Math.min(startInNewest, recoveryPoint.visibleStart());
     startInNewest = recoveryPoint.visibleStart();
-    startPending &= durableStart < body.visibleStart();
-    wanted |= startPending;
-    body.deleteRetiredBefore(recoveryPoint.segments().getFirst().base());
+    startPending &= durableStart < logState.visibleStart();
+    recoveryPointRequested |= startPending;
+    logState.deleteRetiredBefore(recoveryPoint.segments().getFirst().base());
   }
 
   /**
-   * The visible start that both recovery points have durably. One is not enough: if it is damaged,
-   * it looks like an unfinished write, and the other would bring deleted records back.
+   * Returns the visible start offset that is durable in both recovery points. One is not
+   * sufficient: a corrupt recovery point looks like an incomplete write, and the other would then
+   * restore deleted records.
    */
   long durableStart() {
     return durableStart;
   }
 
-  /** Whether a flush is due because the start has moved, even if nothing was appended. */
-  boolean startIsPending() {
+  /**
+   * Returns whether a flush is due because the start offset has moved, even if nothing was
+   * appended.
+   */
+  boolean isStartPending() {
     return startPending;
   }
 
-  /** The start has moved: the next flushes write a recovery point with the new start. */
+  /**
+   * Records that the start offset has moved, so that subsequent flushes write a recovery point with
+   * the new value.
+   */
   void startMoved() {
-    startPending = durableStart < body.visibleStart();
-    wanted |= startPending;
+    startPending = durableStart < logState.visibleStart();
+    recoveryPointRequested |= startPending;
   }
 
   // ---- durable on return ----
 
   /**
-   * Called before the log is cut to {@code end}. Writes a recovery point at {@code end} that is
-   * valid before and after the cut, so that a crash in between is harmless.
+   * Called before the log is truncated to {@code end}. Writes a recovery point at {@code end} that
+   * is valid both before and after the truncation, so that a crash in between is harmless.
    *
-   * @param kept the remaining segments; the last one's indexes are cut already
+   * @param kept the remaining segments; the indexes of the last segment are already truncated
    */
   void lowerTo(long end, List<Segment> kept) {
     if (last.end() > end) {
-      encodedProducers().ifPresent(bytes -> body.snapshots().writeThrough(end, bytes));
+      encodedProducers().ifPresent(bytes -> logState.snapshots().writeSync(end, bytes));
       last = at(kept);
-      writeBothThrough();
-    } else if (recoveryPointFiles.doubtsFound()) {
-      writeBothThrough();
+      writeBothSync();
+    } else if (recoveryPointFiles.isLoadedPointUnflushed()) {
+      writeBothSync();
     }
   }
 
-  /** Has the next recovery read everything from the segment at {@code base} on. */
-  void distrustFrom(long base) {
+  /** Forces the next recovery to scan all data starting with the segment at {@code base}. */
+  void invalidateFrom(long base) {
     if (last.end() > base) {
       last = last.before(base);
-      writeBothThrough();
+      writeBothSync();
     }
   }
 
-  /** Called before the whole log is dropped. Writes the recovery point of an empty log. */
-  void restartThrough() {
-    long start = body.history().start();
+  /** Called before the entire log is deleted. Writes the recovery point of an empty log. */
+  void resetSync() {
+    long start = logState.history().start();
     last =
         new RecoveryPoint(
             last.sequence() + 1,
-            body.history(),
+            logState.history(),
             start,
             start,
             List.of(new RecoveryPoint.Extent(start, 0)),
@@ -301,152 +322,161 @@ final class RecoveryPointManager {
             Segment.NO_TIME,
             knownProducers(),
             start);
-    writeBothThrough();
+    writeBothSync();
     appendedSince = 0;
   }
 
   private int knownProducers() {
-    return body.producers().isEmpty() ? 0 : Math.max(1, body.producers().size());
+    return logState.producers().isEmpty() ? 0 : Math.max(1, logState.producers().size());
   }
 
-  /** Makes sure that the recovery point is not below {@code offset}. */
-  void reachThrough(long offset) {
+  /** Ensures that the recovery point is not below {@code offset}. */
+  void advanceToSync(long offset) {
     if (offset > last.end()) {
-      flushThrough();
-      moveToEndThrough();
+      flushSync();
+      moveToEndSync();
     }
   }
 
   /**
-   * Writes a recovery point for a log that now starts at {@code start}, in the segment that begins
-   * at {@code firstSegment}.
+   * Writes a recovery point for a log that now starts at {@code start}, in the segment with base
+   * offset {@code firstSegment}.
    */
-  void startThrough(long start, long firstSegment) {
-    last = last.startingAt(start, body.visibleStart(), firstSegment);
-    writeThrough();
+  void moveStartSync(long start, long firstSegment) {
+    last = last.startingAt(start, logState.visibleStart(), firstSegment);
+    writeSync();
   }
 
   /**
-   * Called before a compacted segment replaces those up to {@code end} (exclusive). Writes a
+   * Called before a compacted segment replaces the segments up to {@code end} (exclusive). Writes a
    * recovery point that lists the new segment.
    */
-  void compactedThrough(Segment into, long end) {
-    last = last.compacted(into.extent(), end, body.cleanedEnd());
-    writeThrough();
+  void recordCompactionSync(Segment into, long end) {
+    last = last.compacted(into.extent(), end, logState.cleanedEnd());
+    writeSync();
   }
 
   /**
-   * Stores {@link RecoveryPoint#purgedEnd}. Both files get it, because the loss of one of them goes
-   * unnoticed.
+   * Stores {@link RecoveryPoint#purgedEnd}. It is written to both files, because the loss of one
+   * file is not detected.
    */
-  void purgedThrough(long end) {
-    body.segments.getFirst().file(); // the recovery point of a new log lists this file
-    newNames();
-    last = last.withPurgedEnd(end).numbered(last.sequence() + 1);
-    writeBothThrough();
+  void storePurgedEndSync(long end) {
+    logState.segments.getFirst().file(); // the recovery point of a new log lists this file
+    markDirectoryDirty();
+    last = last.withPurgedEnd(end).withSequence(last.sequence() + 1);
+    writeBothSync();
   }
 
   /**
-   * The newest recovery point, durable or not; recovery after a crash of the process starts there.
+   * Returns the latest recovery point, whether or not it is durable. Recovery after a process crash
+   * starts there.
    */
   RecoveryPoint last() {
     return last;
   }
 
-  /** Segments before this base offset lie below the recovery point, so they may be compacted. */
+  /**
+   * Returns the base offset before which all segments are below the recovery point and may be
+   * compacted.
+   */
   long lastBase() {
     return last.last().base();
   }
 
   /** Flushes everything and moves the recovery point to the end. */
-  void finishThrough() {
-    if (last.end() < body.history().end() || startIsPending()) {
-      body.active().finish(body.settings());
-      flushThrough();
-      moveToEndThrough();
+  void finishSync() {
+    if (last.end() < logState.history().end() || isStartPending()) {
+      logState.active().finish(logState.settings());
+      flushSync();
+      moveToEndSync();
     }
   }
 
-  private void moveToEndThrough() {
-    body.active().writeIndexes();
+  private void moveToEndSync() {
+    logState.active().writeIndexes();
     encodedProducers()
-        .ifPresent(bytes -> body.snapshots().writeThrough(body.history().end(), bytes));
-    last = here();
-    writeThrough();
+        .ifPresent(bytes -> logState.snapshots().writeSync(logState.history().end(), bytes));
+    last = atLogEnd();
+    writeSync();
     appendedSince = 0;
-    wanted = false;
+    recoveryPointRequested = false;
   }
 
-  private void flushThrough() {
+  private void flushSync() {
     FlushTicket ticket = beginFlush();
     ticket.run();
     flushed(ticket);
   }
 
-  private void writeThrough() {
+  private void writeSync() {
     if (durableStart < last.visibleStart()) {
-      writeBothThrough();
+      writeBothSync();
       return;
     }
-    flushNames();
-    recoveryPointFiles.writeThrough(last);
-    isDurable(last);
+    flushDirectories();
+    recoveryPointFiles.writeSync(last);
+    onDurable(last);
   }
 
-  private void writeBothThrough() {
-    flushNames();
-    recoveryPointFiles.writeBothThrough(last);
+  private void writeBothSync() {
+    flushDirectories();
+    recoveryPointFiles.writeBothSync(last);
     startInNewest = last.visibleStart();
-    isDurable(last);
+    onDurable(last);
   }
 
-  private void flushNames() {
-    if (namesVersion > flushedNamesVersion) {
-      foldersUp().forEach(body.disk::flushFolder);
-      flushedNamesVersion = namesVersion;
+  private void flushDirectories() {
+    if (directoryVersion > flushedDirectoryVersion) {
+      directoryAndAncestors().forEach(logState.disk::flushDirectory);
+      flushedDirectoryVersion = directoryVersion;
     }
   }
 
   // ---- contents ----
 
-  /** Taken now, as compaction may have replaced segments since the flush began. */
+  /**
+   * Returns the current extents of the closed segments, because compaction may have replaced
+   * segments since the flush started.
+   */
   private List<RecoveryPoint.Extent> closedBefore(long base) {
-    return body.segments.stream().filter(s -> s.base() < base).map(Segment::extent).toList();
+    return logState.segments.stream().filter(s -> s.base() < base).map(Segment::extent).toList();
   }
 
   private Optional<byte[]> encodedProducers() {
-    return body.producers().isEmpty() ? Optional.empty() : Optional.of(body.producers().encode());
+    return logState.producers().isEmpty()
+        ? Optional.empty()
+        : Optional.of(logState.producers().encode());
   }
 
-  private List<String> foldersUp() {
-    List<String> folders = new ArrayList<>(2);
-    String name = body.folder;
+  private List<String> directoryAndAncestors() {
+    List<String> directories = new ArrayList<>(2);
+    String name = logState.directory;
     while (true) {
-      folders.add(name);
+      directories.add(name);
       if (name.isEmpty()) {
-        return folders;
+        return directories;
       }
       int slash = name.lastIndexOf('/');
       name = slash < 0 ? "" : name.substring(0, slash);
     }
   }
 
-  private RecoveryPoint here() {
-    return at(body.segments);
+  private RecoveryPoint atLogEnd() {
+    return at(logState.segments);
   }
 
   private RecoveryPoint at(List<Segment> upTo) {
     Segment active = upTo.getLast();
     return new RecoveryPoint(
         last.sequence() + 1,
-        body.history(),
-        body.visibleStart(),
-        body.cleanedEnd(),
+        logState.history(),
+        logState.visibleStart(),
+        logState.cleanedEnd(),
         upTo.stream().map(Segment::extent).toList(),
         active.offsetEntries(),
         active.timeEntries(),
         active.firstTimestamp(),
-        active.largest(Long.MAX_VALUE, Long.MAX_VALUE, body.settings()),
+        active.largest(Long.MAX_VALUE, Long.MAX_VALUE, logState.settings()),
         knownProducers(),
         last.purgedEnd());
   }

@@ -16,13 +16,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rewrites a closed segment with other replicas' batches in place of its damaged stretches. Needed
- * because replicas compact their logs independently: the other replica has the last record of each
- * key, too, but not the same bytes. Created by {@link LogRepair#rewriting}. {@link #run} blocks and
- * may run on any thread; then the log's event loop passes the result to {@link LogRepair#replace}.
+ * Rewrites a closed segment, replacing its damaged ranges with batches from other replicas. This is
+ * necessary because replicas compact their logs independently: another replica also has the last
+ * record of each key, but not the same bytes. Created by {@link LogRepair#prepareRewrite}. {@link
+ * #run} blocks and may run on any thread; the log's event loop then passes the result to {@link
+ * LogRepair#replace}.
  */
 public final class SegmentRewrite implements Runnable {
-  /** The batches that take the place of a damaged stretch. */
+  /** The batches that replace a damaged range. */
   public record Patch(Damage damage, ByteBuffer batches) {}
 
   private final Compaction.Source source;
@@ -31,8 +32,8 @@ public final class SegmentRewrite implements Runnable {
   private final SegmentWriter writer;
 
   /**
-   * @param patches for all damaged stretches, by their positions
-   * @param aborted the transactions whose abort marker is in the segment; the new segment keeps
+   * @param patches the patches for all damaged ranges, ordered by position
+   * @param aborted the transactions whose abort marker is in the segment; the new segment retains
    *     them
    */
   SegmentRewrite(
@@ -40,16 +41,17 @@ public final class SegmentRewrite implements Runnable {
     this.source = source;
     this.patches = List.copyOf(patches);
     this.history = log.history();
-    this.writer = new SegmentWriter(log.disk, log.folder, group(), log.settings());
+    this.writer = new SegmentWriter(log.disk, log.directory, group(), log.settings());
     writer.segment().aborted(AbortedIndex.of(aborted.entries()));
   }
 
   /**
-   * Whether {@code batches} have every abort marker that was in the damaged stretch. The other
-   * replica may have dropped a marker with all records of its transaction, while this log still has
-   * some of them. Without the marker, readers would skip what the producer wrote later.
+   * Returns whether {@code batches} contain every abort marker that was in the damaged range. The
+   * other replica may have removed a marker along with all records of its transaction, while this
+   * log still has some of those records. Without the marker, readers would skip the producer's
+   * later records.
    */
-  static boolean endsAborted(AbortedIndex aborted, Damage damage, ByteBuffer batches) {
+  static boolean containsAbortMarkers(AbortedIndex aborted, Damage damage, ByteBuffer batches) {
     var markers = new HashSet<Long>();
     int at = batches.position();
     while (at < batches.limit()) {
@@ -79,9 +81,9 @@ public final class SegmentRewrite implements Runnable {
   }
 
   /**
-   * Writes the new segment beside the damaged one; durable on return.
+   * Writes the new segment next to the damaged segment. Durable on return.
    *
-   * @throws DiskException if the segment has damage that nobody knew of, or there is no room
+   * @throws DiskException if the segment has previously undetected damage, or the disk is full
    */
   @Override
   public void run() {
@@ -89,7 +91,7 @@ public final class SegmentRewrite implements Runnable {
     long offset = source.base();
     for (Patch patch : patches) {
       copy(position, patch.damage().position(), offset);
-      takeAll(patch.batches());
+      appendAll(patch.batches());
       position = patch.damage().endPosition();
       offset = patch.damage().end();
     }
@@ -97,11 +99,11 @@ public final class SegmentRewrite implements Runnable {
     writer.finish();
   }
 
-  private void takeAll(ByteBuffer batches) {
+  private void appendAll(ByteBuffer batches) {
     int at = batches.position();
     while (at < batches.limit()) {
       int size = (int) BatchFormat.sizeBytes(batches, at);
-      take(batches.slice(at, size));
+      append(batches.slice(at, size));
       at += size;
     }
   }
@@ -109,12 +111,12 @@ public final class SegmentRewrite implements Runnable {
   private void copy(int start, int limit, long offset) {
     var from = new BatchReader(source.file(), start, limit, offset, history);
     while (from.hasMore()) {
-      take(from.next());
+      append(from.next());
     }
   }
 
-  private void take(ByteBuffer batch) {
-    writer.take(batch, EmptyBatch.is(batch, 0) ? ByteBuffer.allocate(0) : batch);
+  private void append(ByteBuffer batch) {
+    writer.append(batch, EmptyBatch.is(batch, 0) ? ByteBuffer.allocate(0) : batch);
   }
 
   /** Deletes the unfinished segment. Returns the error if that fails. */

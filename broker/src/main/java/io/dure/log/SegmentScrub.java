@@ -11,10 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Verifies the durable part of one segment, batch by batch. Created by {@link LogRepair#scrub} on
- * the log's event loop. {@link #work} and {@link #close} block and may be called on any thread, one
- * at a time. The segment may be compacted or deleted meanwhile; {@link LogRepair#noteDamage} then
- * ignores what was found.
+ * Verifies the durable part of a segment, batch by batch. Created by {@link LogRepair#scrub} on the
+ * log's event loop. {@link #work} and {@link #close} block and may be called on any thread, but not
+ * concurrently. If the segment is compacted or deleted during the scrub, {@link
+ * LogRepair#recordDamage} ignores the findings.
  */
 public final class SegmentScrub implements AutoCloseable {
   private static final int CHUNK_BYTES = 1 << 20;
@@ -38,13 +38,13 @@ public final class SegmentScrub implements AutoCloseable {
   private boolean done;
 
   /**
-   * @param sizeBytes how many bytes of the segment are durable
-   * @param end the offset (exclusive) where these bytes end
-   * @param last whether nothing after this segment can be verified yet
+   * @param sizeBytes the number of durable bytes in the segment
+   * @param end the offset (exclusive) at which these bytes end
+   * @param last whether this is the last segment that can currently be verified
    */
   SegmentScrub(LogState log, Segment segment, int sizeBytes, long end, boolean last) {
     this.disk = log.disk;
-    this.path = log.folder + "/" + Segment.name(segment.base());
+    this.path = log.directory + "/" + Segment.name(segment.base());
     this.base = segment.base();
     this.version = segment.version();
     this.sizeBytes = sizeBytes;
@@ -55,12 +55,12 @@ public final class SegmentScrub implements AutoCloseable {
     this.next = base;
   }
 
-  /** The offset (exclusive) up to which this scrub verifies the log. */
+  /** Returns the offset (exclusive) up to which this scrub verifies the log. */
   public long end() {
     return end;
   }
 
-  /** Whether nothing after this segment can be verified yet. */
+  /** Returns whether this is the last segment that can currently be verified. */
   public boolean isLast() {
     return last;
   }
@@ -69,13 +69,13 @@ public final class SegmentScrub implements AutoCloseable {
     return done;
   }
 
-  /** How many bytes were verified so far. */
+  /** Returns the number of bytes verified so far. */
   public int readBytes() {
     return position;
   }
 
   /**
-   * Verifies about 1 MiB. A damaged stretch is reported once and then skipped.
+   * Verifies about 1 MiB. A damaged range is reported once and then skipped.
    *
    * @throws DiskException if the file cannot be opened
    */
@@ -99,7 +99,8 @@ public final class SegmentScrub implements AutoCloseable {
   }
 
   /**
-   * Verifies the next batch and moves past it. Returns what is wrong with it, or an empty string.
+   * Verifies the next batch and advances past it. Returns a description of the problem, or an empty
+   * string if the batch is valid.
    */
   private String flawOfNext() {
     if (chunk.remaining() < BatchFormat.HEADER_BYTES) {
@@ -124,7 +125,10 @@ public final class SegmentScrub implements AutoCloseable {
     return flaw;
   }
 
-  /** The damage from here to the next intact batch, which may begin at any byte. */
+  /**
+   * Returns the damaged range from the current position to the next intact batch, which may start
+   * at any byte.
+   */
   private Damage damage(String flaw) {
     int from = position;
     long firstLost = next;
@@ -170,8 +174,8 @@ public final class SegmentScrub implements AutoCloseable {
   }
 
   /**
-   * Whether {@code offset} begins at this byte. After damage no chain leads to a batch, so only
-   * what follows it can confirm its base offset.
+   * Returns whether {@code offset} starts at this position. A batch that follows a damaged range
+   * has no valid predecessor, so only its successor can confirm its base offset.
    */
   private boolean beginsAt(int at, long offset) {
     if (at == sizeBytes) {
@@ -182,8 +186,8 @@ public final class SegmentScrub implements AutoCloseable {
   }
 
   /**
-   * Reads a part of the file. Blocks that the device cannot read become zeros, so that their
-   * batches fail verification.
+   * Reads part of the file. Unreadable blocks are filled with zeros, so that their batches fail
+   * verification.
    */
   private ByteBuffer read(int from, int most) {
     ByteBuffer bytes = ByteBuffer.allocate(Math.min(most, sizeBytes - from));
@@ -191,9 +195,9 @@ public final class SegmentScrub implements AutoCloseable {
     try {
       stored.read(from, bytes);
       return bytes.flip();
-    } catch (DiskException refused) {
-      if (refused.passes()) {
-        throw refused;
+    } catch (DiskException rejected) {
+      if (rejected.isTransient()) {
+        throw rejected;
       }
       bytes.clear();
     }
@@ -203,7 +207,7 @@ public final class SegmentScrub implements AutoCloseable {
       ByteBuffer block = ByteBuffer.allocate(size);
       try {
         stored.read(from + at, block);
-      } catch (DiskException refused) {
+      } catch (DiskException rejected) {
         block.clear();
       }
       bytes.put(at, block.array(), 0, size).position(at + size);

@@ -12,30 +12,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds records by timestamp: first the segment, then a position by its index, then the batch by
- * the headers. Only the batch whose header matches is unpacked. Its largest timestamp counts as in
- * the header if its records cannot be unpacked or are all older.
+ * Finds records by timestamp: first the segment, then a position using the time index, then the
+ * batch using the headers. Only the batch whose header matches is decoded. If its records cannot be
+ * decoded or are all older, the maximum timestamp in the header is used.
  */
 final class TimeLookup {
-  private final LogState body;
+  private final LogState logState;
   private final List<Segment> segments;
   private final LogSettings settings;
   private final long start;
 
-  TimeLookup(LogState body) {
-    this.body = body;
-    this.segments = body.segments;
-    this.settings = body.settings();
-    this.start = body.visibleStart();
+  TimeLookup(LogState logState) {
+    this.logState = logState;
+    this.segments = logState.segments;
+    this.settings = logState.settings();
+    this.start = logState.visibleStart();
   }
 
   Optional<TimedOffset> firstAtOrAfter(long timestampMs, long endExclusive) {
     for (int i = 0; i < segments.size(); i++) {
       Segment segment = segments.get(i);
-      if (body.endOf(i) <= start || segment.base() >= endExclusive) {
+      if (logState.endOf(i) <= start || segment.base() >= endExclusive) {
         continue;
       }
-      if (segment.largest(Long.MAX_VALUE, body.endOf(i), settings).timestampMs() >= timestampMs) {
+      if (segment.largest(Long.MAX_VALUE, logState.endOf(i), settings).timestampMs()
+          >= timestampMs) {
         Optional<TimedOffset> found = firstIn(segment, timestampMs, endExclusive);
         if (found.isPresent()) {
           return found.filter(r -> r.offset() < endExclusive);
@@ -61,24 +62,27 @@ final class TimeLookup {
           return found;
         }
       } else {
-        cursor.verifyIfNearStart(); // a changed timestamp or record count would hide the batch
+        cursor.verifyIfNearStart(); // a corrupt timestamp or record count would hide the batch
       }
     }
     return Optional.empty();
   }
 
-  /** Looks at older segments only if they can have an earlier record with the same timestamp. */
+  /**
+   * Returns the first record with the largest timestamp. Older segments are searched only if they
+   * may contain an earlier record with the same timestamp.
+   */
   Optional<TimedOffset> largest(long endExclusive) {
     TimedOffset best = Segment.NO_TIME;
     Optional<Segment> where = Optional.empty();
-    for (int i = segments.size() - 1; i >= 0 && body.endOf(i) > start; i--) {
+    for (int i = segments.size() - 1; i >= 0 && logState.endOf(i) > start; i--) {
       Segment segment = segments.get(i);
       if (segment.base() >= endExclusive) {
         continue;
       }
-      TimedOffset largest = segment.largest(endExclusive, body.endOf(i), settings);
-      if (isLarger(largest, best) && !isLeft(segment, largest)) {
-        largest = largestLeft(segment, endExclusive);
+      TimedOffset largest = segment.largest(endExclusive, logState.endOf(i), settings);
+      if (isLarger(largest, best) && !isRetained(segment, largest)) {
+        largest = largestRetained(segment, endExclusive);
       }
       if (isLarger(largest, best)) {
         best = largest;
@@ -95,8 +99,8 @@ final class TimeLookup {
     return largest.timestampMs() >= Math.max(0, best.timestampMs());
   }
 
-  /** Whether the whole batch that ends with this offset is left, with records in it. */
-  private boolean isLeft(Segment segment, TimedOffset largest) {
+  /** Returns whether the batch that ends with this offset is fully retained and not empty. */
+  private boolean isRetained(Segment segment, TimedOffset largest) {
     if (largest.offset() < start) {
       return false;
     }
@@ -104,8 +108,11 @@ final class TimeLookup {
     return batch.baseOffset() >= start && !isEmpty(batch);
   }
 
-  /** As {@link Segment#largest}, but of what is left of the segment; reads its headers. */
-  private TimedOffset largestLeft(Segment segment, long endExclusive) {
+  /**
+   * Like {@link Segment#largest}, but considers only the retained part of the segment. Reads its
+   * batch headers.
+   */
+  private TimedOffset largestRetained(Segment segment, long endExclusive) {
     TimedOffset best = Segment.NO_TIME;
     BatchCursor cursor = cursor(segment, Math.max(start, segment.base()));
     while (next(cursor, segment) && cursor.endOffset() <= endExclusive) {
@@ -114,7 +121,7 @@ final class TimeLookup {
           && !isEmpty(cursor)) {
         TimedOffset newest =
             cursor.baseOffset() < start
-                ? newestLeft(segment.file(), cursor)
+                ? newestRetained(segment.file(), cursor)
                 : new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());
         best = newest.timestampMs() > best.timestampMs() ? newest : best;
       }
@@ -126,11 +133,11 @@ final class TimeLookup {
     return segment.cursorBefore(from, settings);
   }
 
-  /** Moves to the next batch. A changed length must not hide the rest of the segment. */
+  /** Advances to the next batch. A corrupt length must not hide the rest of the segment. */
   private boolean next(BatchCursor cursor, Segment segment) {
     boolean found = cursor.next();
     if (!found) {
-      cursor.verifyEnd(body.endOf(body.indexOfBase(segment.base())));
+      cursor.verifyEnd(logState.endOf(logState.indexOfBase(segment.base())));
     }
     return found;
   }
@@ -139,45 +146,51 @@ final class TimeLookup {
     return cursor(segment, offset).seek(offset);
   }
 
-  /** Whether compaction has dropped all records of the batch. */
+  /** Returns whether compaction has removed all records of the batch. */
   private static boolean isEmpty(BatchCursor cursor) {
     return BatchFormat.count(cursor.header(), cursor.headerAt()) == 0;
   }
 
   /**
-   * The first record of a batch with at least this timestamp, which its header has; empty if that
-   * record is before the log's start.
+   * Returns the first record of a batch with at least the given timestamp, which the header
+   * indicates is present. Returns empty if that record is below the log start offset.
    */
   private Optional<TimedOffset> firstOf(DiskFile file, BatchCursor cursor, long timestampMs) {
     var newest = new Newest(timestampMs);
     boolean whole = read(file, cursor, newest);
-    return newest.isEnough()
+    return newest.reachedTarget()
         ? Optional.of(newest.found)
         : whole && cursor.baseOffset() < start
             ? Optional.empty()
             : Optional.of(byHeader(cursor, newest));
   }
 
-  /** The first record with the largest timestamp of those at or after the log's start. */
-  private TimedOffset newestLeft(DiskFile file, BatchCursor cursor) {
+  /** Returns the first record with the largest timestamp at or after the log start offset. */
+  private TimedOffset newestRetained(DiskFile file, BatchCursor cursor) {
     var newest = new Newest(Long.MAX_VALUE);
     return read(file, cursor, newest) ? newest.found : byHeader(cursor, newest);
   }
 
-  /** The first offset that may be meant: readers who begin there miss nothing. */
+  /**
+   * Returns the earliest offset that could match, so that a reader that starts there misses no
+   * records.
+   */
   private TimedOffset byHeader(BatchCursor cursor, Newest newest) {
     long offset = Math.clamp(newest.next, cursor.baseOffset(), cursor.endOffset() - 1);
     return new TimedOffset(Math.max(start, offset), cursor.maxTimestamp());
   }
 
-  /** The newest record at or after the log's start, up to the first that is new enough. */
+  /**
+   * Tracks the newest record at or after the log start offset, until a record reaches the target
+   * timestamp.
+   */
   private final class Newest {
-    private final long enoughMs;
+    private final long targetMs;
     private TimedOffset found = Segment.NO_TIME;
     private long next;
 
-    private Newest(long enoughMs) {
-      this.enoughMs = enoughMs;
+    private Newest(long targetMs) {
+      this.targetMs = targetMs;
     }
 
     private boolean add(long offset, long timestampMs) {
@@ -185,15 +198,15 @@ final class TimeLookup {
       if (offset >= start && (found.offset() < 0 || timestampMs > found.timestampMs())) {
         found = new TimedOffset(offset, timestampMs);
       }
-      return !isEnough();
+      return !reachedTarget();
     }
 
-    private boolean isEnough() {
-      return found.offset() >= 0 && found.timestampMs() >= enoughMs;
+    private boolean reachedTarget() {
+      return found.offset() >= 0 && found.timestampMs() >= targetMs;
     }
   }
 
-  /** Returns whether the records could be unpacked. */
+  /** Returns whether the records could be decoded. */
   private boolean read(DiskFile file, BatchCursor cursor, Newest newest) {
     ByteBuffer bytes = ByteBuffer.allocate((int) (cursor.nextPosition() - cursor.position()));
     file.read(cursor.position(), bytes);
@@ -210,7 +223,7 @@ final class TimeLookup {
             0,
             BatchRecords.Extent.TIMES,
             record -> newest.add(record.offset(), record.timestamp()));
-    flaw.ifPresent(why -> body.unreadable(cursor.baseOffset(), why));
+    flaw.ifPresent(why -> logState.unreadable(cursor.baseOffset(), why));
     return flaw.isEmpty();
   }
 }

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * One broker according to the metadata log. {@code live} is false while it is fenced.
+ * The state of one broker in the metadata log. {@code live} is false while the broker is fenced.
  *
- * @param features the features that its program supports; empty if its release did not report them
+ * @param features the features that its release supports; empty if its release does not report them
  * @param controllerOnly whether it has {@code process.roles=controller} ({@link NodeRoles})
- * @param recordedInDirectory whether its data directory records the id of this process, so that a
+ * @param recordedInDirectory whether its data directory records the ID of this process, so that a
  *     replaced directory can be detected; false for early releases
  */
 public record BrokerImage(

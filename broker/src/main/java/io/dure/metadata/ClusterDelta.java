@@ -3,18 +3,18 @@ package io.dure.metadata;
 import java.util.List;
 
 /**
- * The differences between an image and an earlier one. A topic that was deleted and created again
- * under its name is both removed and added, since its id differs.
+ * The differences between an image and an earlier image. A topic that was deleted and recreated
+ * with the same name is both removed and added, since its ID differs.
  *
- * @param changedBrokers new and changed brokers, as they are now
- * @param removedBrokers removed brokers, as they were
- * @param changedTopics new topics and those of which anything changed, settings and partitions
- *     included, as they are now
- * @param removedTopics removed topics, as they were
- * @param changedPartitions new and changed partitions, as they are now
- * @param removedPartitions those of the removed topics, as they were
- * @param brokerConfigsChanged whether settings of brokers or a level changed that may change the
- *     settings in force for any topic
+ * @param changedBrokers new and changed brokers, in their current state
+ * @param removedBrokers removed brokers, in their previous state
+ * @param changedTopics new topics and topics with any change, including to settings and partitions,
+ *     in their current state
+ * @param removedTopics removed topics, in their previous state
+ * @param changedPartitions new and changed partitions, in their current state
+ * @param removedPartitions the partitions of the removed topics, in their previous state
+ * @param brokerConfigsChanged whether a broker setting or a feature level changed that may affect
+ *     the effective settings of any topic
  */
 public record ClusterDelta(
     List<BrokerImage> changedBrokers,

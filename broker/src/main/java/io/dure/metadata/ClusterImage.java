@@ -17,8 +17,9 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * The state of the cluster after all metadata records below {@link #endOffset}. Immutable. Applying
- * records costs about as much as they change, however large the image is.
+ * The state of the cluster after all metadata records below {@link #endOffset}. Immutable. The cost
+ * of applying records is roughly proportional to what they change, regardless of the size of the
+ * image.
  */
 public final class ClusterImage {
   /** The state before the first record. */
@@ -74,8 +75,8 @@ public final class ClusterImage {
   }
 
   /**
-   * The image after these records. {@code endOffset} is the metadata log's end (exclusive) after
-   * them.
+   * Returns the image after these records. {@code endOffset} is the end offset (exclusive) of the
+   * metadata log after them.
    */
   public ClusterImage apply(Iterable<MetadataRecord> records, long endOffset) {
     ImageBuilder draft = new ImageBuilder(this);
@@ -86,11 +87,11 @@ public final class ClusterImage {
   }
 
   /**
-   * The image as it is for somebody who knows only some of the topics. Costs as much as there are
-   * topics.
+   * Returns a view of the image that contains only the matching topics. The cost is linear in the
+   * number of topics.
    */
-  public ClusterImage showing(Predicate<TopicImage> isKnown) {
-    List<TopicImage> hidden = topics().stream().filter(topic -> !isKnown.test(topic)).toList();
+  public ClusterImage filterTopics(Predicate<TopicImage> isVisible) {
+    List<TopicImage> hidden = topics().stream().filter(topic -> !isVisible.test(topic)).toList();
     if (hidden.isEmpty()) {
       return this;
     }
@@ -120,12 +121,12 @@ public final class ClusterImage {
     return clusterId;
   }
 
-  /** The end (exclusive) of the records that were applied. */
+  /** Returns the end offset (exclusive) of the applied records. */
   public long endOffset() {
     return endOffset;
   }
 
-  /** Producer ids from here on (inclusive) have never been handed out. */
+  /** Returns the first producer ID that has never been allocated. */
   public long nextProducerId() {
     return nextProducerId;
   }
@@ -134,7 +135,7 @@ public final class ClusterImage {
     return brokers.get(node);
   }
 
-  /** All brokers that ever registered and were not removed, by id. */
+  /** Returns all brokers that have registered and were not removed, sorted by ID. */
   public Collection<BrokerImage> brokers() {
     return brokers.values();
   }
@@ -143,12 +144,15 @@ public final class ClusterImage {
     return brokers.get(node).map(BrokerImage::live).orElse(false);
   }
 
-  /** Whether the broker is being decommissioned. */
+  /** Returns whether the broker is being decommissioned. */
   public boolean isLeaving(NodeId node) {
     return configs.isLeaving(node);
   }
 
-  /** Whether the broker is drained or being decommissioned, and so leads nothing. */
+  /**
+   * Returns whether the broker is drained or being decommissioned, and therefore should not lead
+   * any partition.
+   */
   public boolean isDrained(NodeId node) {
     return configs.isDrained(node) || configs.isLeaving(node);
   }
@@ -161,7 +165,7 @@ public final class ClusterImage {
     return topicsById.get(id);
   }
 
-  /** All topics, by name. */
+  /** Returns all topics, sorted by name. */
   public Collection<TopicImage> topics() {
     return topicsByName.values();
   }
@@ -173,17 +177,19 @@ public final class ClusterImage {
         .map(topic -> topic.partitions().get(id.index()));
   }
 
-  /** The voters of the metadata log; empty before a record has named them. */
+  /** Returns the voters of the metadata log; empty until a record has set them. */
   public List<NodeId> voters() {
     return voters;
   }
 
-  /** The settings changed at runtime, except those of topics. */
+  /** Returns the dynamic settings, except those of topics. */
   public ConfigsImage configs() {
     return configs;
   }
 
-  /** The level in force of each feature that has one, by Kafka's name; 0: off. */
+  /**
+   * Returns the finalized level of each feature that has one, by Kafka's name; 0 means disabled.
+   */
   public Map<String, Integer> features() {
     return features;
   }
@@ -192,37 +198,40 @@ public final class ClusterImage {
     return features.getOrDefault(feature.featureName(), 0);
   }
 
-  /** Whether the feature was switched off. Without a level in force it is on. */
-  public boolean isOff(Feature feature) {
+  /** Returns whether the feature was disabled. A feature without a finalized level is enabled. */
+  public boolean isDisabled(Feature feature) {
     return features.getOrDefault(feature.featureName(), feature.max()) == 0;
   }
 
-  /** Who may do what. */
+  /** Returns the ACLs. */
   public AclSet acls() {
     return security.acls();
   }
 
-  /** The users that may log in by SCRAM. */
+  /** Returns the credentials of the users that can authenticate with SCRAM. */
   public CredentialsImage credentials() {
     return security.credentials();
   }
 
-  /** The recorded join tokens by id, including some that have expired. */
+  /** Returns the recorded join tokens by ID, including some that have expired. */
   public SortedTree<String, JoinTokenImage> joinTokens() {
     return security.joinTokens();
   }
 
-  /** The client quotas. */
+  /** Returns the client quotas. */
   public QuotasImage quotas() {
     return security.quotas();
   }
 
-  /** The number of partitions of all topics. */
+  /** Returns the total number of partitions. */
   public int partitionCount() {
     return partitionCount;
   }
 
-  /** What changed since an earlier image of the same cluster; costs about what changed. */
+  /**
+   * Returns the changes since an earlier image of the same cluster. The cost is roughly
+   * proportional to the changes.
+   */
   public ClusterDelta changedSince(ClusterImage before) {
     List<BrokerImage> changedBrokers = new ArrayList<>();
     List<BrokerImage> removedBrokers = new ArrayList<>();
@@ -272,7 +281,10 @@ public final class ClusterImage {
     }
   }
 
-  /** The records that make this image out of {@link #EMPTY}: the content of a snapshot. */
+  /**
+   * Returns the records that rebuild this image from {@link #EMPTY}, which are the content of a
+   * snapshot.
+   */
   public List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
     clusterId.ifPresent(id -> records.add(new MetadataRecord.ClusterFormed(id)));

@@ -4,11 +4,11 @@ import io.dure.base.NodeId;
 import java.util.Comparator;
 
 /**
- * Something other than a topic that has settings of its own in the metadata log. A broker's name is
- * its number; the empty name stands for all brokers.
+ * A resource other than a topic that has overrides in the metadata log. The name of a broker is its
+ * ID; the empty name means all brokers.
  */
 public record ConfigResource(Kind kind, String name) implements Comparable<ConfigResource> {
-  /** Kafka's codes, in requests as in our records. */
+  /** Kafka's resource type codes, used both in requests and in metadata records. */
   public enum Kind {
     BROKER(4),
     CLIENT_METRICS(16),
@@ -25,7 +25,7 @@ public record ConfigResource(Kind kind, String name) implements Comparable<Confi
     }
   }
 
-  /** For settings of all brokers that have no value of their own. */
+  /** The cluster-wide defaults, which apply to brokers without a per-broker override. */
   public static final ConfigResource ALL_BROKERS = new ConfigResource(Kind.BROKER, "");
 
   private static final Comparator<ConfigResource> ORDER =

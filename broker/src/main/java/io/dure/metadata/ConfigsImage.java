@@ -13,9 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * The settings changed at runtime, except those of topics, which {@link TopicImage} has. Immutable.
- */
+/** The dynamic settings, except those of topics, which are in {@link TopicImage}. Immutable. */
 public final class ConfigsImage {
   static final ConfigsImage EMPTY =
       new ConfigsImage(SortedTree.empty(Comparator.<ConfigResource>naturalOrder()));
@@ -24,7 +22,7 @@ public final class ConfigsImage {
 
   private final SortedTree<ConfigResource, Entry> entries;
 
-  /** Parsed once, since planners ask for every partition. */
+  /** Parsed once, because the planners query it for every partition. */
   private final Set<String> leaving;
 
   private final Set<String> drained;
@@ -39,40 +37,40 @@ public final class ConfigsImage {
     return Set.copyOf(setting.get(ofAllBrokers()));
   }
 
-  /** Whether the broker is being decommissioned. */
+  /** Returns whether the broker is being decommissioned. */
   boolean isLeaving(NodeId node) {
     return !leaving.isEmpty() && leaving.contains(Integer.toString(node.value()));
   }
 
-  /** Whether the broker is drained: it leads nothing. */
+  /** Returns whether the broker is drained, so that it should not lead any partition. */
   boolean isDrained(NodeId node) {
     return !drained.isEmpty() && drained.contains(Integer.toString(node.value()));
   }
 
-  /** The settings of exactly this resource, by key. */
+  /** Returns the settings of exactly this resource, by key. */
   public Map<String, String> of(ConfigResource resource) {
     return entries.get(resource).map(Entry::values).orElse(Map.of());
   }
 
-  /** The settings of this broker alone. */
+  /** Returns the per-broker overrides of this broker. */
   public Map<String, String> ofBroker(NodeId node) {
     return entries.size() == 0 ? Map.of() : of(ConfigResource.broker(node));
   }
 
-  /** The settings of all brokers together. */
+  /** Returns the cluster-wide overrides. */
   public Map<String, String> ofAllBrokers() {
     return entries.size() == 0 ? Map.of() : of(ConfigResource.ALL_BROKERS);
   }
 
   /**
-   * The effective value for this broker: its own setting, or else that of all brokers, or else
-   * {@code started}.
+   * Returns the effective value for this broker: its per-broker override, else the cluster-wide
+   * override, else {@code staticValue}.
    */
-  public <T> T inForce(NodeId node, Setting<T> setting, T started) {
-    return setting.in(ofBroker(node)).or(() -> setting.in(ofAllBrokers())).orElse(started);
+  public <T> T effective(NodeId node, Setting<T> setting, T staticValue) {
+    return setting.in(ofBroker(node)).or(() -> setting.in(ofAllBrokers())).orElse(staticValue);
   }
 
-  /** The names of all resources of that kind that have a setting, sorted. */
+  /** Returns the sorted names of all resources of this kind that have a setting. */
   public List<String> names(ConfigResource.Kind kind) {
     List<String> names = new ArrayList<>();
     for (Entry entry : entries.values()) {
@@ -92,7 +90,7 @@ public final class ConfigsImage {
             : entries.with(resource, new Entry(resource, Map.copyOf(values))));
   }
 
-  /** Whether any setting of brokers differs. */
+  /** Returns whether any broker setting differs. */
   boolean brokersDiffer(ConfigsImage before) {
     List<Entry> changed = new ArrayList<>();
     entries.diff(before.entries, new Touched(changed));

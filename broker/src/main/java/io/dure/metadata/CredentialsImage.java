@@ -26,12 +26,12 @@ public final class CredentialsImage {
     return Optional.ofNullable(of(user).get(mechanism));
   }
 
-  /** The credentials of one user; empty if there is no such user. */
+  /** Returns the credentials of one user; empty if the user does not exist. */
   public Map<ScramMechanism, ScramCredential> of(String user) {
     return users.get(user).map(User::credentials).orElse(Map.of());
   }
 
-  /** The names of all users that have a credential, sorted. */
+  /** Returns the sorted names of all users that have a credential. */
   public List<String> users() {
     return users.values().stream().map(User::name).toList();
   }

@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Kafka's features, by which clients learn what a cluster supports, with the levels that this
- * program supports. The controller decides the level in force of each, which is in the metadata log
- * ({@link ClusterImage#features}); 0 means that the feature is off.
+ * Kafka's features, which tell clients what a cluster supports, with the levels that this release
+ * supports. The controller decides the finalized level of each feature and stores it in the
+ * metadata log ({@link ClusterImage#features}); 0 means that the feature is disabled.
  */
-@SuppressWarnings("ImmutableEnumChecker") // a record of numbers and text
+@SuppressWarnings("ImmutableEnumChecker") // FeatureRange is an immutable record
 public enum Feature {
   /**
-   * Kafka 4.4-IV2, whose protocol we serve. Our own metadata records have versions of their own.
+   * Kafka 4.4-IV2, whose protocol Dure implements. Dure's metadata records are versioned
+   * separately.
    */
   METADATA_VERSION("metadata.version", 33, 33),
   /** Voters are part of the metadata (KIP-853). */
@@ -22,27 +23,28 @@ public enum Feature {
   TRANSACTION_VERSION("transaction.version", 0, 2),
   /** 1: groups balanced by the coordinator (KIP-848). */
   GROUP_VERSION("group.version", 0, 1),
-  /** Not needed: which replicas may lead follows from the commit by majority. */
+  /** Not needed: leader eligibility follows from majority commits. */
   ELIGIBLE_LEADER_REPLICAS_VERSION("eligible.leader.replicas.version", 0, 0),
-  /** Not served yet (KIP-932). */
+  /** Not supported yet (KIP-932). */
   SHARE_VERSION("share.version", 0, 0),
-  /** Not served yet (KIP-1071). */
+  /** Not supported yet (KIP-1071). */
   STREAMS_VERSION("streams.version", 0, 0),
   /**
-   * Dure's own. 1: the metadata log may have ACLs, credentials and quotas. The level rises by
-   * itself with the first of them, so that a cluster which uses none stays readable for earlier
-   * releases. 2: also ACLs for networks and records of join tokens ({@link FeatureLevel}).
+   * Specific to Dure. 1: the metadata log may contain ACLs, credentials and quotas. The level is
+   * raised automatically with the first of them, so that a cluster that uses none remains readable
+   * by earlier releases. 2: also ACLs for networks and records of join tokens ({@link
+   * FeatureLevel}).
    */
   SECURITY_VERSION("dure.security.version", 0, 2),
   /**
-   * Dure's own. 1: replicas may acknowledge records before they are flushed ({@link FeatureLevel}).
-   * The level rises by itself when that is first asked for.
+   * Specific to Dure. 1: replicas may acknowledge records before they are flushed ({@link
+   * FeatureLevel}). The level is raised automatically when this is first configured.
    */
   DURABILITY_VERSION("dure.durability.version", 0, 1),
   /**
-   * Dure's own. 1: brokers write version 2 of the storage formats, which earlier releases cannot
-   * read. New clusters start at this level; an upgraded cluster stays at 0 until an operator raises
-   * it.
+   * Specific to Dure. 1: brokers write version 2 of the storage formats, which earlier releases
+   * cannot read. New clusters start at this level; an upgraded cluster stays at 0 until an operator
+   * raises it.
    */
   STORAGE_VERSION("dure.storage.version", 0, 1);
 
@@ -55,7 +57,7 @@ public enum Feature {
     this.range = new FeatureRange(featureName, min, max);
   }
 
-  /** The features that this program supports, as its broker reports them. */
+  /** Returns the features that this release supports, as reported by the broker. */
   public static List<FeatureRange> supported() {
     return SUPPORTED;
   }
@@ -68,26 +70,26 @@ public enum Feature {
     return range.feature();
   }
 
-  /** The levels supported here. */
+  /** Returns the levels that this release supports. */
   public FeatureRange range() {
     return range;
   }
 
-  /** The highest level supported here. */
+  /** Returns the highest level that this release supports. */
   public int max() {
     return range.max();
   }
 
-  /** The level with which a new cluster begins. */
+  /** Returns the initial level of a new cluster. */
   public int initial() {
     return this == SECURITY_VERSION || this == DURABILITY_VERSION ? 0 : max();
   }
 
   /**
-   * Whether the level may be lowered. What {@link #SECURITY_VERSION} and {@link #STORAGE_VERSION}
-   * allow stays on disk, where earlier releases cannot read it.
+   * Returns whether the level may be lowered. Data written under {@link #SECURITY_VERSION} and
+   * {@link #STORAGE_VERSION} remains on disk, and earlier releases cannot read it.
    */
-  public boolean mayFall() {
+  public boolean isDowngradable() {
     return this != SECURITY_VERSION && this != STORAGE_VERSION;
   }
 }

@@ -16,7 +16,9 @@ import java.util.function.BinaryOperator;
  * broker supports it. The levels of one feature are declared in ascending order.
  */
 public enum FeatureLevel {
-  /** Always reached. Only for the records that every release reads, never for a new one. */
+  /**
+   * Always reached. Only for the records that every release can read, never for a new record type.
+   */
   BASE(Feature.METADATA_VERSION, 0, WireError.UNSUPPORTED_VERSION, "this request"),
   SECURITY(
       Feature.SECURITY_VERSION, 1, WireError.UNSUPPORTED_VERSION, "ACLs, credentials and quotas"),
@@ -42,16 +44,18 @@ public enum FeatureLevel {
     this.enables = enables;
   }
 
-  /** The level that these settings of a topic or of brokers require. */
+  /** Returns the level that these topic or broker settings require. */
   public static FeatureLevel ofSettings(Map<String, String> settings) {
-    return TopicSettings.asksForDurabilityLevel(settings) ? REPLICATED_DURABILITY : BASE;
+    return TopicSettings.requiresDurabilityLevel(settings) ? REPLICATED_DURABILITY : BASE;
   }
 
   public static FeatureLevel ofSetting(String key, Optional<String> value) {
     return value.map(text -> ofSettings(Map.of(key, text))).orElse(BASE);
   }
 
-  /** The levels that the records require and the cluster lacks: the highest of each feature. */
+  /**
+   * Returns the levels that the records require and the cluster lacks: the highest of each feature.
+   */
   public static Collection<FeatureLevel> missing(ClusterImage image, List<MetadataRecord> records) {
     Map<Feature, FeatureLevel> highest = new EnumMap<>(Feature.class);
     for (MetadataRecord record : records) {
@@ -67,19 +71,19 @@ public enum FeatureLevel {
     return image.level(feature) >= number;
   }
 
-  /** The record that raises the cluster to this level. */
+  /** Returns the record that raises the cluster to this level. */
   public MetadataRecord record() {
     return new MetadataRecord.FeatureLevelSet(feature.featureName(), number);
   }
 
-  /** The error that a client gets with the {@link #rejection}. */
+  /** Returns the error that a client receives with the {@link #rejection}. */
   public WireError error() {
     return error;
   }
 
   /**
-   * Why the cluster cannot reach this level, with the remedy; empty if it can. Offline brokers
-   * count, because they could not register again.
+   * Returns why the cluster cannot reach this level, with the remedy; empty if it can. Offline
+   * brokers are included, because they could not register again.
    */
   public Optional<String> rejection(ClusterImage image) {
     if (isReached(image)) {

@@ -9,16 +9,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A feature whose level in force is not supported by a node's program. The node would misread what
- * the others write, so it does not take part.
+ * A feature whose finalized level is not supported by a node's release. The node would misread what
+ * the other nodes write, so it does not join the cluster.
  *
- * @param program the levels that the program supports; only 0 (off) if it does not know the feature
+ * @param supportedRange the levels that the release supports; only 0 (disabled) if it does not know
+ *     the feature
  */
-public record FeatureMismatch(int level, FeatureRange program) {
-  /** The first mismatch, by name, between the levels in force and those that a program supports. */
+public record FeatureMismatch(int level, FeatureRange supportedRange) {
+  /**
+   * Returns the first mismatch, by name, between the finalized levels and the levels that a release
+   * supports.
+   */
   public static Optional<FeatureMismatch> between(
-      Map<String, Integer> inForce, List<FeatureRange> supported) {
-    for (Map.Entry<String, Integer> each : new TreeMap<>(inForce).entrySet()) {
+      Map<String, Integer> finalized, List<FeatureRange> supported) {
+    for (Map.Entry<String, Integer> each : new TreeMap<>(finalized).entrySet()) {
       FeatureRange range = range(supported, each.getKey());
       if (!range.has(each.getValue())) {
         return Optional.of(new FeatureMismatch(each.getValue(), range));
@@ -27,7 +31,10 @@ public record FeatureMismatch(int level, FeatureRange program) {
     return Optional.empty();
   }
 
-  /** The levels of a feature that a program supports; only 0 if it does not know the feature. */
+  /**
+   * Returns the levels of a feature that a release supports; only 0 if it does not know the
+   * feature.
+   */
   public static FeatureRange range(List<FeatureRange> supported, String feature) {
     return supported.stream()
         .filter(each -> each.feature().equals(feature))
@@ -35,26 +42,34 @@ public record FeatureMismatch(int level, FeatureRange program) {
         .orElse(new FeatureRange(feature, 0, 0));
   }
 
-  /** An error message for the operator who started the node, with the remedy. */
-  public String told(NodeId node, Endpoint address) {
-    return "the cluster works at level %d of %s, but the program of node %d at %s supports %s; start it with the release that the others run%s"
-        .formatted(level, program.feature(), node.value(), address, supports(), otherWay());
+  /** Returns an error message for the operator who started the node, with the remedy. */
+  public String message(NodeId node, Endpoint address) {
+    return ("the cluster is at level %d of %s, but the release of broker %d at %s supports %s;"
+            + " start it with the same release as the other brokers%s")
+        .formatted(
+            level,
+            supportedRange.feature(),
+            node.value(),
+            address,
+            supportedLevels(),
+            alternative());
   }
 
-  private String supports() {
-    return program.max() == 0 ? "no level of it" : "only " + program;
+  private String supportedLevels() {
+    return supportedRange.max() == 0 ? "no level of this feature" : "only " + supportedRange;
   }
 
-  /** Suggests another level for the cluster, unless this program does not support that level. */
-  private String otherWay() {
-    int wanted = level > program.max() ? program.max() : program.min();
+  /** Suggests another level for the cluster, unless this release does not support that level. */
+  private String alternative() {
+    int wanted = level > supportedRange.max() ? supportedRange.max() : supportedRange.min();
     boolean possible =
-        Feature.find(program.feature())
-            .map(known -> known.range().has(wanted) && (wanted > level || known.mayFall()))
+        Feature.find(supportedRange.feature())
+            .map(known -> known.range().has(wanted) && (wanted > level || known.isDowngradable()))
             .orElse(true);
     return possible
-        ? ", or have the cluster work at another level first: kafka-features.sh --bootstrap-server HOST:PORT %s --feature %s=%d"
-            .formatted(level > wanted ? "downgrade" : "upgrade", program.feature(), wanted)
+        ? (", or change the feature level of the cluster first: kafka-features.sh"
+                + " --bootstrap-server HOST:PORT %s --feature %s=%d")
+            .formatted(level > wanted ? "downgrade" : "upgrade", supportedRange.feature(), wanted)
         : "";
   }
 }

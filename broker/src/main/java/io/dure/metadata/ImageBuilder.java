@@ -18,10 +18,10 @@ import java.util.function.UnaryOperator;
 
 /**
  * Applies one batch of records to an image. Each changed topic is copied only once per batch,
- * however many records change it.
+ * regardless of how many records change it.
  *
- * <p>The controller writes only records that fit the state before them. Any other record is a bug
- * of ours and fails a check.
+ * <p>The controller writes only records that are consistent with the preceding state. Any other
+ * record indicates a bug and fails a check.
  */
 final class ImageBuilder {
   private final ClusterImage base;
@@ -59,7 +59,7 @@ final class ImageBuilder {
     final boolean internal;
     final List<PartitionImage> partitions;
     final Map<String, String> configs;
-    boolean copiesByDefault;
+    boolean usesDefaultReplicationFactor;
 
     TopicDraft(TopicImage topic) {
       id = topic.id();
@@ -67,11 +67,11 @@ final class ImageBuilder {
       internal = topic.internal();
       partitions = new ArrayList<>(topic.partitions());
       configs = new HashMap<>(topic.configs());
-      copiesByDefault = topic.copiesByDefault();
+      usesDefaultReplicationFactor = topic.usesDefaultReplicationFactor();
     }
 
     TopicImage finish() {
-      return new TopicImage(id, name, internal, partitions, configs, copiesByDefault);
+      return new TopicImage(id, name, internal, partitions, configs, usesDefaultReplicationFactor);
     }
   }
 
@@ -93,26 +93,31 @@ final class ImageBuilder {
       case MetadataRecord.EpochOpened r ->
           change(r.partition(), old -> old.epoch() == r.epoch() ? old.opened() : old);
       case MetadataRecord.TargetSet r -> change(r.partition(), old -> old.withTarget(r.replicas()));
-      case MetadataRecord.PlacedByHand r ->
-          change(r.partition(), old -> old.withPlacedByHand(r.byHand()));
+      case MetadataRecord.ManuallyAssigned r ->
+          change(r.partition(), old -> old.withManuallyAssigned(r.manual()));
       case MetadataRecord.ReplicationFactorRequested r ->
-          change(r.partition(), old -> old.withAskedCopies(r.copies()));
-      case MetadataRecord.CopiesByDefault r -> topic(r.topic()).copiesByDefault = r.byDefault();
+          change(r.partition(), old -> old.withRequestedReplicationFactor(r.replicationFactor()));
+      case MetadataRecord.DefaultReplicationFactorSet r ->
+          topic(r.topic()).usesDefaultReplicationFactor = r.byDefault();
       case MetadataRecord.TopicConfigured r -> configure(r);
       case MetadataRecord.ConfigChanged r ->
           configs = configs.with(r.resource(), r.key(), r.value());
       case MetadataRecord.FeatureLevelSet r -> features.put(r.feature(), r.level());
       case MetadataRecord.ProducerIdsAllocated r -> {
         Check.that(
-            r.end() >= nextProducerId, "producer ids fall from %d to %d", nextProducerId, r.end());
+            r.end() >= nextProducerId,
+            "the next producer ID decreases from %d to %d",
+            nextProducerId,
+            r.end());
         nextProducerId = r.end();
       }
       case MetadataRecord.AclCreated r -> {
-        Check.that(!security.acls().contains(r.acl()), "%s is there already", r.acl());
+        Check.that(!security.acls().contains(r.acl()), "%s already exists", r.acl());
         security = security.with(security.acls().with(r.acl()));
       }
       case MetadataRecord.AclDeleted r -> {
-        Check.that(security.acls().contains(r.acl()), "%s is deleted and not there", r.acl());
+        Check.that(
+            security.acls().contains(r.acl()), "cannot delete %s, which does not exist", r.acl());
         security = security.with(security.acls().without(r.acl()));
       }
       case MetadataRecord.ScramCredentialChanged r ->
@@ -129,7 +134,7 @@ final class ImageBuilder {
     long before = brokers.get(r.node()).map(old -> old.incarnation().value()).orElse(-1L);
     Check.that(
         r.incarnation().value() > before,
-        "incarnation %d after %d",
+        "incarnation %d is not greater than the previous incarnation %d",
         r.incarnation().value(),
         before);
     brokers =
@@ -151,7 +156,7 @@ final class ImageBuilder {
     BrokerImage old = brokers.get(node).orElseThrow(() -> missing("broker", node));
     Check.that(
         old.incarnation().equals(incarnation),
-        "%s is %s, not %s",
+        "%s has incarnation %s, but the record has %s",
         node,
         old.incarnation(),
         incarnation);
@@ -159,8 +164,8 @@ final class ImageBuilder {
   }
 
   private void create(MetadataRecord.TopicCreated r) {
-    Check.that(topicsByName.get(r.name()).isEmpty(), "topic %s is there already", r.name());
-    Check.that(topicsById.get(r.topic()).isEmpty(), "topic id %s is there already", r.topic());
+    Check.that(topicsByName.get(r.name()).isEmpty(), "topic %s already exists", r.name());
+    Check.that(topicsById.get(r.topic()).isEmpty(), "topic ID %s already exists", r.topic());
     TopicImage topic =
         new TopicImage(r.topic(), r.name(), r.internal(), List.of(), Map.of(), false);
     topicsByName = topicsByName.with(r.name(), topic);
@@ -180,13 +185,13 @@ final class ImageBuilder {
     List<PartitionImage> partitions = topic.partitions;
     Check.that(
         partitions.size() == r.partition().index(),
-        "partition %d created when there are %d",
+        "cannot create partition %d in a topic with %d partitions",
         r.partition().index(),
         partitions.size());
-    Check.that(!r.replicas().isEmpty(), "a partition without replicas");
-    // Each decoded record has a topic id of its own.
+    Check.that(!r.replicas().isEmpty(), "cannot create a partition without replicas");
+    // Share the topic's ID instance, because each decoded record has its own copy.
     var id = new PartitionId(topic.id, r.partition().index());
-    partitions.add(shared.in(PartitionImage.created(id, r.replicas())));
+    partitions.add(shared.intern(PartitionImage.created(id, r.replicas())));
     partitionCount++;
   }
 
@@ -195,9 +200,12 @@ final class ImageBuilder {
         r.partition(),
         old -> {
           Check.that(
-              r.epoch() > old.epoch(), "epoch %d appointed after %d", r.epoch(), old.epoch());
+              r.epoch() > old.epoch(),
+              "appointed epoch %d is not greater than the current epoch %d",
+              r.epoch(),
+              old.epoch());
           VotingSet votingSet = votingSet(r, old);
-          Check.that(votingSet.contains(r.leader()), "%s leads but is no replica", r.leader());
+          Check.that(votingSet.contains(r.leader()), "leader %s is not a replica", r.leader());
           return old.ledBy(r.leader(), r.incarnation(), r.epoch(), votingSet, r.logStart());
         });
   }
@@ -217,8 +225,12 @@ final class ImageBuilder {
 
   private void change(PartitionId id, UnaryOperator<PartitionImage> to) {
     List<PartitionImage> partitions = topic(id.topic()).partitions;
-    Check.that(id.index() < partitions.size(), "partition %d of %d", id.index(), partitions.size());
-    partitions.set(id.index(), shared.in(to.apply(partitions.get(id.index()))));
+    Check.that(
+        id.index() < partitions.size(),
+        "partition %d does not exist in a topic with %d partitions",
+        id.index(),
+        partitions.size());
+    partitions.set(id.index(), shared.intern(to.apply(partitions.get(id.index()))));
   }
 
   private TopicDraft topic(TopicId id) {
@@ -227,12 +239,16 @@ final class ImageBuilder {
   }
 
   private static CheckFailed missing(String what, Object id) {
-    return new CheckFailed("a record names " + what + " " + id + ", which is not there");
+    return new CheckFailed(
+        "a metadata record refers to " + what + " " + id + ", which does not exist");
   }
 
   ClusterImage finish(long endOffset) {
     Check.that(
-        endOffset >= base.endOffset(), "metadata end %d after %d", endOffset, base.endOffset());
+        endOffset >= base.endOffset(),
+        "metadata end offset %d is below the previous end offset %d",
+        endOffset,
+        base.endOffset());
     for (TopicDraft draft : touched.values()) {
       TopicImage topic = draft.finish();
       topicsByName = topicsByName.with(topic.name(), topic);

@@ -10,8 +10,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Encodes a whole image, with a checksum: {@code "DURE"}, a version byte, the length of the body,
- * the body, and the CRC-32C of all before it. The body is the end offset, the number of records,
- * and the records of {@link ClusterImage#toRecords}.
+ * the body, and the CRC-32C of all preceding bytes. The body is the end offset, the number of
+ * records, and the records of {@link ClusterImage#toRecords}.
  */
 public final class ImageSnapshot {
   private static final int MAGIC = 0x44555245;
@@ -37,7 +37,8 @@ public final class ImageSnapshot {
   /**
    * Decodes an image.
    *
-   * @throws MetadataFormatException if {@link #write} of this version has not written it
+   * @throws MetadataFormatException if the bytes were not written by {@link #write} in this format
+   *     version
    */
   public static ClusterImage read(byte[] snapshot) {
     ByteBuffer all = ByteBuffer.wrap(snapshot);
@@ -47,16 +48,16 @@ public final class ImageSnapshot {
     byte version = all.get();
     int length = all.getInt();
     int crcAt = snapshot.length - CRC_BYTES;
-    // Checked for every version, as one flipped bit could turn the version into a later one.
+    // Checked for every version, because a single flipped bit could make the version appear to be a
+    // later one.
     if (length != crcAt - HEAD_BYTES || all.getInt(crcAt) != crc(snapshot, crcAt)) {
-      throw new MetadataFormatException(
-          "the metadata snapshot is damaged: its checksum does not fit");
+      throw new MetadataFormatException("the metadata snapshot is corrupt: checksum mismatch");
     }
     if (version != VERSION) {
       throw MetadataFormatException.ofLaterRelease(
-          "metadata snapshot of version "
+          "unknown metadata snapshot version "
               + version
-              + " is unknown here; this node runs an older version of the program than wrote it");
+              + "; the snapshot was written by a newer release than this broker runs");
     }
     try {
       return readBody(new FieldReader(all.slice(HEAD_BYTES, length)));

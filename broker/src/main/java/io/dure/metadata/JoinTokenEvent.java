@@ -1,6 +1,6 @@
 package io.dure.metadata;
 
-/** What happens to a join token. */
+/** An event in the lifecycle of a join token. */
 public enum JoinTokenEvent {
   CREATE,
   USE,

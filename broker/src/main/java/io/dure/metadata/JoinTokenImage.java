@@ -1,12 +1,12 @@
 package io.dure.metadata;
 
 /**
- * What the cluster knows of one join token. The token itself is not stored.
+ * The recorded state of one join token. The token itself is not stored.
  *
  * @param id derived from the token, and not secret
- * @param endMs wall clock time from which the token is invalid
- * @param maxUses {@link #UNLIMITED}, or how many nodes may join with it
- * @param creator principal and address; empty if the creation was not recorded
+ * @param endMs the wall clock time at which the token expires
+ * @param maxUses {@link #UNLIMITED}, or the number of nodes that may join with it
+ * @param creator the principal and address; empty if the creation was not recorded
  */
 public record JoinTokenImage(
     String id, long endMs, int maxUses, int uses, boolean revoked, String creator) {

@@ -25,30 +25,30 @@ import java.util.stream.Collectors;
 /**
  * Encodes metadata records, each of which is the value of a record in the metadata log: one byte
  * for the kind, one for the version of that kind, then the fields. Unknown kinds and versions are
- * refused. Whatever older releases have written can be read for ever.
+ * rejected. Records written by older releases always remain readable.
  */
 public final class MetadataCodec {
   private static final int VERSION = 0;
 
   /**
-   * Version 1 of an appointment has the voting set. For version 0 it is taken from the partition.
+   * Version 1 of an appointment adds the voting set. For version 0 it is taken from the partition.
    */
   private static final int WITH_VOTING_SET = 1;
 
-  /** Version 2 also has the log start; it is written only if records were deleted. */
+  /** Version 2 adds the log start offset; it is written only if records were deleted. */
   private static final int WITH_LOG_START = 2;
 
-  /** Version 1 of a registration has the features that the broker's program supports. */
+  /** Version 1 of a registration adds the features that the broker's release supports. */
   private static final int WITH_FEATURES = 1;
 
-  // A registration stores two flags as entries after its features, which earlier releases keep.
+  // A registration stores two flags as entries after its features, which earlier releases preserve.
   private static final FeatureRange RECORDED_IN_DIRECTORY =
       new FeatureRange("dure.remembered.lives", 0, 0);
   private static final FeatureRange CONTROLLER_ONLY =
       new FeatureRange("dure.controller.only", 0, 0);
 
-  private static final String OLDER_PROGRAM =
-      "; this node runs an older version of the program than the metadata needs";
+  private static final String NEWER_RELEASE_REQUIRED =
+      "; the metadata requires a newer release than this broker runs";
 
   private static final int CLUSTER_FORMED = 1;
   private static final int BROKER_REGISTERED = 2;
@@ -60,23 +60,23 @@ public final class MetadataCodec {
   private static final int PARTITION_CREATED = 8;
   private static final int LEADER_APPOINTED = 9;
   private static final int LEADER_LOST = 10;
-  private static final int IN_STEP_CHANGED = 11;
+  private static final int IN_SYNC_CHANGED = 11;
   private static final int TOPIC_CONFIGURED = 12;
   private static final int PRODUCER_IDS_ALLOCATED = 13;
   private static final int CONFIG_CHANGED = 14;
   private static final int FEATURE_LEVEL_SET = 15;
   private static final int EPOCH_OPENED = 30;
   private static final int TARGET_SET = 31;
-  private static final int PLACED_BY_HAND = 32;
-  private static final int COPIES_BY_DEFAULT = 33;
-  private static final int COPIES_ASKED = 34;
+  private static final int MANUALLY_ASSIGNED = 32;
+  private static final int DEFAULT_REPLICATION_FACTOR_SET = 33;
+  private static final int REPLICATION_FACTOR_REQUESTED = 34;
   private static final int VOTERS_CHANGED = 40;
   private static final int ACL_CREATED = 50;
   private static final int ACL_DELETED = 51;
   private static final int SCRAM_CREDENTIAL_CHANGED = 52;
   private static final int QUOTA_CHANGED = 53;
 
-  // Version 0 of these two kinds is only read.
+  // Version 0 of these two kinds is read but no longer written.
   private static final int JOIN_TOKEN_CHANGED = 54;
   private static final int JOIN_TOKEN_REMOVED = 55;
 
@@ -121,17 +121,22 @@ public final class MetadataCodec {
           partition(EPOCH_OPENED, r.partition()).varlong(r.epoch()).toArray();
       case MetadataRecord.TargetSet r ->
           nodes(partition(TARGET_SET, r.partition()), r.replicas()).toArray();
-      case MetadataRecord.PlacedByHand r ->
-          partition(PLACED_BY_HAND, r.partition()).bool(r.byHand()).toArray();
-      case MetadataRecord.CopiesByDefault r ->
-          start(COPIES_BY_DEFAULT).uuid(r.topic().value()).bool(r.byDefault()).toArray();
+      case MetadataRecord.ManuallyAssigned r ->
+          partition(MANUALLY_ASSIGNED, r.partition()).bool(r.manual()).toArray();
+      case MetadataRecord.DefaultReplicationFactorSet r ->
+          start(DEFAULT_REPLICATION_FACTOR_SET)
+              .uuid(r.topic().value())
+              .bool(r.byDefault())
+              .toArray();
       case MetadataRecord.ReplicationFactorRequested r ->
-          partition(COPIES_ASKED, r.partition()).varlong(r.copies()).toArray();
+          partition(REPLICATION_FACTOR_REQUESTED, r.partition())
+              .varlong(r.replicationFactor())
+              .toArray();
       case MetadataRecord.LeaderLost r ->
           partition(LEADER_LOST, r.partition()).varlong(r.epoch()).toArray();
       case MetadataRecord.InSyncChanged r ->
           nodes(
-                  partition(IN_STEP_CHANGED, r.partition()).varlong(r.epoch()),
+                  partition(IN_SYNC_CHANGED, r.partition()).varlong(r.epoch()),
                   r.inSync().stream().sorted().toList())
               .toArray();
       case MetadataRecord.TopicConfigured r ->
@@ -233,14 +238,14 @@ public final class MetadataCodec {
   }
 
   /**
-   * Decodes the record in the remaining bytes, which must hold nothing else. The buffer's position
-   * does not move.
+   * Decodes the record in the remaining bytes, which must contain nothing else. The buffer's
+   * position is not changed.
    */
   public static MetadataRecord decode(ByteBuffer bytes) {
     try {
       return decode(new FieldReader(bytes));
     } catch (MalformedData.UnknownType e) {
-      throw MetadataFormatException.ofLaterRelease(e.getMessage() + OLDER_PROGRAM);
+      throw MetadataFormatException.ofLaterRelease(e.getMessage() + NEWER_RELEASE_REQUIRED);
     } catch (MalformedData e) {
       throw new MetadataFormatException(String.valueOf(e.getMessage()));
     }
@@ -249,7 +254,7 @@ public final class MetadataCodec {
   private static MetadataRecord decode(FieldReader in) {
     int kind = in.uint8();
     int version = in.uint8();
-    if (version > newestOf(kind)) {
+    if (version > latestVersionOf(kind)) {
       throw unknown(kind, version);
     }
     Class<?> tagged = version == TAGGED ? TAGGED_KINDS.get(kind) : null;
@@ -259,7 +264,7 @@ public final class MetadataCodec {
     return record;
   }
 
-  private static int newestOf(int kind) {
+  private static int latestVersionOf(int kind) {
     return switch (kind) {
       case LEADER_APPOINTED -> WITH_LOG_START;
       case BROKER_REGISTERED -> WITH_FEATURES;
@@ -267,12 +272,12 @@ public final class MetadataCodec {
     };
   }
 
-  /** Whether the record names the voters; cheaper than decoding it. */
-  public static boolean namesVoters(ByteBuffer bytes) {
+  /** Returns whether the record changes the voters; cheaper than decoding it. */
+  public static boolean changesVoters(ByteBuffer bytes) {
     return bytes.hasRemaining() && bytes.get(bytes.position()) == VOTERS_CHANGED;
   }
 
-  /** Whether the record registers a broker; cheaper than decoding it. */
+  /** Returns whether the record registers a broker; cheaper than decoding it. */
   public static boolean registersBroker(ByteBuffer bytes) {
     return bytes.hasRemaining() && bytes.get(bytes.position()) == BROKER_REGISTERED;
   }
@@ -293,14 +298,14 @@ public final class MetadataCodec {
       case LEADER_APPOINTED -> readAppointment(version, in);
       case EPOCH_OPENED -> new MetadataRecord.EpochOpened(partition(in), in.varlongAsInt());
       case TARGET_SET -> new MetadataRecord.TargetSet(partition(in), nodes(in));
-      case PLACED_BY_HAND -> new MetadataRecord.PlacedByHand(partition(in), in.bool());
-      case COPIES_BY_DEFAULT ->
-          new MetadataRecord.CopiesByDefault(new TopicId(in.uuid()), in.bool());
-      case COPIES_ASKED ->
+      case MANUALLY_ASSIGNED -> new MetadataRecord.ManuallyAssigned(partition(in), in.bool());
+      case DEFAULT_REPLICATION_FACTOR_SET ->
+          new MetadataRecord.DefaultReplicationFactorSet(new TopicId(in.uuid()), in.bool());
+      case REPLICATION_FACTOR_REQUESTED ->
           new MetadataRecord.ReplicationFactorRequested(partition(in), in.varlongAsInt());
       case VOTERS_CHANGED -> new MetadataRecord.VotersChanged(nodes(in));
       case LEADER_LOST -> new MetadataRecord.LeaderLost(partition(in), in.varlongAsInt());
-      case IN_STEP_CHANGED ->
+      case IN_SYNC_CHANGED ->
           new MetadataRecord.InSyncChanged(partition(in), in.varlongAsInt(), Set.copyOf(nodes(in)));
       case TOPIC_CONFIGURED ->
           new MetadataRecord.TopicConfigured(new TopicId(in.uuid()), in.text(), in.optionalText());
@@ -373,7 +378,7 @@ public final class MetadataCodec {
       }
     }
     throw new MetadataFormatException(
-        "settings of a kind of resource (" + code + ") that is unknown here");
+        "unknown configuration resource type " + code + " in a metadata record");
   }
 
   private static NodeId node(FieldReader in) {
@@ -395,7 +400,7 @@ public final class MetadataCodec {
 
   private static MetadataFormatException unknown(int kind, int version) {
     return MetadataFormatException.ofLaterRelease(
-        "metadata record of kind %d, version %d is unknown here".formatted(kind, version)
-            + OLDER_PROGRAM);
+        "unknown metadata record of kind %d, version %d".formatted(kind, version)
+            + NEWER_RELEASE_REQUIRED);
   }
 }

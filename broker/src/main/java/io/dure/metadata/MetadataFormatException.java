@@ -1,6 +1,8 @@
 package io.dure.metadata;
 
-/** Bytes that are not metadata as this version knows it: damaged, or written by a newer version. */
+/**
+ * Thrown when metadata cannot be decoded, because it is corrupt or was written by a newer release.
+ */
 public final class MetadataFormatException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -15,12 +17,12 @@ public final class MetadataFormatException extends RuntimeException {
     this.later = later;
   }
 
-  /** Intact bytes of a version or kind that this release does not know. */
+  /** Creates an exception for intact bytes of a version or kind that this release does not know. */
   public static MetadataFormatException ofLaterRelease(String message) {
     return new MetadataFormatException(message, true);
   }
 
-  /** Whether a later release can read them. */
+  /** Returns whether a later release can read the bytes. */
   public boolean isOfLaterRelease() {
     return later;
   }

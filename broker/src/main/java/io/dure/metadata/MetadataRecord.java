@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * One change of the cluster's metadata, as it stands in the metadata log. Applied by {@link
+ * One change of the cluster metadata, as stored in the metadata log. Applied by {@link
  * ClusterImage#apply}.
  */
 public sealed interface MetadataRecord {
   /**
-   * The feature level at which this record may be written. The switch has no default, so that a new
-   * record does not compile until it names its level.
+   * Returns the feature level at which this record may be written. The switch has no default, so
+   * that a new record does not compile until it declares its level.
    */
   default FeatureLevel requiredLevel() {
     return switch (this) {
@@ -39,8 +39,8 @@ public sealed interface MetadataRecord {
           LeaderAppointed _,
           EpochOpened _,
           TargetSet _,
-          PlacedByHand _,
-          CopiesByDefault _,
+          ManuallyAssigned _,
+          DefaultReplicationFactorSet _,
           ReplicationFactorRequested _,
           LeaderLost _,
           InSyncChanged _,
@@ -60,12 +60,11 @@ public sealed interface MetadataRecord {
   record ClusterFormed(UUID clusterId) implements MetadataRecord {}
 
   /**
-   * A broker's process has registered. The broker is live from here on, until it is fenced.
+   * A broker process has registered. The broker is live from this record until it is fenced.
    *
-   * @param process an id that the process has made at its start; by it the process recognizes its
-   *     own registration
-   * @param features the features that its program supports; empty in records of version 0, which do
-   *     not have them
+   * @param process an ID that the process generates at startup and uses to recognize its own
+   *     registration
+   * @param features the features that its release supports; empty in version 0 records
    * @param controllerOnly see {@link BrokerImage}, also for {@code recordedInDirectory}
    */
   record BrokerRegistered(
@@ -82,7 +81,7 @@ public sealed interface MetadataRecord {
       features = List.copyOf(features);
     }
 
-    /** A record of version 0. */
+    /** Creates a version 0 record. */
     public BrokerRegistered(
         NodeId node,
         UUID process,
@@ -93,18 +92,19 @@ public sealed interface MetadataRecord {
     }
   }
 
-  /** The broker is dead or out of reach: it leads nothing until it is live again. */
+  /** The broker is down or unreachable, and does not lead any partition until it is live again. */
   record BrokerFenced(NodeId node, Incarnation incarnation) implements MetadataRecord {}
 
-  /** The same process can be reached again. */
+  /** The same process is reachable again. */
   record BrokerUnfenced(NodeId node, Incarnation incarnation) implements MetadataRecord {}
 
   record BrokerRemoved(NodeId node) implements MetadataRecord {}
 
   /**
-   * All voters of the metadata log; they elect its leader and commit its records. Unlike every
-   * other record, this one holds as soon as it is in the log, committed or not: the set differs
-   * from the one before in one node, so each majority of one meets every majority of the other.
+   * All voters of the metadata log, which elect its leader and commit its records. Unlike every
+   * other record, this one takes effect as soon as it is in the log, committed or not: the set
+   * differs from the previous set by one node, so every majority of one set intersects every
+   * majority of the other.
    */
   record VotersChanged(List<NodeId> voters) implements MetadataRecord {
     public VotersChanged {
@@ -124,14 +124,14 @@ public sealed interface MetadataRecord {
   }
 
   /**
-   * {@code leader} leads {@code epoch}, in this one run of its process.
+   * {@code leader} leads {@code epoch}, in this incarnation only.
    *
    * @param replicas the voters of the epoch, including the leader, in preference order; empty in
-   *     records of version 0: the partition's present replicas
-   * @param commitQuorum how many of them commit a record; 0 in records of version 0: as the topic's
-   *     settings say
+   *     version 0 records, meaning the partition's current replicas
+   * @param commitQuorum the number of voters required to commit a record; 0 in version 0 records,
+   *     meaning that it follows from the topic's settings
    * @param logStart records before this offset are deleted, even if replicas still have them; 0 in
-   *     records of versions 0 and 1, which do not have it
+   *     version 0 and 1 records, which lack the field
    */
   record LeaderAppointed(
       PartitionId partition,
@@ -146,7 +146,7 @@ public sealed interface MetadataRecord {
       replicas = List.copyOf(replicas);
     }
 
-    /** A record of version 1. */
+    /** Creates a version 1 record. */
     public LeaderAppointed(
         PartitionId partition,
         int epoch,
@@ -157,7 +157,7 @@ public sealed interface MetadataRecord {
       this(partition, epoch, leader, incarnation, replicas, commitQuorum, 0);
     }
 
-    /** A record of version 0. */
+    /** Creates a version 0 record. */
     public LeaderAppointed(
         PartitionId partition, int epoch, NodeId leader, Incarnation incarnation) {
       this(partition, epoch, leader, incarnation, List.of(), 0, 0);
@@ -168,8 +168,8 @@ public sealed interface MetadataRecord {
   record EpochOpened(PartitionId partition, int epoch) implements MetadataRecord {}
 
   /**
-   * The replicas that the partition is to get, in preference order; empty: it keeps the present
-   * ones. They become its replicas with a later appointment.
+   * The target replicas of the partition, in preference order; empty if it keeps its current
+   * replicas. They become its replicas with a later appointment.
    */
   record TargetSet(PartitionId partition, List<NodeId> replicas) implements MetadataRecord {
     public TargetSet {
@@ -178,28 +178,30 @@ public sealed interface MetadataRecord {
   }
 
   /**
-   * Whether an operator chose the partition's replicas, so that the balancer does not move them.
+   * Records whether an operator assigned the partition's replicas, so that the balancer does not
+   * move them.
    */
-  record PlacedByHand(PartitionId partition, boolean byHand) implements MetadataRecord {}
+  record ManuallyAssigned(PartitionId partition, boolean manual) implements MetadataRecord {}
 
   /**
-   * Whether the topic has the default replication factor, as far as there are brokers, or one that
-   * a client chose.
+   * Records whether the topic uses the default replication factor, limited by the number of
+   * brokers, or one chosen by a client.
    */
-  record CopiesByDefault(TopicId topic, boolean byDefault) implements MetadataRecord {}
+  record DefaultReplicationFactorSet(TopicId topic, boolean byDefault) implements MetadataRecord {}
 
   /**
    * The requested replication factor of a partition that has fewer replicas, because a broker left
-   * and no other one could replace it. The missing replicas are added when there are brokers. 0:
-   * none is missing.
+   * and no other broker could replace it. The missing replicas are added when brokers become
+   * available. 0 means that no replica is missing.
    */
-  record ReplicationFactorRequested(PartitionId partition, int copies) implements MetadataRecord {}
+  record ReplicationFactorRequested(PartitionId partition, int replicationFactor)
+      implements MetadataRecord {}
 
-  /** The partition's leader died and no other could be appointed yet. */
+  /** The partition's leader has failed and no successor could be appointed yet. */
   record LeaderLost(PartitionId partition, int epoch) implements MetadataRecord {}
 
   /**
-   * The replicas that are in sync with the leader of {@code epoch}; only shown to users, no rule
+   * The replicas that are in sync with the leader of {@code epoch}; informational only, no rule
    * depends on it.
    */
   record InSyncChanged(PartitionId partition, int epoch, Set<NodeId> inSync)
@@ -209,38 +211,38 @@ public sealed interface MetadataRecord {
     }
   }
 
-  /** A topic's own setting; empty value: back to the default. */
+  /** A topic override; an empty value restores the default. */
   record TopicConfigured(TopicId topic, String key, Optional<String> value)
       implements MetadataRecord {}
 
-  /** A setting of something other than a topic; empty value: the setting is removed. */
+  /** A setting of a resource other than a topic; an empty value removes the setting. */
   record ConfigChanged(ConfigResource resource, String key, Optional<String> value)
       implements MetadataRecord {}
 
-  /** The level of a feature that is in force from here on; 0: off. */
+  /** The new finalized level of a feature; 0 means disabled. */
   record FeatureLevelSet(String feature, int level) implements MetadataRecord {}
 
-  /** Producer ids below {@code end} (exclusive) have been handed out in blocks. */
+  /** Producer IDs below {@code end} (exclusive) have been allocated in blocks. */
   record ProducerIdsAllocated(long end) implements MetadataRecord {}
 
-  /** An ACL is in force from here on. */
+  /** An ACL was created. */
   record AclCreated(Acl acl) implements MetadataRecord {}
 
-  /** An ACL is no longer in force. */
+  /** An ACL was deleted. */
   record AclDeleted(Acl acl) implements MetadataRecord {}
 
-  /** A user's credential for one mechanism; empty credential: it is removed. */
+  /** A user's credential for one mechanism; an empty credential removes it. */
   record ScramCredentialChanged(
       String user, ScramMechanism mechanism, Optional<ScramCredential> credential)
       implements MetadataRecord {}
 
-  /** A client quota, by Kafka's key; empty value: the quota is removed. */
+  /** A client quota, by Kafka's key; an empty value removes the quota. */
   record QuotaChanged(QuotaEntity entity, String key, Optional<Double> value)
       implements MetadataRecord {}
 
   /**
-   * A record whose stored format follows from its declaration ({@link io.dure.codec.Schema}). Its
-   * {@link Id} is its kind, up to 255. Every new record is one of these.
+   * A record whose stored format is derived from its declaration ({@link io.dure.codec.Schema}).
+   * Its {@link Id} is its kind, up to 255. All new record types must be tagged.
    */
   sealed interface Tagged extends MetadataRecord {}
 
@@ -248,7 +250,7 @@ public sealed interface MetadataRecord {
   @Id(54)
   record JoinTokenChanged(JoinTokenImage token) implements Tagged {}
 
-  /** An expired join token is forgotten. */
+  /** An expired join token was removed. */
   @Id(55)
   record JoinTokenRemoved(String id) implements Tagged {}
 }

@@ -7,19 +7,19 @@ import java.util.TreeSet;
 
 /**
  * Distinguishes controller-only nodes ({@code process.roles=controller}) from brokers. Such a node
- * replicates the metadata log, but holds no partition replicas and is not listed to clients.
+ * replicates the metadata log, but hosts no partition replicas and is not advertised to clients.
  */
 public final class NodeRoles {
   private NodeRoles() {}
 
-  /** Whether the node is registered as controller-only. */
+  /** Returns whether the node is registered as controller-only. */
   public static boolean isControllerOnly(ClusterImage image, NodeId node) {
     return image.broker(node).filter(BrokerImage::controllerOnly).isPresent();
   }
 
   /**
-   * Every node on which replicas may be placed, dead or alive, sorted by id. Founders that have not
-   * registered yet are included, unless the cluster has controller-only nodes.
+   * Returns every node on which replicas may be placed, live or offline, sorted by ID. Initial
+   * voters that have not registered yet are included, unless the cluster has controller-only nodes.
    */
   public static List<NodeId> replicaHosts(ClusterImage image) {
     Set<NodeId> hosts = new TreeSet<>();

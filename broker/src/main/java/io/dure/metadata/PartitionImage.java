@@ -10,30 +10,32 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One partition according to the metadata log.
+ * The state of one partition in the metadata log.
  *
- * <p>Its replicas change from one epoch to the next and never within one, so that an election knows
- * whose answers it needs. Replicas of the {@code target} that do not vote yet are learners. Voting
- * sets of earlier epochs are kept until a later epoch is known to be open: until then one of them
- * may have committed something that only its own replicas hold, so elections need their answers,
- * too.
+ * <p>Its replicas change only between epochs, never within an epoch, so that an election knows
+ * which responses it needs. Replicas of the {@code target} that do not vote yet are learners.
+ * Voting sets of earlier epochs are kept until a later epoch is known to be open: until then, one
+ * of them may have committed records that only its own replicas have, so elections need their
+ * responses too.
  *
  * @param replicas the voters of {@code epoch}, in preference order; the first is the preferred
  *     leader
- * @param commitQuorum how many of them commit a record in {@code epoch}; 0 before the first epoch
+ * @param commitQuorum the number of voters required to commit a record in {@code epoch}; 0 before
+ *     the first epoch
  * @param epoch the newest appointed epoch, -1 before the first
- * @param leader empty before the first appointment, and while a dead leader is not replaced
+ * @param leader empty before the first appointment, and until a failed leader is replaced
  * @param leaderIncarnation {@link Incarnation#NONE} while there is no leader
- * @param inSync the members in sync with the leader, learners included
- * @param earlier voting sets of earlier epochs that still count in elections; never the one of
+ * @param inSync the members in sync with the leader, including learners
+ * @param earlier the voting sets of earlier epochs that still count in elections; never the set of
  *     {@code epoch}
- * @param target the replicas that are to replace the present ones; empty if none are
- * @param placedByHand whether an operator chose the replicas, or the target
- * @param askedCopies the requested replication factor, if there are too few brokers for it; 0: no
- *     replica is missing
- * @param logStart the offset below which everything was deleted when {@code epoch} began. Elections
- *     learn it as they learn what is committed, so a replica that has missed the deletion brings
- *     nothing back
+ * @param target the replicas that will replace the current replicas; empty if there is no such
+ *     change
+ * @param manuallyAssigned whether an operator assigned the replicas or the target
+ * @param requestedReplicationFactor the requested replication factor, if there are too few brokers
+ *     for it; 0 if no replica is missing
+ * @param logStart the log start offset when {@code epoch} started. Elections determine it in the
+ *     same way as the committed records, so a replica that missed a deletion does not restore
+ *     deleted records
  */
 public record PartitionImage(
     PartitionId id,
@@ -45,8 +47,8 @@ public record PartitionImage(
     Set<NodeId> inSync,
     List<VotingSet> earlier,
     List<NodeId> target,
-    boolean placedByHand,
-    int askedCopies,
+    boolean manuallyAssigned,
+    int requestedReplicationFactor,
     long logStart) {
   public PartitionImage {
     replicas = List.copyOf(replicas);
@@ -55,7 +57,7 @@ public record PartitionImage(
     target = List.copyOf(target);
   }
 
-  /** A new partition, without a leader. */
+  /** Returns a new partition without a leader. */
   static PartitionImage created(PartitionId id, List<NodeId> replicas) {
     return new PartitionImage(
         id,
@@ -72,7 +74,7 @@ public record PartitionImage(
         0);
   }
 
-  /** The replica that leads whenever it can. */
+  /** Returns the replica that leads whenever it can. */
   public NodeId preferredLeader() {
     return replicas.getFirst();
   }
@@ -81,7 +83,7 @@ public record PartitionImage(
     return new VotingSet(replicas, commitQuorum);
   }
 
-  /** All voting sets of which an election needs enough answers. */
+  /** Returns all voting sets from which an election needs enough responses. */
   public List<VotingSet> votingSets() {
     if (earlier.isEmpty()) {
       return List.of(votingSet());
@@ -92,21 +94,24 @@ public record PartitionImage(
   }
 
   /**
-   * Whether the node is one of the {@link #learners}. Called for each batch that is sent to a
-   * follower, so it makes no list.
+   * Returns whether the node is one of the {@link #learners}. Called for each batch that is sent to
+   * a follower, so it does not allocate a list.
    */
   public boolean isLearner(NodeId node) {
     return target.contains(node) && !replicas.contains(node);
   }
 
-  /** The nodes that copy the log but do not vote. */
+  /** Returns the nodes that replicate the log but do not vote. */
   public List<NodeId> learners() {
     return target.isEmpty()
         ? target
         : target.stream().filter(node -> !replicas.contains(node)).toList();
   }
 
-  /** All nodes with a replica: the wanted ones first, then those that still have to stay. */
+  /**
+   * Returns all nodes with a replica: the target replicas first, then the replicas that cannot be
+   * removed yet.
+   */
   public List<NodeId> members() {
     if (target.isEmpty() && earlier.isEmpty()) {
       return replicas;
@@ -123,7 +128,10 @@ public record PartitionImage(
         || earlier.stream().anyMatch(set -> set.contains(node));
   }
 
-  /** The members that the change under way adds; empty if there is none. */
+  /**
+   * Returns the members that the reassignment in progress adds; empty if no reassignment is in
+   * progress.
+   */
   public List<NodeId> adding() {
     if (!target.isEmpty()) {
       return learners();
@@ -135,21 +143,21 @@ public record PartitionImage(
     return replicas.stream().filter(node -> !before.contains(node)).toList();
   }
 
-  /** The members that the change under way removes. */
+  /** Returns the members that the reassignment in progress removes. */
   public List<NodeId> removing() {
     List<NodeId> wanted = target.isEmpty() ? replicas : target;
     return members().stream().filter(node -> !wanted.contains(node)).toList();
   }
 
   /**
-   * Whether a change of replicas is under way: there is a target, or old replicas still have to
-   * stay.
+   * Returns whether a replica change is in progress: there is a target, or old replicas cannot be
+   * removed yet.
    */
   public boolean isChanging() {
     return !target.isEmpty() || !adding().isEmpty() || !removing().isEmpty();
   }
 
-  /** The partition with a new leader, which is the only replica known to be in sync. */
+  /** Returns the partition with a new leader, which is the only replica known to be in sync. */
   PartitionImage ledBy(
       NodeId newLeader,
       Incarnation incarnation,
@@ -168,8 +176,8 @@ public record PartitionImage(
         Set.of(newLeader),
         before,
         target.equals(newVotingSet.replicas()) ? List.of() : target,
-        placedByHand,
-        askedCopies,
+        manuallyAssigned,
+        requestedReplicationFactor,
         newLogStart);
   }
 
@@ -184,8 +192,8 @@ public record PartitionImage(
         inSync,
         earlier,
         target,
-        placedByHand,
-        askedCopies,
+        manuallyAssigned,
+        requestedReplicationFactor,
         logStart);
   }
 
@@ -200,8 +208,8 @@ public record PartitionImage(
         nodes,
         earlier,
         target,
-        placedByHand,
-        askedCopies,
+        manuallyAssigned,
+        requestedReplicationFactor,
         logStart);
   }
 
@@ -217,12 +225,12 @@ public record PartitionImage(
         inSync,
         earlier,
         other,
-        placedByHand,
-        askedCopies,
+        manuallyAssigned,
+        requestedReplicationFactor,
         logStart);
   }
 
-  PartitionImage withPlacedByHand(boolean byHand) {
+  PartitionImage withManuallyAssigned(boolean manual) {
     return new PartitionImage(
         id,
         replicas,
@@ -233,12 +241,12 @@ public record PartitionImage(
         inSync,
         earlier,
         target,
-        byHand,
-        askedCopies,
+        manual,
+        requestedReplicationFactor,
         logStart);
   }
 
-  PartitionImage withAskedCopies(int copies) {
+  PartitionImage withRequestedReplicationFactor(int replicationFactor) {
     return new PartitionImage(
         id,
         replicas,
@@ -249,14 +257,14 @@ public record PartitionImage(
         inSync,
         earlier,
         target,
-        placedByHand,
-        copies,
+        manuallyAssigned,
+        replicationFactor,
         logStart);
   }
 
   /**
-   * The partition with its epoch open: a quorum of the present replicas holds everything that
-   * earlier voting sets have committed.
+   * Returns the partition with its epoch open: a quorum of the current replicas has everything that
+   * earlier voting sets committed.
    */
   PartitionImage opened() {
     return new PartitionImage(
@@ -269,8 +277,8 @@ public record PartitionImage(
         inSync,
         List.of(),
         target,
-        placedByHand,
-        askedCopies,
+        manuallyAssigned,
+        requestedReplicationFactor,
         logStart);
   }
 
@@ -284,15 +292,18 @@ public record PartitionImage(
     if (!target.isEmpty()) {
       records.add(new MetadataRecord.TargetSet(id, target));
     }
-    if (placedByHand) {
-      records.add(new MetadataRecord.PlacedByHand(id, true));
+    if (manuallyAssigned) {
+      records.add(new MetadataRecord.ManuallyAssigned(id, true));
     }
-    if (askedCopies > 0) {
-      records.add(new MetadataRecord.ReplicationFactorRequested(id, askedCopies));
+    if (requestedReplicationFactor > 0) {
+      records.add(new MetadataRecord.ReplicationFactorRequested(id, requestedReplicationFactor));
     }
   }
 
-  /** Each earlier voting set had its own epoch; which one it was no longer matters. */
+  /**
+   * Appends the appointments. Each earlier voting set had its own epoch, whose exact number no
+   * longer matters.
+   */
   private void addEpochs(List<MetadataRecord> records) {
     int before = epoch - earlier.size();
     for (VotingSet set : earlier) {
@@ -305,7 +316,7 @@ public record PartitionImage(
               set.replicas(),
               set.commitQuorum()));
     }
-    // A lost leader is not in the image; the preferred one takes its place in this record.
+    // A lost leader is not in the image; the preferred leader takes its place in this record.
     records.add(
         new MetadataRecord.LeaderAppointed(
             id,

@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whom client quotas limit: a user, a client id, both together, or an IP address. Each part names
- * one of its kind, or is the default for those without quotas of their own.
+ * The entity that client quotas apply to: a user, a client ID, both together, or an IP address.
+ * Each part either names an entity of its kind or is the default for entities without specific
+ * quotas.
  *
  * @param parts at most one of each kind, sorted by kind
  */
 public record QuotaEntity(List<Part> parts) implements Comparable<QuotaEntity> {
-  /** The codes stand in our records, the names in Kafka's requests. */
+  /** The codes are used in metadata records, the names in Kafka's requests. */
   public enum Kind {
     USER(1, "user"),
     CLIENT_ID(2, "client-id"),
@@ -56,7 +57,7 @@ public record QuotaEntity(List<Part> parts) implements Comparable<QuotaEntity> {
   }
 
   /**
-   * @param name empty: the default of the kind
+   * @param name empty for the default entity of the kind
    */
   public record Part(Kind kind, Optional<String> name) implements Comparable<Part> {
     private static final Comparator<Part> ORDER =
@@ -74,7 +75,7 @@ public record QuotaEntity(List<Part> parts) implements Comparable<QuotaEntity> {
     parts = parts.stream().sorted().toList();
     Check.that(
         parts.stream().map(Part::kind).distinct().count() == parts.size(),
-        "a quota for two of a kind: %s",
+        "a quota entity has two parts of the same kind: %s",
         parts);
   }
 

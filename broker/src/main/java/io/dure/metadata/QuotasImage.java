@@ -31,12 +31,12 @@ public final class QuotasImage {
     return entries.size() == 0;
   }
 
-  /** The quotas of exactly this entity. */
+  /** Returns the quotas of exactly this entity. */
   public Map<String, Double> of(QuotaEntity entity) {
     return entries.get(entity).map(Quotas::values).orElse(Map.of());
   }
 
-  /** The quotas of all entities that have some. */
+  /** Returns the quotas of all entities that have any. */
   public Collection<Quotas> all() {
     return entries.values();
   }

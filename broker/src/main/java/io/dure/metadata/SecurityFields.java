@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fields of records about ACLs, credentials, quotas and join tokens, for {@link MetadataCodec}.
+ * Encodes and decodes the fields of ACL, credential, quota and join token records for {@link
+ * MetadataCodec}.
  */
 final class SecurityFields {
   private SecurityFields() {}
@@ -40,8 +41,8 @@ final class SecurityFields {
     int permission = in.varlongAsInt();
     return new Acl(
         new ResourcePattern(
-            known(ResourceType.find(type), "type of resource", type),
-            known(PatternType.find(patternType), "type of pattern", patternType),
+            known(ResourceType.find(type), "resource type", type),
+            known(PatternType.find(patternType), "pattern type", patternType),
             name),
         principal,
         host,
@@ -86,7 +87,7 @@ final class SecurityFields {
       int kind = in.varlongAsInt();
       parts.add(
           new QuotaEntity.Part(
-              known(QuotaEntity.Kind.find(kind), "kind of client", kind), in.optionalText()));
+              known(QuotaEntity.Kind.find(kind), "quota entity type", kind), in.optionalText()));
     }
     String key = in.text();
     Optional<Double> value = !in.bool() ? Optional.empty() : Optional.of(in.float64());
@@ -101,7 +102,8 @@ final class SecurityFields {
   private static <T> T known(Optional<T> found, String what, int code) {
     return found.orElseThrow(() ->
         MetadataFormatException.ofLaterRelease(
-            "%s %d in a metadata record is unknown here; this node runs an older version of the program than the metadata needs"
+            ("unknown %s %d in a metadata record; the metadata requires a newer release than"
+                    + " this broker runs")
                 .formatted(what, code)));
   }
 }

@@ -5,7 +5,7 @@ import io.dure.security.AclSet;
 import java.util.Comparator;
 import java.util.List;
 
-/** The part of the metadata that says who may do what, and how much of it. Immutable. */
+/** The security metadata: ACLs, credentials, quotas and join tokens. Immutable. */
 record SecurityImage(
     AclSet acls,
     CredentialsImage credentials,

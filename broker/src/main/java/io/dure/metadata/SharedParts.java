@@ -4,31 +4,32 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Lets the partitions that one batch of records changes share their equal parts. Thousands of them
- * have the same few lists of replicas and leaders, which would take more memory than the rest.
+ * Interns the equal parts of the partitions that one batch of records changes. Thousands of
+ * partitions have the same few replica lists and leaders, which would otherwise dominate their
+ * memory usage.
  */
 final class SharedParts {
   private final Map<Object, Object> known = new HashMap<>();
 
-  /** An equal partition, made of the parts that were seen first. */
-  PartitionImage in(PartitionImage partition) {
+  /** Returns an equal partition built from interned parts. */
+  PartitionImage intern(PartitionImage partition) {
     return new PartitionImage(
         partition.id(),
-        first(partition.replicas()),
+        canonical(partition.replicas()),
         partition.commitQuorum(),
         partition.epoch(),
-        first(partition.leader()),
-        first(partition.leaderIncarnation()),
-        first(partition.inSync()),
+        canonical(partition.leader()),
+        canonical(partition.leaderIncarnation()),
+        canonical(partition.inSync()),
         partition.earlier(),
         partition.target(),
-        partition.placedByHand(),
-        partition.askedCopies(),
+        partition.manuallyAssigned(),
+        partition.requestedReplicationFactor(),
         partition.logStart());
   }
 
-  @SuppressWarnings("unchecked") // equal parts are of the same kind
-  private <T> T first(T part) {
+  @SuppressWarnings("unchecked") // equal parts have the same type
+  private <T> T canonical(T part) {
     return (T) known.computeIfAbsent(part, itself -> itself);
   }
 }

@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One topic: its partitions by index, and the settings that differ from the defaults.
+ * One topic: its partitions by index, and its overrides.
  *
- * @param copiesByDefault whether it has the default replication factor, not one that a client chose
+ * @param usesDefaultReplicationFactor whether it uses the default replication factor rather than
+ *     one chosen by a client
  */
 public record TopicImage(
     TopicId id,
@@ -18,15 +19,16 @@ public record TopicImage(
     boolean internal,
     List<PartitionImage> partitions,
     Map<String, String> configs,
-    boolean copiesByDefault) {
+    boolean usesDefaultReplicationFactor) {
   public TopicImage {
     partitions = List.copyOf(partitions);
     configs = Map.copyOf(configs);
   }
 
   /**
-   * How many of {@code replicas} replicas must hold a record durably before it is committed: a
-   * majority, or {@code min.insync.replicas} if that is more, but never more than there are.
+   * Returns how many of {@code replicas} replicas must store a record durably before it is
+   * committed: a majority, or {@code min.insync.replicas} if that is larger, but never more than
+   * the number of replicas.
    */
   public int commitQuorum(int replicas) {
     return commitQuorum(configs, replicas);
@@ -40,8 +42,8 @@ public record TopicImage(
   /** Appends the records that create this topic. */
   void addRecords(List<MetadataRecord> records) {
     records.add(new MetadataRecord.TopicCreated(id, name, internal));
-    if (copiesByDefault) {
-      records.add(new MetadataRecord.CopiesByDefault(id, true));
+    if (usesDefaultReplicationFactor) {
+      records.add(new MetadataRecord.DefaultReplicationFactorSet(id, true));
     }
     new TreeMap<>(configs)
         .forEach((key, value) ->

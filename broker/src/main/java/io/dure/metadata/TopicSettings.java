@@ -11,9 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The settings in force for one topic, and the source of each. {@link TopicKeys} declares them. */
+/**
+ * The effective settings of one topic, and the source of each. They are declared in {@link
+ * TopicKeys}.
+ */
 public final class TopicSettings {
-  /** The source of a value. The first one that has a value wins. The codes are Kafka's. */
+  /** The source of a value, in order of precedence. The codes are Kafka's. */
   public enum Source {
     TOPIC(1),
     BROKER(2),
@@ -33,98 +36,104 @@ public final class TopicSettings {
   }
 
   /**
-   * A value of a setting with its source. It is in force if no source before this one has a value.
+   * A value of a setting with its source. It is effective if no source with higher precedence has a
+   * value.
    */
   public record Layer(Source source, String key, String value) {}
 
-  private final Map<String, String> own;
+  private final Map<String, String> overrides;
   private final Map<String, String> broker;
   private final Map<String, String> allBrokers;
-  private final Map<String, String> started;
-  private final boolean mayCountInMemory;
+  private final Map<String, String> staticDefaults;
+  private final boolean supportsReplicatedDurability;
 
   private TopicSettings(
-      Map<String, String> own,
+      Map<String, String> overrides,
       Map<String, String> broker,
       Map<String, String> allBrokers,
-      Map<String, String> started,
-      boolean mayCountInMemory) {
-    this.mayCountInMemory = mayCountInMemory;
-    this.own = own;
+      Map<String, String> staticDefaults,
+      boolean supportsReplicatedDurability) {
+    this.supportsReplicatedDurability = supportsReplicatedDurability;
+    this.overrides = overrides;
     this.broker = broker;
     this.allBrokers = allBrokers;
-    this.started = started;
+    this.staticDefaults = staticDefaults;
   }
 
-  /** The topic's own settings and Kafka's defaults, without any settings of brokers. */
+  /** Returns the topic's overrides and Kafka's defaults, without any broker settings. */
   public static TopicSettings of(TopicImage topic) {
     return of(topic.configs());
   }
 
-  /** The same for a topic that would have these settings of its own. */
-  public static TopicSettings of(Map<String, String> own) {
-    return new TopicSettings(Map.copyOf(own), Map.of(), Map.of(), Map.of(), false);
+  /** Returns these topic overrides and Kafka's defaults, without any broker settings. */
+  public static TopicSettings of(Map<String, String> overrides) {
+    return new TopicSettings(Map.copyOf(overrides), Map.of(), Map.of(), Map.of(), false);
   }
 
   /**
-   * The settings in force for a topic on one broker. The first of these has precedence: the topic's
-   * own settings, those changed at runtime for this broker, those changed at runtime for all
-   * brokers, those that the broker was started with, Kafka's defaults.
+   * Returns the effective settings of a topic on one broker. In order of precedence, the sources
+   * are: the topic's overrides, dynamic per-broker settings, dynamic cluster-wide settings, the
+   * broker's static settings, and Kafka's defaults.
    *
-   * @param started the settings that the broker was started with, by the broker's key ({@link
+   * @param staticDefaults the broker's static settings, keyed by the broker setting name ({@link
    *     Settings#TOPIC_DEFAULTS})
    */
-  public static TopicSettings inForce(
-      TopicImage topic, ClusterImage image, NodeId self, Map<String, String> started) {
-    return inForce(topic.configs(), image, self, started);
+  public static TopicSettings effective(
+      TopicImage topic, ClusterImage image, NodeId self, Map<String, String> staticDefaults) {
+    return effective(topic.configs(), image, self, staticDefaults);
   }
 
-  /** The same for a topic that would have these settings of its own. */
-  public static TopicSettings inForce(
-      Map<String, String> own, ClusterImage image, NodeId self, Map<String, String> started) {
+  /** Returns the effective settings on one broker of a topic with these overrides. */
+  public static TopicSettings effective(
+      Map<String, String> overrides,
+      ClusterImage image,
+      NodeId self,
+      Map<String, String> staticDefaults) {
     ConfigsImage configs = image.configs();
     return new TopicSettings(
-        Map.copyOf(own),
+        Map.copyOf(overrides),
         configs.ofBroker(self),
         configs.ofAllBrokers(),
-        Map.copyOf(started),
+        Map.copyOf(staticDefaults),
         FeatureLevel.REPLICATED_DURABILITY.isReached(image));
   }
 
-  /** The documented settings, and the internal ones that this topic has. */
-  public List<Setting<?>> shown() {
-    List<Setting<?>> shown = new ArrayList<>(Settings.of(Scope.TOPIC));
+  /** Returns the documented settings, and the internal settings that this topic overrides. */
+  public List<Setting<?>> visibleSettings() {
+    List<Setting<?>> visibleSettings = new ArrayList<>(Settings.of(Scope.TOPIC));
     TopicKeys.KEYS.settings().stream()
-        .filter(each -> each.is(Setting.Trait.INTERNAL) && isOwn(each))
-        .forEach(shown::add);
-    return shown;
+        .filter(each -> each.is(Setting.Trait.INTERNAL) && isOverridden(each))
+        .forEach(visibleSettings::add);
+    return visibleSettings;
   }
 
   public int segmentBytes() {
-    return TopicKeys.INTERNAL_SEGMENT_BYTES.in(own).orElseGet(() -> get(TopicKeys.SEGMENT_BYTES));
+    return TopicKeys.INTERNAL_SEGMENT_BYTES
+        .in(overrides)
+        .orElseGet(() -> get(TopicKeys.SEGMENT_BYTES));
   }
 
-  /** The effective value. */
+  /** Returns the effective value. */
   public <T> T get(Setting<T> setting) {
     return setting
-        .in(own)
+        .in(overrides)
         .or(() -> setting.synonym().flatMap(this::ofBrokers))
         .orElseGet(setting::parsedDefault);
   }
 
   private <T> Optional<T> ofBrokers(Setting<T> synonym) {
-    return synonym.in(broker).or(() -> synonym.in(allBrokers)).or(() -> synonym.in(started));
+    return synonym.in(broker).or(() -> synonym.in(allBrokers)).or(() -> synonym.in(staticDefaults));
   }
 
-  /** All values that a setting has, the effective one first; never empty. */
+  /** Returns all values of a setting, the effective value first; never empty. */
   public List<Layer> layers(Setting<?> setting) {
     List<Layer> layers = new ArrayList<>();
-    add(layers, Source.TOPIC, setting.key(), own);
+    add(layers, Source.TOPIC, setting.key(), overrides);
     String key = setting.synonym().map(Setting::key).orElse(setting.key());
     if (setting.synonym().isPresent()) {
       add(layers, Source.BROKER, key, broker);
       add(layers, Source.ALL_BROKERS, key, allBrokers);
-      add(layers, Source.STARTED, key, started);
+      add(layers, Source.STARTED, key, staticDefaults);
     }
     layers.add(new Layer(Source.DEFAULT, key, setting.defaultValue()));
     return layers;
@@ -139,31 +148,34 @@ public final class TopicSettings {
   }
 
   /**
-   * Whether replicas acknowledge records before they flush them; false as long as the cluster has
-   * brokers that do not know this. The default of brokers does not hold for internal topics, as
-   * coordinators rely on what these say.
+   * Returns whether replicas acknowledge records before they flush them; false while the cluster
+   * has brokers that do not support this. The broker default does not apply to internal topics,
+   * because coordinators rely on their contents.
    */
   public boolean acknowledgesUnflushed(boolean internal) {
-    return mayCountInMemory
+    return supportsReplicatedDurability
         && get(TopicKeys.DURABILITY).equals(TopicKeys.REPLICATED)
-        && (!internal || isOwn(TopicKeys.DURABILITY));
-  }
-
-  /** Whether settings of a topic or of brokers need {@link FeatureLevel#REPLICATED_DURABILITY}. */
-  public static boolean asksForDurabilityLevel(Map<String, String> configs) {
-    return TopicKeys.REPLICATED.equals(configs.get(TopicKeys.DURABILITY.key()));
-  }
-
-  public boolean isOwn(Setting<?> setting) {
-    return own.containsKey(setting.key());
+        && (!internal || isOverridden(TopicKeys.DURABILITY));
   }
 
   /**
-   * Why a topic with {@code replicas} replicas cannot have these settings; empty if it can. An
-   * empty value stands for a null in the client's request.
+   * Returns whether these topic or broker settings require {@link
+   * FeatureLevel#REPLICATED_DURABILITY}.
    */
-  public static Optional<String> refusal(Map<String, Optional<String>> configs, int replicas) {
-    Map<String, String> own = new LinkedHashMap<>();
+  public static boolean requiresDurabilityLevel(Map<String, String> configs) {
+    return TopicKeys.REPLICATED.equals(configs.get(TopicKeys.DURABILITY.key()));
+  }
+
+  public boolean isOverridden(Setting<?> setting) {
+    return overrides.containsKey(setting.key());
+  }
+
+  /**
+   * Returns why a topic with {@code replicas} replicas cannot have these settings; empty if it can.
+   * An empty value represents a null in the client's request.
+   */
+  public static Optional<String> rejection(Map<String, Optional<String>> configs, int replicas) {
+    Map<String, String> overrides = new LinkedHashMap<>();
     for (Map.Entry<String, Optional<String>> config : configs.entrySet()) {
       String name = config.getKey();
       Optional<Setting<?>> setting = Settings.find(Scope.TOPIC, name);
@@ -174,16 +186,16 @@ public final class TopicSettings {
         return Optional.of("Null value not supported for topic configs: " + name);
       }
       String value = config.getValue().get();
-      Optional<String> refusal = setting.get().rejection(value);
-      if (refusal.isPresent()) {
-        return refusal;
+      Optional<String> rejection = setting.get().rejection(value);
+      if (rejection.isPresent()) {
+        return rejection;
       }
-      own.put(name, value);
+      overrides.put(name, value);
     }
-    return of(own).contradiction(replicas);
+    return of(overrides).findConflict(replicas);
   }
 
-  private Optional<String> contradiction(int replicas) {
+  private Optional<String> findConflict(int replicas) {
     long minLagMs = get(TopicKeys.MIN_COMPACTION_LAG_MS);
     long maxLagMs = get(TopicKeys.MAX_COMPACTION_LAG_MS);
     if (minLagMs > maxLagMs) {
@@ -199,7 +211,8 @@ public final class TopicSettings {
     if (get(TopicKeys.DEAD_LETTER_QUEUE)) {
       return Optional.of(
           TopicKeys.DEAD_LETTER_QUEUE.key()
-              + " cannot be true: this cluster has no share groups, and so no dead letter queues.");
+              + " cannot be true: this cluster does not support share groups or dead letter"
+              + " queues.");
     }
     if (get(TopicKeys.MIN_INSYNC_REPLICAS) > replicas) {
       return Optional.of(

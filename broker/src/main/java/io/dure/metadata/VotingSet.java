@@ -4,8 +4,8 @@ import io.dure.base.NodeId;
 import java.util.List;
 
 /**
- * The voters of some epochs of a partition: a record is committed when {@code commitQuorum} of
- * {@code replicas} hold it durably.
+ * The voters of one or more epochs of a partition. A record is committed when {@code commitQuorum}
+ * of the {@code replicas} have stored it durably.
  *
  * @param replicas in preference order
  */
@@ -18,8 +18,8 @@ public record VotingSet(List<NodeId> replicas, int commitQuorum) {
     return replicas.contains(node);
   }
 
-  /** So many replicas include at least one of every commit quorum. */
-  public int answersNeeded() {
+  /** Returns the number of replicas that is guaranteed to intersect every commit quorum. */
+  public int requiredResponses() {
     return replicas.size() - commitQuorum + 1;
   }
 }

@@ -1,10 +1,10 @@
 /**
- * The metadata of the cluster: brokers, topics, partitions and their leaders.
+ * The cluster metadata: brokers, topics, partitions and their leaders.
  *
- * <p>{@link io.dure.metadata.MetadataRecord} is one change in the metadata log, {@link
- * io.dure.metadata.ClusterImage} the state that all changes so far add up to. Records become bytes
- * in {@link io.dure.metadata.MetadataCodec}, whole images in {@link
- * io.dure.metadata.ImageSnapshot}. Everything here is immutable.
+ * <p>A {@link io.dure.metadata.MetadataRecord} is one change in the metadata log, and a {@link
+ * io.dure.metadata.ClusterImage} is the state that results from all changes so far. Records are
+ * serialized by {@link io.dure.metadata.MetadataCodec}, and whole images by {@link
+ * io.dure.metadata.ImageSnapshot}. All types in this package are immutable.
  */
 @NullMarked
 package io.dure.metadata;

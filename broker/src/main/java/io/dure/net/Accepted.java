@@ -8,7 +8,8 @@ import java.nio.channels.SocketChannel;
  * An accepted socket.
  *
  * @param sockets the event loop that owns it
- * @param reserved accepted above {@code max.connections}, in the reserve for other brokers
+ * @param reserved whether it was accepted above {@code max.connections}, using the reserve for
+ *     inter-broker connections
  */
 record Accepted(
     SocketChannel socket,
@@ -16,7 +17,10 @@ record Accepted(
     InboundConnections inbound,
     ListenerSecurity security,
     boolean reserved) {
-  /** The same socket without TLS, while {@code ssl.allow.plaintext} lets everybody in. */
+  /**
+   * Returns the same socket without TLS, for use while {@code ssl.allow.plaintext} admits all
+   * clients.
+   */
   Accepted inPlaintext() {
     return new Accepted(socket, sockets, inbound, security.plaintext(), reserved);
   }

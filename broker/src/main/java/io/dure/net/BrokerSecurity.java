@@ -13,55 +13,60 @@ import java.util.Optional;
 import org.apache.kafka.common.network.TransportLayer;
 
 /**
- * How brokers prove to each other that they belong to the cluster. Whoever is taken for a broker
- * learns and may change everything.
+ * Inter-broker authentication. A peer that is accepted as a broker can read and modify all data.
  *
  * @param listener the listener to which brokers connect
- * @param rights empty if no authorizer is configured
+ * @param permissions empty if no authorizer is configured
  */
-public record BrokerSecurity(ListenerSecurity listener, Optional<BrokerRights> rights) {
-  /** Empty if connections between brokers are not encrypted. */
+public record BrokerSecurity(ListenerSecurity listener, Optional<BrokerAuthorizer> permissions) {
+  /** Returns empty if inter-broker connections are not encrypted. */
   public Optional<Tls> tls() {
     return listener.tls();
   }
 
-  /** As whom brokers log in; empty if their certificates suffice, or nothing is asked for. */
+  /**
+   * Returns the account that brokers authenticate with, or empty if certificates are sufficient or
+   * authentication is not required.
+   */
   public Optional<BrokerAccount> account() {
     return listener.logins().flatMap(Logins::brokers);
   }
 
-  /** Whether this broker has anything to prove it with, where that is asked for. */
-  public boolean canProve() {
+  /**
+   * Returns whether this broker has the credentials to authenticate, if authentication is required.
+   */
+  public boolean canAuthenticate() {
     return listener.logins().isEmpty() || account().isPresent() || tls().isPresent();
   }
 
   /**
-   * Returns why the other end of a connection is not taken for a broker, with what to do; empty if
-   * it is.
+   * Returns the reason the peer is not accepted as a broker and how to fix it, or empty if it is
+   * accepted.
    *
-   * @param session empty if it has not logged in
-   * @param host its address
+   * @param session empty if the peer has not authenticated with SASL
+   * @param host the peer's address
    */
-  Optional<String> objection(TransportLayer connection, Optional<Session> session, String host) {
-    List<Proof> proofs = proofs(connection, session);
-    if (rights.isEmpty()) {
-      return proofs.stream().anyMatch(Proof::isUsual)
+  Optional<String> rejection(TransportLayer connection, Optional<Session> session, String host) {
+    List<PeerIdentity> identities = identities(connection, session);
+    if (permissions.isEmpty()) {
+      return identities.stream().anyMatch(PeerIdentity::isInterBrokerMethod)
           ? Optional.empty()
-          : Optional.of(unproven(session));
+          : Optional.of(notAuthenticatedMessage(session));
     }
-    if (proofs.isEmpty()) {
-      return Optional.of(unproven(session));
+    if (identities.isEmpty()) {
+      return Optional.of(notAuthenticatedMessage(session));
     }
-    return proofs.stream().anyMatch(proof -> isAllowed(proof, host))
+    return identities.stream().anyMatch(proof -> isAllowed(proof, host))
         ? Optional.empty()
         : Optional.of(
-            "%s says hello as a broker and may not; if it is one, add it to super.users on every broker"
-                .formatted(proofs.getFirst().principal()));
+            ("%s connected as a broker but is not authorized; if it is a broker, add it to"
+                    + " super.users on every broker")
+                .formatted(identities.getFirst().principal()));
   }
 
   /**
-   * Returns a watch for the certificate of a connection that was accepted as a broker's; empty if
-   * it has logged in and has no trusted certificate.
+   * Returns a watch on the certificate of an accepted inter-broker connection, or empty if the peer
+   * authenticated with SASL and has no trusted certificate.
    */
   Optional<TrustWatch> watch(TlsTransport connection, Optional<Session> session) {
     return tls()
@@ -69,57 +74,61 @@ public record BrokerSecurity(ListenerSecurity listener, Optional<BrokerRights> r
         .map(tls -> new TrustWatch(tls, connection));
   }
 
-  private boolean isAllowed(Proof proof, String host) {
-    return switch (rights.orElseThrow().mayBeBroker(proof.principal(), host)) {
-      case YES -> true;
-      case NO -> false;
-      case UNSAID -> proof.isUsual() && proof.isOfBroker();
+  private boolean isAllowed(PeerIdentity proof, String host) {
+    return switch (permissions.orElseThrow().mayBeBroker(proof.principal(), host)) {
+      case ALLOWED -> true;
+      case DENIED -> false;
+      case NO_ACL -> proof.isInterBrokerMethod() && proof.isBrokerOnly();
     };
   }
 
   /**
-   * Who the other end has proven to be.
+   * An authenticated identity of the peer.
    *
-   * @param isUsual brokers prove it in this way, so that it suffices without access lists
-   * @param isOfBroker clients are not known to use this identity. With an authorizer, clients have
-   *     certificates of the same CA, and {@code allow.everyone.if.no.acl.found} must not make them
-   *     brokers.
+   * @param isInterBrokerMethod whether this is the method that brokers authenticate with, in which
+   *     case it is sufficient without ACLs
+   * @param isBrokerOnly whether clients are not known to use this identity. With an authorizer,
+   *     clients have certificates from the same CA, and {@code allow.everyone.if.no.acl.found} must
+   *     not allow them to act as brokers.
    */
-  private record Proof(String principal, boolean isUsual, boolean isOfBroker) {
-    Proof(String principal, boolean isUsual) {
-      this(principal, isUsual, isUsual);
+  private record PeerIdentity(String principal, boolean isInterBrokerMethod, boolean isBrokerOnly) {
+    PeerIdentity(String principal, boolean isInterBrokerMethod) {
+      this(principal, isInterBrokerMethod, isInterBrokerMethod);
     }
   }
 
-  private List<Proof> proofs(TransportLayer connection, Optional<Session> session) {
-    List<Proof> proofs = new ArrayList<>();
-    session.ifPresent(each -> proofs.add(new Proof(each.principal(), isBrokers(each.user()))));
+  private List<PeerIdentity> identities(TransportLayer connection, Optional<Session> session) {
+    List<PeerIdentity> identities = new ArrayList<>();
+    session.ifPresent(
+        each -> identities.add(new PeerIdentity(each.principal(), isBrokerUser(each.user()))));
     if (connection instanceof TlsTransport secure) {
-      // Where brokers log in, the authority of their certificates may serve others, too.
+      // If brokers authenticate with SASL, their CA may also issue certificates to others.
       tls()
           .flatMap(certificates -> certificates.trusted(secure))
           .ifPresent(name ->
-              proofs.add(
-                  new Proof(name, account().isEmpty(), tls().get().hasBrokerSubject(secure))));
+              identities.add(
+                  new PeerIdentity(
+                      name, account().isEmpty(), tls().get().hasBrokerSubject(secure))));
     } else if (listener.isOpen() || tls().filter(Tls::allowsPlaintext).isPresent()) {
-      proofs.add(new Proof(Request.ANONYMOUS, true));
+      identities.add(new PeerIdentity(Request.ANONYMOUS, true));
     }
-    return proofs;
+    return identities;
   }
 
-  private boolean isBrokers(String user) {
+  private boolean isBrokerUser(String user) {
     return account().filter(account -> account.user().equals(user)).isPresent();
   }
 
-  private String unproven(Optional<Session> session) {
+  private String notAuthenticatedMessage(Optional<Session> session) {
     if (session.isPresent()) {
-      return "%s says hello as a broker, but is not the user of the brokers; give every broker the same username in its sasl.jaas.config"
+      return ("%s connected as a broker but is not the inter-broker user; set the same username in"
+              + " sasl.jaas.config on every broker")
           .formatted(session.get().principal());
     }
     return account().isPresent()
-        ? "it says hello as a broker without a login; give that broker the same username and"
-            + " password as this one in its sasl.jaas.config"
-        : "it says hello as a broker without a certificate that ssl.truststore.… here trusts;"
-            + " give that broker one with ssl.keystore.…";
+        ? "the peer connected as a broker without authenticating; set the same username and"
+            + " password in sasl.jaas.config on both brokers"
+        : "the peer connected as a broker without a certificate trusted by ssl.truststore.… on"
+            + " this broker; configure a trusted certificate in ssl.keystore.… on that broker";
   }
 }

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import org.apache.kafka.common.network.TransferableChannel;
 
-/** Collects the parts of a response in a buffer that has room for all of them. */
+/** Collects the parts of a response in a buffer that is large enough for all of them. */
 record BufferChannel(ByteBuffer buffer) implements TransferableChannel {
   @Override
   public long transferFrom(FileChannel file, long position, long count) throws IOException {

@@ -6,22 +6,29 @@ import io.dure.wire.PeerHello;
 import java.util.HashSet;
 import java.util.Optional;
 
-/** Checks, by their hellos alone, whether two brokers can be members of one cluster. */
+/**
+ * Checks whether two brokers can be members of the same cluster, based only on their hello
+ * messages.
+ */
 final class ClusterMembershipCheck {
   private ClusterMembershipCheck() {}
 
-  /** Returns why they cannot, naming both; empty if they can. */
-  static Optional<String> objection(PeerHello one, PeerHello other) {
+  /** Returns the reason they cannot, identifying both brokers, or empty if they can. */
+  static Optional<String> rejection(PeerHello one, PeerHello other) {
     if (one.node().equals(other.node())) {
       return Optional.of(
-          "node id %d is used by two nodes, at %s and at %s; give one of them another --node and a --data folder of its own"
+          ("broker ID %d is used by two brokers, at %s and %s; start one of them with a"
+                  + " different --node and its own --data directory")
               .formatted(one.node().value(), one.endpoint(), other.endpoint()));
     }
     if (one.cluster().isPresent() && other.cluster().isPresent()) {
       return one.cluster().equals(other.cluster())
           ? Optional.empty()
           : Optional.of(
-              ("%s belongs to cluster %s, but %s to cluster %s; name members of its own cluster, or start it with an empty --data folder to have it join another; if the metadata were recovered without it, have it follow ("
+              ("%s belongs to cluster %s, but %s belongs to cluster %s; specify members of the"
+                      + " broker's own cluster, or start it with an empty --data directory to join"
+                      + " another cluster; if the metadata was recovered without it, make it"
+                      + " follow the recovered metadata ("
                       + DURE
                       + " recover-metadata --help)")
                   .formatted(name(one), one.cluster().get(), name(other), other.cluster().get()));
@@ -30,7 +37,8 @@ final class ClusterMembershipCheck {
     Optional<String> otherId = other.configuredClusterId();
     if (oneId.isPresent() && otherId.isPresent() && !oneId.equals(otherId)) {
       return Optional.of(
-          "%s is configured with the cluster id %s, but %s with %s; give all nodes of a cluster the same CLUSTER_ID (cluster.id)"
+          ("%s is configured with cluster ID %s, but %s is configured with %s; set the same"
+                  + " CLUSTER_ID (cluster.id) on all brokers of a cluster")
               .formatted(name(one), oneId.get(), name(other), otherId.get()));
     }
     boolean bothAreFounders =
@@ -40,7 +48,9 @@ final class ClusterMembershipCheck {
             && !other.founders().isEmpty();
     if (bothAreFounders && !new HashSet<>(one.founders()).equals(new HashSet<>(other.founders()))) {
       return Optional.of(
-          "the founding members differ: %s was started with %s, but %s with %s; give all founders the same list in --cluster or controller.quorum.voters"
+          ("the founding members differ: %s was started with %s, but %s was started with %s;"
+                  + " specify the same list in --cluster or controller.quorum.voters on all founding"
+                  + " brokers")
               .formatted(
                   name(one),
                   String.join(",", one.founders()),
@@ -51,6 +61,6 @@ final class ClusterMembershipCheck {
   }
 
   private static String name(PeerHello node) {
-    return "node " + node.node().value() + " (" + node.endpoint() + ")";
+    return "broker " + node.node().value() + " (" + node.endpoint() + ")";
   }
 }

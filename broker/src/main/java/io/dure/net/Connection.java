@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One incoming connection, of a client or of another broker: moves bytes between its socket, {@link
- * InboundFrames} and {@link SendQueue}, and closes it when it stalls or idles. Frames go to the
- * {@link RequestPipeline} until a broker says hello; from then on the connection carries only that
- * broker's messages. Confined to one event loop.
+ * An incoming connection from a client or another broker. Moves bytes between its socket, {@link
+ * InboundFrames} and {@link SendQueue}, and closes the socket if it stalls or is idle. Frames are
+ * passed to the {@link RequestPipeline} until a broker sends a hello; after that, the connection
+ * carries only that broker's messages. Confined to one event loop.
  */
 final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
@@ -40,56 +40,64 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private final ResponseAccount responses;
   private final RequestPipeline requests;
 
-  /** Takes the memory for requests that are much larger decoded than in their frames. */
+  /** Acquires memory for requests whose decoded form is much larger than their frame. */
   private final MemoryClaim decodedClaim;
 
-  /** Empty if the listener asks for no login. */
+  /** Empty if the listener does not require SASL authentication. */
   private final Optional<ConnectionLogin> login;
 
-  /** The listener is not for clients alone. */
+  /** Whether the listener accepts inter-broker connections. */
   private final boolean forBrokers;
 
-  /** The frames are small, and have their memory elsewhere, until the client has logged in. */
+  /**
+   * Whether the pre-authentication limits apply: a smaller frame size and a separate memory pool.
+   */
   private boolean limited;
 
-  /** Delivers the frame that is held until this broker takes requests. Called on any thread. */
+  /**
+   * Delivers the frame that is held until this broker accepts requests. May be called on any
+   * thread.
+   */
   private final Runnable whenOpen = this::onOpen;
 
-  /** Accepted above {@code max.connections}, in the reserve for other brokers. */
+  /**
+   * Whether the connection was accepted above {@code max.connections}, using the inter-broker
+   * reserve.
+   */
   private final boolean reserved;
 
-  /** The broker at the other end; empty for a client. */
+  /** The remote broker; empty for a client. */
   private Optional<PeerHello> peer = Optional.empty();
 
-  /** Written by the connection's loop, read by all. */
+  /** Written by the connection's event loop and read by any thread. */
   private volatile long lastTrafficMs;
 
-  /** When the socket last took bytes. */
+  /** The time of the last successful write to the socket. */
   private long lastWriteMs;
 
-  /** The last bytes were read while the client had to wait for its quotas. */
+  /** Whether the last read happened while the client was throttled. */
   private boolean readInPause;
 
-  /** The connection is counted for the quota of its address, or waits for its turn. */
+  /** Whether the connection has been counted against its address's connection rate quota. */
   private boolean counted;
 
-  /** A join request was received; it is the last one of its connection. */
+  /** Whether a join request has been received. It is the last request on its connection. */
   private boolean joining;
 
   private boolean closed;
 
-  /** Present if the other side is identified by its certificate. */
+  /** Present if the peer is identified by its certificate. */
   private Optional<TrustWatch> trust = Optional.empty();
 
-  /** Takes over an accepted socket, on the event loop. */
+  /** Takes ownership of an accepted socket. Called on the event loop. */
   static void adopt(Accepted accepted) throws IOException {
     new Connection(accepted, PlaintextTransportLayer::new);
   }
 
   /**
-   * Takes over a socket from its {@link IncomingHandshake}, on the event loop.
+   * Takes ownership of a socket from its {@link IncomingHandshake}. Called on the event loop.
    *
-   * @param first bytes that were already read; if empty, the transport may hold some
+   * @param first bytes that have already been read; if empty, the transport may have buffered some
    */
   static void adopt(
       Accepted accepted,
@@ -107,7 +115,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
                 return;
               }
               if (first.isPresent()) {
-                connection.frames.cut(first.get());
+                connection.frames.parse(first.get());
               } else {
                 connection.read();
               }
@@ -147,22 +155,22 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
             accepted
                 .security()
                 .logins()
-                .map(logins -> beforeLogin(logins.settings().maxFrameBytes()))
-                .orElseGet(this::usual));
+                .map(logins -> preAuthLimits(logins.settings().maxFrameBytes()))
+                .orElseGet(this::defaultLimits));
     this.requests =
         new RequestPipeline(remote, arrivedAt, sockets, inbound, unsent, this::afterResponses);
     sockets.traffic().connected(1);
   }
 
-  private FrameLimits usual() {
+  private FrameLimits defaultLimits() {
     return new FrameLimits(inbound.settings().maxFrameBytes(), inbound.memory());
   }
 
-  private FrameLimits beforeLogin(int maxFrameBytes) {
+  private FrameLimits preAuthLimits(int maxFrameBytes) {
     return new FrameLimits(maxFrameBytes, inbound.loginMemory());
   }
 
-  /** Names the client by its certificate; a login names it anew. */
+  /** Sets the client's principal from its certificate. SASL authentication replaces it. */
   private void identify(ListenerSecurity security) {
     if (transport instanceof TlsTransport secure && !secure.isAnonymous()) {
       trust = security.tls().map(tls -> new TrustWatch(tls, secure));
@@ -170,18 +178,18 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     security
         .principal(transport)
         .ifPresentOrElse(
-            requests::identify,
+            requests::setPrincipal,
             () ->
-                refuse(
-                    "ssl.principal.mapping.rules have no name for its certificate; end them with"
-                        + " DEFAULT"));
+                reject(
+                    "no rule in ssl.principal.mapping.rules matches the client certificate;"
+                        + " add DEFAULT as the last rule"));
   }
 
   SocketLoop sockets() {
     return sockets;
   }
 
-  // ---- the socket
+  // ---- socket
 
   @Override
   public void onReady(SelectionKey key) throws IOException {
@@ -197,8 +205,8 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     ByteBuffer in = sockets.readBuffer();
     readInPause = requests.isPaused();
     if (transport instanceof PlaintextTransportLayer) {
-      // In a pause, up to the end of the request that has begun. TLS reads whole records, and few
-      // at a time.
+      // While throttled, read only to the end of the current request. TLS reads complete records, a
+      // few at a time.
       int wanted = readInPause ? frames.missingBytes() : in.capacity();
       in.limit(Math.min(in.capacity(), Math.min(wanted, frames.readableBytes())));
     }
@@ -206,7 +214,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     if (n < 0) {
       close(
           frames.isMidFrame()
-              ? "truncated request: the client left in the middle of %d bytes"
+              ? "incomplete request: the client disconnected while sending %d bytes"
                   .formatted(frames.announcedBytes())
               : "");
       return;
@@ -215,7 +223,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     if (peer.isEmpty()) {
       sockets.traffic().read(n);
     }
-    frames.cut(in.flip());
+    frames.parse(in.flip());
   }
 
   @Override
@@ -256,8 +264,8 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   }
 
   /**
-   * Requests that had been read when the pause began are served, and a request that had begun to
-   * arrive is read to its end, so that they take no memory while the client waits.
+   * Requests that were read before throttling started are processed, and a partially received
+   * request is read to its end, so that they do not hold memory while the client is throttled.
    */
   @Override
   public boolean isPausedBefore(int bytes) {
@@ -274,45 +282,48 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     } else if (!requests.mayStart(frame)) {
       frames.hold(frame);
       requests.onRequestWaits(frame);
-    } else if (login.isEmpty() || !isForLogin(frame, login.get())) {
+    } else if (login.isEmpty() || !tryHandleAuthentication(frame, login.get())) {
       onRequest(frame);
     }
   }
 
-  private boolean isForLogin(ByteBuffer frame, ConnectionLogin to) {
-    if (to.isBegunByClient(frame)) {
+  private boolean tryHandleAuthentication(ByteBuffer frame, ConnectionLogin to) {
+    if (to.isFirstClientFrame(frame)) {
       Optional<RequestSink> sink = inbound.sink();
       if (sink.isEmpty()) {
         frames.hold(frame);
         inbound.whenOpen(whenOpen);
         return true;
       }
-      if (waitsForItsTurn(sink.get())) {
+      if (throttleConnection(sink.get())) {
         frames.hold(frame);
         return true;
       }
     }
-    if (to.takes(frame)) {
+    if (to.tryHandle(frame)) {
       return true;
     }
     if (!to.isFirst()) {
       countAsRequest(frame);
-      endLimits();
+      liftPreAuthLimits();
     }
     return false;
   }
 
-  /** A request gives its memory back where requests have it, also one before the login. */
+  /**
+   * Moves a pre-authentication request to the regular request memory pool, to which its memory will
+   * be released.
+   */
   private void countAsRequest(ByteBuffer frame) {
     if (limited) {
       frames.moveTo(inbound.memory(), frame);
     }
   }
 
-  private void endLimits() {
+  private void liftPreAuthLimits() {
     if (limited) {
       limited = false;
-      frames.limit(usual());
+      frames.limit(defaultLimits());
     }
   }
 
@@ -326,14 +337,14 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     switch (request) {
       case RequestFrame.Hello(int correlationId, PeerHello hello) -> {
         frames.free(frame);
-        objection().ifPresentOrElse(this::refuse, () -> onHello(correlationId, hello));
+        rejection().ifPresentOrElse(this::reject, () -> onHello(correlationId, hello));
       }
-      case RequestFrame.HelloOfOther(int correlationId, short version) -> {
+      case RequestFrame.IncompatibleHello(int correlationId, short version) -> {
         frames.free(frame);
-        objection()
+        rejection()
             .ifPresentOrElse(
-                this::refuse,
-                () -> answerHello(correlationId, inbound.peers().onOtherVersion(version)));
+                this::reject,
+                () -> sendHelloResponse(correlationId, inbound.peers().onOtherVersion(version)));
       }
       case RequestFrame.Join(int correlationId, String token) -> {
         frames.free(frame);
@@ -341,14 +352,14 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
       }
       case RequestFrame _ when reserved -> {
         frames.free(frame);
-        closeAsSurplus();
+        closeOverLimit();
       }
       case RequestFrame _ when sink.isEmpty() -> {
         frames.hold(frame);
         inbound.whenOpen(whenOpen);
       }
-      case RequestFrame _ when waitsForItsTurn(sink.get()) -> frames.hold(frame);
-      case RequestFrame.Decoded decoded when !takeMemoryFor(decoded) -> frames.hold(frame);
+      case RequestFrame _ when throttleConnection(sink.get()) -> frames.hold(frame);
+      case RequestFrame.Decoded decoded when !acquireMemoryFor(decoded) -> frames.hold(frame);
       case RequestFrame.Decoded decoded -> {
         countAsRequest(frame);
         requests.start(decoded, frame, sink.get());
@@ -361,7 +372,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
         countAsRequest(frame);
         requests.start(apiVersions, frame);
       }
-      case RequestFrame.Refused(String reason) -> {
+      case RequestFrame.Rejected(String reason) -> {
         frames.free(frame);
         close(reason);
       }
@@ -369,15 +380,16 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
         frames.free(frame);
         closeFor(
             Overload.REQUEST_TOO_LARGE,
-            "its %s request of %d bytes has too many entries for the heap"
+            "the %s request of %d bytes has too many entries to fit in the heap"
                 .formatted(tooLarge.api().name, frame.limit()));
       }
     }
   }
 
-  private boolean takeMemoryFor(RequestFrame.Decoded request) {
+  private boolean acquireMemoryFor(RequestFrame.Decoded request) {
     long bytes = RequestPipeline.decodedBytes(request);
-    return bytes == 0 || decodedClaim.take(inbound.memory(), RequestMemory.Kind.DECODED, bytes);
+    return bytes == 0
+        || decodedClaim.tryAcquire(inbound.memory(), RequestMemory.Kind.DECODED, bytes);
   }
 
   private void onDecodedMemory() {
@@ -387,10 +399,10 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   }
 
   /**
-   * Delays the first request of a client whose address connects too often. Connections are not left
-   * unaccepted instead, as they may be those of brokers.
+   * Delays the first request of a client whose address exceeds its connection rate quota. The
+   * accept itself is not delayed, because the connection may be from a broker.
    */
-  private boolean waitsForItsTurn(RequestSink sink) {
+  private boolean throttleConnection(RequestSink sink) {
     if (counted) {
       return false;
     }
@@ -409,7 +421,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private void afterResponses() {
     responses.update();
     if (responses.isOverdrawn()) {
-      // One turn of the event loop could otherwise queue a response for each of its connections.
+      // Otherwise a single event loop iteration could queue a response for every connection.
       sockets.call(this, this::write);
     }
     if (frames.isHolding() && requests.isEmpty() && unsent.closeReason().isEmpty()) {
@@ -421,25 +433,25 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
 
   // ---- peers
 
-  /** Why the other end is not taken for a broker; empty if it is. */
-  private Optional<String> objection() {
+  /** Returns the reason the peer is not accepted as a broker, or empty if it is accepted. */
+  private Optional<String> rejection() {
     if (!forBrokers) {
       return Optional.of(
-          "it says hello as a broker to a listener for clients; have it connect to the one that"
-              + " inter.broker.listener.name names");
+          "the peer connected as a broker to a client listener; configure it to use the"
+              + " listener specified by inter.broker.listener.name");
     }
     return inbound
         .brokers()
-        .objection(
+        .rejection(
             transport,
             login.flatMap(ConnectionLogin::session),
             remote.getAddress().getHostAddress());
   }
 
   private void onHello(int correlationId, PeerHello hello) {
-    PeerHello.Answer answer = inbound.peers().onHello(hello, this);
-    answerHello(correlationId, answer);
-    if (answer instanceof PeerHello.Answer.Welcome) {
+    PeerHello.Response response = inbound.peers().onHello(hello, this);
+    sendHelloResponse(correlationId, response);
+    if (response instanceof PeerHello.Response.Welcome) {
       peer = Optional.of(hello);
       watchBrokerCertificate();
       sockets.traffic().connected(-1);
@@ -449,41 +461,41 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     }
   }
 
-  /** A broker's certificate counts even where the handshake does not check those of clients. */
+  /** Watches a broker's certificate, even if the handshake does not verify client certificates. */
   private void watchBrokerCertificate() {
     if (trust.isEmpty() && transport instanceof TlsTransport secure) {
       trust = inbound.brokers().watch(secure, login.flatMap(ConnectionLogin::session));
     }
   }
 
-  private void answerHello(int correlationId, PeerHello.Answer answer) {
-    unsent.add(new ResponseFrame.Bytes(PeerHello.answerFrame(correlationId, answer)));
-    if (answer instanceof PeerHello.Answer.Refusal(String reason, var _)) {
-      unsent.closeWhenSent("refused: " + reason);
+  private void sendHelloResponse(int correlationId, PeerHello.Response response) {
+    unsent.add(new ResponseFrame.Bytes(PeerHello.responseFrame(correlationId, response)));
+    if (response instanceof PeerHello.Response.Rejection(String reason, var _)) {
+      unsent.closeWhenSent("rejected: " + reason);
     }
   }
 
   private void onJoin(int correlationId, String token) {
     joining = true;
-    Consumer<JoinRequest.Answer> done =
-        answer -> sockets.loop().execute(() -> answerJoin(correlationId, answer));
+    Consumer<JoinRequest.Response> done =
+        response -> sockets.loop().execute(() -> sendJoinResponse(correlationId, response));
     if (transport instanceof TlsTransport) {
       inbound.peers().onJoin(token, remote.getAddress().getHostAddress(), done);
     } else {
-      done.accept(new JoinRequest.Answer.Refused("it shows a join token without TLS"));
+      done.accept(new JoinRequest.Response.Rejected("a join token was sent without TLS"));
     }
   }
 
-  private void answerJoin(int correlationId, JoinRequest.Answer answer) {
-    switch (answer) {
-      case JoinRequest.Answer.Accepted _ -> {}
-      case JoinRequest.Answer.Refused(String reason) ->
-          inbound.refusals().failedLogin(remote.getAddress(), reason);
-      case JoinRequest.Answer.Undecided(String reason) ->
-          inbound.refusals().failedLogin(remote.getAddress(), reason);
+  private void sendJoinResponse(int correlationId, JoinRequest.Response response) {
+    switch (response) {
+      case JoinRequest.Response.Accepted _ -> {}
+      case JoinRequest.Response.Rejected(String reason) ->
+          inbound.rejections().failedLogin(remote.getAddress(), reason);
+      case JoinRequest.Response.Undecided(String reason) ->
+          inbound.rejections().failedLogin(remote.getAddress(), reason);
     }
     if (!closed) {
-      unsent.add(new ResponseFrame.Bytes(JoinRequest.answerFrame(correlationId, answer)));
+      unsent.add(new ResponseFrame.Bytes(JoinRequest.responseFrame(correlationId, response)));
       unsent.closeWhenSent("");
     }
   }
@@ -491,45 +503,50 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private void onPeerFrame(PeerHello from, ByteBuffer frame) {
     frames.free(frame);
     if (!inbound.peers().onFrame(from, this, frame)) {
-      close("node " + from.node().value() + " sent a malformed frame");
+      close("broker " + from.node().value() + " sent a malformed frame");
     }
   }
 
-  // ---- ends
+  // ---- closing
 
-  /** The time since the last traffic; from any thread. */
-  long silentMs() {
+  /** Returns the time since the last traffic, in milliseconds. May be called on any thread. */
+  long idleMs() {
     return inbound.nowMs() - lastTrafficMs;
   }
 
   @Override
-  public void refuseFrame(int announcedBytes) {
+  public void rejectFrame(int announcedBytes) {
     if (FirstBytes.isTls(announcedBytes)) {
-      refuse(
-          "they use TLS, and this port has none; set security.protocol=%s in the client, or"
+      reject(
+          ("the client uses TLS, but this listener does not; set security.protocol=%s on the"
+                      + " client, or")
                   .formatted(login.isPresent() ? "SASL_PLAINTEXT" : "PLAINTEXT")
-              + " listeners=%s://HOST:PORT here".formatted(login.isPresent() ? "SASL_SSL" : "SSL"));
+              + " listeners=%s://HOST:PORT on this broker"
+                  .formatted(login.isPresent() ? "SASL_SSL" : "SSL"));
     } else if (!limited
         && announcedBytes > 0
         && announcedBytes <= inbound.settings().maxFrameBytes()) {
       closeFor(
           Overload.REQUEST_TOO_LARGE,
-          "its request has %d bytes, and the heap can hold one of %d"
+          "the request of %d bytes exceeds the maximum of %d bytes that the heap can hold"
               .formatted(announcedBytes, inbound.sizes().frameBytes()));
     } else {
-      close("a frame of " + announcedBytes + " bytes is not a request, or too large");
+      close(
+          "invalid frame size of "
+              + announcedBytes
+              + " bytes: the data is not a request, or the request is too large");
     }
   }
 
   @Override
   public void onNoMemory() {
-    closeFor(Overload.NO_REQUEST_MEMORY, "there is no memory for its request");
+    closeFor(Overload.NO_REQUEST_MEMORY, "not enough memory for the request");
   }
 
   private void evict() {
     closeFor(
         Overload.RESPONSES_NOT_READ,
-        "it has not read %d bytes of responses, and the memory for responses is full"
+        "the client has not read %d bytes of responses, and response memory is exhausted"
             .formatted(unsent.retainedBytes()));
   }
 
@@ -540,14 +557,14 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     }
   }
 
-  private void closeAsSurplus() {
+  private void closeOverLimit() {
     inbound.onTooManyConnections();
     close("");
   }
 
-  /** Closes the connection of somebody who is likely to try again for ever. */
-  private void refuse(String reason) {
-    inbound.refusals().refused(remote.getAddress(), reason);
+  /** Rejects a client that is likely to retry indefinitely, with rate-limited logging. */
+  private void reject(String reason) {
+    inbound.rejections().rejected(remote.getAddress(), reason);
     close("");
   }
 
@@ -560,22 +577,24 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     if (peer.isPresent()) {
       return;
     }
-    if (frames.waitsForMemory() || decodedClaim.isWaiting()) {
-      lastTrafficMs = inbound.nowMs(); // the client is not silent: its socket is not read
+    if (frames.isWaitingForMemory() || decodedClaim.isWaiting()) {
+      lastTrafficMs =
+          inbound.nowMs(); // the client is not idle; the broker is not reading its socket
     }
-    long silentMs = silentMs();
-    if (reserved && silentMs > NetSettings.RESERVED_SILENCE_MS) {
-      closeAsSurplus();
+    long idleMs = idleMs();
+    if (reserved && idleMs > NetSettings.RESERVED_IDLE_MS) {
+      closeOverLimit();
     } else if (!frames.checkWait() || !decodedClaim.checkProgress()) {
       onNoMemory();
     } else if (!frames.checkPace()) {
       closeFor(
           Overload.REQUEST_TOO_SLOW,
-          "its request of %d bytes arrives too slowly, and other requests wait for memory"
+          ("the request of %d bytes is arriving too slowly while other requests are waiting"
+                  + " for memory")
               .formatted(frames.announcedBytes()));
-    } else if (frames.isMidFrame() && silentMs > NetSettings.STALLED_MS) {
-      close("a request of " + frames.announcedBytes() + " bytes does not go on");
-    } else if (silentMs > inbound.settings().idleMs() && requests.isEmpty()) {
+    } else if (frames.isMidFrame() && idleMs > NetSettings.STALLED_MS) {
+      close("timed out while receiving a request of " + frames.announcedBytes() + " bytes");
+    } else if (idleMs > inbound.settings().idleMs() && requests.isEmpty()) {
       close("");
     }
     if (!frames.isHolding()) {
@@ -591,14 +610,14 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     }
     closed = true;
     if (!reason.isEmpty()) {
-      log.info("closing the connection of {}: {}", remote, reason);
+      log.info("closing the connection from {}: {}", remote, reason);
     }
-    sockets.forget(this);
+    sockets.unregister(this);
     if (peer.isEmpty()) {
       sockets.traffic().connected(-1);
     }
     inbound.disconnected();
-    inbound.doesNotWait(whenOpen);
+    inbound.cancelWhenOpen(whenOpen);
     frames.close();
     decodedClaim.close();
     unsent.clear();
@@ -607,28 +626,28 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     try {
       transport.close();
     } catch (IOException e) {
-      log.debug("closing the socket of {}", remote, e);
+      log.debug("failed to close the connection from {}", remote, e);
     }
     requests.close();
     peer.ifPresent(from -> inbound.peers().onClosed(from.node(), this));
   }
 
-  /** What the login of this connection may do with it. */
+  /** The operations that authentication may perform on this connection. */
   private final class LoginHost implements ConnectionLogin.Host {
     @Override
     public boolean isCertifiedBroker() {
-      if (!(transport instanceof TlsTransport secure) || objection().isPresent()) {
+      if (!(transport instanceof TlsTransport secure) || rejection().isPresent()) {
         return false;
       }
-      inbound.brokers().tls().flatMap(tls -> tls.trusted(secure)).ifPresent(requests::identify);
+      inbound.brokers().tls().flatMap(tls -> tls.trusted(secure)).ifPresent(requests::setPrincipal);
       watchBrokerCertificate();
       return true;
     }
 
     @Override
-    public void onLoggedIn(Session session) {
-      requests.identify(session.principal());
-      endLimits();
+    public void onAuthenticated(Session session) {
+      requests.setPrincipal(session.principal());
+      liftPreAuthLimits();
     }
 
     @Override

@@ -8,19 +8,19 @@ import java.util.SequencedMap;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Callbacks for what happens to one client connection while its requests are processed. Confined to
+ * Callbacks for events on a client connection while its requests are being processed. Confined to
  * the connection's event loop.
  */
 final class ConnectionEvents implements ConnectionSignals {
   private static final int MAX_NAMES = 16;
 
   /**
-   * Fetches of one connection that may be answered early in quick succession; each pause of {@link
-   * #EARLY_ANSWER_EVERY_MS} allows one more.
+   * The number of fetches on a connection that may be completed early in quick succession. One more
+   * is allowed every {@link #EARLY_RESPONSE_INTERVAL_MS}.
    */
-  private static final int EARLY_ANSWERS = 3;
+  private static final int MAX_EARLY_RESPONSES = 3;
 
-  private static final long EARLY_ANSWER_EVERY_MS = 5_000;
+  private static final long EARLY_RESPONSE_INTERVAL_MS = 5_000;
 
   private final LongUnaryOperator pause;
   private final Runnable leave;
@@ -28,12 +28,12 @@ final class ConnectionEvents implements ConnectionSignals {
   private Optional<Runnable> whenAwaited = Optional.empty();
   private boolean ended;
 
-  /** Monotonic time from which another fetch may be answered early. */
+  /** The monotonic time after which another fetch may be completed early. */
   private long nextEarlyMs = Long.MIN_VALUE;
 
   /**
-   * @param pause carries out {@link #pause}
-   * @param leave carries out {@link #leave}
+   * @param pause implements {@link #pause}
+   * @param leave implements {@link #closeAfterResponses}
    */
   ConnectionEvents(LongUnaryOperator pause, Runnable leave) {
     this.pause = pause;
@@ -41,7 +41,7 @@ final class ConnectionEvents implements ConnectionSignals {
   }
 
   @Override
-  public void whenEnded(String name, Runnable then) {
+  public void whenClosed(String name, Runnable then) {
     if (ended) {
       then.run();
       return;
@@ -63,37 +63,37 @@ final class ConnectionEvents implements ConnectionSignals {
   }
 
   @Override
-  public void leave() {
+  public void closeAfterResponses() {
     leave.run();
   }
 
   /**
-   * A request waits for the fetch before it, which is therefore answered early. This is limited: a
-   * client that keeps asking for the metadata of a deleted topic sends its next fetch and its next
-   * request after each early answer, and would do so as fast as it can.
+   * Completes a pending fetch early because another request is waiting behind it. This is
+   * rate-limited: a client that keeps requesting metadata for a deleted topic sends another fetch
+   * and another request after each early response, and would otherwise loop as fast as possible.
    */
-  void awaited(long nowMs) {
-    long earliestMs = nowMs - (EARLY_ANSWERS - 1) * EARLY_ANSWER_EVERY_MS;
+  void onRequestBlocked(long nowMs) {
+    long earliestMs = nowMs - (MAX_EARLY_RESPONSES - 1) * EARLY_RESPONSE_INTERVAL_MS;
     if (whenAwaited.isPresent() && nextEarlyMs <= nowMs) {
-      nextEarlyMs = Math.max(nextEarlyMs, earliestMs) + EARLY_ANSWER_EVERY_MS;
-      answerEarly();
+      nextEarlyMs = Math.max(nextEarlyMs, earliestMs) + EARLY_RESPONSE_INTERVAL_MS;
+      completeEarly();
     }
   }
 
-  private void answerEarly() {
+  private void completeEarly() {
     Optional<Runnable> then = whenAwaited;
     whenAwaited = Optional.empty();
     then.ifPresent(Runnable::run);
   }
 
-  /** All requests of the connection have been answered. */
-  void onAnswered() {
+  /** Called when all requests on the connection have been completed. */
+  void onAllCompleted() {
     whenAwaited = Optional.empty();
   }
 
   void end() {
     ended = true;
-    answerEarly();
+    completeEarly();
     List<Runnable> all = List.copyOf(atEnd.values());
     atEnd.clear();
     all.forEach(Runnable::run);

@@ -15,54 +15,60 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the client of one connection log in before its first request, and again before its session
- * ends. A failure is answered late, so that clients which try again at once do not do so too often.
+ * Authenticates the client of a connection before its first request, and re-authenticates it before
+ * its session expires. Failure responses are delayed to slow down clients that retry immediately.
  * Confined to the connection's event loop.
  */
 final class ConnectionLogin {
   private static final Logger log = LoggerFactory.getLogger(ConnectionLogin.class);
 
-  /** The connection, as far as a login concerns it. */
+  /** The operations on the connection that authentication requires. */
   interface Host {
-    /** Whether the other end needs no login, as its certificate makes it a broker. */
+    /**
+     * Returns whether the peer's certificate identifies it as a broker, so that SASL authentication
+     * is not required.
+     */
     boolean isCertifiedBroker();
 
-    void onLoggedIn(Session session);
+    void onAuthenticated(Session session);
 
-    /** Gives back the memory of a frame that was passed to {@link #takes}. */
+    /** Releases the memory of a frame that was passed to {@link #tryHandle}. */
     void free(ByteBuffer frame);
 
-    /** Frames may be delivered again. */
+    /** Resumes the delivery of frames. */
     void resume();
 
     void close(String reason);
   }
 
-  /** Limit of the frames of one login; clients need about four. */
+  /** The maximum number of frames in one authentication; clients need about four. */
   private static final int MAX_FRAMES = 20;
 
-  /** A client that logs in again more often is refused, as in Kafka. */
-  private static final long RENEW_EVERY_MS = 1_000;
+  /**
+   * The minimum interval between re-authentications. As in Kafka, a client that re-authenticates
+   * more often is rejected.
+   */
+  private static final long MIN_REAUTH_INTERVAL_MS = 1_000;
 
   private final Logins logins;
   private final InboundConnections inbound;
   private final SocketLoop sockets;
-  private final SendQueue answers;
+  private final SendQueue responses;
   private final InetAddress remote;
   private final Host host;
 
-  /** Empty while no login is under way. */
+  /** Empty if no authentication is in progress. */
   private Optional<IncomingLogin> login;
 
   private Optional<Session> session = Optional.empty();
   private int frames;
 
-  /** When the last frame was handled, or the connection was accepted. */
+  /** The time at which the last frame was handled or the connection was accepted. */
   private long lastFrameMs;
 
   private long lastBeganMs;
 
-  /** A password is being checked, or the answer to a failed login is delayed. */
+  /** Whether a password is being verified or a failure response is being delayed. */
   private boolean busy;
 
   private boolean closed;
@@ -71,42 +77,48 @@ final class ConnectionLogin {
       Logins logins,
       InboundConnections inbound,
       SocketLoop sockets,
-      SendQueue answers,
+      SendQueue responses,
       InetAddress remote,
       Host host) {
     this.logins = logins;
     this.inbound = inbound;
     this.sockets = sockets;
-    this.answers = answers;
+    this.responses = responses;
     this.remote = remote;
     this.host = host;
     this.login = Optional.of(logins.begin());
     this.lastFrameMs = inbound.nowMs();
-    this.lastBeganMs = lastFrameMs - RENEW_EVERY_MS;
+    this.lastBeganMs = lastFrameMs - MIN_REAUTH_INTERVAL_MS;
   }
 
-  /** Who has logged in; empty before that, and for brokers that need no login. */
+  /**
+   * Returns the authenticated session, or empty before authentication and for brokers that do not
+   * need it.
+   */
   Optional<Session> session() {
     return session;
   }
 
-  /** True while no further frame may be delivered. */
+  /** Returns true while no further frame may be delivered. */
   boolean isBusy() {
     return busy;
   }
 
-  /** Whether the login under way is the first one of the connection. */
+  /** Returns whether the connection's initial authentication is in progress. */
   boolean isFirst() {
     return login.isPresent() && session.isEmpty();
   }
 
   /**
-   * Whether this is the first frame of a client. It has to wait until this broker takes requests,
-   * as not all users may be known before that. Brokers need each other to come so far, so they log
-   * in earlier.
+   * Returns whether this is a client's first frame. It must wait until this broker accepts
+   * requests, because not all users may be known before then. Brokers need each other to reach that
+   * state, so they authenticate earlier.
    */
-  boolean isBegunByClient(ByteBuffer frame) {
-    return isFirst() && frames == 0 && !isOfNode(api(frame)) && !OutgoingLogin.isOfBroker(frame);
+  boolean isFirstClientFrame(ByteBuffer frame) {
+    return isFirst()
+        && frames == 0
+        && !isInterBrokerApi(api(frame))
+        && !OutgoingLogin.isFromBroker(frame);
   }
 
   private static int api(ByteBuffer frame) {
@@ -114,21 +126,21 @@ final class ConnectionLogin {
   }
 
   /**
-   * Handles a frame that belongs to a login, and frees it. Returns false, and does nothing with the
-   * frame, if it is a request to be served or a broker's hello, which is checked on its own.
+   * Handles and frees a frame that is part of authentication. Returns false and leaves the frame
+   * untouched if it is a regular request or a broker's hello, which is checked separately.
    */
-  boolean takes(ByteBuffer frame) {
-    if (login.isEmpty() && !renewsSession(frame)) {
+  boolean tryHandle(ByteBuffer frame) {
+    if (login.isEmpty() && !tryReauthenticate(frame)) {
       if (closed) {
         host.free(frame);
       }
       return closed;
     }
     if (isFirst() && frames == 0) {
-      if (isOfNode(api(frame))) {
+      if (isInterBrokerApi(api(frame))) {
         return false;
       }
-      if (needsNone(api(frame))) {
+      if (maySkipAuthentication(api(frame))) {
         login = Optional.empty();
         return false;
       }
@@ -137,7 +149,7 @@ final class ConnectionLogin {
     lastFrameMs = inbound.nowMs();
     if (frames > MAX_FRAMES) {
       host.free(frame);
-      hangUp("its login has no end");
+      hangUp("too many requests during authentication");
       return true;
     }
     LoginStep step = login.orElseThrow().onFrame(frame);
@@ -151,51 +163,54 @@ final class ConnectionLogin {
       }
       case LoginStep.Outcome outcome -> {
         host.free(frame);
-        carryOut(outcome);
+        apply(outcome);
       }
     }
     return true;
   }
 
-  /** Returns whether a client logs in again; closes the connection if its session is over. */
-  private boolean renewsSession(ByteBuffer frame) {
-    if (session.isEmpty() || session.get().endsMs().isEmpty()) {
+  /**
+   * Starts re-authentication if the frame requests it, and returns whether it did. Closes the
+   * connection if the session has expired.
+   */
+  private boolean tryReauthenticate(ByteBuffer frame) {
+    if (session.isEmpty() || session.get().expiresMs().isEmpty()) {
       return false;
     }
     long nowMs = inbound.nowMs();
-    if (api(frame) == ApiKeys.SASL_HANDSHAKE.id && nowMs - lastBeganMs >= RENEW_EVERY_MS) {
+    if (api(frame) == ApiKeys.SASL_HANDSHAKE.id && nowMs - lastBeganMs >= MIN_REAUTH_INTERVAL_MS) {
       lastBeganMs = nowMs;
       login = Optional.of(logins.renew(session.get()));
       frames = 0;
       return true;
     }
-    if (nowMs > session.get().endsMs().getAsLong()) {
-      host.close("its session has ended, and it has not logged in again");
+    if (nowMs > session.get().expiresMs().getAsLong()) {
+      host.close("the session expired and the client did not re-authenticate");
     }
     return false;
   }
 
-  /** Whether it is a request that only nodes make, and that shows by itself whether they may. */
-  private static boolean isOfNode(int api) {
+  /** Returns whether the API is used only by brokers and has its own authorization check. */
+  private static boolean isInterBrokerApi(int api) {
     return api == PeerHello.API_KEY || api == JoinRequest.API_KEY;
   }
 
-  private boolean needsNone(int api) {
+  private boolean maySkipAuthentication(int api) {
     return api != ApiKeys.SASL_HANDSHAKE.id
         && api != ApiKeys.API_VERSIONS.id
         && host.isCertifiedBroker();
   }
 
-  private void carryOut(LoginStep.Outcome outcome) {
+  private void apply(LoginStep.Outcome outcome) {
     switch (outcome) {
-      case LoginStep.Answer(var answer) -> answers.add(answer);
-      case LoginStep.Complete(Session fresh, var answer) -> {
-        answers.add(answer);
+      case LoginStep.Respond(var response) -> responses.add(response);
+      case LoginStep.Complete(Session fresh, var response) -> {
+        responses.add(response);
         session = Optional.of(fresh);
         login = Optional.empty();
-        host.onLoggedIn(fresh);
+        host.onAuthenticated(fresh);
       }
-      case LoginStep.Fail(var answer, String reason) -> {
+      case LoginStep.Fail(var response, String reason) -> {
         busy = true;
         inbound.failedLogins().failedLogin(remote, reason);
         long delayMs = lastFrameMs + logins.settings().failureDelayMs() - inbound.nowMs();
@@ -204,22 +219,22 @@ final class ConnectionLogin {
             .schedule(
                 Math.max(0, delayMs),
                 () -> {
-                  answer.ifPresent(answers::add);
-                  answers.closeWhenSent("");
+                  response.ifPresent(responses::add);
+                  responses.closeWhenSent("");
                 });
       }
-      case LoginStep.HangUp(String reason) -> hangUp(reason);
+      case LoginStep.Disconnect(String reason) -> hangUp(reason);
     }
   }
 
-  /** The token was in this frame, which has used memory until now. */
+  /** Applies the result of a token evaluation and frees the frame that contained the token. */
   private void onComputed(LoginStep.Outcome next, ByteBuffer frame) {
     host.free(frame);
     if (closed) {
       return;
     }
     busy = false;
-    carryOut(next);
+    apply(next);
     host.resume();
   }
 
@@ -228,15 +243,15 @@ final class ConnectionLogin {
     host.close("");
   }
 
-  /** Closes the connection if its client does not go on with the login. */
+  /** Closes the connection if authentication has stalled. */
   void check() {
     if (login.isPresent() && !busy && inbound.nowMs() - lastFrameMs > NetSettings.LOGIN_MS) {
-      log.debug("{} does not go on with its login", remote);
+      log.debug("authentication of {} timed out", remote);
       host.close("");
     }
   }
 
-  /** The connection is closed. */
+  /** Called when the connection is closed. */
   void close() {
     closed = true;
   }

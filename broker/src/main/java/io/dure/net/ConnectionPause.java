@@ -1,36 +1,36 @@
 package io.dure.net;
 
 /**
- * The time for which a client connection takes no further request. Confined to the connection's
- * event loop.
+ * The period during which a client connection accepts no further requests. Confined to the
+ * connection's event loop.
  */
 final class ConnectionPause {
   /**
-   * A timer cannot be cancelled, and a pause may be long; so no timer keeps a closed connection in
-   * memory for long.
+   * The maximum timer delay. Timers cannot be canceled, so a long pause is split up to avoid
+   * keeping a closed connection in memory.
    */
-  private static final long LONGEST_TIMER_MS = 1_000;
+  private static final long MAX_TIMER_MS = 1_000;
 
   private final SocketLoop sockets;
   private final InboundConnections inbound;
-  private final Runnable whenOver;
+  private final Runnable onEnd;
   private boolean on;
   private boolean closed;
 
-  /** Monotonic; valid while {@link #on}. */
+  /** The monotonic end time; valid while {@link #on} is true. */
   private long untilMs;
 
-  ConnectionPause(SocketLoop sockets, InboundConnections inbound, Runnable whenOver) {
+  ConnectionPause(SocketLoop sockets, InboundConnections inbound, Runnable onEnd) {
     this.sockets = sockets;
     this.inbound = inbound;
-    this.whenOver = whenOver;
+    this.onEnd = onEnd;
   }
 
-  boolean isOn() {
+  boolean isActive() {
     return on;
   }
 
-  /** Lasts for {@code ms} at least. Returns by how much that is longer than before. */
+  /** Extends the pause to at least {@code ms} from now. Returns the time added, in milliseconds. */
   long extend(long ms) {
     long nowMs = inbound.nowMs();
     long beforeMs = on ? Math.max(0, untilMs - nowMs) : 0;
@@ -51,10 +51,10 @@ final class ConnectionPause {
       return;
     }
     if (leftMs > 0) {
-      sockets.loop().schedule(Math.min(leftMs, LONGEST_TIMER_MS), this::proceed);
+      sockets.loop().schedule(Math.min(leftMs, MAX_TIMER_MS), this::proceed);
     } else {
       on = false;
-      whenOver.run();
+      onEnd.run();
     }
   }
 

@@ -35,7 +35,7 @@ public final class ControllerListener {
   /**
    * Binds the address.
    *
-   * @param self this node's hello; only its id, process and inter-broker address are disclosed
+   * @param self this broker's hello; only its ID, process and inter-broker address are disclosed
    */
   public static ControllerListener bind(
       Endpoint address,
@@ -54,30 +54,30 @@ public final class ControllerListener {
     return new ControllerListener(Listener.bind(address, loops, inbound, security.listener()));
   }
 
-  /** Begins to accept connections. The event loops must be running. */
+  /** Starts accepting connections. The event loops must be running. */
   public void start() {
     listener.start();
   }
 
   private record Redirect(PeerHello self) implements InboundConnections.PeerStreams {
     private String reason() {
-      return "this is the controller listener of node %d; its inter-broker listener is at %s"
+      return "this is the controller listener of broker %d; its inter-broker listener is at %s"
           .formatted(self.node().value(), self.endpoint());
     }
 
     @Override
-    public PeerHello.Answer onHello(PeerHello hello, Connection connection) {
-      return new PeerHello.Answer.Refusal(reason(), self);
+    public PeerHello.Response onHello(PeerHello hello, Connection connection) {
+      return new PeerHello.Response.Rejection(reason(), self);
     }
 
     @Override
-    public PeerHello.Answer.Refusal onOtherVersion(short version) {
-      return new PeerHello.Answer.Refusal(PeerHello.otherVersion(version), self);
+    public PeerHello.Response.Rejection onOtherVersion(short version) {
+      return new PeerHello.Response.Rejection(PeerHello.versionMismatchMessage(version), self);
     }
 
     @Override
-    public void onJoin(String token, String host, Consumer<JoinRequest.Answer> done) {
-      done.accept(new JoinRequest.Answer.Refused(reason()));
+    public void onJoin(String token, String host, Consumer<JoinRequest.Response> done) {
+      done.accept(new JoinRequest.Response.Rejected(reason()));
     }
 
     @Override

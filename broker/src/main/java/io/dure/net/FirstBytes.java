@@ -3,8 +3,8 @@ package io.dure.net;
 import java.nio.ByteBuffer;
 
 /**
- * Tells TLS from the Kafka protocol by the first bytes of a connection. A TLS handshake begins with
- * 0x16 0x03. A Kafka frame begins with its length, which would be above the largest allowed one.
+ * Distinguishes TLS from the Kafka protocol by the first bytes of a connection. A TLS handshake
+ * starts with 0x16 0x03, which as the length prefix of a Kafka frame would exceed the maximum size.
  */
 final class FirstBytes {
   private static final int HANDSHAKE = 0x16;
@@ -12,12 +12,14 @@ final class FirstBytes {
 
   private FirstBytes() {}
 
-  /** Returns whether a connection that begins so speaks TLS. There must be one byte at least. */
+  /**
+   * Returns whether a connection that starts with these bytes uses TLS. Requires at least one byte.
+   */
   static boolean isTls(ByteBuffer first) {
     return first.get(first.position()) == HANDSHAKE;
   }
 
-  /** Returns whether what was read as the length of a Kafka frame is the beginning of TLS. */
+  /** Returns whether the bytes read as a Kafka frame length are the start of a TLS handshake. */
   static boolean isTls(int frameLength) {
     return frameLength >>> 16 == HANDSHAKE_VERSION;
   }

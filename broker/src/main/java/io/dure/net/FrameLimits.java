@@ -1,9 +1,9 @@
 package io.dure.net;
 
 /**
- * Limits of the frames that one connection receives.
+ * The limits for the frames that a connection receives.
  *
- * @param frameBytes size of the largest frame
- * @param memory shared with other connections
+ * @param frameBytes the maximum frame size
+ * @param memory the memory pool, shared with other connections
  */
 record FrameLimits(int frameBytes, RequestMemory memory) {}

@@ -4,14 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
 
 /**
- * Splits a byte stream into frames: a length of four bytes, then that many bytes. A frame takes its
- * whole length from a {@link RequestMemory} once more than its first few bytes have arrived, so a
- * client that only announces a large frame takes no memory from others. Confined to an event loop.
+ * Splits a byte stream into frames, each consisting of a four-byte length followed by that many
+ * bytes. A frame acquires its full length from a {@link RequestMemory} only after more than its
+ * first few bytes have arrived, so a client cannot tie up memory just by announcing a large frame.
+ * Confined to an event loop.
  */
 final class FrameReader {
   private static final ByteBuffer NONE = ByteBuffer.allocate(0);
 
-  /** So many bytes of a longer frame are kept without taking memory. */
+  /** The number of leading bytes of a large frame that are buffered before memory is acquired. */
   static final int HEAD_BYTES = 4 << 10;
 
   enum Step {
@@ -19,30 +20,31 @@ final class FrameReader {
     NEED_MORE,
     /** A frame is complete: see {@link #takeFrame}. */
     FRAME,
-    /** There is no memory for the frame. The remaining bytes must be passed in again later. */
-    NO_ROOM,
+    /** No memory is available for the frame. The remaining bytes must be passed in again later. */
+    NO_MEMORY,
     /** The length is negative, above the limit, or more than the heap can hold. */
     BAD_LENGTH
   }
 
   private final FrameLimits limits;
-  private final IntPredicate takeMemory;
+  private final IntPredicate acquireMemory;
   private int header;
   private int headerBytes;
   private int length = -1;
   private ByteBuffer frame = NONE;
 
-  /** A reader that does not wait for memory. */
+  /** Creates a reader that does not wait for memory. */
   FrameReader(FrameLimits limits) {
-    this(limits, bytes -> limits.memory().take(RequestMemory.Kind.ofFrame(bytes), bytes));
+    this(limits, bytes -> limits.memory().tryAcquire(RequestMemory.Kind.ofFrame(bytes), bytes));
   }
 
   /**
-   * @param takeMemory takes the length of a frame from the memory of the limits, if possible
+   * @param acquireMemory tries to acquire memory for a frame of the given length from the pool in
+   *     {@code limits}
    */
-  FrameReader(FrameLimits limits, IntPredicate takeMemory) {
+  FrameReader(FrameLimits limits, IntPredicate acquireMemory) {
     this.limits = limits;
-    this.takeMemory = takeMemory;
+    this.acquireMemory = acquireMemory;
   }
 
   Step next(ByteBuffer in) {
@@ -64,7 +66,7 @@ final class FrameReader {
         return Step.NEED_MORE;
       }
       if (!frame.hasRemaining() && !grow(in.remaining())) {
-        return Step.NO_ROOM;
+        return Step.NO_MEMORY;
       }
       int n = Math.min(frame.remaining(), in.remaining());
       frame.put(frame.position(), in, in.position(), n);
@@ -74,11 +76,13 @@ final class FrameReader {
     return Step.FRAME;
   }
 
-  /** Makes room for the next bytes; false if the frame needs its memory and there is none. */
+  /**
+   * Grows the buffer for the next bytes. Returns false if the frame's memory cannot be acquired.
+   */
   private boolean grow(int nextBytes) {
     int capacity = frame.position() + nextBytes;
     if (length <= HEAD_BYTES || capacity > HEAD_BYTES) {
-      if (!takeMemory.test(length)) {
+      if (!acquireMemory.test(length)) {
         return false;
       }
       capacity = length;
@@ -88,15 +92,12 @@ final class FrameReader {
     return true;
   }
 
-  /** True if an incomplete frame holds memory. */
+  /** Returns whether an incomplete frame holds memory. */
   boolean holdsMemory() {
     return length > 0 && frame.capacity() == length;
   }
 
-  /**
-   * Returns the complete frame. Its capacity is what the caller has to give back to {@link
-   * RequestMemory}.
-   */
+  /** Returns the complete frame. The caller must release its capacity to {@link RequestMemory}. */
   ByteBuffer takeFrame() {
     ByteBuffer whole = frame.flip();
     frame = NONE;
@@ -106,25 +107,30 @@ final class FrameReader {
     return whole;
   }
 
-  /** True when a frame has begun to arrive and is not complete. */
-  boolean midFrame() {
+  /** Returns whether a frame has been partially received. */
+  boolean isMidFrame() {
     return headerBytes > 0;
   }
 
-  /** Bytes that the frame under way still lacks, or its length while that is incomplete. */
+  /**
+   * Returns the number of bytes needed to complete the current frame, or to complete its length
+   * prefix.
+   */
   int missingBytes() {
     return headerBytes < 4 ? 4 - headerBytes : header - frame.position();
   }
 
-  /** The announced length of the frame that is arriving; -1 before its length is complete. */
+  /**
+   * Returns the announced length of the current frame, or -1 if the length prefix is incomplete.
+   */
   int announcedBytes() {
     return headerBytes < 4 ? -1 : header;
   }
 
-  /** Gives back the memory of an incomplete frame. */
+  /** Releases the memory of an incomplete frame. */
   void close() {
     if (holdsMemory()) {
-      limits.memory().give(length);
+      limits.memory().release(length);
     }
     frame = NONE;
   }

@@ -17,25 +17,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * State shared by all incoming connections: limits, request memory, and where requests and peer
- * messages go. Safe for all threads.
+ * State shared by all incoming connections: limits, request memory, and the handlers for requests
+ * and peer messages. Thread-safe.
  */
 final class InboundConnections {
-  /**
-   * Receives the messages of the connections that peers have opened. Called on the connection's
-   * event loop.
-   */
+  /** Receives messages from connections opened by peers. Called on the connection's event loop. */
   interface PeerStreams {
-    /** Answers a hello. After a Welcome the connection carries only messages of that peer. */
-    PeerHello.Answer onHello(PeerHello hello, Connection connection);
+    /** Responds to a hello. After a Welcome, the connection carries only that peer's messages. */
+    PeerHello.Response onHello(PeerHello hello, Connection connection);
 
-    /** Refuses a peer whose protocol has another version. */
-    PeerHello.Answer.Refusal onOtherVersion(short version);
+    /** Rejects a peer that uses a different protocol version. */
+    PeerHello.Response.Rejection onOtherVersion(short version);
 
-    /** Responds to a new node at {@code host} that shows a join token, once and on any thread. */
-    void onJoin(String token, String host, Consumer<JoinRequest.Answer> done);
+    /**
+     * Handles a join token presented by a new broker at {@code host}. The callback is invoked once,
+     * on any thread.
+     */
+    void onJoin(String token, String host, Consumer<JoinRequest.Response> done);
 
-    /** Takes a frame of a peer that was welcomed. Returns false if the frame is malformed. */
+    /** Handles a frame from an accepted peer. Returns false if the frame is malformed. */
     boolean onFrame(PeerHello from, Connection connection, ByteBuffer frame);
 
     void onClosed(NodeId from, Connection connection);
@@ -46,9 +46,9 @@ final class InboundConnections {
   private final RequestMemory memory;
   private final PeerStreams peers;
   private final BrokerSecurity brokers;
-  private final RefusalLog refusals;
-  private final RefusalLog failedLogins;
-  private final RefusalLog overloads;
+  private final RejectionLog rejections;
+  private final RejectionLog failedLogins;
+  private final RejectionLog overloads;
   private final RequestMemory loginMemory;
   private final MemoryAccounts accounts;
   private final RequestSizes sizes;
@@ -65,13 +65,13 @@ final class InboundConnections {
       BrokerSecurity brokers,
       PeerStreams peers) {
     this.brokers = brokers;
-    this.refusals = new RefusalLog(clock);
-    this.failedLogins = new RefusalLog(clock);
+    this.rejections = new RejectionLog(clock);
+    this.failedLogins = new RejectionLog(clock);
     this.settings = settings;
     this.maxConnections = settings.maxConnections();
     this.clock = clock;
     this.peers = peers;
-    this.overloads = new RefusalLog(clock);
+    this.overloads = new RejectionLog(clock);
     this.accounts = accounts;
     this.sizes = new RequestSizes(accounts);
     this.memory =
@@ -88,13 +88,13 @@ final class InboundConnections {
     return settings;
   }
 
-  /** The limit in force, which may differ from the one in {@link #settings}. */
+  /** Returns the effective limit, which may differ from the value in {@link #settings}. */
   int maxConnections() {
     return maxConnections;
   }
 
-  void allow(int connectionsAtATime) {
-    maxConnections = connectionsAtATime;
+  void setMaxConnections(int limit) {
+    maxConnections = limit;
   }
 
   long nowMs() {
@@ -109,7 +109,7 @@ final class InboundConnections {
     return memory;
   }
 
-  /** Memory for requests of clients that have not logged in yet. */
+  /** Returns the memory pool for requests from clients that have not authenticated yet. */
   RequestMemory loginMemory() {
     return loginMemory;
   }
@@ -122,7 +122,7 @@ final class InboundConnections {
     return responseMemory;
   }
 
-  /** Counts and logs that a client's connection is closed for lack of memory. */
+  /** Counts and logs a client connection that is closed for lack of memory. */
   void onOverload(InetAddress client, Overload kind, String detail) {
     if (kind.isEviction()) {
       accounts.countEvictions(kind.share(), 1);
@@ -145,15 +145,15 @@ final class InboundConnections {
     return brokers;
   }
 
-  RefusalLog refusals() {
-    return refusals;
+  RejectionLog rejections() {
+    return rejections;
   }
 
-  RefusalLog failedLogins() {
+  RejectionLog failedLogins() {
     return failedLogins;
   }
 
-  /** Empty until this broker accepts requests. */
+  /** Returns the request sink, or empty until this broker accepts requests. */
   Optional<RequestSink> sink() {
     return sink;
   }
@@ -180,13 +180,13 @@ final class InboundConnections {
   }
 
   /** Cancels {@link #whenOpen}. */
-  void doesNotWait(Runnable again) {
+  void cancelWhenOpen(Runnable again) {
     synchronized (waitingForSink) {
       waitingForSink.remove(again);
     }
   }
 
-  /** Number of connections that wait for {@link #open}. */
+  /** Returns the number of connections waiting for {@link #open}. */
   int waitingForSink() {
     synchronized (waitingForSink) {
       return waitingForSink.size();
@@ -194,8 +194,9 @@ final class InboundConnections {
   }
 
   /**
-   * Counts one more connection. Returns false, without counting it, if there are too many. Some are
-   * accepted beyond the limit for clients, because they may be peers: see {@link #isCrowded}.
+   * Counts a new connection. Returns false without counting it if there are too many. Some
+   * connections are accepted above the client limit because they may be from peers; see {@link
+   * #isOverClientLimit}.
    */
   boolean tryAdd() {
     if (connections.incrementAndGet() > maxConnections + (long) NetSettings.PEER_RESERVE) {
@@ -205,8 +206,8 @@ final class InboundConnections {
     return true;
   }
 
-  /** True if only connections of peers may be added. */
-  boolean isCrowded() {
+  /** Returns whether the client limit is exceeded, so that only peer connections may be added. */
+  boolean isOverClientLimit() {
     return connections.get() > maxConnections;
   }
 

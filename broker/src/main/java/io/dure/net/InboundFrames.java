@@ -7,34 +7,34 @@ import java.util.Optional;
 import org.apache.kafka.common.network.TransportLayer;
 
 /**
- * Cuts what one incoming connection receives into frames and delivers them one by one. While the
- * connection cannot take another frame, the socket is muted: nothing more is read, so that TCP
- * slows the sender down. Confined to the connection's event loop.
+ * Splits the bytes received on an incoming connection into frames and delivers them one at a time.
+ * While the connection cannot accept another frame, the socket is muted, so that TCP flow control
+ * slows down the sender. Confined to the connection's event loop.
  */
 final class InboundFrames {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private static final int SCARCE_READ_BYTES = FrameReader.HEAD_BYTES;
 
-  /** The connection that the frames are for. */
+  /** The connection that receives the frames. */
   interface Receiver {
-    /** True while no further frame may be delivered. */
+    /** Returns true while no further frame may be delivered. */
     boolean isFull();
 
     /**
-     * True if the client has to wait before it may send the next frame.
+     * Returns whether the client is throttled before its next frame.
      *
-     * @param bytes how many of the next frame have been read
+     * @param bytes the number of bytes of the next frame that have been read
      */
     boolean isPausedBefore(int bytes);
 
-    /** Takes a frame, or gives it back with {@link #hold}. */
+    /** Handles a frame, or defers it with {@link #hold}. */
     void onFrame(ByteBuffer frame);
 
-    /** Closes the connection, as it announces a frame of a length that no request has. */
-    void refuseFrame(int announcedBytes);
+    /** Closes the connection because it announced an invalid frame length. */
+    void rejectFrame(int announcedBytes);
 
-    /** Closes the connection, as there is no memory for the bytes that it has sent. */
+    /** Closes the connection because no memory is available for the bytes it has sent. */
     void onNoMemory();
   }
 
@@ -44,19 +44,19 @@ final class InboundFrames {
   private FrameLimits limits;
   private FrameReader reader;
 
-  /** Bytes read from the socket and not yet cut into frames. */
-  private ByteBuffer uncut = NOTHING;
+  /** Bytes that have been read from the socket but not yet split into frames. */
+  private ByteBuffer unparsed = NOTHING;
 
-  /** Where {@link #uncut} is counted. */
-  private RequestMemory uncutMemory;
+  /** The memory pool to which {@link #unparsed} is charged. */
+  private RequestMemory unparsedMemory;
 
-  /** A whole frame that the receiver could not take yet. */
+  /** A complete frame that the receiver could not handle yet. */
   private Optional<ByteBuffer> held = Optional.empty();
 
-  /** True while {@link #cut} runs: a response that is sent meanwhile must not start it again. */
-  private boolean cutting;
+  /** True while {@link #parse} is running, so that sending a response does not reenter it. */
+  private boolean parsing;
 
-  /** Calls of {@link #checkPace} since the incomplete frame took its memory. */
+  /** The number of calls to {@link #checkPace} since the incomplete frame acquired its memory. */
   private int checks;
 
   private int checksWithoutBytes;
@@ -69,42 +69,44 @@ final class InboundFrames {
     this.claim = new MemoryClaim(sockets, this::resume);
     this.receiver = receiver;
     this.limits = limits;
-    this.uncutMemory = limits.memory();
-    this.reader = new FrameReader(limits, this::takeMemory);
+    this.unparsedMemory = limits.memory();
+    this.reader = new FrameReader(limits, this::acquireMemory);
   }
 
-  /** Sets other limits for the frames that follow the one being delivered. */
+  /** Sets new limits for the frames after the one being delivered. */
   void limit(FrameLimits ofNextFrames) {
     limits = ofNextFrames;
-    reader = new FrameReader(ofNextFrames, this::takeMemory);
+    reader = new FrameReader(ofNextFrames, this::acquireMemory);
   }
 
-  /** Delivers the frames in {@code in}; keeps a copy of the bytes that cannot be cut yet. */
-  void cut(ByteBuffer in) {
-    cutting = true;
-    while (!closed && cutNext(in)) {}
-    cutting = false;
+  /**
+   * Delivers the frames in {@code in} and keeps a copy of the bytes that cannot be processed yet.
+   */
+  void parse(ByteBuffer in) {
+    parsing = true;
+    while (!closed && parseNext(in)) {}
+    parsing = false;
   }
 
-  /** Returns false when nothing more can be done with {@code in} now. */
-  private boolean cutNext(ByteBuffer in) {
+  /** Returns false when no further progress can be made with {@code in}. */
+  private boolean parseNext(ByteBuffer in) {
     if (isPaused(in)) {
       pause(in);
       return false;
     }
     switch (reader.next(in)) {
       case NEED_MORE -> {
-        dropUncut();
+        dropUnparsed();
         if (transport.isMute()) {
           transport.addInterestOps(SelectionKey.OP_READ);
         }
         return false;
       }
-      case NO_ROOM -> {
+      case NO_MEMORY -> {
         pause(in);
         return false;
       }
-      case BAD_LENGTH -> receiver.refuseFrame(reader.announcedBytes());
+      case BAD_LENGTH -> receiver.rejectFrame(reader.announcedBytes());
       case FRAME -> receiver.onFrame(reader.takeFrame());
     }
     return true;
@@ -114,31 +116,35 @@ final class InboundFrames {
     return claim.isWaiting()
         || held.isPresent()
         || receiver.isFull()
-        || (!reader.midFrame() && receiver.isPausedBefore(next.remaining()));
+        || (!reader.isMidFrame() && receiver.isPausedBefore(next.remaining()));
   }
 
   private void pause(ByteBuffer in) {
     transport.removeInterestOps(SelectionKey.OP_READ);
     if (!in.hasRemaining()) {
-      dropUncut();
-    } else if (!Identity.same(in, uncut)) {
-      dropUncut();
-      uncut = ByteBuffer.allocate(in.remaining()).put(in).flip();
-      uncutMemory = limits.memory();
-      if (!uncutMemory.addReadAhead(uncut.capacity()) && uncut.capacity() > SCARCE_READ_BYTES) {
+      dropUnparsed();
+    } else if (!Identity.same(in, unparsed)) {
+      dropUnparsed();
+      unparsed = ByteBuffer.allocate(in.remaining()).put(in).flip();
+      unparsedMemory = limits.memory();
+      if (!unparsedMemory.addReadAhead(unparsed.capacity())
+          && unparsed.capacity() > SCARCE_READ_BYTES) {
         receiver.onNoMemory();
       }
     }
   }
 
-  private void dropUncut() {
-    if (uncut.capacity() > 0) {
-      var _ = uncutMemory.addReadAhead(-uncut.capacity());
-      uncut = NOTHING;
+  private void dropUnparsed() {
+    if (unparsed.capacity() > 0) {
+      var _ = unparsedMemory.addReadAhead(-unparsed.capacity());
+      unparsed = NOTHING;
     }
   }
 
-  /** The number of bytes to read next; few beyond a frame's memory while memory is scarce. */
+  /**
+   * Returns the number of bytes to read next. While memory is scarce, this is only slightly more
+   * than the current frame needs.
+   */
   int readableBytes() {
     if (!limits.memory().isScarce()) {
       return Integer.MAX_VALUE;
@@ -147,34 +153,36 @@ final class InboundFrames {
   }
 
   /**
-   * Continues with the bytes that were kept, if the receiver can take frames again. Stops reading
-   * if the client has to wait.
+   * Resumes processing buffered bytes if the receiver can accept frames again. Stops reading if the
+   * client is throttled.
    */
   void resume() {
-    if (closed || cutting) {
+    if (closed || parsing) {
       return;
     }
-    if (transport.isMute() ? !isPaused(uncut) : !reader.midFrame() && receiver.isPausedBefore(0)) {
-      cut(uncut);
+    if (transport.isMute()
+        ? !isPaused(unparsed)
+        : !reader.isMidFrame() && receiver.isPausedBefore(0)) {
+      parse(unparsed);
     }
   }
 
-  private boolean takeMemory(int bytes) {
+  private boolean acquireMemory(int bytes) {
     checks = 0;
     checksWithoutBytes = 0;
     missingAtCheck = bytes;
-    return claim.take(limits.memory(), RequestMemory.Kind.ofFrame(bytes), bytes);
+    return claim.tryAcquire(limits.memory(), RequestMemory.Kind.ofFrame(bytes), bytes);
   }
 
-  /** Called once a second. Returns false if a frame has waited for memory in vain. */
+  /** Called once per second. Returns false if a frame has timed out waiting for memory. */
   boolean checkWait() {
     return claim.checkProgress();
   }
 
   /**
-   * Called once a second. Returns false if other requests wait for memory while a frame that holds
-   * some has stalled, or arrives too slowly. Calls are counted instead of time, so that a pause of
-   * this process is not held against the client.
+   * Called once per second. Returns false if a frame that holds memory has stalled or is arriving
+   * too slowly while other requests are waiting for memory. Calls are counted instead of elapsed
+   * time, so that a pause of this process does not penalize the client.
    */
   boolean checkPace() {
     if (!reader.holdsMemory() && !claim.isGranted()) {
@@ -190,7 +198,7 @@ final class InboundFrames {
     return !slow || !limits.memory().hasWaiters();
   }
 
-  /** Keeps a frame that was just delivered, and delivers no other, until {@link #release}. */
+  /** Holds the frame that was just delivered and suspends delivery until {@link #release}. */
   void hold(ByteBuffer frame) {
     held = Optional.of(frame);
   }
@@ -199,7 +207,7 @@ final class InboundFrames {
     return held.isPresent();
   }
 
-  /** Delivers the frame that was held, and then those behind it. */
+  /** Delivers the held frame and then the frames that follow it. */
   void release() {
     Optional<ByteBuffer> frame = held;
     held = Optional.empty();
@@ -209,44 +217,42 @@ final class InboundFrames {
     }
   }
 
-  /** Gives back the memory of a frame that was delivered. */
+  /** Releases the memory of a delivered frame. */
   void free(ByteBuffer frame) {
-    limits.memory().give(frame.capacity());
+    limits.memory().release(frame.capacity());
   }
 
-  /**
-   * Has the memory of a frame that was delivered counted elsewhere, where it will be given back.
-   */
+  /** Transfers the memory of a delivered frame to another pool, to which it will be released. */
   void moveTo(RequestMemory other, ByteBuffer frame) {
-    limits.memory().give(frame.capacity());
-    other.takeOver(frame.capacity());
+    limits.memory().release(frame.capacity());
+    other.forceAcquire(frame.capacity());
   }
 
-  /** True when a frame has begun to arrive and is not complete. */
+  /** Returns whether a frame has been partially received. */
   boolean isMidFrame() {
-    return reader.midFrame();
+    return reader.isMidFrame();
   }
 
-  /** How many bytes complete the frame under way, or its length. */
+  /** Returns the number of bytes needed to complete the current frame or its length prefix. */
   int missingBytes() {
     return reader.missingBytes();
   }
 
-  boolean waitsForMemory() {
+  boolean isWaitingForMemory() {
     return claim.isWaiting();
   }
 
-  /** The length that the frame under way has announced; -1 before that. */
+  /** Returns the announced length of the current frame, or -1 if it is not known yet. */
   int announcedBytes() {
     return reader.announcedBytes();
   }
 
-  /** Delivers nothing more, and gives back the memory of frames that were not delivered. */
+  /** Stops delivery and releases the memory of undelivered frames. */
   void close() {
     closed = true;
     claim.close();
     reader.close();
-    dropUncut();
+    dropUnparsed();
     held.ifPresent(this::free);
     held = Optional.empty();
   }

@@ -17,18 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An accepted socket on a port with TLS, until it becomes a {@link Connection}: tells by the first
- * byte whether it speaks TLS, and shakes hands. Confined to one event loop.
+ * An accepted socket on a TLS listener, before it becomes a {@link Connection}. Detects from the
+ * first byte whether the peer uses TLS, and performs the handshake. Confined to one event loop.
  */
 final class IncomingHandshake implements SocketLoop.Channel {
   private static final Logger log = LoggerFactory.getLogger(IncomingHandshake.class);
 
-  private static final String TO_OPEN_NODE =
-      "this cluster takes TLS only; start the new node with a join token (--token; "
+  private static final String TLS_REQUIRED_MESSAGE =
+      "this cluster requires TLS; start the new broker with a join token (--token; run "
           + DURE
-          + " token"
-          + " prints one on a node of a cluster made by --secure), or with certificates"
-          + " (docs/security.md)";
+          + " token on a broker of a cluster created with --secure to get one), or with"
+          + " certificates (docs/tls.md)";
 
   private final Accepted accepted;
   private final SocketLoop sockets;
@@ -37,10 +36,10 @@ final class IncomingHandshake implements SocketLoop.Channel {
   private final long sinceMs;
   private Optional<TlsTransport> transport = Optional.empty();
 
-  /** The socket is closed, or belongs to a {@link Connection}. */
-  private boolean over;
+  /** Whether the socket has been closed or handed over to a {@link Connection}. */
+  private boolean done;
 
-  /** Takes over an accepted socket, on the event loop. */
+  /** Takes ownership of an accepted socket. Called on the event loop. */
   static void adopt(Accepted accepted, Tls tls) throws IOException {
     var handshake = new IncomingHandshake(accepted, tls);
     accepted.sockets().register(accepted.socket(), SelectionKey.OP_READ, handshake);
@@ -56,17 +55,17 @@ final class IncomingHandshake implements SocketLoop.Channel {
 
   @Override
   public void onReady(SelectionKey key) throws IOException {
-    if (over) {
+    if (done) {
       return;
     }
     if (transport.isEmpty()) {
-      recognize(key);
+      detectProtocol(key);
     } else {
       proceed();
     }
   }
 
-  private void recognize(SelectionKey key) throws IOException {
+  private void detectProtocol(SelectionKey key) throws IOException {
     ByteBuffer first = sockets.readBuffer().limit(TlsBuffers.BYTES);
     int n = accepted.socket().read(first);
     if (n < 0) {
@@ -84,23 +83,24 @@ final class IncomingHandshake implements SocketLoop.Channel {
                     () -> sockets.call(this, this::proceed)));
         proceed();
       } else if (tls.allowsPlaintext()) {
-        over = true;
-        sockets.forget(this);
+        done = true;
+        sockets.unregister(this);
         Connection.adopt(accepted.inPlaintext(), PlaintextTransportLayer::new, Optional.of(first));
       } else {
         if (PeerHello.isRequest(first)) {
-          accepted.socket().write(PeerHello.refusalFrame(TO_OPEN_NODE));
+          accepted.socket().write(PeerHello.rejectionFrame(TLS_REQUIRED_MESSAGE));
         }
         close(
-            "this port only takes TLS; set security.protocol=%s in the client, or use TLS in the"
+            ("this listener requires TLS; set security.protocol=%s on the client, or enable"
+                        + " TLS on the")
                     .formatted(accepted.security().logins().isPresent() ? "SASL_SSL" : "SSL")
-                + " broker there, too");
+                + " connecting broker");
       }
     }
   }
 
   private void proceed() throws IOException {
-    if (over) {
+    if (done) {
       return;
     }
     TlsTransport secure = transport.orElseThrow();
@@ -111,8 +111,8 @@ final class IncomingHandshake implements SocketLoop.Channel {
       return;
     }
     if (secure.ready()) {
-      over = true;
-      sockets.forget(this);
+      done = true;
+      sockets.unregister(this);
       Connection.adopt(accepted, _ -> secure, Optional.empty());
     }
   }
@@ -122,22 +122,22 @@ final class IncomingHandshake implements SocketLoop.Channel {
 
   @Override
   public void check() {
-    long limitMs = accepted.reserved() ? NetSettings.RESERVED_SILENCE_MS : NetSettings.HANDSHAKE_MS;
+    long limitMs = accepted.reserved() ? NetSettings.RESERVED_IDLE_MS : NetSettings.HANDSHAKE_MS;
     if (accepted.inbound().nowMs() - sinceMs > limitMs) {
-      close(transport.isPresent() ? "the TLS handshake does not go on" : "");
+      close(transport.isPresent() ? "the TLS handshake timed out" : "");
     }
   }
 
   @Override
   public void close(String reason) {
-    if (over) {
+    if (done) {
       return;
     }
-    over = true;
+    done = true;
     if (!reason.isEmpty()) {
-      accepted.inbound().refusals().refused(remote.getAddress(), reason);
+      accepted.inbound().rejections().rejected(remote.getAddress(), reason);
     }
-    sockets.forget(this);
+    sockets.unregister(this);
     accepted.inbound().disconnected();
     try {
       if (transport.isPresent()) {
@@ -145,7 +145,7 @@ final class IncomingHandshake implements SocketLoop.Channel {
       }
       accepted.socket().close();
     } catch (IOException e) {
-      log.debug("closing the socket of {}", remote, e);
+      log.debug("failed to close the connection from {}", remote, e);
     }
   }
 }

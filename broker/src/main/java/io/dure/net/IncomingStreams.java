@@ -7,31 +7,32 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The connections on which peers send their messages to this broker. Safe for all threads.
+ * The connections on which peers send messages to this broker. Thread-safe.
  *
- * <p>A peer that knows this broker by two addresses connects to both and keeps the connection that
- * it opened first. So a further connection of the same process replaces the earlier one only when a
- * message arrives on it.
+ * <p>A peer that knows two addresses for this broker connects to both and keeps the connection that
+ * it opened first. An additional connection from the same process therefore replaces the earlier
+ * connection only when a message arrives on it.
  */
 final class IncomingStreams {
   /**
-   * @param before the earlier connection of the same process, until a message arrives on the newer
-   *     one
+   * @param before the earlier connection from the same process, kept until a message arrives on the
+   *     newer connection
    */
   private record Incoming(PeerHello hello, Connection newest, Optional<Connection> before) {}
 
-  /** Ten heartbeats. */
-  private static final long GONE_AFTER_MS = 2_000;
+  /** Ten heartbeat intervals. */
+  private static final long IDLE_TIMEOUT_MS = 2_000;
 
   private final Map<NodeId, Incoming> incoming = new ConcurrentHashMap<>();
 
   /**
-   * Returns the hello of the process that is connected under a node id, unless it is silent. Peers
-   * send heartbeats, and nothing ends the connection of a machine that has lost power.
+   * Returns the hello of the process that is connected with a node ID, unless the connection is
+   * idle. Peers send heartbeats, but the connection from a machine that has lost power is never
+   * closed.
    */
   Optional<PeerHello> owner(NodeId node) {
     return Optional.ofNullable(incoming.get(node))
-        .filter(each -> each.newest().silentMs() < GONE_AFTER_MS)
+        .filter(each -> each.newest().idleMs() < IDLE_TIMEOUT_MS)
         .map(Incoming::hello);
   }
 
@@ -43,7 +44,7 @@ final class IncomingStreams {
             return new Incoming(hello, connection, Optional.empty());
           }
           if (now.hello().process().equals(hello.process())) {
-            // No message has come on the newest connection, so the earlier one stays.
+            // No message has arrived on the newest connection, so keep the earlier connection.
             now.before().ifPresent(_ -> replaced(node, now.newest()));
             return new Incoming(
                 hello, connection, now.before().or(() -> Optional.of(now.newest())));
@@ -85,6 +86,8 @@ final class IncomingStreams {
   }
 
   private static void replaced(NodeId node, Connection old) {
-    old.sockets().loop().execute(() -> old.close("node " + node.value() + " has a new stream"));
+    old.sockets()
+        .loop()
+        .execute(() -> old.close("broker " + node.value() + " opened a new connection"));
   }
 }

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A listening socket of this broker, for clients and peers. Accepts connections on the first event
- * loop and assigns them to all loops in turn. Peers are served from the start; client requests wait
- * until {@link #open}. Limits, and where requests go, are the same for all listeners.
+ * A listening socket for clients and peers. Accepts connections on the first event loop and assigns
+ * them to all loops round-robin. Peers are served immediately; client requests wait until {@link
+ * #open}. All listeners share the same limits and request handler.
  */
 public final class Listener implements SocketLoop.Channel {
   private static final Logger log = LoggerFactory.getLogger(Listener.class);
@@ -28,7 +28,7 @@ public final class Listener implements SocketLoop.Channel {
   private final InboundConnections inboundConnections;
   private final ListenerSecurity security;
   private int next;
-  private boolean refused;
+  private boolean acceptFailing;
 
   private Listener(
       ServerSocketChannel server,
@@ -42,8 +42,8 @@ public final class Listener implements SocketLoop.Channel {
   }
 
   /**
-   * Binds the address. The system queues connections from now on; they are accepted after {@link
-   * #start}.
+   * Binds the address. The operating system starts queuing connections, which are accepted after
+   * {@link #start}.
    */
   public static Listener bind(
       Endpoint address, List<SocketLoop> loops, PeerLinks peers, ListenerSecurity security)
@@ -69,29 +69,29 @@ public final class Listener implements SocketLoop.Channel {
     return new Listener(server, loops, inbound, security);
   }
 
-  /** The port bound; the one chosen by the system if port 0 was asked for. */
+  /** Returns the bound port, which is chosen by the operating system if port 0 was requested. */
   public int port() {
     return server.socket().getLocalPort();
   }
 
-  /** The address bound. */
+  /** Returns the bound address. */
   public Endpoint address() {
     return new Endpoint(server.socket().getInetAddress().getHostAddress(), port());
   }
 
-  /** Begins to accept connections. The event loops must be running. */
+  /** Starts accepting connections. The event loops must be running. */
   public void start() {
     loops.getFirst().loop().execute(this::acceptAgain);
   }
 
-  /** Passes requests to {@code sink} from now on, also those that waited. */
+  /** Starts passing requests to {@code sink}, including requests that are already waiting. */
   public void open(RequestSink sink) {
     inboundConnections.open(sink);
   }
 
-  /** Sets the maximum number of client connections. Open ones stay. */
-  public void allow(int connections) {
-    inboundConnections.allow(connections);
+  /** Sets the maximum number of client connections. Existing connections are not closed. */
+  public void setMaxConnections(int connections) {
+    inboundConnections.setMaxConnections(connections);
   }
 
   @Override
@@ -102,14 +102,13 @@ public final class Listener implements SocketLoop.Channel {
         if (socket == null) {
           return;
         }
-        refused = false;
+        acceptFailing = false;
         assign(socket);
       } catch (IOException e) {
-        if (!refused) {
-          log.warn(
-              "cannot accept connections: {}; trying again until it is possible", e.getMessage());
+        if (!acceptFailing) {
+          log.warn("cannot accept connections: {}; retrying", e.getMessage());
         }
-        refused = true;
+        acceptFailing = true;
         key.cancel();
         loops.getFirst().loop().schedule(RETRY_MS, this::acceptAgain);
         return;
@@ -138,7 +137,7 @@ public final class Listener implements SocketLoop.Channel {
       socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
       socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     } catch (IOException e) {
-      // The client has closed the connection. Go on accepting others.
+      // The client has closed the connection. Continue accepting other connections.
       inboundConnections.disconnected();
       closeQuietly(socket);
       return;
@@ -151,7 +150,11 @@ public final class Listener implements SocketLoop.Channel {
     try {
       var accepted =
           new Accepted(
-              socket, sockets, inboundConnections, security, inboundConnections.isCrowded());
+              socket,
+              sockets,
+              inboundConnections,
+              security,
+              inboundConnections.isOverClientLimit());
       if (security.tls().isPresent()) {
         IncomingHandshake.adopt(accepted, security.tls().get());
       } else {
@@ -159,7 +162,7 @@ public final class Listener implements SocketLoop.Channel {
       }
     } catch (IOException e) {
       inboundConnections.disconnected();
-      log.debug("a connection was gone before it began", e);
+      log.debug("a connection was closed before it could be set up", e);
       closeQuietly(socket);
     }
   }
@@ -168,7 +171,7 @@ public final class Listener implements SocketLoop.Channel {
     try {
       socket.close();
     } catch (IOException e) {
-      log.debug("closing a socket", e);
+      log.debug("failed to close a socket", e);
     }
   }
 
@@ -181,10 +184,10 @@ public final class Listener implements SocketLoop.Channel {
   @Override
   public void close(String reason) {
     try {
-      loops.getFirst().forget(this);
+      loops.getFirst().unregister(this);
       server.close();
     } catch (IOException e) {
-      log.debug("closing the listener", e);
+      log.debug("failed to close the listener", e);
     }
   }
 }

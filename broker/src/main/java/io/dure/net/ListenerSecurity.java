@@ -9,21 +9,21 @@ import java.util.Optional;
 import org.apache.kafka.common.network.TransportLayer;
 
 /**
- * How the connections to one listener are secured.
+ * The security configuration of a listener.
  *
- * @param tls empty if they are not encrypted
- * @param logins empty if clients do not log in
- * @param forBrokers whether other brokers connect to it, and not only clients
+ * @param tls empty if connections are not encrypted
+ * @param logins empty if clients do not authenticate with SASL
+ * @param forBrokers whether the listener accepts inter-broker connections
  */
 public record ListenerSecurity(Optional<Tls> tls, Optional<Logins> logins, boolean forBrokers) {
 
-  /** Whether everybody who reaches the listener is let in, and nothing is encrypted. */
+  /** Returns whether the listener has neither authentication nor encryption. */
   boolean isOpen() {
     return tls.isEmpty() && logins.isEmpty();
   }
 
-  /** Whether a client is let in that proves by nothing who it is. */
-  public boolean admitsStrangers() {
+  /** Returns whether the listener accepts unauthenticated clients. */
+  public boolean allowsAnonymous() {
     boolean asksForCertificates =
         tls.filter(each -> each.clientAuth() == ClientAuth.REQUIRED).isPresent();
     return tls.filter(Tls::allowsPlaintext).isPresent()
@@ -31,8 +31,8 @@ public record ListenerSecurity(Optional<Tls> tls, Optional<Logins> logins, boole
   }
 
   /**
-   * Who the client is by its certificate, in Kafka's notation; empty if the settings have no name
-   * for that certificate.
+   * Returns the client's principal from its certificate, in Kafka's notation, or empty if no
+   * mapping rule matches the certificate.
    */
   Optional<String> principal(TransportLayer connection) {
     return tls.isPresent() && connection instanceof TlsTransport secure && !secure.isAnonymous()
@@ -41,7 +41,8 @@ public record ListenerSecurity(Optional<Tls> tls, Optional<Logins> logins, boole
   }
 
   /**
-   * The security of a connection without TLS, while {@code ssl.allow.plaintext} lets everybody in.
+   * Returns the configuration for a connection without TLS, for use while {@code
+   * ssl.allow.plaintext} admits all clients.
    */
   ListenerSecurity plaintext() {
     return new ListenerSecurity(tls, Optional.empty(), forBrokers);

@@ -4,7 +4,7 @@ import io.dure.net.RequestMemory.Kind;
 import io.dure.net.RequestMemory.Waiter;
 
 /**
- * Takes request memory for one connection, and waits for it if there is none. Confined to the
+ * Acquires request memory for a connection, waiting if none is available. Confined to the
  * connection's event loop.
  */
 final class MemoryClaim {
@@ -26,15 +26,15 @@ final class MemoryClaim {
   private int checksWithoutGrant;
 
   /**
-   * @param retry runs on the event loop when a failed {@link #take} can be repeated
+   * @param retry runs on the event loop when a failed {@link #tryAcquire} can be retried
    */
   MemoryClaim(SocketLoop sockets, Runnable retry) {
     this.sockets = sockets;
     this.retry = retry;
   }
 
-  /** Takes the bytes. After a failure the next call must have the same arguments. */
-  boolean take(RequestMemory memory, Kind kind, long bytes) {
+  /** Tries to acquire the bytes. After a failure, the next call must use the same arguments. */
+  boolean tryAcquire(RequestMemory memory, Kind kind, long bytes) {
     if (state instanceof Granted) {
       state = Plain.IDLE;
       return true;
@@ -42,7 +42,7 @@ final class MemoryClaim {
     if (state != Plain.IDLE) {
       return false;
     }
-    if (memory.take(kind, bytes)) {
+    if (memory.tryAcquire(kind, bytes)) {
       return true;
     }
     var granted = new Granted(memory, kind, bytes);
@@ -55,14 +55,14 @@ final class MemoryClaim {
 
   private void onGranted(Granted granted) {
     if (state == Plain.CLOSED) {
-      granted.memory().give(granted.kind(), granted.bytes());
+      granted.memory().release(granted.kind(), granted.bytes());
     } else {
       state = granted;
       retry.run();
     }
   }
 
-  /** True if memory has been taken for the claim, and {@link #take} has not been repeated yet. */
+  /** Returns whether memory has been granted but {@link #tryAcquire} has not been retried yet. */
   boolean isGranted() {
     return state instanceof Granted;
   }
@@ -72,26 +72,26 @@ final class MemoryClaim {
   }
 
   /**
-   * Called once a second. Returns false if the claim waits in a queue that has not moved for {@link
-   * NetSettings#NO_ROOM_SECONDS}.
+   * Called once per second. Returns false if the claim is waiting in a queue that has not advanced
+   * for {@link NetSettings#MEMORY_WAIT_SECONDS}.
    */
   boolean checkProgress() {
     if (!(state instanceof Waiting(RequestMemory memory, Waiter waiter))) {
       return true;
     }
-    long grants = memory.grantsBeside(waiter);
+    long grants = memory.grantsInQueueOf(waiter);
     checksWithoutGrant = grants == grantsSeen ? checksWithoutGrant + 1 : 0;
     grantsSeen = grants;
-    return checksWithoutGrant < NetSettings.NO_ROOM_SECONDS;
+    return checksWithoutGrant < NetSettings.MEMORY_WAIT_SECONDS;
   }
 
-  /** Leaves the queue, and releases memory that was granted and not used. */
+  /** Leaves the queue and releases memory that was granted but not used. */
   void close() {
     State last = state;
     state = Plain.CLOSED;
     switch (last) {
       case Waiting(RequestMemory memory, Waiter waiter) -> memory.cancel(waiter);
-      case Granted(RequestMemory memory, Kind kind, long bytes) -> memory.give(kind, bytes);
+      case Granted(RequestMemory memory, Kind kind, long bytes) -> memory.release(kind, bytes);
       case Plain _ -> {}
     }
   }

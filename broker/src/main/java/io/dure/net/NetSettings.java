@@ -1,74 +1,78 @@
 package io.dure.net;
 
 /**
- * Limits of the network layer.
+ * The limits of the network layer.
  *
- * @param maxFrameBytes size of the largest request ({@code socket.request.max.bytes})
- * @param requestBytes total size of the requests of all clients that are being read or processed
- *     ({@code queued.max.request.bytes}); a single request may be larger
- * @param idleMs client connections without traffic are closed after this time ({@code
+ * @param maxFrameBytes the maximum request size ({@code socket.request.max.bytes})
+ * @param requestBytes the maximum total size of all client requests being read or processed ({@code
+ *     queued.max.request.bytes}); a single request may be larger
+ * @param idleMs the time after which idle client connections are closed ({@code
  *     connections.max.idle.ms})
- * @param maxConnections limit of client connections; further ones are closed at once ({@code
- *     max.connections})
- * @param peerQueueBytes size of the messages queued for one peer; further ones are dropped
+ * @param maxConnections the maximum number of client connections; additional connections are closed
+ *     immediately ({@code max.connections})
+ * @param peerQueueBytes the maximum size of the messages queued for a peer; additional messages are
+ *     dropped
  */
 public record NetSettings(
     int maxFrameBytes, long requestBytes, long idleMs, int maxConnections, long peerQueueBytes) {
-  /**
-   * Maximum number of requests of one connection that are in flight or whose responses are not
-   * sent.
-   */
+  /** The maximum number of requests per connection that are in flight or have unsent responses. */
   static final int IN_FLIGHT = 100;
 
   /** Maximum size of the requests in flight on one connection; a single request may be larger. */
   static final long IN_FLIGHT_BYTES = 32L << 20;
 
   /**
-   * Size of the unsent responses of one connection, on the heap, above which nothing more is read
-   * from it.
+   * The heap size of a connection's unsent responses above which the broker stops reading from it.
    */
   static final long UNSENT_BYTES = 4L << 20;
 
   /**
-   * Connections accepted beyond {@link #maxConnections}, for peers. A client among them is closed
-   * at its first request.
+   * The number of connections accepted above {@link #maxConnections}, reserved for peers. A client
+   * that uses one is disconnected at its first request.
    */
   static final int PEER_RESERVE = 64;
 
-  /** A connection in that reserve without a request or hello is closed after this time. */
-  static final long RESERVED_SILENCE_MS = 2_000;
+  /** The time after which a reserved connection is closed if it has not sent a request or hello. */
+  static final long RESERVED_IDLE_MS = 2_000;
 
-  /** A connection on a port with TLS is closed if its handshake takes longer than this. */
+  /** The TLS handshake timeout. */
   static final long HANDSHAKE_MS = 10_000;
 
-  /** A connection on a listener with logins is closed if its login does not go on for this time. */
+  /** The time after which a connection is closed if its SASL authentication makes no progress. */
   static final long LOGIN_MS = 10_000;
 
-  /** Memory for the requests of all connections before their login; less on a small heap. */
+  /** The memory for requests from all unauthenticated connections; less on a small heap. */
   static final long LOGIN_BYTES = 16L << 20;
 
   /**
-   * A connection is closed when a request has begun to arrive and no byte has followed for this
-   * time.
+   * The time after which a connection is closed if a partially received request makes no progress.
    */
   static final long STALLED_MS = 30_000;
 
-  /** A request that waits for memory is given up when its queue has not moved for this time. */
-  static final int NO_ROOM_SECONDS = 30;
+  /**
+   * The time after which a request that is waiting for memory fails if its queue has not advanced.
+   */
+  static final int MEMORY_WAIT_SECONDS = 30;
 
-  /** While requests wait for memory, a request that holds some may pause for this time. */
+  /**
+   * The time for which a request that holds memory may stall while other requests are waiting for
+   * memory.
+   */
   static final int GRACE_SECONDS = 2;
 
   /**
-   * While requests wait for memory, a request that holds some must arrive at a pace that completes
-   * it in this time, which is the default {@code request.timeout.ms} of clients.
+   * While other requests are waiting for memory, a request that holds memory must arrive fast
+   * enough to complete in this time, which is the default {@code request.timeout.ms} of clients.
    */
   static final int ARRIVAL_SECONDS = 30;
 
   /** Decoded requests up to this size are not counted in {@link #requestBytes}. */
   static final int UNCOUNTED_DECODED_BYTES = 64 << 10;
 
-  /** Size of the largest frame between brokers; above the largest batch that a log may hold. */
+  /**
+   * The maximum size of an inter-broker frame; larger than the largest batch that a log may
+   * contain.
+   */
   static final int PEER_FRAME_BYTES = 110 << 20;
 
   public static NetSettings defaults() {

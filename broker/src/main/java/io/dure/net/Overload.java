@@ -2,14 +2,19 @@ package io.dure.net;
 
 import io.dure.base.MemoryShare;
 
-/** Why a client's connection is closed for lack of memory, and what the operator can do. */
+/**
+ * The reasons for closing a client connection for lack of memory, each with advice for the
+ * operator.
+ */
 enum Overload {
-  REQUEST_TOO_LARGE(MemoryShare.REQUESTS, "Send smaller requests, or give the broker more heap"),
+  REQUEST_TOO_LARGE(
+      MemoryShare.REQUESTS, "Send smaller requests, or increase the broker's heap size"),
   NO_REQUEST_MEMORY(
-      MemoryShare.REQUESTS, "Raise queued.max.request.bytes, or give the broker more heap"),
+      MemoryShare.REQUESTS, "Increase queued.max.request.bytes or the broker's heap size"),
   REQUEST_TOO_SLOW(MemoryShare.REQUESTS, "Check the client and its network"),
-  RESPONSE_TOO_LARGE(MemoryShare.RESPONSES, "Request less at once, or give the broker more heap"),
-  RESPONSES_NOT_READ(MemoryShare.RESPONSES, "Check the client, or give the broker more heap");
+  RESPONSE_TOO_LARGE(
+      MemoryShare.RESPONSES, "Request less data at a time, or increase the broker's heap size"),
+  RESPONSES_NOT_READ(MemoryShare.RESPONSES, "Check the client, or increase the broker's heap size");
 
   private final MemoryShare share;
   private final String advice;
@@ -27,7 +32,10 @@ enum Overload {
     return advice;
   }
 
-  /** True if the connection held memory that others need; false if it was denied memory. */
+  /**
+   * Returns true if the connection held memory that other connections need, or false if it was
+   * denied memory.
+   */
   boolean isEviction() {
     return this == REQUEST_TOO_SLOW || this == RESPONSES_NOT_READ;
   }

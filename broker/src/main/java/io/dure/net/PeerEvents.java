@@ -9,72 +9,80 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Receives the events of the connections to peers. Called on the event loops; must not block. */
+/** Receives events from peer connections. Called on the event loops; must not block. */
 public interface PeerEvents {
-  /** A peer has said hello, on a connection that it or this broker opened. */
-  void met(PeerHello peer);
+  /** Called when a peer has sent a hello, on an incoming or outgoing connection. */
+  void onPeerHello(PeerHello peer);
 
   /**
-   * This broker's connection to the peer is open: messages sent from now on arrive unless it
-   * breaks. Called again when messages were dropped because too many were queued.
+   * Called when this broker's connection to the peer is open. Subsequent messages are delivered
+   * unless the connection breaks. Called again after messages were dropped because the queue was
+   * full.
    */
   void connected(NodeId peer);
 
   /**
-   * The peer's process has ended: its connection broke, and then its port refused a connection or
-   * another process answered there.
+   * Called when the peer's process has exited: its connection broke, and then its port refused a
+   * connection or a different process responded.
    */
-  void gone(NodeId peer);
+  void onPeerExited(NodeId peer);
 
   /**
-   * A message has arrived. The messages of one connection come in the order in which they were
-   * sent.
+   * Called when a message arrives. Messages on a connection are delivered in the order in which
+   * they were sent.
    */
   void message(NodeId from, PeerMessage message);
 
   /**
-   * Returns why a peer must be refused, beyond what the two hellos show by themselves. The text
-   * names both brokers.
+   * Returns the reason to reject a peer, beyond what the two hellos alone reveal. The text
+   * identifies both brokers.
    */
-  Optional<String> objection(PeerHello peer);
+  Optional<String> rejection(PeerHello peer);
 
   /**
-   * Returns a process of the peer that the metadata log knows and the peer's data folder does not:
-   * the peer has returned with an older or an empty data folder.
+   * Returns a process of the peer that is recorded in the metadata log but not in the peer's data
+   * directory, which means that the peer has restarted with an older or empty data directory.
    */
   Optional<UUID> missingProcess(PeerHello peer);
 
   /**
-   * A peer knows a process of this broker that its data folder does not. Called before {@link
-   * #connected}.
+   * Called when a peer reports a process of this broker that is not recorded in this broker's data
+   * directory. Called before {@link #connected}.
    */
   void onMissingProcess(UUID process);
 
-  /** Responds to a new node at {@code host} that shows a join token, once and on any thread. */
-  void join(String token, String host, Consumer<JoinRequest.Answer> done);
+  /**
+   * Handles a join token presented by a new broker at {@code host}. The callback is invoked once,
+   * on any thread.
+   */
+  void join(String token, String host, Consumer<JoinRequest.Response> done);
 
   /**
-   * A broker that this one has connected to belongs to another cluster, or refuses this broker.
-   * Repeated with each attempt, except for a broker of another protocol version.
+   * Called when a broker that this broker has connected to belongs to another cluster or rejects
+   * this broker. Called on every attempt, except for a broker with a different protocol version.
    *
-   * @param reason names both brokers and what the operator can do
+   * @param reason identifies both brokers and what the operator can do
    */
-  void refused(String reason);
+  void onHelloRejected(String reason);
 
   /**
-   * The peer at the address is running, but the TLS handshake, the login or the check of this
-   * broker's principal has failed. Repeated with each attempt.
+   * Called when the peer at the address is running, but the TLS handshake, SASL authentication or
+   * authorization of this broker's principal has failed. Called on every attempt.
    *
-   * @param reason the cause and the remedy
+   * @param reason the cause and how to fix it
    */
-  void rejected(Endpoint address, String reason);
+  void onAuthenticationFailed(Endpoint address, String reason);
 
   /**
-   * A connection to the address was closed at once, without a response. A peer with another
-   * security protocol does that, and so does a proxy in front of a stopped peer.
+   * Called when a connection to the address was closed immediately without a response. This happens
+   * with a peer that uses a different security protocol, or with a proxy in front of a stopped
+   * peer.
    */
-  void hungUp(Endpoint address);
+  void onClosedImmediately(Endpoint address);
 
-  /** The peer at the address has accepted this broker's credentials and responded to its hello. */
+  /**
+   * Called when the peer at the address has accepted this broker's credentials and responded to its
+   * hello.
+   */
   void accepted(Endpoint address);
 }

@@ -1,6 +1,7 @@
 package io.dure.net;
 
 import io.dure.base.Endpoint;
+import io.dure.base.ErrorText;
 import io.dure.base.NodeId;
 import io.dure.net.login.OutgoingLogin;
 import io.dure.net.tls.Tls;
@@ -26,32 +27,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The outgoing connection to one address where a peer listens: connects, says hello, sends frames,
- * and connects again whenever the connection breaks. Confined to an event loop, except for {@link
- * #offer}.
+ * The outgoing connection to a peer address. Connects, sends a hello, sends frames, and reconnects
+ * whenever the connection breaks. Confined to an event loop, except for {@link #offer}.
  *
  * <pre>
  *   Waiting ── delay over ─▶ Connecting ── connected ─▶ Greeting ── welcome ─▶ Streaming
- *      ▲──────────────── refused, broken, or no progress for too long ◀──────────┘
+ *      ▲──────────────── rejected, disconnected, or timed out ◀──────────────────┘
  * </pre>
  *
- * With TLS, a handshake comes between Connecting and Greeting, and then a login if the brokers have
- * an account for that.
+ * Between Connecting and Greeting, the link performs the TLS handshake if TLS is enabled, and then
+ * SASL authentication if an inter-broker account is configured.
  */
 final class PeerLink implements SocketLoop.Channel {
   private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
   private static final long FIRST_DELAY_MS = 5;
   private static final long MAX_DELAY_MS = 100;
-  private static final long REFUSED_DELAY_MS = 1_000;
+  private static final long REJECTED_DELAY_MS = 1_000;
   private static final long PEER_TIMEOUT_MS = 2_000;
   private static final long HANDSHAKE_TIMEOUT_MS = 5_000;
-  private static final int ANSWER_BYTES = 1 << 20;
+  private static final int RESPONSE_BYTES = 1 << 20;
 
-  /** Owner of all links: decides which of several links to one peer stays, and passes events on. */
+  /**
+   * The owner of all links. Decides which of several links to the same peer is kept, and forwards
+   * events.
+   */
   interface Owner {
     PeerHello self();
 
-    /** The protocol for a peer; empty if there is no common version. */
+    /** Returns the protocol for a peer, or empty if there is no common version. */
     Optional<PeerProtocol> negotiate(PeerHello peer);
 
     /**
@@ -61,25 +64,25 @@ final class PeerLink implements SocketLoop.Channel {
 
     void lost(PeerLink link, NodeId peer);
 
-    /** Messages to the peer were dropped because its queue was full; now there is room again. */
-    void acceptsAgain(NodeId peer);
+    /** Called when the peer's queue has space again after messages were dropped. */
+    void onQueueDrained(NodeId peer);
 
-    void gone(NodeId peer);
+    void onPeerExited(NodeId peer);
 
-    void refused(String reason);
+    void onHelloRejected(String reason);
 
-    /** See {@link PeerEvents#rejected}. */
-    void rejected(Endpoint address, String reason);
+    /** See {@link PeerEvents#onAuthenticationFailed}. */
+    void onAuthenticationFailed(Endpoint address, String reason);
 
-    /** See {@link PeerEvents#hungUp}. */
-    void hungUp(Endpoint address);
+    /** See {@link PeerEvents#onClosedImmediately}. */
+    void onClosedImmediately(Endpoint address);
   }
 
   private enum State {
     WAITING,
     CONNECTING,
-    SHAKING_HANDS,
-    LOGGING_IN,
+    HANDSHAKING,
+    AUTHENTICATING,
     GREETING,
     STREAMING,
     RETIRED
@@ -100,19 +103,20 @@ final class PeerLink implements SocketLoop.Channel {
   private FrameReader reader;
   private Optional<PeerHello> lastPeer = Optional.empty();
 
-  /** True from the time the last known process was connected until its end has been reported. */
-  private boolean goneIsUnreported;
+  /** True from the time the last known process connected until its exit has been reported. */
+  private boolean exitUnreported;
 
   private long delayMs = FIRST_DELAY_MS;
 
-  /** Number of connection attempts. A timer that was set during an earlier attempt does nothing. */
+  /** The number of connection attempts. A timer set during an earlier attempt is ignored. */
   private int attempts;
 
-  private long dialledMs;
+  private long dialedMs;
   private boolean reportedOtherVersion;
 
   /**
-   * The next attempt is made without TLS: the peer closed the connection at the first byte of it.
+   * Whether the next attempt uses plaintext, because the peer closed the connection at the first
+   * TLS byte.
    */
   private boolean nextInPlaintext;
 
@@ -127,7 +131,7 @@ final class PeerLink implements SocketLoop.Channel {
   }
 
   private static FrameReader newAnswerReader() {
-    return new FrameReader(new FrameLimits(ANSWER_BYTES, new RequestMemory(ANSWER_BYTES)));
+    return new FrameReader(new FrameLimits(RESPONSE_BYTES, new RequestMemory(RESPONSE_BYTES)));
   }
 
   Endpoint address() {
@@ -138,7 +142,7 @@ final class PeerLink implements SocketLoop.Channel {
     return unsent.queuedBytes();
   }
 
-  // ---- dialling
+  // ---- connecting
 
   void dial() {
     if (state != State.WAITING) {
@@ -146,7 +150,7 @@ final class PeerLink implements SocketLoop.Channel {
     }
     state = State.CONNECTING;
     attempts++;
-    dialledMs = inboundConnections.nowMs();
+    dialedMs = inboundConnections.nowMs();
     try {
       connect(InetAddress.ofLiteral(address.host()));
     } catch (IllegalArgumentException e) {
@@ -154,13 +158,13 @@ final class PeerLink implements SocketLoop.Channel {
     }
   }
 
-  /** Looks up the host name, on a virtual thread because that may block. */
+  /** Resolves the host name. Runs on a virtual thread because it may block. */
   private void resolve() {
     try {
       InetAddress found = InetAddress.getByName(address.host());
       sockets.loop().execute(() -> connect(found));
     } catch (IOException e) {
-      sockets.loop().execute(() -> close("no address known for " + address.host()));
+      sockets.loop().execute(() -> close("cannot resolve host " + address.host()));
     }
   }
 
@@ -179,9 +183,9 @@ final class PeerLink implements SocketLoop.Channel {
         onConnected();
       }
     } catch (ConnectException e) {
-      refusedByPort();
+      onConnectionRefused();
     } catch (IOException e) {
-      close(e.toString());
+      close(ErrorText.of(e));
     }
   }
 
@@ -193,12 +197,12 @@ final class PeerLink implements SocketLoop.Channel {
           onConnected();
         }
       } catch (ConnectException e) {
-        refusedByPort();
+        onConnectionRefused();
       }
       return;
     }
-    if (state == State.SHAKING_HANDS) {
-      shakeHands();
+    if (state == State.HANDSHAKING) {
+      handshake();
       return;
     }
     if (key.isWritable()) {
@@ -209,12 +213,12 @@ final class PeerLink implements SocketLoop.Channel {
     }
   }
 
-  private void refusedByPort() {
-    if (goneIsUnreported && lastPeer.isPresent()) {
-      goneIsUnreported = false;
-      owner.gone(lastPeer.get().node());
+  private void onConnectionRefused() {
+    if (exitUnreported && lastPeer.isPresent()) {
+      exitUnreported = false;
+      owner.onPeerExited(lastPeer.get().node());
     }
-    close("refused");
+    close("connection refused");
   }
 
   // ---- handshake
@@ -224,15 +228,15 @@ final class PeerLink implements SocketLoop.Channel {
     nextInPlaintext = false;
     if (inPlaintext) {
       listen();
-      greet();
+      sendHello();
       return;
     }
     Optional<Tls> tls = inboundConnections.brokers().tls();
     if (tls.isEmpty()) {
-      logIn();
+      authenticate();
       return;
     }
-    state = State.SHAKING_HANDS;
+    state = State.HANDSHAKING;
     SelectionKey key = transport.orElseThrow().selectionKey();
     transport =
         Optional.of(
@@ -242,11 +246,11 @@ final class PeerLink implements SocketLoop.Channel {
                     address,
                     sockets.tlsBuffers(),
                     sockets.loop(),
-                    () -> sockets.call(this, this::shakeHands)));
-    shakeHands();
+                    () -> sockets.call(this, this::handshake)));
+    handshake();
   }
 
-  private void shakeHands() throws IOException {
+  private void handshake() throws IOException {
     if (!(transport.orElseThrow() instanceof TlsTransport secure)) {
       return;
     }
@@ -256,18 +260,18 @@ final class PeerLink implements SocketLoop.Channel {
         Tls tls = inboundConnections.brokers().tls().orElseThrow();
         tls.onConnectedToBroker(secure);
         trust = Optional.of(new TrustWatch(tls, secure));
-        logIn();
+        authenticate();
       }
     } catch (SSLException e) {
-      onRejected(PeerRejections.ofHandshake(e));
+      failAuthentication(PeerRejections.ofHandshake(e));
     } catch (IOException e) {
       nextInPlaintext =
-          !secure.hasHeard()
+          !secure.hasReceivedData()
               && inboundConnections.brokers().tls().filter(Tls::allowsPlaintext).isPresent();
-      if (!secure.hasHeard() && !nextInPlaintext) {
+      if (!secure.hasReceivedData() && !nextInPlaintext) {
         reportHangUp();
       }
-      close(e.toString());
+      close(ErrorText.of(e));
     }
   }
 
@@ -277,9 +281,9 @@ final class PeerLink implements SocketLoop.Channel {
     wire.addInterestOps(SelectionKey.OP_READ);
   }
 
-  // ---- login
+  // ---- authentication
 
-  private void logIn() {
+  private void authenticate() {
     listen();
     login =
         inboundConnections
@@ -287,10 +291,10 @@ final class PeerLink implements SocketLoop.Channel {
             .account()
             .map(account -> new PeerLogin(account, sockets, this::onLoginStep));
     if (login.isEmpty()) {
-      greet();
+      sendHello();
       return;
     }
-    state = State.LOGGING_IN;
+    state = State.AUTHENTICATING;
     login.get().begin();
   }
 
@@ -298,23 +302,23 @@ final class PeerLink implements SocketLoop.Channel {
     transport.orElseThrow().addInterestOps(SelectionKey.OP_READ);
     switch (next) {
       case OutgoingLogin.Step.Send(ByteBuffer frame) -> unsent.addHello(frame);
-      case OutgoingLogin.Step.Complete _ -> greet();
-      case OutgoingLogin.Step.Refused(String reason) -> {
-        delayMs = REFUSED_DELAY_MS;
-        onRejected(reason);
+      case OutgoingLogin.Step.Complete _ -> sendHello();
+      case OutgoingLogin.Step.Rejected(String reason) -> {
+        delayMs = REJECTED_DELAY_MS;
+        failAuthentication(reason);
       }
     }
   }
 
-  private void onRejected(String reason) {
-    inboundConnections.refusals().noStream(address, reason);
+  private void failAuthentication(String reason) {
+    inboundConnections.rejections().connectFailed(address, reason);
     close(reason);
-    owner.rejected(address, reason);
+    owner.onAuthenticationFailed(address, reason);
   }
 
   // ---- greeting
 
-  private void greet() {
+  private void sendHello() {
     state = State.GREETING;
     unsent.addHello(owner.self().requestFrame());
   }
@@ -328,8 +332,9 @@ final class PeerLink implements SocketLoop.Channel {
       if (state == State.STREAMING) {
         throw e;
       }
-      // With TLS 1.3 the peer checks this broker's certificate after the handshake has ended here.
-      onRejected(PeerRejections.ofHandshake(e));
+      // With TLS 1.3, the peer verifies this broker's certificate after the handshake has completed
+      // locally.
+      failAuthentication(PeerRejections.ofHandshake(e));
       return;
     }
     if (n < 0) {
@@ -337,123 +342,127 @@ final class PeerLink implements SocketLoop.Channel {
       return;
     }
     in.flip();
-    if (in.hasRemaining() && state != State.GREETING && state != State.LOGGING_IN) {
-      close("the other side talks on a stream that is ours");
+    if (in.hasRemaining() && state != State.GREETING && state != State.AUTHENTICATING) {
+      close("the peer sent unexpected data on an outgoing connection");
       return;
     }
     switch (reader.next(in)) {
       case NEED_MORE -> {}
-      case NO_ROOM, BAD_LENGTH -> close("no peer listens there");
+      case NO_MEMORY, BAD_LENGTH -> close("the server is not a Dure broker");
       case FRAME -> {
-        if (state == State.LOGGING_IN) {
-          // Nothing is read meanwhile: a peer that refuses the login closes the connection at once.
+        if (state == State.AUTHENTICATING) {
+          // Stop reading in the meantime, because a peer that rejects authentication closes the
+          // connection immediately.
           transport.orElseThrow().removeInterestOps(SelectionKey.OP_READ);
-          login.orElseThrow().onAnswer(reader.takeFrame());
+          login.orElseThrow().onResponse(reader.takeFrame());
         } else {
-          onAnswer(reader.takeFrame());
+          onHelloResponse(reader.takeFrame());
         }
       }
     }
   }
 
-  /** Until the peer has sent something, a proxy in front of a stopped peer may be what closes. */
+  /**
+   * Handles a close by the remote side. If the peer has not sent anything yet, the connection may
+   * have been closed by a proxy in front of a stopped peer.
+   */
   private void onClosedByPeer() {
     boolean heard =
         transport.orElseThrow() instanceof TlsTransport
-            || login.filter(PeerLogin::isAnswered).isPresent();
-    if (heard && state == State.LOGGING_IN) {
-      delayMs = REFUSED_DELAY_MS;
-      onRejected(PeerRejections.LOGIN_CLOSED);
+            || login.filter(PeerLogin::hasResponded).isPresent();
+    if (heard && state == State.AUTHENTICATING) {
+      delayMs = REJECTED_DELAY_MS;
+      failAuthentication(PeerRejections.LOGIN_CLOSED);
     } else if (heard && state == State.GREETING) {
-      onRejected(PeerRejections.NOT_A_BROKER);
+      failAuthentication(PeerRejections.NOT_A_BROKER);
     } else {
       if (state != State.STREAMING) {
         reportHangUp();
       }
-      close("closed by the other side");
+      close("closed by the peer");
     }
   }
 
   private void reportHangUp() {
-    if (inboundConnections.nowMs() - dialledMs < PeerRejections.AT_ONCE_MS) {
-      owner.hungUp(address);
+    if (inboundConnections.nowMs() - dialedMs < PeerRejections.IMMEDIATE_CLOSE_MS) {
+      owner.onClosedImmediately(address);
     }
   }
 
-  private void onAnswer(ByteBuffer frame) {
-    PeerHello.Answer answer;
+  private void onHelloResponse(ByteBuffer frame) {
+    PeerHello.Response response;
     try {
-      answer = PeerHello.readAnswer(frame);
-    } catch (PeerHello.OtherVersion e) {
+      response = PeerHello.readResponse(frame);
+    } catch (PeerHello.VersionMismatchException e) {
       if (!reportedOtherVersion) {
         reportedOtherVersion = true;
-        owner.refused("the node at %s: %s".formatted(address, e.getMessage()));
+        owner.onHelloRejected("the broker at %s: %s".formatted(address, e.getMessage()));
       }
-      delayMs = REFUSED_DELAY_MS;
+      delayMs = REJECTED_DELAY_MS;
       close(String.valueOf(e.getMessage()));
       return;
     } catch (RuntimeException e) {
-      close("no peer listens there: " + e);
+      close("the server is not a Dure broker: " + e.getMessage());
       return;
     }
-    switch (answer) {
-      case PeerHello.Answer.Welcome(PeerHello peer) -> onWelcome(peer);
-      case PeerHello.Answer.Refusal(String reason, PeerHello peer) -> onRefusal(peer, reason);
+    switch (response) {
+      case PeerHello.Response.Welcome(PeerHello peer) -> onWelcome(peer);
+      case PeerHello.Response.Rejection(String reason, PeerHello peer) -> onRejection(peer, reason);
     }
   }
 
   private void onWelcome(PeerHello peer) {
-    Optional<String> objection = ClusterMembershipCheck.objection(owner.self(), peer);
-    if (objection.isPresent()) {
-      onRefusal(peer, objection.get());
+    Optional<String> rejection = ClusterMembershipCheck.rejection(owner.self(), peer);
+    if (rejection.isPresent()) {
+      onRejection(peer, rejection.get());
       return;
     }
     Optional<PeerProtocol> negotiated = owner.negotiate(peer);
     if (negotiated.isEmpty()) {
-      onRefusal(peer, owner.self().versions().mismatch(peer.versions()));
+      onRejection(peer, owner.self().versions().mismatch(peer.versions()));
       return;
     }
     boolean otherProcess = lastPeer.isPresent() && !lastPeer.get().process().equals(peer.process());
-    if (otherProcess && goneIsUnreported) {
-      owner.gone(lastPeer.get().node());
+    if (otherProcess && exitUnreported) {
+      owner.onPeerExited(lastPeer.get().node());
     }
     lastPeer = Optional.of(peer);
     protocol = negotiated.get();
     state = State.STREAMING;
     if (!owner.welcomed(this, peer)) {
-      goneIsUnreported = false;
+      exitUnreported = false;
       state = State.GREETING; // no connection to report as lost
-      delayMs = REFUSED_DELAY_MS;
-      close("there is another stream to node " + peer.node().value());
+      delayMs = REJECTED_DELAY_MS;
+      close("already connected to broker " + peer.node().value());
       return;
     }
-    goneIsUnreported = true;
+    exitUnreported = true;
     delayMs = FIRST_DELAY_MS;
     reportedOtherVersion = false;
-    log.info("stream to node {} at {} stands", peer.node().value(), address);
+    log.info("connected to broker {} at {}", peer.node().value(), address);
   }
 
-  private void onRefusal(PeerHello peer, String reason) {
+  private void onRejection(PeerHello peer, String reason) {
     if (peer.process().equals(owner.self().process())) {
-      close("that is this node itself");
+      close("the address belongs to this broker");
       state = State.RETIRED;
       return;
     }
-    delayMs = REFUSED_DELAY_MS;
+    delayMs = REJECTED_DELAY_MS;
     close(reason);
-    owner.refused(reason);
+    owner.onHelloRejected(reason);
   }
 
   // ---- streaming
 
-  /** The protocol of the process that was connected last. Callable from any thread. */
+  /** Returns the protocol of the most recently connected process. May be called on any thread. */
   PeerProtocol protocol() {
     return protocol;
   }
 
   /**
-   * Queues a frame, on any thread; drops it if the queue is full, if no stream is open, or if the
-   * peer has meanwhile been replaced by a process of another protocol.
+   * Queues a frame. May be called on any thread. The frame is dropped if the queue is full, no
+   * connection is open, or the peer has been replaced by a process with a different protocol.
    */
   void offer(List<ByteBuffer> parts, long bytes, PeerProtocol encodedFor) {
     if (unsent.reserve(bytes)) {
@@ -467,13 +476,13 @@ final class PeerLink implements SocketLoop.Channel {
     if (state == State.STREAMING && encodedFor.version() == protocol.version()) {
       unsent.add(parts);
     } else {
-      unsent.giveBack(bytes);
+      unsent.release(bytes);
     }
   }
 
   @Override
   public void flush() throws IOException {
-    if (state != State.STREAMING && state != State.GREETING && state != State.LOGGING_IN) {
+    if (state != State.STREAMING && state != State.GREETING && state != State.AUTHENTICATING) {
       return;
     }
     if (trust.isPresent() && !trust.get().verify()) {
@@ -484,8 +493,8 @@ final class PeerLink implements SocketLoop.Channel {
     if (unsent.isEmpty() && state == State.STREAMING && lastPeer.isPresent()) {
       long dropped = unsent.takeDropped();
       if (dropped > 0) {
-        log.warn("{} frames to {} were dropped: too much waited to be sent", dropped, address);
-        owner.acceptsAgain(lastPeer.get().node());
+        log.warn("dropped {} frames to {} because the send queue was full", dropped, address);
+        owner.onQueueDrained(lastPeer.get().node());
       }
     }
   }
@@ -494,20 +503,20 @@ final class PeerLink implements SocketLoop.Channel {
   public void check() {
     boolean waitsForPeer =
         switch (state) {
-          case CONNECTING, SHAKING_HANDS, LOGGING_IN, GREETING -> true;
+          case CONNECTING, HANDSHAKING, AUTHENTICATING, GREETING -> true;
           case STREAMING -> !unsent.isEmpty();
           case WAITING, RETIRED -> false;
         };
-    boolean dialling = state == State.CONNECTING || state == State.SHAKING_HANDS;
-    long sinceMs = dialling ? dialledMs : unsent.progressMs();
-    boolean computing = state == State.SHAKING_HANDS || state == State.LOGGING_IN;
+    boolean dialling = state == State.CONNECTING || state == State.HANDSHAKING;
+    long sinceMs = dialling ? dialedMs : unsent.progressMs();
+    boolean computing = state == State.HANDSHAKING || state == State.AUTHENTICATING;
     long limitMs = computing ? HANDSHAKE_TIMEOUT_MS : PEER_TIMEOUT_MS;
     if (waitsForPeer && inboundConnections.nowMs() - sinceMs > limitMs) {
-      close("silent");
+      close("timed out");
     }
   }
 
-  // ---- ends
+  // ---- closing
 
   /** Ends this connection attempt and schedules the next one. */
   @Override
@@ -519,10 +528,11 @@ final class PeerLink implements SocketLoop.Channel {
     state = State.WAITING;
     release();
     if (wasStreaming && lastPeer.isPresent()) {
-      log.info("stream to node {} at {} ends: {}", lastPeer.get().node().value(), address, reason);
+      log.info(
+          "disconnected from broker {} at {}: {}", lastPeer.get().node().value(), address, reason);
       owner.lost(this, lastPeer.get().node());
     } else {
-      log.debug("no stream to {}: {}", address, reason);
+      log.debug("cannot connect to {}: {}", address, reason);
     }
     if (wasStreaming && delayMs == FIRST_DELAY_MS) {
       sockets.loop().execute(this::dial);
@@ -541,14 +551,14 @@ final class PeerLink implements SocketLoop.Channel {
     }
   }
 
-  /** Closes the link for good. */
+  /** Closes the link permanently. */
   void retire() {
-    close("not needed any more");
+    close("the connection is no longer needed");
     state = State.RETIRED;
   }
 
   private void release() {
-    sockets.forget(this);
+    sockets.unregister(this);
     try {
       if (transport.isPresent()) {
         transport.get().close();
@@ -557,7 +567,7 @@ final class PeerLink implements SocketLoop.Channel {
         socket.get().close();
       }
     } catch (IOException e) {
-      log.debug("closing the socket to {}", address, e);
+      log.debug("failed to close the connection to {}", address, e);
     }
     socket = Optional.empty();
     transport = Optional.empty();

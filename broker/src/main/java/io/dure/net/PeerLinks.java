@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections between this broker and its peers. Each broker connects to every other one and
- * sends its messages on its own connection, so there is one for each direction. Safe for all
- * threads; outgoing connections are confined to the first event loop.
+ * The connections between this broker and its peers. Each broker connects to every other broker and
+ * sends messages on its outgoing connection, so there is one connection per direction. Thread-safe;
+ * outgoing connections are confined to the first event loop.
  */
 public final class PeerLinks implements Outbox {
   private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
@@ -49,8 +49,8 @@ public final class PeerLinks implements Outbox {
 
   /**
    * @param loops the event loops that serve the connections
-   * @param security of the connections between brokers
-   * @param self the hello that this broker sends, until {@link #introduce}
+   * @param security the security configuration of inter-broker connections
+   * @param self the hello that this broker sends until {@link #setHello} is called
    */
   public PeerLinks(
       List<SocketLoop> loops,
@@ -72,18 +72,18 @@ public final class PeerLinks implements Outbox {
     return inboundConnections;
   }
 
-  private PeerHello introduction() {
-    return self.at(clock.wallMs()).offering(protocols.versions());
+  private PeerHello currentHello() {
+    return self.at(clock.wallMs()).withVersions(protocols.versions());
   }
 
-  /** Sets the hello that this broker sends from now on. */
-  public void introduce(PeerHello as) {
+  /** Sets the hello that this broker sends on subsequent connections. */
+  public void setHello(PeerHello as) {
     self = as;
   }
 
   /**
-   * Connects to the peer at {@code address}, and connects again whenever that connection breaks.
-   * Does nothing if this was asked before.
+   * Connects to the peer at {@code address} and reconnects whenever the connection breaks. Does
+   * nothing if it has already been called for this address.
    */
   public void dial(Endpoint address) {
     sockets
@@ -100,21 +100,21 @@ public final class PeerLinks implements Outbox {
   }
 
   /** Closes and reopens the outgoing connections, so that both sides exchange hellos again. */
-  public void greetAnew() {
+  public void repeatHandshake() {
     sockets
         .loop()
         .run(() ->
             List.copyOf(openLinks.values())
-                .forEach(link -> link.close("the handshake is repeated")));
+                .forEach(link -> link.close("reconnecting to repeat the handshake")));
   }
 
   /** Exchanges hellos with the peer at {@code address}, even if a connection to it is open. */
-  public void greetAnew(Endpoint address) {
+  public void repeatHandshake(Endpoint address) {
     sockets
         .loop()
         .run(() ->
             Optional.ofNullable(links.get(address))
-                .ifPresent(link -> link.close("the handshake is repeated")));
+                .ifPresent(link -> link.close("reconnecting to repeat the handshake")));
     dial(address);
   }
 
@@ -124,7 +124,7 @@ public final class PeerLinks implements Outbox {
     return link == null ? 0 : link.queuedBytes();
   }
 
-  /** Closes the outgoing connections for good. */
+  /** Closes the outgoing connections permanently. */
   public void close() {
     sockets
         .loop()
@@ -165,37 +165,43 @@ public final class PeerLinks implements Outbox {
   /** Handles the connections that peers have opened. */
   private final class Streams implements InboundConnections.PeerStreams {
     @Override
-    public PeerHello.Answer onHello(PeerHello hello, Connection connection) {
+    public PeerHello.Response onHello(PeerHello hello, Connection connection) {
       if (hello.process().equals(self.process())) {
-        return new PeerHello.Answer.Refusal("a node does not talk to itself", introduction());
+        return new PeerHello.Response.Rejection(
+            "a broker cannot connect to itself", currentHello());
       }
-      Optional<String> objection =
-          ClusterMembershipCheck.objection(self, hello)
+      Optional<String> rejection =
+          ClusterMembershipCheck.rejection(self, hello)
               .or(() -> findVersionMismatch(hello))
               .or(() -> findNodeIdConflict(hello))
-              .or(() -> events.objection(hello));
-      if (objection.isPresent()) {
+              .or(() -> events.rejection(hello));
+      if (rejection.isPresent()) {
         log.warn(
-            "refusing node {} at {}: {}", hello.node().value(), hello.endpoint(), objection.get());
-        return new PeerHello.Answer.Refusal(objection.get(), introduction());
+            "rejecting broker {} at {}: {}",
+            hello.node().value(),
+            hello.endpoint(),
+            rejection.get());
+        return new PeerHello.Response.Rejection(rejection.get(), currentHello());
       }
       incoming.welcomed(hello, connection);
-      events.met(hello);
+      events.onPeerHello(hello);
       if (hello.cluster().isPresent()) {
-        // The metadata known here may lack this address: this broker joins through another member,
-        // or that one was restarted at a new address and the metadata name it only once it votes.
+        // The local metadata may not contain this address: either this broker is joining through
+        // another member, or the peer restarted at a new address, which appears in the metadata
+        // only after it votes.
         dial(hello.endpoint());
       }
-      return new PeerHello.Answer.Welcome(introduction().missing(events.missingProcess(hello)));
+      return new PeerHello.Response.Welcome(currentHello().missing(events.missingProcess(hello)));
     }
 
     @Override
-    public PeerHello.Answer.Refusal onOtherVersion(short version) {
-      return new PeerHello.Answer.Refusal(PeerHello.otherVersion(version), introduction());
+    public PeerHello.Response.Rejection onOtherVersion(short version) {
+      return new PeerHello.Response.Rejection(
+          PeerHello.versionMismatchMessage(version), currentHello());
     }
 
     @Override
-    public void onJoin(String token, String host, Consumer<JoinRequest.Answer> done) {
+    public void onJoin(String token, String host, Consumer<JoinRequest.Response> done) {
       events.join(token, host, done);
     }
 
@@ -206,8 +212,8 @@ public final class PeerLinks implements Outbox {
     }
 
     /**
-     * Returns why a broker may not use its node id: another process has it, at another address, and
-     * is connected. At the same address the broker was restarted.
+     * Returns the reason a broker may not use its node ID, if another connected process at a
+     * different address is using it. The same address indicates that the broker has restarted.
      */
     private Optional<String> findNodeIdConflict(PeerHello hello) {
       return incoming
@@ -215,7 +221,7 @@ public final class PeerLinks implements Outbox {
           .filter(owner ->
               !owner.process().equals(hello.process())
                   && !owner.endpoint().equals(hello.endpoint()))
-          .flatMap(owner -> ClusterMembershipCheck.objection(owner, hello));
+          .flatMap(owner -> ClusterMembershipCheck.rejection(owner, hello));
     }
 
     @Override
@@ -226,7 +232,7 @@ public final class PeerLinks implements Outbox {
       try {
         messages = protocols.negotiate(peer.versions()).orElseThrow().decode(frame);
       } catch (MalformedData e) {
-        log.error("node {} sent a malformed frame", from.value(), e);
+        log.error("broker {} sent a malformed frame", from.value(), e);
         return false;
       }
       for (PeerMessage message : messages) {
@@ -245,7 +251,7 @@ public final class PeerLinks implements Outbox {
   private final class Links implements PeerLink.Owner {
     @Override
     public PeerHello self() {
-      return introduction();
+      return currentHello();
     }
 
     @Override
@@ -260,7 +266,7 @@ public final class PeerLinks implements Outbox {
       if (other != null && other != link) {
         return false;
       }
-      events.met(peer);
+      events.onPeerHello(peer);
       peer.missing().ifPresent(events::onMissingProcess);
       events.connected(peer.node());
       return true;
@@ -272,29 +278,29 @@ public final class PeerLinks implements Outbox {
     }
 
     @Override
-    public void gone(NodeId peer) {
-      log.info("node {} is gone", peer.value());
-      events.gone(peer);
+    public void onPeerExited(NodeId peer) {
+      log.info("broker {} has stopped", peer.value());
+      events.onPeerExited(peer);
     }
 
     @Override
-    public void acceptsAgain(NodeId peer) {
+    public void onQueueDrained(NodeId peer) {
       events.connected(peer);
     }
 
     @Override
-    public void refused(String reason) {
-      events.refused(reason);
+    public void onHelloRejected(String reason) {
+      events.onHelloRejected(reason);
     }
 
     @Override
-    public void rejected(Endpoint address, String reason) {
-      events.rejected(address, reason);
+    public void onAuthenticationFailed(Endpoint address, String reason) {
+      events.onAuthenticationFailed(address, reason);
     }
 
     @Override
-    public void hungUp(Endpoint address) {
-      events.hungUp(address);
+    public void onClosedImmediately(Endpoint address) {
+      events.onClosedImmediately(address);
     }
   }
 }

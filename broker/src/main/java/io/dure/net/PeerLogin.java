@@ -6,18 +6,18 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * The login of this broker on one connection to a peer. Tokens are computed by other threads, as
- * they take some milliseconds. Confined to the connection's event loop.
+ * This broker's SASL authentication on a connection to a peer. Tokens are computed on other
+ * threads, because this takes several milliseconds. Confined to the connection's event loop.
  */
 final class PeerLogin {
   private final OutgoingLogin login;
   private final SocketLoop sockets;
   private final Consumer<OutgoingLogin.Step> then;
-  private boolean answered;
+  private boolean responded;
   private boolean cancelled;
 
   /**
-   * @param then gets each step, on the event loop
+   * @param then receives each step on the event loop
    */
   PeerLogin(BrokerAccount account, SocketLoop sockets, Consumer<OutgoingLogin.Step> then) {
     this.login = new OutgoingLogin(account);
@@ -29,17 +29,17 @@ final class PeerLogin {
     then.accept(login.begin());
   }
 
-  /** Whether the peer has responded to a request of this login. */
-  boolean isAnswered() {
-    return answered;
+  /** Returns whether the peer has responded to any authentication request. */
+  boolean hasResponded() {
+    return responded;
   }
 
-  void onAnswer(ByteBuffer frame) {
-    answered = true;
+  void onResponse(ByteBuffer frame) {
+    responded = true;
     Thread.ofVirtual()
         .name("log in at a peer")
         .start(() -> {
-          OutgoingLogin.Step next = login.onAnswer(frame);
+          OutgoingLogin.Step next = login.onResponse(frame);
           sockets
               .loop()
               .execute(() -> {
@@ -50,7 +50,7 @@ final class PeerLogin {
         });
   }
 
-  /** The connection is closed: there are no further steps. */
+  /** Suppresses further steps after the connection has been closed. */
   void cancel() {
     cancelled = true;
   }

@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.network.TransportLayer;
 
 /**
- * Frames waiting to be sent to one peer, bounded in bytes: frames beyond the bound are dropped, and
- * the protocols send again what was lost. Confined to the event loop of its {@link PeerLink},
- * except for {@link #reserve} and {@link #queuedBytes}.
+ * The frames waiting to be sent to a peer, limited in bytes. Frames that exceed the limit are
+ * dropped, and the protocols resend what was lost. Confined to the event loop of its {@link
+ * PeerLink}, except for {@link #reserve} and {@link #queuedBytes}.
  */
 final class PeerSendQueue {
   /**
-   * Bytes beyond the bound that only small frames may use. These carry no records but
-   * acknowledgements and heartbeats, which the peer needs to catch up.
+   * Extra capacity that only small frames may use. They carry acknowledgments and heartbeats rather
+   * than records, and the peer needs them to catch up.
    */
   private static final long SMALL_EXTRA_BYTES = 4L << 20;
 
@@ -25,7 +25,7 @@ final class PeerSendQueue {
   private final InboundConnections inbound;
 
   /**
-   * Includes frames that other threads have handed to the event loop and that are not queued yet.
+   * Includes frames that other threads have passed to the event loop but that are not queued yet.
    */
   private final AtomicLong queuedBytes = new AtomicLong();
 
@@ -33,7 +33,7 @@ final class PeerSendQueue {
   private long droppedFrames;
 
   /**
-   * @param inbound whose settings and clock are used
+   * @param inbound provides the settings and the clock
    */
   PeerSendQueue(SocketLoop sockets, SocketLoop.Channel link, InboundConnections inbound) {
     this.frames = new SendQueue(sockets, link);
@@ -44,7 +44,7 @@ final class PeerSendQueue {
     return queuedBytes.get();
   }
 
-  /** Takes room for a frame; false if the queue is full. */
+  /** Reserves space for a frame. Returns false if the queue is full. */
   boolean reserve(long bytes) {
     long bound = inbound.settings().peerQueueBytes();
     long limit = bytes <= SMALL_BYTES ? bound + SMALL_EXTRA_BYTES : bound;
@@ -55,8 +55,8 @@ final class PeerSendQueue {
     return true;
   }
 
-  /** Gives back room that {@link #reserve} took for a frame that will not be sent. */
-  void giveBack(long bytes) {
+  /** Releases the space that {@link #reserve} reserved for a frame that will not be sent. */
+  void release(long bytes) {
     queuedBytes.addAndGet(-bytes);
   }
 
@@ -65,13 +65,13 @@ final class PeerSendQueue {
     droppedFrames++;
   }
 
-  /** Queues the first frame of a connection, whether there is room for it or not. */
+  /** Queues the first frame of a connection, even if the queue is full. */
   void addHello(ByteBuffer hello) {
     queuedBytes.addAndGet(hello.remaining());
     add(List.of(hello));
   }
 
-  /** Queues a frame, given in parts, for which {@link #reserve} has taken room. */
+  /** Queues the parts of a frame for which {@link #reserve} has reserved space. */
   void add(List<ByteBuffer> parts) {
     if (frames.isEmpty()) {
       progressMs = inbound.nowMs();
@@ -85,7 +85,10 @@ final class PeerSendQueue {
     return frames.isEmpty();
   }
 
-  /** When the peer last took bytes, or when the first frame was queued after that. */
+  /**
+   * Returns the time of the last successful write, or the time at which the first frame was queued
+   * after that.
+   */
   long progressMs() {
     return progressMs;
   }
@@ -105,7 +108,7 @@ final class PeerSendQueue {
     return dropped;
   }
 
-  /** Drops all frames: the connection they were for is closed. */
+  /** Drops all frames because their connection has been closed. */
   void clear() {
     droppedFrames = 0;
     queuedBytes.addAndGet(-frames.heapBytes());

@@ -8,29 +8,32 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the memory for requests that are being read or processed, over all connections. Safe for
- * all threads.
+ * Limits the memory used by requests that are being read or processed, across all connections.
+ * Thread-safe.
  *
- * <p>A request takes its whole size at once, so requests that have begun can always end. Requests
- * wait in order of arrival, in one queue per {@link Kind}. Each kind but the large one has a
- * reserve that the others cannot take, and each kind may have one request whatever its size. So no
- * queue starves, and a request above the limit is served alone.
+ * <p>A request acquires its full size at once, so a request that has started can always complete.
+ * Requests wait in arrival order, in one queue per {@link Kind}. Every kind except LARGE has a
+ * reserve that the others cannot use, and every kind may admit one request of any size. As a
+ * result, no queue starves, and a request that exceeds the limit is processed alone.
  */
 final class RequestMemory {
   private static final int SMALL_BYTES = 64 << 10;
 
-  /** Above the largest request of a producer with default settings. */
+  /** Larger than the maximum request of a producer with default settings. */
   private static final int MEDIUM_BYTES = 2 << 20;
 
   /** Each reserve is the limit divided by this. */
   private static final int RESERVE_DIVISOR = 8;
 
-  /** What the memory is for. */
+  /** The purpose of an allocation. */
   enum Kind {
     SMALL,
     MEDIUM,
     LARGE,
-    /** The objects that a request with many fields is decoded into, and those of its response. */
+    /**
+     * The objects into which a request with many fields is decoded, and the objects of its
+     * response.
+     */
     DECODED;
 
     static Kind ofFrame(long bytes) {
@@ -41,14 +44,14 @@ final class RequestMemory {
     }
   }
 
-  /** A place in a queue. */
+  /** An entry in a wait queue. */
   static final class Waiter {
     private final Kind kind;
     private final long bytes;
     private final Runnable onGranted;
 
     /**
-     * @param onGranted runs once, on any thread, when the bytes have been taken for the waiter
+     * @param onGranted runs once, on any thread, when the bytes have been granted to the waiter
      */
     Waiter(Kind kind, long bytes, Runnable onGranted) {
       this.kind = kind;
@@ -79,14 +82,15 @@ final class RequestMemory {
   private int waiters;
   private volatile long usedBytes;
 
-  /** A memory that is not part of the broker's share for requests. */
+  /** Creates a pool that is not part of the broker's memory share for requests. */
   RequestMemory(long limitBytes) {
     this(limitBytes, () -> Long.MAX_VALUE, _ -> {});
   }
 
   /**
-   * @param largestFrameBytes the size of the largest request that the heap can hold now
-   * @param onChange receives each change of the bytes in use
+   * @param largestFrameBytes supplies the size of the largest request that the heap can currently
+   *     hold
+   * @param onChange receives each change in the number of bytes used
    */
   RequestMemory(long limitBytes, LongSupplier largestFrameBytes, LongConsumer onChange) {
     this.limitBytes = limitBytes;
@@ -97,13 +101,16 @@ final class RequestMemory {
     }
   }
 
-  /** False if the heap cannot hold a frame of this size, even alone. */
+  /** Returns false if the heap cannot hold even a single frame of this size. */
   boolean canHold(int frameBytes) {
     return frameBytes <= MEDIUM_BYTES || frameBytes <= largestFrameBytes.getAsLong();
   }
 
-  /** Takes the bytes; false if they do not fit, or if earlier requests of the kind wait. */
-  synchronized boolean take(Kind kind, long bytes) {
+  /**
+   * Tries to acquire the bytes. Returns false if they do not fit or if earlier requests of the same
+   * kind are waiting.
+   */
+  synchronized boolean tryAcquire(Kind kind, long bytes) {
     Queue queue = queue(kind);
     if (!queue.waiters.isEmpty() || !fits(queue, bytes)) {
       return false;
@@ -123,12 +130,12 @@ final class RequestMemory {
     return total <= limitBytes;
   }
 
-  /** Takes the bytes of a frame that exists already, and was counted in another memory. */
-  synchronized void takeOver(long frameBytes) {
+  /** Charges the bytes of an existing frame that was previously charged to another pool. */
+  synchronized void forceAcquire(long frameBytes) {
     add(queue(Kind.ofFrame(frameBytes)), frameBytes);
   }
 
-  /** Queues a request for which {@link #take} has failed. */
+  /** Queues a request for which {@link #tryAcquire} has failed. */
   void await(Waiter waiter) {
     synchronized (this) {
       queue(waiter.kind).waiters.add(waiter);
@@ -148,11 +155,11 @@ final class RequestMemory {
   }
 
   /** Releases the memory of a frame. */
-  void give(long frameBytes) {
-    give(Kind.ofFrame(frameBytes), frameBytes);
+  void release(long frameBytes) {
+    release(Kind.ofFrame(frameBytes), frameBytes);
   }
 
-  void give(Kind kind, long bytes) {
+  void release(Kind kind, long bytes) {
     synchronized (this) {
       add(queue(kind), -bytes);
       if (waiters == 0) {
@@ -163,8 +170,8 @@ final class RequestMemory {
   }
 
   /**
-   * Counts bytes that were read from a socket before their frame could take memory, or releases
-   * them if {@code bytes} is negative. Returns false if such bytes alone exceed the limit.
+   * Charges bytes that were read from a socket before their frame could acquire memory, or releases
+   * them if {@code bytes} is negative. Returns false if these bytes alone exceed the limit.
    */
   boolean addReadAhead(long bytes) {
     boolean within;
@@ -209,8 +216,8 @@ final class RequestMemory {
     return queues.get(kind.ordinal());
   }
 
-  /** The number of waiters that have been served from this waiter's queue. */
-  synchronized long grantsBeside(Waiter waiter) {
+  /** Returns the number of waiters that have been served from this waiter's queue. */
+  synchronized long grantsInQueueOf(Waiter waiter) {
     return queue(waiter.kind).grants;
   }
 
@@ -218,13 +225,13 @@ final class RequestMemory {
     return waiters > 0;
   }
 
-  /** True if more than half of the limit is in use. */
+  /** Returns whether more than half of the limit is in use. */
   boolean isScarce() {
     return usedBytes > limitBytes / 2;
   }
 
-  /** The bytes that requests have taken, without those that were read ahead. */
-  synchronized long takenBytes() {
+  /** Returns the bytes acquired by requests, excluding read-ahead bytes. */
+  synchronized long acquiredBytes() {
     return usedBytes - readAheadBytes;
   }
 

@@ -8,11 +8,14 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Counts the requests and bytes of the client connections of one event loop since the broker
- * started. Confined to that loop. Connections of peers are not counted.
+ * Counts the requests and bytes of an event loop's client connections since the broker started.
+ * Confined to that loop. Peer connections are not counted.
  */
 public final class RequestMetrics {
-  /** Groups of APIs that are shown as one: there are too many APIs to watch each. */
+  /**
+   * Groups of APIs that are reported together, because there are too many APIs to monitor
+   * individually.
+   */
   public enum Kind {
     PRODUCE,
     FETCH,
@@ -73,7 +76,7 @@ public final class RequestMetrics {
     };
   }
 
-  void onAnswered(short apiKey, long tookNs) {
+  void onCompleted(short apiKey, long tookNs) {
     requests[(apiKey < KIND_OF.length ? KIND_OF[apiKey] : Kind.ADMIN).ordinal()].record(tookNs);
   }
 
@@ -98,14 +101,14 @@ public final class RequestMetrics {
     connections += other.connections;
   }
 
-  /** Returns zero counts, to add others to. */
+  /** Returns an empty instance to aggregate into. */
   public static RequestMetrics none() {
     return new RequestMetrics();
   }
 
   /**
-   * Time from the arrival of a request until its response is the next to be sent. For a fetch this
-   * includes waiting for records.
+   * Returns the time from the arrival of a request until its response is next to be sent. For a
+   * fetch, this includes the time spent waiting for records.
    */
   public Map<Kind, Latencies> requests() {
     Map<Kind, Latencies> byKind = new EnumMap<>(Kind.class);
@@ -123,7 +126,7 @@ public final class RequestMetrics {
     return outBytes;
   }
 
-  /** Connections open now. */
+  /** Returns the number of open connections. */
   public int connections() {
     return connections;
   }

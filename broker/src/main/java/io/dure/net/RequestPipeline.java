@@ -16,9 +16,9 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The requests of one client connection that have been started and not answered: sends the
- * responses in the order of the requests, whatever the order in which handlers complete them. Only
- * produce requests are processed at the same time. Confined to the connection's event loop.
+ * The in-flight requests of a client connection. Sends responses in request order, regardless of
+ * the order in which handlers complete them. Only produce requests are processed concurrently.
+ * Confined to the connection's event loop.
  */
 final class RequestPipeline {
   private final InetSocketAddress remote;
@@ -33,7 +33,7 @@ final class RequestPipeline {
   private final ConnectionPause pause;
   private final ConnectionEvents connectionEvents;
 
-  /** The client library, as the connection's last ApiVersions request named it. */
+  /** The client software reported in the connection's last ApiVersions request. */
   private ClientSoftware software = ClientSoftware.UNKNOWN;
 
   private String principal = Request.ANONYMOUS;
@@ -41,8 +41,8 @@ final class RequestPipeline {
 
   /**
    * @param arrivedAt the address of this broker that the client connected to
-   * @param afterResponses called whenever a request was completed and the responses that are next
-   *     in order are queued, and when a pause is over
+   * @param afterResponses called whenever a request has completed and the next responses have been
+   *     queued, and when a pause ends
    */
   RequestPipeline(
       InetSocketAddress remote,
@@ -65,8 +65,8 @@ final class RequestPipeline {
     return sockets;
   }
 
-  /** Sets who sends the requests that are started from now on, in Kafka's notation. */
-  void identify(String sender) {
+  /** Sets the principal, in Kafka's notation, for subsequent requests. */
+  void setPrincipal(String sender) {
     principal = sender;
   }
 
@@ -74,12 +74,15 @@ final class RequestPipeline {
     return inFlight.isEmpty();
   }
 
-  /** True while the client has to wait for its quotas: see {@link ConnectionEvents#pause}. */
+  /** Returns whether the client is throttled; see {@link ConnectionEvents#pause}. */
   boolean isPaused() {
-    return pause.isOn();
+    return pause.isActive();
   }
 
-  /** True while so much is in flight or unsent that no further request may be started. */
+  /**
+   * Returns whether the limits on in-flight requests or unsent responses prevent starting another
+   * request.
+   */
   boolean isFull() {
     return inFlight.size() + responses.frames() >= NetSettings.IN_FLIGHT
         || inFlightBytes >= NetSettings.IN_FLIGHT_BYTES
@@ -87,10 +90,10 @@ final class RequestPipeline {
   }
 
   /**
-   * Whether the request in {@code frame} may be started now: if nothing is in flight, or if both it
-   * and the requests in flight are produce requests. Clients rely on a response being no older than
-   * the responses before it. If ListOffsets overtook a waiting fetch, the client could get an end
-   * offset below that of the records it then reads.
+   * Returns whether the request in {@code frame} may start now, that is, if nothing is in flight or
+   * if both it and the in-flight requests are produce requests. Clients rely on a response being at
+   * least as recent as the preceding responses. If ListOffsets overtook a waiting fetch, the client
+   * could receive an end offset below that of the records it then reads.
    */
   boolean mayStart(ByteBuffer frame) {
     return inFlight.isEmpty()
@@ -100,21 +103,22 @@ final class RequestPipeline {
   }
 
   /**
-   * The request in {@code frame} waits for those in flight. A fetch that is waiting for records is
-   * answered early then, unless the request behind it is a fetch that may wait, too.
+   * Called when the request in {@code frame} must wait for in-flight requests. A fetch that is
+   * waiting for records is then completed early, unless the new request is also a fetch that may
+   * wait.
    */
   void onRequestWaits(ByteBuffer frame) {
     if (!RequestFrame.mayWait(frame, inbound.sizes().decodedBytes())) {
-      connectionEvents.awaited(inbound.nowMs());
+      connectionEvents.onRequestBlocked(inbound.nowMs());
     }
   }
 
-  /** The memory that a request must take besides its frame before it is started. */
+  /** Returns the memory that a request must acquire, in addition to its frame, before it starts. */
   static long decodedBytes(RequestFrame.Decoded request) {
     return request.heapBytes() > NetSettings.UNCOUNTED_DECODED_BYTES ? request.heapBytes() : 0;
   }
 
-  /** Hands a request to its handler. */
+  /** Passes a request to its handler. */
   void start(RequestFrame.Decoded request, ByteBuffer frame, RequestSink sink) {
     ResponseSlot slot =
         add(
@@ -157,10 +161,10 @@ final class RequestPipeline {
         add(AdminFrame.API_KEY, (short) 0, request.correlationId(), frame.capacity(), 0));
   }
 
-  /** Answers an ApiVersions request of an unknown version, in version 0, as Kafka does. */
+  /** Responds to an ApiVersions request of an unknown version using version 0, as Kafka does. */
   void start(RequestFrame.FutureApiVersions request, ByteBuffer frame) {
     add(ApiKeys.API_VERSIONS.id, (short) 0, request.correlationId(), frame.capacity(), 0)
-        .answer(ApiVersionsResponseBuilder.unsupportedVersion());
+        .respond(ApiVersionsResponseBuilder.unsupportedVersion());
   }
 
   private ResponseSlot add(
@@ -173,7 +177,9 @@ final class RequestPipeline {
     return slot;
   }
 
-  /** A handler has completed its request: queues the responses that are next in order. */
+  /**
+   * Called when a handler has completed its request. Queues the responses that are next in order.
+   */
   void onDone(ResponseSlot slot) {
     release(slot);
     if (closed) {
@@ -183,46 +189,46 @@ final class RequestPipeline {
     while (!inFlight.isEmpty() && inFlight.peek().isDone()) {
       ResponseSlot done = inFlight.remove();
       inFlightBytes -= done.frameBytes();
-      sockets.traffic().onAnswered(done.apiKey(), nowNs - done.takenNs());
+      sockets.traffic().onCompleted(done.apiKey(), nowNs - done.startNs());
       switch (done.outcome()) {
         case ResponseSlot.Outcome.Frame(ResponseFrame frame) -> responses.add(frame);
-        case ResponseSlot.Outcome.Pending _, ResponseSlot.Outcome.Silence _ -> {}
-        case ResponseSlot.Outcome.HangUp(String reason) -> responses.closeWhenSent(reason);
+        case ResponseSlot.Outcome.Pending _, ResponseSlot.Outcome.NoResponse _ -> {}
+        case ResponseSlot.Outcome.Disconnect(String reason) -> responses.closeWhenSent(reason);
       }
     }
     if (inFlight.isEmpty()) {
-      connectionEvents.onAnswered();
+      connectionEvents.onAllCompleted();
     }
     afterResponses.run();
   }
 
   private void release(ResponseSlot slot) {
     if (slot.decodedBytes() > 0) {
-      inbound.memory().give(RequestMemory.Kind.DECODED, slot.decodedBytes());
+      inbound.memory().release(RequestMemory.Kind.DECODED, slot.decodedBytes());
     }
     int frameBytes = slot.frameBytes();
     if (RequestMemory.Kind.ofFrame(frameBytes) == RequestMemory.Kind.LARGE) {
       // The handler's stack still refers to the frame, and the heap may not hold two of this size.
-      sockets.loop().execute(() -> inbound.memory().give(frameBytes));
+      sockets.loop().execute(() -> inbound.memory().release(frameBytes));
     } else {
-      inbound.memory().give(frameBytes);
+      inbound.memory().release(frameBytes);
     }
   }
 
-  /** The limit of one response on the heap. Callable from any thread. */
+  /** Returns the maximum heap size of a response. May be called on any thread. */
   long maxResponseBytes() {
     return inbound.sizes().responseBytes();
   }
 
-  /** Reports a response above {@link #maxResponseBytes}. Callable from any thread. */
+  /** Reports a response that exceeds {@link #maxResponseBytes}. May be called on any thread. */
   void onResponseTooLarge(String apiName) {
     inbound.onOverload(
         remote.getAddress(),
         Overload.RESPONSE_TOO_LARGE,
-        "the response to its %s request exceeds %d bytes".formatted(apiName, maxResponseBytes()));
+        "the response to the %s request exceeds %d bytes".formatted(apiName, maxResponseBytes()));
   }
 
-  /** Drops the responses that are still to come, and tells handlers that the client is gone. */
+  /** Discards pending responses and notifies handlers that the client has disconnected. */
   void close() {
     closed = true;
     pause.close();

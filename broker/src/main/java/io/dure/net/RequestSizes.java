@@ -4,9 +4,9 @@ import io.dure.base.MemoryShare;
 import io.dure.runtime.loop.MemoryAccounts;
 import java.util.List;
 
-/** The sizes of a single request or response that the heap can hold. Safe for all threads. */
+/** The maximum sizes of a single request or response that the heap can hold. Thread-safe. */
 final class RequestSizes {
-  /** The shares whose data stays, so that a request cannot wait for it to be released. */
+  /** The shares that hold long-lived state, whose memory a request cannot wait for. */
   private static final List<MemoryShare> STATE =
       List.of(
           MemoryShare.PRODUCERS,
@@ -24,20 +24,22 @@ final class RequestSizes {
   }
 
   /**
-   * The largest frame now. It may borrow what the other shares do not use, but it is one array and
-   * has to fit into the old generation, which is two thirds of the heap.
+   * Returns the current maximum frame size. A frame may borrow memory that other shares do not use,
+   * but it is a single array and must fit in the old generation, which is two thirds of the heap.
    */
   long frameBytes() {
     long stateBytes = STATE.stream().mapToLong(accounts::used).sum();
     return Math.clamp(heapBytes / 4 * 3 - stateBytes, heapBytes / 10, heapBytes / 2);
   }
 
-  /** The largest estimate for a decoded request. */
+  /** Returns the maximum estimated size of a decoded request. */
   long decodedBytes() {
     return heapBytes / 4;
   }
 
-  /** The largest encoded response, without the records that are sent from files. */
+  /**
+   * Returns the maximum size of an encoded response, excluding records that are sent from files.
+   */
   long responseBytes() {
     return heapBytes / 8;
   }

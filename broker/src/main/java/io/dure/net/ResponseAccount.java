@@ -5,8 +5,11 @@ package io.dure.net;
  * connection's event loop.
  */
 final class ResponseAccount {
-  /** Less is not reported, so that the usual response touches no state shared between loops. */
-  private static final int LEAST_BYTES = 2 << 10;
+  /**
+   * Smaller amounts are not reported, so that a typical response touches no state shared between
+   * event loops.
+   */
+  private static final int MIN_BYTES = 2 << 10;
 
   private final ResponseMemory memory;
   private final SendQueue unsent;
@@ -20,9 +23,9 @@ final class ResponseAccount {
     this.holder = holder;
   }
 
-  /** Reports what the queue holds now. */
+  /** Reports the current size of the queue. */
   void update() {
-    long bytes = unsent.retainedBytes() < LEAST_BYTES ? 0 : unsent.retainedBytes();
+    long bytes = unsent.retainedBytes() < MIN_BYTES ? 0 : unsent.retainedBytes();
     if (bytes != reportedBytes) {
       memory.add(bytes - reportedBytes);
       reportedBytes = bytes;
@@ -34,9 +37,9 @@ final class ResponseAccount {
   }
 
   /**
-   * Reports what the socket has not taken. May close this connection or others.
+   * Reports the bytes that remain after a write. May close this connection or others.
    *
-   * @param lastReadMs when the socket last took bytes
+   * @param lastReadMs the time of the last successful write to the socket
    */
   void afterWrite(long lastReadMs) {
     update();
@@ -46,7 +49,7 @@ final class ResponseAccount {
     }
   }
 
-  /** True if memory is scarce and this connection holds some of it. */
+  /** Returns whether memory is scarce and this connection holds some of it. */
   boolean isOverdrawn() {
     return reportedBytes > 0 && memory.isScarce();
   }

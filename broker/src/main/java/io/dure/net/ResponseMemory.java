@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the memory of responses that clients have not read, over all connections. Safe for all
- * threads.
+ * Limits the memory used by responses that clients have not read, across all connections.
+ * Thread-safe.
  *
- * <p>From half of the limit on, a connection with unsent responses starts no further request. Above
- * the limit, the connections that have not read for longest are closed. The size of a response is
- * unknown until it exists, so waiting for memory instead would let clients that do not read delay
- * all others.
+ * <p>Above half of the limit, a connection with unsent responses starts no further requests. Above
+ * the limit, the connections that have gone longest without reading are closed. The size of a
+ * response is unknown until it has been built, so waiting for memory instead would allow clients
+ * that do not read to delay all other clients.
  */
 final class ResponseMemory {
   /** Closes a connection. Called on any thread. */
@@ -37,21 +37,20 @@ final class ResponseMemory {
     this.limitBytes = accounts.limit(RESPONSES);
   }
 
-  /** Counts more bytes, or fewer if {@code bytes} is negative. */
+  /** Adds to the bytes in use; {@code bytes} is negative to release memory. */
   void add(long bytes) {
     accounts.add(RESPONSES, bytes);
   }
 
-  /** True if more than half of the limit is in use. */
+  /** Returns whether more than half of the limit is in use. */
   boolean isScarce() {
     return accounts.used(RESPONSES) > limitBytes / 2;
   }
 
   /**
-   * Records that a connection's socket does not take its responses, and evicts connections if the
-   * limit is exceeded.
+   * Records that a connection's socket is full, and evicts connections if the limit is exceeded.
    *
-   * @param lastReadMs when the socket last took bytes
+   * @param lastReadMs the time of the last successful write to the socket
    */
   void onBlocked(Holder holder, long bytes, long lastReadMs) {
     List<Holder> victims = new ArrayList<>(0);
@@ -68,14 +67,19 @@ final class ResponseMemory {
     victims.forEach(Holder::evict);
   }
 
-  /** The largest backlog does not count, so that one response above the limit can be sent. */
+  /**
+   * The largest backlog is excluded, so that a single response that exceeds the limit can be sent.
+   */
   private boolean isOverLimit() {
     return backlogBytes > limitBytes
         && backlogBytes - backlogs.values().stream().mapToLong(Backlog::bytes).max().orElse(0)
             > limitBytes;
   }
 
-  /** Backlogs far below the average are spared: closing their connections would free little. */
+  /**
+   * Selects a connection to evict. Backlogs far below the average are skipped, because closing
+   * their connections would free little memory.
+   */
   private Holder victim() {
     long leastBytes = backlogBytes / backlogs.size() / 2;
     return backlogs.values().stream()
@@ -85,7 +89,7 @@ final class ResponseMemory {
         .holder();
   }
 
-  /** Forgets a connection that has sent its responses or is closed. */
+  /** Removes a connection that has sent its responses or has been closed. */
   synchronized void remove(Holder holder) {
     Backlog backlog = backlogs.remove(holder);
     if (backlog != null) {

@@ -11,25 +11,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The response of one request, kept at its place in the {@link RequestPipeline} until it is sent. A
- * handler may answer on any thread; the outcome is confined to the connection's event loop.
+ * Holds the response to a request at its position in the {@link RequestPipeline} until it is sent.
+ * A handler may respond on any thread; the outcome is confined to the connection's event loop.
  */
 final class ResponseSlot implements Responder.Admin {
   private static final Logger log = LoggerFactory.getLogger(ResponseSlot.class);
 
-  /** How a request ended. {@code Silence}: the client wants no response ({@code acks=0}). */
+  /**
+   * The outcome of a request. {@code NoResponse} means that the client expects no response ({@code
+   * acks=0}).
+   */
   sealed interface Outcome {
     record Pending() implements Outcome {}
 
     record Frame(ResponseFrame frame) implements Outcome {}
 
-    record Silence() implements Outcome {}
+    record NoResponse() implements Outcome {}
 
-    record HangUp(String reason) implements Outcome {}
+    record Disconnect(String reason) implements Outcome {}
   }
 
   private static final Outcome PENDING = new Outcome.Pending();
-  private static final Outcome SILENCE = new Outcome.Silence();
+  private static final Outcome NO_RESPONSE = new Outcome.NoResponse();
 
   private final RequestPipeline pipeline;
   private final short apiKey;
@@ -37,7 +40,7 @@ final class ResponseSlot implements Responder.Admin {
   private final int correlationId;
   private final int frameBytes;
   private final long decodedBytes;
-  private final long takenNs;
+  private final long startNs;
   private Outcome outcome = PENDING;
 
   ResponseSlot(
@@ -47,21 +50,21 @@ final class ResponseSlot implements Responder.Admin {
       int correlationId,
       int frameBytes,
       long decodedBytes,
-      long takenNs) {
+      long startNs) {
     this.pipeline = pipeline;
     this.apiKey = apiKey;
     this.version = version;
     this.correlationId = correlationId;
     this.frameBytes = frameBytes;
     this.decodedBytes = decodedBytes;
-    this.takenNs = takenNs;
+    this.startNs = startNs;
   }
 
   int frameBytes() {
     return frameBytes;
   }
 
-  /** The memory that was taken for the decoded request. */
+  /** Returns the memory acquired for the decoded request. */
   long decodedBytes() {
     return decodedBytes;
   }
@@ -70,9 +73,9 @@ final class ResponseSlot implements Responder.Admin {
     return apiKey;
   }
 
-  /** When the request was started; see {@link io.dure.base.Clock#nowNs}. */
-  long takenNs() {
-    return takenNs;
+  /** Returns the time at which the request started; see {@link io.dure.base.Clock#nowNs}. */
+  long startNs() {
+    return startNs;
   }
 
   boolean isDone() {
@@ -84,12 +87,12 @@ final class ResponseSlot implements Responder.Admin {
   }
 
   @Override
-  public void answer(ApiMessage response) {
+  public void respond(ApiMessage response) {
     send(max -> ResponseFrame.encode(ApiKeys.forId(apiKey), version, correlationId, response, max));
   }
 
   @Override
-  public void answer(AdminFrame.Response response) {
+  public void respond(AdminFrame.Response response) {
     send(max -> AdminFrame.response(correlationId, response, max));
   }
 
@@ -98,28 +101,28 @@ final class ResponseSlot implements Responder.Admin {
   }
 
   /**
-   * @param encode gets the limit of the response on the heap
+   * @param encode receives the maximum heap size of the response
    */
   private void send(LongFunction<ResponseFrame> encode) {
     try {
       done(new Outcome.Frame(encode.apply(pipeline.maxResponseBytes())));
     } catch (ResponseFrame.TooLarge e) {
       pipeline.onResponseTooLarge(apiName());
-      done(new Outcome.HangUp(""));
+      done(new Outcome.Disconnect(""));
     } catch (RuntimeException e) {
-      log.error("an answer to {} version {} cannot be written", apiName(), version, e);
-      done(new Outcome.HangUp("an answer that cannot be written in version " + version));
+      log.error("failed to serialize the {} response (version {})", apiName(), version, e);
+      done(new Outcome.Disconnect("failed to serialize a response in version " + version));
     }
   }
 
   @Override
-  public void answerNothing() {
-    done(SILENCE);
+  public void completeWithoutResponse() {
+    done(NO_RESPONSE);
   }
 
   @Override
-  public void hangUp(String reason) {
-    done(new Outcome.HangUp(reason));
+  public void closeConnection(String reason) {
+    done(new Outcome.Disconnect(reason));
   }
 
   private void done(Outcome how) {
@@ -128,7 +131,7 @@ final class ResponseSlot implements Responder.Admin {
         .loop()
         .run(() -> {
           if (!Identity.same(outcome, PENDING)) {
-            log.error("{} version {} was answered twice", apiName(), version);
+            log.error("the {} request (version {}) was completed twice", apiName(), version);
             return;
           }
           outcome = how;

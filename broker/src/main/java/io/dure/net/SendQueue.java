@@ -11,16 +11,16 @@ import org.apache.kafka.common.network.TransferableChannel;
 import org.apache.kafka.common.network.TransportLayer;
 
 /**
- * Frames waiting to be written to one socket, in order. Frames on the heap are copied to the event
- * loop's direct buffer, so that one write takes many of them; large ranges of files are transferred
- * without a copy. Confined to that event loop.
+ * The frames waiting to be written to a socket, in order. Heap frames are copied to the event
+ * loop's direct buffer so that a single write sends many of them; large file ranges are transferred
+ * without copying. Confined to that event loop.
  */
 final class SendQueue {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   /**
-   * Ranges of files are copied, too, in frames up to this size. Otherwise each range and each
-   * header between them is a packet of its own, and wakes the client.
+   * File ranges are also copied in frames up to this size. Otherwise each range and each header
+   * between ranges would be a separate packet that wakes up the client.
    */
   private static final int COPIED_BYTES = SocketLoop.BUFFER_BYTES / 2;
 
@@ -30,26 +30,26 @@ final class SendQueue {
   private long heapBytes;
   private long retainedBytes;
 
-  /** The event loop is going to call the channel's {@code flush}. */
+  /** Whether a call to the channel's {@code flush} is scheduled. */
   private boolean flushRequested;
 
-  /** The transport holds encrypted bytes that the socket has not taken. */
-  private boolean transportHolds;
+  /** Whether the transport has encrypted bytes that have not been written to the socket. */
+  private boolean transportHasPending;
 
-  /** The selector watches the socket for room in its send buffer. */
+  /** Whether the selector is waiting for the socket to become writable. */
   private boolean awaitsWritable;
 
   private Optional<String> closeReason = Optional.empty();
 
   /**
-   * @param channel whose {@link SocketLoop.Channel#flush} calls {@link #flush}
+   * @param channel the channel whose {@link SocketLoop.Channel#flush} calls {@link #flush}
    */
   SendQueue(SocketLoop sockets, SocketLoop.Channel channel) {
     this.sockets = sockets;
     this.channel = channel;
   }
 
-  /** Queues a frame, to be written when the next turn of the event loop begins. */
+  /** Queues a frame to be written at the start of the next event loop iteration. */
   void add(ResponseFrame frame) {
     if (closeReason.isEmpty()) {
       frames.add(frame);
@@ -59,7 +59,7 @@ final class SendQueue {
     }
   }
 
-  /** Takes no more frames: the channel closes the socket once those queued are written. */
+  /** Stops accepting frames. The channel closes the socket once the queued frames are written. */
   void closeWhenSent(String reason) {
     if (closeReason.isEmpty()) {
       closeReason = Optional.of(reason);
@@ -67,7 +67,7 @@ final class SendQueue {
     }
   }
 
-  /** The reason given to {@link #closeWhenSent}. */
+  /** Returns the reason passed to {@link #closeWhenSent}. */
   Optional<String> closeReason() {
     return closeReason;
   }
@@ -75,48 +75,51 @@ final class SendQueue {
   private void requestFlush() {
     if (!flushRequested) {
       flushRequested = true;
-      sockets.wantsWrite(channel);
+      sockets.requestFlush(channel);
     }
   }
 
-  /** True if the socket has taken everything. */
+  /** Returns whether all data has been written to the socket. */
   boolean isEmpty() {
-    return frames.isEmpty() && !transportHolds;
+    return frames.isEmpty() && !transportHasPending;
   }
 
-  /** Drops all frames; the next ones are for another socket. */
+  /** Drops all frames so that the queue can be reused for another socket. */
   void clear() {
     frames.clear();
     heapBytes = 0;
     retainedBytes = 0;
     flushRequested = false;
-    transportHolds = false;
+    transportHasPending = false;
     awaitsWritable = false;
   }
 
-  /** Number of frames not yet written completely. */
+  /** Returns the number of frames that have not been completely written. */
   int frames() {
     return frames.size();
   }
 
-  /** Bytes on the heap not yet written. */
+  /** Returns the number of heap bytes that have not been written. */
   long heapBytes() {
     return heapBytes;
   }
 
-  /** Bytes on the heap that the frames keep alive, including their parts that are written. */
+  /**
+   * Returns the number of heap bytes that the frames retain, including parts that have been
+   * written.
+   */
   long retainedBytes() {
     return retainedBytes;
   }
 
   /**
-   * Writes as much as the socket takes; if frames are left, has the event loop call again when the
-   * socket takes more. Returns the number of bytes written.
+   * Writes as much as the socket accepts. If frames remain, arranges to be called again when the
+   * socket is writable. Returns the number of bytes written.
    */
   long flush(TransportLayer transport) throws IOException {
     flushRequested = false;
     long written = writeTo(transport, sockets.writeBuffer());
-    transportHolds = transport.hasPendingWrites();
+    transportHasPending = transport.hasPendingWrites();
     if (awaitsWritable == isEmpty()) {
       awaitsWritable = !awaitsWritable;
       if (awaitsWritable) {
@@ -128,48 +131,48 @@ final class SendQueue {
     return written;
   }
 
-  private long writeTo(TransferableChannel socket, ByteBuffer through) throws IOException {
-    if (transportHolds) {
+  private long writeTo(TransferableChannel socket, ByteBuffer buffer) throws IOException {
+    if (transportHasPending) {
       socket.write(NOTHING);
     }
     long total = 0;
     while (!frames.isEmpty()) {
-      boolean mayGoOn;
+      boolean mayContinue;
       if (frames.peek() instanceof ResponseFrame.Mixed(var send, var _)
           && send.size() <= COPIED_BYTES) {
-        total += writeCopy(send, socket, through);
-        mayGoOn = !through.hasRemaining();
+        total += writeCopy(send, socket, buffer);
+        mayContinue = !buffer.hasRemaining();
       } else if (frames.peek() instanceof ResponseFrame.Mixed(var send, var _)) {
         total += send.writeTo(socket);
-        mayGoOn = send.completed();
-        if (mayGoOn) {
+        mayContinue = send.completed();
+        if (mayContinue) {
           removeFirst();
         }
       } else {
-        int filled = fill(through);
-        int written = socket.write(through);
+        int filled = fill(buffer);
+        int written = socket.write(buffer);
         total += written;
         consume(written);
-        mayGoOn = written == filled;
+        mayContinue = written == filled;
       }
-      if (!mayGoOn) {
+      if (!mayContinue) {
         break;
       }
     }
     return total;
   }
 
-  /** Writes the first frame in one piece. What the socket does not take waits on the heap. */
-  private int writeCopy(Send send, TransferableChannel socket, ByteBuffer through)
+  /** Writes the first frame in a single call. Any remainder is kept on the heap. */
+  private int writeCopy(Send send, TransferableChannel socket, ByteBuffer buffer)
       throws IOException {
-    var collected = new BufferChannel(through.clear());
+    var collected = new BufferChannel(buffer.clear());
     while (!send.completed()) {
       send.writeTo(collected);
     }
     removeFirst();
-    int written = socket.write(through.flip());
-    if (through.hasRemaining()) {
-      ByteBuffer rest = ByteBuffer.allocate(through.remaining()).put(through.duplicate());
+    int written = socket.write(buffer.flip());
+    if (buffer.hasRemaining()) {
+      ByteBuffer rest = ByteBuffer.allocate(buffer.remaining()).put(buffer.duplicate());
       frames.addFirst(new ResponseFrame.Bytes(rest.flip()));
       heapBytes += rest.remaining();
       retainedBytes += rest.capacity();
@@ -177,18 +180,18 @@ final class SendQueue {
     return written;
   }
 
-  private int fill(ByteBuffer through) {
-    through.clear();
+  private int fill(ByteBuffer buffer) {
+    buffer.clear();
     for (ResponseFrame frame : frames) {
-      if (!(frame instanceof ResponseFrame.Bytes(var bytes)) || !through.hasRemaining()) {
+      if (!(frame instanceof ResponseFrame.Bytes(var bytes)) || !buffer.hasRemaining()) {
         break;
       }
-      int n = Math.min(through.remaining(), bytes.remaining());
-      through.put(through.position(), bytes, bytes.position(), n);
-      through.position(through.position() + n);
+      int n = Math.min(buffer.remaining(), bytes.remaining());
+      buffer.put(buffer.position(), bytes, bytes.position(), n);
+      buffer.position(buffer.position() + n);
     }
-    through.flip();
-    return through.remaining();
+    buffer.flip();
+    return buffer.remaining();
   }
 
   private void consume(int written) {

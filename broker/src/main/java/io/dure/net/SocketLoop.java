@@ -2,6 +2,7 @@ package io.dure.net;
 
 import io.dure.base.Check;
 import io.dure.base.CheckFailed;
+import io.dure.base.ErrorText;
 import io.dure.net.tls.TlsBuffers;
 import io.dure.runtime.loop.IoSource;
 import io.dure.runtime.loop.Loop;
@@ -19,21 +20,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sockets of one event loop. Frames that a loop turn queues for a socket are written at the
- * start of the next turn, in as few writes as possible. Confined to the loop's thread, except for
+ * The sockets of an event loop. Frames queued for a socket during one loop iteration are written at
+ * the start of the next, in as few writes as possible. Confined to the loop's thread, except for
  * {@link #wakeup}.
  */
 public final class SocketLoop implements IoSource {
   private static final Logger log = LoggerFactory.getLogger(SocketLoop.class);
   static final int BUFFER_BYTES = 256 << 10;
-  private static final long CHECK_EVERY_MS = 1_000;
+  private static final long CHECK_INTERVAL_MS = 1_000;
 
-  /** One socket and its handler. */
+  /** A socket and its handler. */
   interface Channel {
-    /** The socket is ready for an operation that its key asks for. An exception closes it. */
+    /**
+     * Called when the socket is ready for an operation in its key's interest set. An exception
+     * closes the socket.
+     */
     void onReady(SelectionKey key) throws IOException;
 
-    /** Writes queued frames, after {@link #wantsWrite}. An exception closes the socket. */
+    /** Writes queued frames, after {@link #requestFlush}. An exception closes the socket. */
     void flush() throws IOException;
 
     /** Closes the socket if it is idle or makes no progress. Called about once a second. */
@@ -57,21 +61,21 @@ public final class SocketLoop implements IoSource {
     try {
       selector = Selector.open();
     } catch (IOException e) {
-      throw new UncheckedIOException("the system gives no selector", e);
+      throw new UncheckedIOException("failed to open a selector", e);
     }
   }
 
   /** Sets the event loop that polls these sockets. Called once, before that loop starts. */
   public void attach(Loop owner) {
     loop = owner;
-    owner.schedule(CHECK_EVERY_MS, this::check);
+    owner.schedule(CHECK_INTERVAL_MS, this::check);
   }
 
   Loop loop() {
     return loop;
   }
 
-  /** The buffer that all sockets of the loop read into. Valid until the next read. */
+  /** Returns the read buffer shared by all sockets of the loop. Valid until the next read. */
   ByteBuffer readBuffer() {
     return readBuffer.clear();
   }
@@ -80,7 +84,7 @@ public final class SocketLoop implements IoSource {
     return writeBuffer;
   }
 
-  /** The buffers that all TLS connections of the loop share. */
+  /** Returns the buffers shared by all TLS connections of the loop. */
   TlsBuffers tlsBuffers() {
     if (tlsBuffers.isEmpty()) {
       tlsBuffers = Optional.of(new TlsBuffers());
@@ -88,7 +92,7 @@ public final class SocketLoop implements IoSource {
     return tlsBuffers.get();
   }
 
-  /** Counts of the client requests on this loop. Confined to it. */
+  /** Returns the client request metrics of this loop. Confined to the loop. */
   public RequestMetrics traffic() {
     return requestMetrics;
   }
@@ -104,12 +108,12 @@ public final class SocketLoop implements IoSource {
     return key;
   }
 
-  void forget(Channel channel) {
+  void unregister(Channel channel) {
     channels.remove(channel);
   }
 
-  /** Asks for one call of {@link Channel#flush} at the start of the next turn. */
-  void wantsWrite(Channel channel) {
+  /** Requests a call to {@link Channel#flush} at the start of the next iteration. */
+  void requestFlush(Channel channel) {
     dirty.add(channel);
   }
 
@@ -122,7 +126,7 @@ public final class SocketLoop implements IoSource {
         selector.select(this::onKey, timeoutMs);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("waiting for sockets failed", e);
+      throw new UncheckedIOException("failed to poll the selector", e);
     }
   }
 
@@ -150,7 +154,7 @@ public final class SocketLoop implements IoSource {
   }
 
   /**
-   * Calls a handler. An error closes the handler's socket only; a broken invariant ends the
+   * Calls a handler. An error closes only the handler's socket; a violated invariant terminates the
    * process.
    */
   void call(Channel channel, Io io) {
@@ -162,11 +166,14 @@ public final class SocketLoop implements IoSource {
       throw e;
     } catch (RuntimeException e) {
       log.error("closing a connection after an unexpected failure", e);
-      channel.close("unexpected failure: " + e);
+      channel.close("unexpected failure: " + ErrorText.of(e));
     }
   }
 
-  /** Clients may end connections at any time: an empty reason is not logged. */
+  /**
+   * Returns an empty reason, which is not logged, for ordinary disconnects, because clients may
+   * disconnect at any time.
+   */
   private static String closeReason(Exception e) {
     String message = String.valueOf(e.getMessage());
     boolean usual = message.contains("Connection reset") || message.contains("Broken pipe");
@@ -177,7 +184,7 @@ public final class SocketLoop implements IoSource {
     for (Channel channel : new ArrayList<>(channels)) {
       call(channel, channel::check);
     }
-    loop.schedule(CHECK_EVERY_MS, this::check);
+    loop.schedule(CHECK_INTERVAL_MS, this::check);
   }
 
   @Override
@@ -194,7 +201,7 @@ public final class SocketLoop implements IoSource {
     try {
       selector.close();
     } catch (IOException e) {
-      log.debug("closing the selector", e);
+      log.debug("failed to close the selector", e);
     }
   }
 
@@ -204,7 +211,7 @@ public final class SocketLoop implements IoSource {
 
     @Override
     public void execute(Runnable task) {
-      Check.that(false, "the sockets belong to no loop yet");
+      Check.that(false, "the sockets are not attached to an event loop");
     }
 
     @Override

@@ -1,15 +1,15 @@
 /**
- * Connections: with clients, and between brokers.
+ * Client and inter-broker connections.
  *
- * <p>Enter at {@link io.dure.net.SocketLoop}, the sockets of one event loop; {@link
- * io.dure.net.Listener}, which accepts connections and assigns them to the loops; {@link
- * io.dure.net.Connection}, one of them, with the requests in its {@link
- * io.dure.net.RequestPipeline}; and {@link io.dure.net.PeerLinks}, the connections to and from the
- * other brokers. A connection is confined to one event loop. Sockets are wrapped in transport
- * layers as {@code kafka-clients} defines them; with TLS, an {@link io.dure.net.IncomingHandshake}
- * comes before the connection.
+ * <p>The main classes are {@link io.dure.net.SocketLoop}, which manages the sockets of an event
+ * loop; {@link io.dure.net.Listener}, which accepts connections and assigns them to the loops;
+ * {@link io.dure.net.Connection}, an accepted connection whose requests are tracked by a {@link
+ * io.dure.net.RequestPipeline}; and {@link io.dure.net.PeerLinks}, which manages the connections to
+ * and from other brokers. A connection is confined to one event loop. Sockets are wrapped in the
+ * transport layers defined by {@code kafka-clients}; with TLS, an {@link
+ * io.dure.net.IncomingHandshake} precedes the connection.
  *
- * <p>Limits: {@link io.dure.net.NetSettings}.
+ * <p>Limits are defined in {@link io.dure.net.NetSettings}.
  */
 @NullMarked
 package io.dure.net;

@@ -8,42 +8,48 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The files with which the user {@code admin} of a secure cluster connects: in the folder {@code
- * client} of a node's data folder. Only the owner may read them.
+ * The client files for the {@code admin} user of a secure cluster, stored in the {@code client}
+ * subdirectory of a node's data directory. Only the owner can read them.
  *
- * @param bootstrap where clients connect first: HOST:PORT, with commas
- * @param authority the certificate of the cluster's authority, as PEM text
+ * @param bootstrap the bootstrap servers, as a comma-separated list of HOST:PORT
+ * @param caCertificate the certificate of the cluster's CA, as PEM text
  */
-public record AdminFiles(String bootstrap, String password, String authority) {
-  public static final String FOLDER = "client";
+public record AdminFiles(String bootstrap, String password, String caCertificate) {
+  public static final String DIRECTORY = "client";
   public static final String PROPERTIES = "admin.properties";
   public static final String ADMIN = "admin";
 
-  /** Writes the files, or replaces them. */
+  /** Writes the files, replacing existing ones. */
   public void write(Path data) throws IOException {
-    Path folder = data.resolve(FOLDER);
-    Path certificate = folder.resolve("ca.pem");
+    Path directory = data.resolve(DIRECTORY);
+    Path certificate = directory.resolve("ca.pem");
     var login =
         new ClientLogin(
-            bootstrap, "SASL_SSL", "SCRAM-SHA-512", ADMIN, password, Optional.of(authority), true);
-    PrivateFiles.makeFolder(folder);
-    PrivateFiles.write(certificate, authority);
-    PrivateFiles.write(folder.resolve("admin.env"), login.environment(certificate));
-    PrivateFiles.write(folder.resolve(PROPERTIES), login.properties());
+            bootstrap,
+            "SASL_SSL",
+            "SCRAM-SHA-512",
+            ADMIN,
+            password,
+            Optional.of(caCertificate),
+            true);
+    PrivateFiles.createDirectory(directory);
+    PrivateFiles.write(certificate, caCertificate);
+    PrivateFiles.write(directory.resolve("admin.env"), login.environment(certificate));
+    PrivateFiles.write(directory.resolve(PROPERTIES), login.properties());
   }
 
   /**
-   * Has all files in the folder that hold certificates of the cluster trust others.
+   * Replaces the cluster's CA certificates in all client files that contain them.
    *
-   * @param certificates those of the cluster's authorities, as PEM text
+   * @param certificates the certificates of the cluster's CAs, as PEM text
    */
   public static void trust(Path data, String certificates) throws IOException {
-    Path folder = data.resolve(FOLDER);
-    if (!Files.isDirectory(folder)) {
+    Path directory = data.resolve(DIRECTORY);
+    if (!Files.isDirectory(directory)) {
       return;
     }
     List<Path> files;
-    try (Stream<Path> all = Files.list(folder)) {
+    try (Stream<Path> all = Files.list(directory)) {
       files = all.filter(each -> each.toString().matches(".*\\.(pem|properties)")).toList();
     }
     for (Path file : files) {
@@ -54,7 +60,7 @@ public record AdminFiles(String bootstrap, String password, String authority) {
     }
   }
 
-  /** Does not show the password. */
+  /** Omits the password. */
   @Override
   public String toString() {
     return "AdminFiles(" + bootstrap + ")";

@@ -24,9 +24,9 @@ import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Writes and signs X.509 certificates (RFC 5280) with keys on the curve P-256. Java can read
- * certificates but has no public API that writes them, and Bouncy Castle, which has one, is larger
- * than the rest of the program.
+ * Writes and signs X.509 certificates (RFC 5280) with P-256 keys. Java can read certificates but
+ * has no public API for writing them, and Bouncy Castle, which has one, is larger than the rest of
+ * the program.
  */
 final class Certificates {
   private static final String CURVE = "secp256r1";
@@ -58,13 +58,14 @@ final class Certificates {
     return generator.generateKeyPair();
   }
 
-  /** The certificate of an authority, signed by itself, that may sign those of nodes only. */
-  static X509Certificate ofAuthority(KeyPair keys, String name, Instant from, Instant until)
+  /** Creates a self-signed CA certificate that may sign only end-entity certificates. */
+  static X509Certificate ofCa(KeyPair keys, String name, Instant from, Instant until)
       throws GeneralSecurityException {
-    byte[] usage = Der.bits(1, new byte[] {0b0000_0110}); // signs certificates and revocations
+    byte[] usage = Der.bits(1, new byte[] {0b0000_0110}); // keyCertSign and cRLSign
     List<byte[]> extensions =
         List.of(
-            critical(BASIC_CONSTRAINTS, Der.sequence(Der.yes(), Der.integer(BigInteger.ZERO))),
+            critical(
+                BASIC_CONSTRAINTS, Der.sequence(Der.booleanTrue(), Der.integer(BigInteger.ZERO))),
             critical(KEY_USAGE, usage));
     var principal = new X500Principal(name);
     return sign(
@@ -79,20 +80,20 @@ final class Certificates {
   }
 
   /**
-   * The certificate of a node, which is a server and, to other nodes, a client.
+   * Creates the certificate of a node, which acts as a server and as a client of other nodes.
    *
-   * @param hosts the names and addresses by which it is reached
+   * @param hosts the host names and addresses of the node
    */
   static X509Certificate ofNode(
       PrivateKey signer,
-      X509Certificate authority,
+      X509Certificate ca,
       PublicKey key,
       String name,
       Collection<String> hosts,
       Instant from,
       Instant until)
       throws GeneralSecurityException {
-    byte[] usage = Der.bits(7, new byte[] {(byte) 0b1000_0000}); // signs handshakes
+    byte[] usage = Der.bits(7, new byte[] {(byte) 0b1000_0000}); // digitalSignature
     List<byte[]> names = hosts.stream().map(Certificates::alternativeName).toList();
     List<byte[]> extensions =
         List.of(
@@ -103,8 +104,8 @@ final class Certificates {
             extension(ALTERNATIVE_NAMES, Der.sequence(names)));
     return sign(
         signer,
-        authority.getSubjectX500Principal(),
-        keyId(authority),
+        ca.getSubjectX500Principal(),
+        keyId(ca),
         new X500Principal(name),
         key,
         from,
@@ -142,7 +143,7 @@ final class Certificates {
   }
 
   private static byte[] critical(String id, byte[] value) {
-    return Der.sequence(Der.identifier(id), Der.yes(), Der.octets(value));
+    return Der.sequence(Der.identifier(id), Der.booleanTrue(), Der.octets(value));
   }
 
   private static byte[] extension(String id, byte[] value) {
@@ -152,19 +153,21 @@ final class Certificates {
   private static byte[] alternativeName(String host) {
     try {
       return Der.implicit(IP_ADDRESS, InetAddress.ofLiteral(host).getAddress());
-    } catch (IllegalArgumentException isName) {
+    } catch (IllegalArgumentException e) {
       return Der.implicit(DNS_NAME, IDN.toASCII(host).getBytes(StandardCharsets.US_ASCII));
     }
   }
 
-  /** The id that the authority's certificate has: other programs compute it otherwise. */
-  private static byte[] keyId(X509Certificate authority) throws GeneralSecurityException {
-    byte[] own = authority.getExtensionValue(SUBJECT_KEY_ID);
-    // An octet string in another: two bytes before each, as the id is short.
-    return own == null ? keyId(authority.getPublicKey()) : Arrays.copyOfRange(own, 4, own.length);
+  /**
+   * Returns the key ID stored in the CA's certificate, since other programs compute it differently.
+   */
+  private static byte[] keyId(X509Certificate ca) throws GeneralSecurityException {
+    byte[] own = ca.getExtensionValue(SUBJECT_KEY_ID);
+    // Nested octet strings, each with a two-byte header because the ID is short.
+    return own == null ? keyId(ca.getPublicKey()) : Arrays.copyOfRange(own, 4, own.length);
   }
 
-  /** By method 4 of RFC 7093. */
+  /** Computes a key ID by method 4 of RFC 7093. */
   private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
     return Arrays.copyOf(sha256(key.getEncoded()), KEY_ID_BYTES);
   }

@@ -7,13 +7,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What a client needs to know to log in as a user, as text for its files.
+ * The settings that a client needs to authenticate as a user, formatted for its configuration
+ * files.
  *
- * @param bootstrap where it connects first: HOST:PORT, with commas
+ * @param bootstrap the bootstrap servers, as a comma-separated list of HOST:PORT
  * @param protocol SASL_SSL or SASL_PLAINTEXT
- * @param mechanism one of SCRAM
- * @param trusted the certificates that it trusts, as PEM text; empty if Java's own do
- * @param checksHost whether the broker's certificate has to name the host
+ * @param mechanism a SCRAM mechanism
+ * @param trusted the trusted certificates, as PEM text; empty to use the JVM's default trust store
+ * @param checksHost whether the broker's certificate must match the host name
  */
 public record ClientLogin(
     String bootstrap,
@@ -27,7 +28,7 @@ public record ClientLogin(
     return protocol.endsWith("SSL");
   }
 
-  /** Settings for Kafka's clients and tools. The certificates are among them. */
+  /** Returns the properties for Kafka's clients and tools, including the certificates. */
   public String properties() {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("bootstrap.servers", bootstrap);
@@ -44,14 +45,14 @@ public record ClientLogin(
     if (isTls() && !checksHost) {
       settings.put("ssl.endpoint.identification.algorithm", "");
     }
-    return "# Whoever can read this file can log in as %s.%n".formatted(escaped(user))
+    return "# Anyone who can read this file can authenticate as %s.%n".formatted(escaped(user))
         + settings.entrySet().stream()
             .map(each -> each.getKey() + "=" + escaped(each.getValue()) + "\n")
             .collect(Collectors.joining());
   }
 
   /**
-   * Variables for programs that take their settings from the environment.
+   * Returns the variables for programs that read their settings from the environment.
    *
    * @param certificates the file with the trusted certificates
    */
@@ -73,12 +74,12 @@ public record ClientLogin(
         .collect(Collectors.joining());
   }
 
-  /** Returns the text as a string of a JAAS configuration. */
+  /** Quotes the text as a string in a JAAS configuration. */
   private static String quoted(String text) {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
-  /** Returns the text as a value of a properties file. Some programs read these as Latin-1. */
+  /** Escapes the text as a value in a properties file, which some programs read as Latin-1. */
   static String escaped(String text) {
     var out = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
@@ -98,12 +99,12 @@ public record ClientLogin(
     return out.toString();
   }
 
-  /** Returns the text in quotes if a shell would read it otherwise without them. */
+  /** Quotes the text if a shell would otherwise interpret it. */
   private static String forShell(String text) {
     return text.matches("[\\w.,:/@%+=-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
-  /** Does not show the password. */
+  /** Omits the password. */
   @Override
   public String toString() {
     return "ClientLogin(%s at %s)".formatted(user, bootstrap);

@@ -9,23 +9,23 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The certificates that a client trusts by one of its files. */
+/** Updates the trusted certificates in a client's file. */
 public final class ClientTrust {
-  /** The setting of Kafka's clients that holds certificates themselves. */
+  /** The Kafka client setting that contains certificates inline. */
   static final String KEY = "ssl.truststore.certificates";
 
-  /** Where it begins in a properties file. */
+  /** Matches the start of that setting in a properties file. */
   private static final Pattern SETTING =
       Pattern.compile("(?m)^[ \\t]*ssl\\.truststore\\.certificates[ \\t]*[=:]");
 
   private ClientTrust() {}
 
   /**
-   * Returns the file's text with these certificates in place of those of clusters made by {@code
-   * --secure}; certificates of others stay. Empty if the text has no certificates.
+   * Returns the file's text with the CA certificates created by {@code --secure} replaced by the
+   * given ones. Other certificates are kept. Returns empty if the text contains no certificates.
    *
-   * @param text of a properties file for Kafka's clients, or PEM
-   * @param certificates those of the cluster's authorities, as PEM text
+   * @param text a properties file for Kafka's clients, or PEM text
+   * @param certificates the certificates of the cluster's CAs, as PEM text
    */
   public static Optional<String> renew(String text, String certificates) {
     Matcher setting = SETTING.matcher(text);
@@ -44,7 +44,9 @@ public final class ClientTrust {
         : Optional.empty();
   }
 
-  /** A backslash at the end of a line makes the next one a part of the setting. */
+  /**
+   * Returns the end of the setting. A backslash at the end of a line continues it on the next line.
+   */
   private static int endOfSetting(String text, int start) {
     int end = text.indexOf('\n', start);
     while (end > 0 && text.charAt(text.charAt(end - 1) == '\r' ? end - 2 : end - 1) == '\\') {
@@ -58,27 +60,27 @@ public final class ClientTrust {
     try {
       properties.load(new StringReader(setting));
     } catch (IOException e) {
-      throw new IllegalStateException("a string can be read", e);
+      throw new IllegalStateException("cannot read properties from a string", e);
     }
     return properties.getProperty(KEY, "");
   }
 
-  /** Returns the certificates that are not by a cluster's own authority. */
+  /** Returns the certificates that do not belong to a Dure cluster CA. */
   private static String others(String pem) {
     var others = new StringBuilder();
     for (byte[] each : Pem.readAll(pem, Pem.CERTIFICATE)) {
-      if (!isOfCluster(each)) {
+      if (!isClusterCa(each)) {
         others.append(Pem.write(Pem.CERTIFICATE, each));
       }
     }
     return others.toString();
   }
 
-  private static boolean isOfCluster(byte[] certificate) {
+  private static boolean isClusterCa(byte[] certificate) {
     try {
       X509Certificate read = Certificates.read(certificate);
-      return read.getSubjectX500Principal().getName().startsWith(ClusterAuthority.SUBJECT);
-    } catch (GeneralSecurityException unreadable) {
+      return read.getSubjectX500Principal().getName().startsWith(ClusterCa.SUBJECT);
+    } catch (GeneralSecurityException e) {
       return false;
     }
   }

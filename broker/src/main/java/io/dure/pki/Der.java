@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Writes DER (ITU-T X.690), the encoding of certificates: as much of it as {@link Certificates}
- * needs. Each method returns one encoded value.
+ * Writes the subset of DER (ITU-T X.690) that {@link Certificates} needs. Each method returns one
+ * encoded value.
  */
 final class Der {
   private static final int BOOLEAN = 0x01;
@@ -26,7 +26,7 @@ final class Der {
   private static final int CONTEXT = 0x80;
   private static final int CONSTRUCTED = 0x20;
 
-  /** RFC 5280 wants the short form of a time before this year and the long one from it on. */
+  /** RFC 5280 requires UTCTime before this year and GeneralizedTime from this year on. */
   private static final int FIRST_YEAR_OF_LONG_FORM = 2050;
 
   private static final DateTimeFormatter SHORT = format("yyMMddHHmmss'Z'");
@@ -46,7 +46,7 @@ final class Der {
     return sequence(parts.toArray(byte[][]::new));
   }
 
-  static byte[] yes() {
+  static byte[] booleanTrue() {
     return value(BOOLEAN, new byte[] {(byte) 0xff});
   }
 
@@ -55,7 +55,7 @@ final class Der {
   }
 
   /**
-   * @param unusedBits how many of the last byte's low bits do not belong to the string
+   * @param unusedBits the number of low bits of the last byte that are not part of the string
    */
   static byte[] bits(int unusedBits, byte[] bytes) {
     return value(BIT_STRING, new byte[] {(byte) unusedBits}, bytes);
@@ -65,7 +65,7 @@ final class Der {
     return value(OCTET_STRING, bytes);
   }
 
-  /** An object identifier of three arcs or more, such as {@code 2.5.29.17}. */
+  /** Encodes an object identifier of three or more arcs, such as {@code 2.5.29.17}. */
   static byte[] identifier(String dotted) {
     String[] arcs = dotted.split("\\.");
     var bytes = new ByteArrayOutputStream();
@@ -89,12 +89,12 @@ final class Der {
     return value(isLong ? GENERALIZED_TIME : UTC_TIME, text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** A field that its number tells, around a value that keeps its own tag. */
+  /** Encodes an explicitly tagged field, in which the value keeps its own tag. */
   static byte[] explicit(int number, byte[] value) {
     return value(CONTEXT | CONSTRUCTED | number, value);
   }
 
-  /** A field that its number tells, in place of the tag of a value that is not constructed. */
+  /** Encodes an implicitly tagged field, whose tag replaces that of a primitive value. */
   static byte[] implicit(int number, byte[] content) {
     return value(CONTEXT | number, content);
   }
@@ -110,7 +110,7 @@ final class Der {
       out.write(length);
     } else {
       byte[] size = BigInteger.valueOf(length).toByteArray();
-      int from = size[0] == 0 ? 1 : 0; // the sign
+      int from = size[0] == 0 ? 1 : 0; // skip the sign byte
       out.write(0x80 | size.length - from);
       out.write(size, from, size.length - from);
     }

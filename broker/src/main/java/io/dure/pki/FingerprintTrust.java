@@ -14,8 +14,9 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Trusts the nodes of the cluster that made a join token, for a new node that has no trust store
- * yet. Nodes show their authority's certificate with their own, and the token has its fingerprint.
+ * A trust manager for a new node that has no trust store yet. It trusts the nodes of the cluster
+ * that created a join token: they present their CA certificate with their own, and the token
+ * contains its fingerprint.
  */
 public final class FingerprintTrust implements X509TrustManager {
   private final byte[] fingerprint;
@@ -24,7 +25,7 @@ public final class FingerprintTrust implements X509TrustManager {
     this.fingerprint = fingerprint;
   }
 
-  /** Makes TLS connections that reach nodes of the token's cluster only. */
+  /** Returns a factory for TLS sockets that connect only to nodes of the token's cluster. */
   public static SSLSocketFactory sockets(JoinToken token) throws GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[] {new FingerprintTrust(token.fingerprint())}, null);
@@ -35,7 +36,7 @@ public final class FingerprintTrust implements X509TrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String keyExchange)
       throws CertificateException {
     try {
-      trustOf(authorityIn(chain)).checkServerTrusted(chain, keyExchange);
+      trustOf(findCa(chain)).checkServerTrusted(chain, keyExchange);
     } catch (CertificateException e) {
       throw e;
     } catch (GeneralSecurityException | IOException e) {
@@ -43,29 +44,29 @@ public final class FingerprintTrust implements X509TrustManager {
     }
   }
 
-  private X509Certificate authorityIn(X509Certificate[] chain) throws GeneralSecurityException {
+  private X509Certificate findCa(X509Certificate[] chain) throws GeneralSecurityException {
     for (X509Certificate each : chain) {
       if (MessageDigest.isEqual(Certificates.sha256(each.getEncoded()), fingerprint)) {
         return each;
       }
     }
-    throw new UnknownAuthority();
+    throw new UnknownCa();
   }
 
-  /** The server belongs to another cluster than the token, or is no secure node. */
-  public static final class UnknownAuthority extends CertificateException {
+  /** Thrown if the server does not belong to the token's cluster or is not in secure mode. */
+  public static final class UnknownCa extends CertificateException {
     private static final long serialVersionUID = 1L;
 
-    UnknownAuthority() {
-      super("the server's certificate is not by the authority that the token names");
+    UnknownCa() {
+      super("the server's certificate was not issued by the CA of the join token");
     }
   }
 
-  /** Returns whether a handshake failed because of an {@link UnknownAuthority}. */
-  public static boolean isUnknownAuthority(Throwable failure) {
+  /** Returns whether a handshake failed because of an {@link UnknownCa}. */
+  public static boolean isUnknownCa(Throwable failure) {
     Optional<Throwable> cause = Optional.of(failure);
     while (cause.isPresent()) {
-      if (cause.get() instanceof UnknownAuthority) {
+      if (cause.get() instanceof UnknownCa) {
         return true;
       }
       cause = Optional.ofNullable(cause.get().getCause());
@@ -73,11 +74,11 @@ public final class FingerprintTrust implements X509TrustManager {
     return false;
   }
 
-  private static X509TrustManager trustOf(X509Certificate authority)
+  private static X509TrustManager trustOf(X509Certificate ca)
       throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
-    store.setCertificateEntry("authority", authority);
+    store.setCertificateEntry("authority", ca);
     TrustManagerFactory factory =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(store);
@@ -87,7 +88,7 @@ public final class FingerprintTrust implements X509TrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String keyExchange)
       throws CertificateException {
-    throw new CertificateException("this side is no server");
+    throw new CertificateException("this trust manager does not verify clients");
   }
 
   @Override

@@ -14,15 +14,15 @@ import java.util.OptionalInt;
 import javax.crypto.Mac;
 
 /**
- * A text that lets its bearer add nodes to a cluster for a while. It holds the fingerprint of the
- * cluster's authority, by which the new node recognizes the cluster; when it ends; and a code (MAC)
- * that only nodes of this cluster can compute. So each node can check it, and none stores it.
+ * A bearer token for adding nodes to a cluster for a limited time. It contains the fingerprint of
+ * the cluster's CA, by which the new node recognizes the cluster, an expiry time, and a MAC that
+ * only nodes of this cluster can compute. Any node can therefore verify it without storing it.
  *
- * <p>Version 2 also has a limit of uses and a random number. Only tokens with a limit have it, so
- * that earlier releases accept all others and reject these.
+ * <p>Version 2 adds a use limit and a random number. It is used only for tokens with a limit, so
+ * that earlier releases reject those and accept all others.
  */
 public final class JoinToken {
-  public static final Duration LIFE = Duration.ofMinutes(30);
+  public static final Duration DEFAULT_LIFETIME = Duration.ofMinutes(30);
 
   public static final int MAX_MINUTES = 60 * 24 * 30;
   public static final int MAX_USES = 100_000;
@@ -32,7 +32,7 @@ public final class JoinToken {
   private static final byte LIMITED = 2;
   private static final int LIMIT_BYTES = Integer.BYTES + Long.BYTES;
   private static final int FINGERPRINT_BYTES = 32;
-  private static final int CODE_BYTES = 16;
+  private static final int MAC_BYTES = 16;
   private static final int COMMON_BYTES = 1 + Integer.BYTES + FINGERPRINT_BYTES;
 
   private final byte[] bytes;
@@ -41,30 +41,31 @@ public final class JoinToken {
     this.bytes = bytes;
   }
 
-  /** Makes a token that ends {@code life} from now. */
-  public static JoinToken create(ClusterAuthority authority, Instant now, Duration life)
+  /** Creates a token that expires after {@code lifetime}. */
+  public static JoinToken create(ClusterCa ca, Instant now, Duration lifetime)
       throws GeneralSecurityException {
-    return create(authority, now, life, OptionalInt.empty());
+    return create(ca, now, lifetime, OptionalInt.empty());
   }
 
-  /** Creates a token that at most {@code maxUses} nodes may use, if that is given. */
-  public static JoinToken create(
-      ClusterAuthority authority, Instant now, Duration life, OptionalInt maxUses)
+  /** Creates a token that at most {@code maxUses} nodes may use, if a limit is specified. */
+  public static JoinToken create(ClusterCa ca, Instant now, Duration lifetime, OptionalInt maxUses)
       throws GeneralSecurityException {
     byte version = maxUses.isPresent() ? LIMITED : UNLIMITED;
     ByteBuffer token = ByteBuffer.allocate(length(version));
-    token.put(version).putInt((int) now.plus(life).getEpochSecond()); // unsigned, up to 2106
-    token.put(authority.fingerprint());
+    token
+        .put(version)
+        .putInt((int) now.plus(lifetime).getEpochSecond()); // unsigned, valid until 2106
+    token.put(ca.fingerprint());
     maxUses.ifPresent(uses -> token.putInt(uses).putLong(new SecureRandom().nextLong()));
-    token.put(code(authority, token.array()));
+    token.put(mac(ca, token.array()));
     return new JoinToken(token.array());
   }
 
   private static int length(byte version) {
-    return COMMON_BYTES + (version == LIMITED ? LIMIT_BYTES : 0) + CODE_BYTES;
+    return COMMON_BYTES + (version == LIMITED ? LIMIT_BYTES : 0) + MAC_BYTES;
   }
 
-  /** Reads the text of a token; empty if it is none, or not whole. */
+  /** Parses a token. Returns empty if the text is not a complete token. */
   public static Optional<JoinToken> read(String text) {
     String token = text.strip();
     if (!token.startsWith(PREFIX)) {
@@ -82,31 +83,32 @@ public final class JoinToken {
     }
   }
 
-  /** Returns why this token lets nobody in; empty if it does. For the log of the node asked. */
-  public Optional<String> objection(ClusterAuthority authority, Instant now)
-      throws GeneralSecurityException {
-    byte[] given = Arrays.copyOfRange(bytes, bytes.length - CODE_BYTES, bytes.length);
-    if (!MessageDigest.isEqual(given, code(authority, bytes))) {
-      return Optional.of("its token was not made by a node of this cluster");
+  /**
+   * Returns the reason why this token is invalid, for the verifying node's log, or empty if it is
+   * valid.
+   */
+  public Optional<String> rejection(ClusterCa ca, Instant now) throws GeneralSecurityException {
+    byte[] given = Arrays.copyOfRange(bytes, bytes.length - MAC_BYTES, bytes.length);
+    if (!MessageDigest.isEqual(given, mac(ca, bytes))) {
+      return Optional.of("its token was not created by a broker of this cluster");
     }
-    return now.isBefore(end())
+    return now.isBefore(expiry())
         ? Optional.empty()
-        : Optional.of("its token has ended at " + end() + "; dure token makes another");
+        : Optional.of("its token expired at " + expiry() + "; create a new one with dure token");
   }
 
-  private static byte[] code(ClusterAuthority authority, byte[] token)
-      throws GeneralSecurityException {
+  private static byte[] mac(ClusterCa ca, byte[] token) throws GeneralSecurityException {
     Mac mac = Mac.getInstance("HmacSHA256");
-    mac.init(authority.secretFor("join token"));
-    mac.update(token, 0, token.length - CODE_BYTES);
-    return Arrays.copyOf(mac.doFinal(), CODE_BYTES);
+    mac.init(ca.secretFor("join token"));
+    mac.update(token, 0, token.length - MAC_BYTES);
+    return Arrays.copyOf(mac.doFinal(), MAC_BYTES);
   }
 
-  public Instant end() {
+  public Instant expiry() {
     return Instant.ofEpochSecond(Integer.toUnsignedLong(ByteBuffer.wrap(bytes).getInt(1)));
   }
 
-  /** Empty if any number of nodes may use it. */
+  /** Returns the use limit, or empty if any number of nodes may use the token. */
   public OptionalInt maxUses() {
     return bytes[0] == LIMITED
         ? OptionalInt.of(ByteBuffer.wrap(bytes).getInt(COMMON_BYTES))
@@ -114,35 +116,38 @@ public final class JoinToken {
   }
 
   /**
-   * Names the token in lists and logs without revealing it: 4 hexadecimal digits of the CA's
-   * fingerprint, and 12 of the token's hash.
+   * Returns an ID that identifies the token in lists and logs without revealing it: 4 hexadecimal
+   * digits of the CA's fingerprint and 12 of the token's hash.
    */
   public String id() {
     try {
       return HexFormat.of().formatHex(fingerprint(), 0, 2)
           + HexFormat.of().formatHex(Certificates.sha256(bytes), 0, 6);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("the JDK does not provide SHA-256", e);
     }
   }
 
-  /** How the ids of this CA's tokens begin. */
-  public static String idPrefix(ClusterAuthority authority) throws GeneralSecurityException {
-    return HexFormat.of().formatHex(authority.fingerprint(), 0, 2);
+  /** Returns the ID prefix of this CA's tokens. */
+  public static String idPrefix(ClusterCa ca) throws GeneralSecurityException {
+    return HexFormat.of().formatHex(ca.fingerprint(), 0, 2);
   }
 
-  /** The fingerprint of the authority whose nodes take this token. */
+  /** Returns the fingerprint of the CA whose nodes accept this token. */
   byte[] fingerprint() {
     return Arrays.copyOfRange(bytes, 1 + Integer.BYTES, COMMON_BYTES);
   }
 
-  /** The token's text, for the one who starts the new node. Everything else must not show it. */
+  /**
+   * Returns the token's text, for the operator who starts the new node. It must not be shown
+   * anywhere else.
+   */
   public String text() {
     return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
   @Override
   public String toString() {
-    return "JoinToken(until " + end() + ")";
+    return "JoinToken(until " + expiry() + ")";
   }
 }

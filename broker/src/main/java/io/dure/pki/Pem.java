@@ -20,9 +20,9 @@ final class Pem {
   }
 
   /**
-   * Returns the contents of the blocks with this label, in their order.
+   * Returns the contents of the blocks with this label, in order.
    *
-   * @throws IllegalArgumentException if one of them is damaged
+   * @throws IllegalArgumentException if a block is damaged
    */
   static List<byte[]> readAll(String text, String label) {
     Pattern block =
@@ -34,7 +34,7 @@ final class Pem {
         .toList();
   }
 
-  /** Returns the content of the first block with this label; empty if there is none. */
+  /** Returns the content of the first block with this label, if any. */
   static Optional<byte[]> read(String text, String label) {
     return readAll(text, label).stream().findFirst();
   }

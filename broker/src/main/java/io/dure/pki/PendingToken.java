@@ -13,22 +13,22 @@ import java.util.regex.Pattern;
 
 /**
  * A join token that was created from a data directory and that the node has not yet reported to the
- * controller. It is an empty file, {@code security/token.ID.END[.USES]}. The name has all the
- * information, so the node can read it even if another user has created the file.
+ * controller. It is stored as an empty file, {@code security/token.ID.END[.USES]}. The file name
+ * contains all the information, so the node can read it even if another user created the file.
  */
 public record PendingToken(Path data, String id, Instant end, OptionalInt maxUses) {
   private static final Pattern NAME =
       Pattern.compile("token\\.(\\p{XDigit}{16})\\.(\\d{1,10})(?:\\.(\\d{1,6}))?");
 
   public static PendingToken of(Path data, JoinToken token) {
-    return new PendingToken(data, token.id(), token.end(), token.maxUses());
+    return new PendingToken(data, token.id(), token.expiry(), token.maxUses());
   }
 
-  /** All that are in a data directory. */
+  /** Returns all pending tokens in a data directory. */
   public static List<PendingToken> in(Path data) throws IOException {
     List<PendingToken> found = new ArrayList<>();
     try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(data.resolve(SecurityFolder.NAME))) {
+        Files.newDirectoryStream(data.resolve(SecurityDirectory.NAME))) {
       for (Path file : files) {
         Matcher name = NAME.matcher(file.getFileName().toString());
         if (name.matches()) {
@@ -47,7 +47,7 @@ public record PendingToken(Path data, String id, Instant end, OptionalInt maxUse
 
   private Path file() {
     String uses = maxUses.isPresent() ? "." + maxUses.getAsInt() : "";
-    return data.resolve(SecurityFolder.NAME)
+    return data.resolve(SecurityDirectory.NAME)
         .resolve("token." + id + "." + end.getEpochSecond() + uses);
   }
 
@@ -59,7 +59,7 @@ public record PendingToken(Path data, String id, Instant end, OptionalInt maxUse
     return Files.exists(file());
   }
 
-  /** The operating system's user that has created the token. */
+  /** Returns the operating system user that created the token. */
   public String owner() throws IOException {
     return Files.getOwner(file()).getName();
   }

@@ -13,10 +13,12 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Writes files that only this process's user may read, from their first moment on. */
+/**
+ * Writes files that are readable only by the user of this process from the moment they are created.
+ */
 public final class PrivateFiles {
   private static final FileAttribute<Set<PosixFilePermission>> FILE = only("rw-------");
-  private static final FileAttribute<Set<PosixFilePermission>> FOLDER = only("rwx------");
+  private static final FileAttribute<Set<PosixFilePermission>> DIRECTORY = only("rwx------");
 
   private PrivateFiles() {}
 
@@ -24,18 +26,21 @@ public final class PrivateFiles {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
   }
 
-  /** Creates a directory with mode 700, durably, unless it exists. Parents get the usual mode. */
-  public static void makeFolder(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
-      Files.createDirectories(folder.toAbsolutePath().resolveSibling(""));
-      Files.createDirectories(folder, FOLDER);
-      flushParent(folder);
+  /**
+   * Durably creates a directory with mode 700 unless it exists. Parent directories get the default
+   * mode.
+   */
+  public static void createDirectory(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory.toAbsolutePath().resolveSibling(""));
+      Files.createDirectories(directory, DIRECTORY);
+      flushParent(directory);
     }
   }
 
-  /** Whether every user of the machine may enter the directory and all directories above it. */
-  public static boolean isOpenToOthers(Path folder) throws IOException {
-    for (Path each = folder.toRealPath(); each != null; each = each.getParent()) {
+  /** Returns whether all users of the machine may enter the directory and all its ancestors. */
+  public static boolean isOpenToOthers(Path directory) throws IOException {
+    for (Path each = directory.toRealPath(); each != null; each = each.getParent()) {
       if (!Files.getPosixFilePermissions(each).contains(PosixFilePermission.OTHERS_EXECUTE)) {
         return false;
       }
@@ -43,24 +48,26 @@ public final class PrivateFiles {
     return true;
   }
 
-  /** Replaces a file in one step; durable on return. Its folder must exist. */
+  /**
+   * Replaces a file atomically. The change is durable on return. The parent directory must exist.
+   */
   static void write(Path file, String text) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(fresh); // of a write that was interrupted
+    Path temp = file.resolveSibling(file.getFileName() + ".new");
+    Files.deleteIfExists(temp); // left by an interrupted write
     try (FileChannel out =
         FileChannel.open(
-            fresh, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), FILE)) {
+            temp, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), FILE)) {
       ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
       while (bytes.hasRemaining()) {
         out.write(bytes);
       }
       out.force(true);
     }
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Files.move(temp, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     flushParent(file);
   }
 
-  /** Makes it durable that a file or directory was created, renamed or deleted. */
+  /** Makes the creation, renaming or deletion of a file or directory durable. */
   static void flushParent(Path file) throws IOException {
     try (FileChannel names = FileChannel.open(file.toAbsolutePath().getParent())) {
       names.force(true);

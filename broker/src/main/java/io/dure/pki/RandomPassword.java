@@ -2,9 +2,9 @@ package io.dure.pki;
 
 import java.security.SecureRandom;
 
-/** Makes passwords that cannot be guessed: 120 random bits, in characters that need no quotes. */
+/** Generates passwords with 120 random bits, using characters that need no quoting. */
 public final class RandomPassword {
-  /** 32 digits and letters, without those that look like another one. */
+  /** 32 digits and letters, excluding those that are easily confused. */
   private static final String CHARACTERS = "0123456789abcdefghjkmnpqrstvwxyz";
 
   private static final int LENGTH = 24;

@@ -4,9 +4,9 @@ import io.dure.base.NodeId;
 import java.util.List;
 
 /**
- * The voters that a candidate with a bare majority has waited for in vain.
+ * The missing voters that a candidate with a bare majority has waited for.
  *
- * @param sinceMs when the candidate first had that majority
+ * @param sinceMs the time at which the candidate first had that majority
  */
 public record AwaitedVoters(List<NodeId> voters, long sinceMs) {
   public AwaitedVoters {

@@ -7,14 +7,14 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Tracks whether the cluster can have gone on without this process. It cannot while the process is
- * in contact with the metadata leader, or leads a majority; nor after it has seen so many voters'
- * processes end that the others are no majority. Silence and a pause of this process prove nothing,
- * so they interrupt the contact. Owned by its {@link Quorum}.
+ * Tracks whether the cluster may have made progress without this process. It cannot while the
+ * process is in contact with the metadata leader or leads a majority, nor after the process has
+ * seen so many voters exit that the remaining voters are not a majority. Silence and a pause of
+ * this process prove nothing, so they interrupt the contact. Owned by its {@link Quorum}.
  *
  * <pre>
- *   Starting ── contact ─▶ InContact ── the others are no majority ─▶ Witnessing ── contact ─▶ InContact
- *   InContact ── silence, pause ─▶ Interrupted ── contact ─▶ Resuming ── lasting contact ─▶ InContact
+ *   Starting ── contact ─▶ InContact ── the others lose the majority ─▶ Witnessing ── contact ─▶ InContact
+ *   InContact ── silence, pause ─▶ Interrupted ── contact ─▶ Resuming ── sustained contact ─▶ InContact
  *   Witnessing ── pause ─▶ Interrupted
  * </pre>
  */
@@ -34,12 +34,12 @@ final class ClusterContact {
   private final NodeId self;
 
   /**
-   * Messages that arrive within this time after an interruption, or after the end of a process, may
-   * have been sent before it.
+   * Messages that arrive within this time after an interruption or a process exit may have been
+   * sent before it.
    */
   private final long lateMessageMs;
 
-  private final Set<NodeId> ended = new HashSet<>();
+  private final Set<NodeId> exited = new HashSet<>();
   private State state = new Starting();
   private long contactMs;
 
@@ -48,7 +48,7 @@ final class ClusterContact {
     this.lateMessageMs = settings.electionTimeoutMs() / 2;
   }
 
-  /** Since when the contact has lasted without interruption; empty if there is none. */
+  /** Returns the start time of the current uninterrupted contact; empty if there is no contact. */
   OptionalLong sinceMs() {
     return switch (state) {
       case InContact(long sinceMs) -> OptionalLong.of(sinceMs);
@@ -57,7 +57,7 @@ final class ClusterContact {
     };
   }
 
-  /** The leader was heard, or this leader has heard a majority. */
+  /** Records a message from the leader or, on the leader, contact with a majority. */
   void onContact(long nowMs) {
     contactMs = nowMs;
     state =
@@ -73,13 +73,13 @@ final class ClusterContact {
   }
 
   void onConnected(NodeId peer) {
-    ended.remove(peer);
+    exited.remove(peer);
   }
 
-  void onProcessEnded(NodeId peer, List<NodeId> voters, long nowMs) {
-    ended.add(peer);
+  void onProcessExited(NodeId peer, List<NodeId> voters, long nowMs) {
+    exited.add(peer);
     long others =
-        voters.stream().filter(node -> !node.equals(self) && !ended.contains(node)).count();
+        voters.stream().filter(node -> !node.equals(self) && !exited.contains(node)).count();
     if (voters.contains(peer) && others <= voters.size() / 2) {
       sinceMs().ifPresent(sinceMs -> state = new Witnessing(sinceMs, nowMs));
     }

@@ -6,21 +6,23 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * This node's candidacy: counts the votes, and decides when this node stands and when it asks
- * again. {@link QuorumElection} acts on that.
+ * This node's candidacy: counts the votes, and decides when to start an election and when to resend
+ * vote requests. {@link QuorumElection} acts on these decisions.
  */
 final class ElectionAttempt {
-  private static final CandidateState WAITS = new CandidateState.Idle();
+  private static final CandidateState IDLE = new CandidateState.Idle();
 
   private final NodeId self;
   private final QuorumSettings settings;
-  private CandidateState candidateState = WAITS;
+  private CandidateState candidateState = IDLE;
   private int attempts;
   private int ledEpoch;
-  private long standAtMs;
+  private long deadlineMs;
   private long resendAtMs;
 
-  /** {@code epoch} is the newest that this node knows of. */
+  /**
+   * @param epoch the newest epoch known to this node
+   */
   ElectionAttempt(NodeId self, QuorumSettings settings, int epoch) {
     this.self = self;
     this.settings = settings;
@@ -31,36 +33,38 @@ final class ElectionAttempt {
     return candidateState;
   }
 
-  boolean waits() {
+  boolean isIdle() {
     return candidateState instanceof CandidateState.Idle;
   }
 
   /**
-   * Whether this node's own vote is still being written; nothing can be done before it is durable.
+   * Returns whether this node's own vote is still being written; the election cannot proceed until
+   * it is durable.
    */
   boolean awaitsOwnVote() {
-    return candidateState instanceof CandidateState.Vote(boolean asked, Set<NodeId> _) && !asked;
+    return candidateState instanceof CandidateState.Vote(boolean requested, Set<NodeId> _)
+        && !requested;
   }
 
-  // ---- patience ----
+  // ---- timeouts ----
 
-  void standAt(long ms) {
-    standAtMs = ms;
+  void setDeadline(long ms) {
+    deadlineMs = ms;
   }
 
-  void standNoLaterThan(long ms) {
-    standAtMs = Math.min(standAtMs, ms);
+  void advanceDeadlineTo(long ms) {
+    deadlineMs = Math.min(deadlineMs, ms);
   }
 
-  void standNoEarlierThan(long ms) {
-    standAtMs = Math.max(standAtMs, ms);
+  void postponeDeadlineTo(long ms) {
+    deadlineMs = Math.max(deadlineMs, ms);
   }
 
-  boolean isTime(long nowMs) {
-    return nowMs >= standAtMs;
+  boolean isExpired(long nowMs) {
+    return nowMs >= deadlineMs;
   }
 
-  boolean isTimeToAskAgain(long nowMs) {
+  boolean isResendDue(long nowMs) {
     return nowMs >= resendAtMs;
   }
 
@@ -69,47 +73,47 @@ final class ElectionAttempt {
   }
 
   /**
-   * Restarts the wait for a leader. It lasts as long as a leader may be silent, and at least as
+   * Restarts the election timer. The timeout is as long as a leader may be silent, and at least as
    * long as a winner may need to become the leader.
    */
-  void waitFor(long timeoutMs, int epoch, long nowMs) {
-    long electingMs = settings.electionTimeoutMs() * patience(epoch);
-    standAtMs = nowMs + Math.max(timeoutMs, electingMs) + jitterMs(epoch);
+  void resetTimer(long timeoutMs, int epoch, long nowMs) {
+    long electingMs = settings.electionTimeoutMs() * backoffFactor(epoch);
+    deadlineMs = nowMs + Math.max(timeoutMs, electingMs) + jitterMs(epoch);
   }
 
   /** Excludes a pause of this process from the wait. */
   void excludePause(long ms) {
-    standAtMs += ms;
+    deadlineMs += ms;
   }
 
-  /** Another candidate would win: lets it go first. */
+  /** Delays this node's candidacy, because another candidate would win. */
   void backOff(int epoch, long nowMs) {
-    standNoEarlierThan(nowMs + candidateTimeoutMs(epoch));
+    postponeDeadlineTo(nowMs + candidateTimeoutMs(epoch));
   }
 
   /**
-   * The factor by which an election may take longer than usual. It doubles with every epoch that
-   * passed without a leader: votes came late, perhaps because disks are slow, and would be late
-   * again if the next candidate asked as soon. All voters see the same epochs, so they wait equally
-   * long.
+   * Returns the backoff factor for election timeouts. It doubles with every epoch that passed
+   * without a leader: votes arrived late, perhaps because of slow disks, and would be late again if
+   * the next candidate used the same timeout. All voters see the same epochs, so they use the same
+   * factor.
    */
-  private int patience(int epoch) {
-    return 1 << Math.clamp(epoch - ledEpoch - 1, 0, settings.doublings());
+  private int backoffFactor(int epoch) {
+    return 1 << Math.clamp(epoch - ledEpoch - 1, 0, settings.maxDoublings());
   }
 
   private long candidateTimeoutMs(int epoch) {
-    return settings.candidateTimeoutMs() * patience(epoch) + jitterMs(epoch);
+    return settings.candidateTimeoutMs() * backoffFactor(epoch) + jitterMs(epoch);
   }
 
-  // ---- standing ----
+  // ---- candidacy ----
 
   void abandon() {
-    candidateState = WAITS;
+    candidateState = IDLE;
   }
 
-  /** A leader was heard, or this node has become the leader. */
-  void over(int epoch) {
-    candidateState = WAITS;
+  /** Ends the election, because a leader made contact or this node has become the leader. */
+  void onLeaderElected(int epoch) {
+    candidateState = IDLE;
     attempts = 0;
     ledEpoch = epoch;
   }
@@ -117,25 +121,25 @@ final class ElectionAttempt {
   void startPreVote(int next, int epoch, long nowMs) {
     candidateState = new CandidateState.PreVote(next, Set.of());
     attempts++;
-    standAtMs = nowMs + candidateTimeoutMs(epoch);
+    deadlineMs = nowMs + candidateTimeoutMs(epoch);
   }
 
-  /** This node's own vote is being written. */
+  /** Records that this node's own vote is being written. */
   void startVote() {
     candidateState = new CandidateState.Vote(false, Set.of());
   }
 
-  /** This node's own vote is durable: the others may be asked. */
+  /** Records that this node's own vote is durable, so vote requests may be sent. */
   void onOwnVoteDurable(int epoch, long nowMs) {
     candidateState = new CandidateState.Vote(true, Set.of());
-    standAtMs = nowMs + candidateTimeoutMs(epoch);
+    deadlineMs = nowMs + candidateTimeoutMs(epoch);
   }
 
   /**
-   * Counts a vote, or this node's own one, and returns whether a majority of {@code voters} has
-   * voted for this node.
+   * Counts a vote, which may be this node's own, and returns whether a majority of {@code voters}
+   * has voted for this node.
    */
-  boolean isEnoughWith(NodeId from, List<NodeId> voters) {
+  boolean recordVote(NodeId from, List<NodeId> voters) {
     Set<NodeId> granted =
         switch (candidateState) {
           case CandidateState.Idle() -> Set.of();
@@ -149,19 +153,22 @@ final class ElectionAttempt {
           case CandidateState.Idle() -> candidateState;
           case CandidateState.PreVote(int next, Set<NodeId> _) ->
               new CandidateState.PreVote(next, Set.copyOf(now));
-          case CandidateState.Vote(boolean asked, Set<NodeId> _) ->
-              new CandidateState.Vote(asked, Set.copyOf(now));
+          case CandidateState.Vote(boolean requested, Set<NodeId> _) ->
+              new CandidateState.Vote(requested, Set.copyOf(now));
         };
     long counted = voters.stream().filter(now::contains).count();
     return counted >= voters.size() / 2 + 1;
   }
 
-  /** Differs by node, epoch and attempt, but not between two runs of a simulation. */
+  /**
+   * Returns a jitter that differs by node, epoch and attempt, but is deterministic across
+   * simulation runs.
+   */
   private long jitterMs(int epoch) {
     long mixed = (self.value() * 31L + epoch) * 31L + attempts;
     mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
     mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
     return Long.remainderUnsigned(
-        mixed ^ (mixed >>> 31), settings.electionJitterMs() * patience(epoch));
+        mixed ^ (mixed >>> 31), settings.electionJitterMs() * backoffFactor(epoch));
   }
 }

@@ -6,47 +6,47 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The connections to the other voters since this process started. A peer says at the beginning of
- * the first one if this voter's data folder is older than it should be, so that votes and other
- * promises are missing in it. Until all peers could say so, this voter makes no promise: a second
- * vote in an epoch could elect a second leader. Owned by its {@link Quorum}.
+ * The connections to the other voters since this process started. At the start of the first
+ * connection, a peer reports if this voter's data directory is stale and therefore lacks votes and
+ * other promises. Until all peers have had the chance to do so, this voter makes no promises,
+ * because a second vote in an epoch could elect a second leader. Owned by its {@link Quorum}.
  */
 final class InitialConnections {
   /**
-   * The most that counts of the time between two ticks. If this process was paused, connections may
-   * have been made meanwhile without its noticing.
+   * The maximum time counted between two ticks. If this process was paused, connections may have
+   * been established without its noticing.
    */
-  private static final long LONGEST_TICK_MS = 50;
+  private static final long MAX_TICK_MS = 50;
 
   private final NodeId self;
-  private final long longestWaitMs;
+  private final long maxWaitMs;
   private final Set<NodeId> peers = new HashSet<>();
   private long waitedMs;
 
   /**
-   * @param longestWaitMs after this time a voter that cannot be reached is waited for no longer:
-   *     elections must not need all voters. The time begins with the first connection, since all
-   *     others may have been started later than this voter.
+   * @param maxWaitMs the maximum time to wait for an unreachable voter, because elections must not
+   *     require all voters. The time is measured from the first connection, since all other voters
+   *     may have been started later than this one.
    */
-  InitialConnections(NodeId self, long longestWaitMs) {
+  InitialConnections(NodeId self, long maxWaitMs) {
     this.self = self;
-    this.longestWaitMs = longestWaitMs;
+    this.maxWaitMs = maxWaitMs;
   }
 
-  /** There is a connection to the peer, or its process has ended. */
+  /** Records that the peer is connected or that its process has exited. */
   void onPeer(NodeId peer) {
     peers.add(peer);
   }
 
   void advanceTime(long ms) {
     if (!peers.isEmpty()) {
-      waitedMs += Math.min(ms, LONGEST_TICK_MS);
+      waitedMs += Math.min(ms, MAX_TICK_MS);
     }
   }
 
-  /** Whether some voter may still say that this data folder is too old. */
-  boolean areAwaited(List<NodeId> voters) {
-    return waitedMs < longestWaitMs
+  /** Returns whether some voter may still report that this data directory is stale. */
+  boolean isWaiting(List<NodeId> voters) {
+    return waitedMs < maxWaitMs
         && voters.stream().anyMatch(voter -> !voter.equals(self) && !peers.contains(voter));
   }
 }

@@ -5,94 +5,95 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Transfers the leadership of the metadata log to another voter before the others miss the leader
- * (Ongaro's thesis, 3.10). Owned by its {@link Quorum}.
+ * Transfers the leadership of the metadata log to another voter before the election timeout of the
+ * other voters expires (Ongaro's thesis, 3.10). Owned by its {@link Quorum}.
  *
- * <p>The leader asks a voter that holds the whole log durably to stand at once. All rules of an
- * election hold but one: the others need not have missed their leader. So a failed transfer costs
- * time, but never safety. After an election timeout it is given up, and the leader goes on.
+ * <p>The leader requests that a voter with the whole log durably stored start an election
+ * immediately. All election rules apply except one: the other voters need not have timed out on
+ * their leader. A failed transfer therefore costs time, but never safety. After an election timeout
+ * the transfer is aborted, and the leader continues.
  */
 final class LeadershipTransfer {
   private static final int NONE = Integer.MIN_VALUE;
 
   private final QuorumContext context;
-  private final List<NodeId> asked = new ArrayList<>(2);
+  private final List<NodeId> requested = new ArrayList<>(2);
   private int endingEpoch = NONE;
   private int triedEpoch = NONE;
-  private long untilMs;
-  private long askNextMs;
+  private long deadlineMs;
+  private long nextRequestMs;
 
   LeadershipTransfer(QuorumContext context) {
     this.context = context;
   }
 
-  /** Whether a transfer has begun, and has neither succeeded nor been given up. */
-  boolean isUnderWay() {
+  /** Returns whether a transfer has started and has neither succeeded nor been aborted. */
+  boolean isInProgress() {
     return endingEpoch != NONE;
   }
 
   /**
-   * Does nothing if the other voters could not lead without this node, or if this epoch has had a
-   * transfer.
+   * Starts a transfer, unless the other voters cannot form a quorum without this node or a transfer
+   * was already attempted in this epoch.
    */
   void begin() {
-    if (context.replica.leads() && context.epoch() != triedEpoch && isSpared()) {
+    if (context.replica.leads() && context.epoch() != triedEpoch && hasQuorumWithoutSelf()) {
       triedEpoch = context.epoch();
       endingEpoch = triedEpoch;
-      untilMs = context.nowMs() + context.settings.electionTimeoutMs();
-      askNextMs = context.nowMs();
-      asked.clear();
+      deadlineMs = context.nowMs() + context.settings.electionTimeoutMs();
+      nextRequestMs = context.nowMs();
+      requested.clear();
     }
   }
 
-  private boolean isSpared() {
+  private boolean hasQuorumWithoutSelf() {
     long staying =
         context.voters().stream()
-            .filter(this::mayFollow)
+            .filter(this::maySucceed)
             .filter(context.replica::hasInSync)
             .count();
     return staying > context.voters().size() / 2;
   }
 
-  private boolean mayFollow(NodeId voter) {
+  private boolean maySucceed(NodeId voter) {
     return !voter.equals(context.self) && !context.liveness.isGone(voter);
   }
 
   /** Must be called after every event. */
   void proceed() {
-    if (!isUnderWay()) {
+    if (!isInProgress()) {
       return;
     }
     boolean succeeded = context.epoch() > endingEpoch && context.leader().isPresent();
-    if (succeeded || context.nowMs() >= untilMs) {
+    if (succeeded || context.nowMs() >= deadlineMs) {
       endingEpoch = NONE;
-      context.liveness.leadsOn();
-    } else if (context.replica.leads() && context.nowMs() >= askNextMs) {
+      context.liveness.onTransferEnded();
+    } else if (context.replica.leads() && context.nowMs() >= nextRequestMs) {
       requestNext();
     }
   }
 
   /**
-   * Asks the next voter to stand, once everything is committed: requests that wait for a commit can
-   * be answered by this leader only. Each voter has a candidate's timeout before the next one is
-   * asked.
+   * Requests that the next voter start an election, once everything is committed, because only this
+   * leader can respond to requests that are waiting for a commit. Each voter gets one candidate
+   * timeout before the next voter is tried.
    */
   private void requestNext() {
     if (context.replica.highWatermark() < context.replica.history().end()) {
       return;
     }
     context.voters().stream()
-        .filter(this::mayFollow)
-        .filter(context.replica::holdsAll)
-        .filter(voter -> !asked.contains(voter))
+        .filter(this::maySucceed)
+        .filter(context.replica::isFullyReplicatedTo)
+        .filter(voter -> !requested.contains(voter))
         .findFirst()
-        .ifPresentOrElse(this::sendTimeoutNow, asked::clear);
+        .ifPresentOrElse(this::sendTimeoutNow, requested::clear);
   }
 
   private void sendTimeoutNow(NodeId voter) {
-    asked.add(voter);
-    askNextMs = context.nowMs() + context.settings.candidateTimeoutMs();
-    context.liveness.ceded(endingEpoch);
+    requested.add(voter);
+    nextRequestMs = context.nowMs() + context.settings.candidateTimeoutMs();
+    context.liveness.onTransferRequested(endingEpoch);
     context.send(voter, new QuorumMessage.TimeoutNow(endingEpoch));
   }
 }

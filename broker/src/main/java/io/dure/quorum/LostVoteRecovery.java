@@ -6,46 +6,46 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Learns the newest epoch from the other voters, after this voter's disk has lost its promises and
- * votes. This voter may have voted in an epoch, and acknowledged records in it, of which the first
- * leader that it hears from knows nothing. So it waits for answers of so many others that at least
- * one of them was in each majority that it was part of. Owned by its {@link Quorum}.
+ * Obtains the newest epoch from the other voters after this voter's disk has lost its promises and
+ * votes. This voter may have voted, and acknowledged records, in an epoch that is unknown to the
+ * first leader that contacts it. It therefore waits for responses from enough other voters that at
+ * least one of them was in every majority that this voter was part of. Owned by its {@link Quorum}.
  *
- * <p>This is the recovery protocol of Viewstamped Replication Revisited (4.3), with epochs for
- * views.
+ * <p>This is the recovery protocol of Viewstamped Replication Revisited (4.3), with epochs instead
+ * of views.
  */
 final class LostVoteRecovery {
-  private final Set<NodeId> heard = new HashSet<>();
-  private boolean over;
+  private final Set<NodeId> responders = new HashSet<>();
+  private boolean complete;
   private int newestEpoch = -1;
 
   /**
    * @param lost whether this voter has lost its votes
    */
   LostVoteRecovery(boolean lost) {
-    over = !lost;
+    complete = !lost;
   }
 
-  boolean areOver() {
-    return over;
+  boolean isComplete() {
+    return complete;
   }
 
-  /** The newest epoch among the answers. */
+  /** Returns the newest epoch among the responses. */
   int newestEpoch() {
     return newestEpoch;
   }
 
-  /** Counts an answer, and returns whether it was the last one needed. */
-  boolean areOverWith(NodeId from, int epoch, NodeId self, List<NodeId> voters) {
-    if (over) {
+  /** Counts a response, and returns whether it completed the recovery. */
+  boolean recordResponse(NodeId from, int epoch, NodeId self, List<NodeId> voters) {
+    if (complete) {
       return false;
     }
-    heard.add(from);
+    responders.add(from);
     newestEpoch = Math.max(newestEpoch, epoch);
-    long answered =
-        voters.stream().filter(each -> !each.equals(self) && heard.contains(each)).count();
+    long responded =
+        voters.stream().filter(each -> !each.equals(self) && responders.contains(each)).count();
     int majority = voters.size() / 2 + 1;
-    over = answered >= voters.size() - majority + 1;
-    return over;
+    complete = responded >= voters.size() - majority + 1;
+    return complete;
   }
 }

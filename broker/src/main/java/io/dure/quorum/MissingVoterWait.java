@@ -9,13 +9,16 @@ import java.util.Optional;
 
 /**
  * Delays a candidate that has won a pre-vote with a bare majority while {@link
- * Assurance#requiresWait}. No epoch is spent on the wait. Owned by its {@link Quorum}.
+ * Assurance#requiresWait}. The wait does not consume an epoch. Owned by its {@link Quorum}.
  *
- * <p>A refusal ends the wait only if the voter is incomplete. Another voter may refuse because its
- * log is longer, and then it must win the election itself.
+ * <p>A rejection ends the wait only if the voter is incomplete. Any other voter may reject the
+ * request because its log is longer, and must then win the election itself.
  */
 final class MissingVoterWait {
-  /** A shorter wait is not reported: voters that start together respond one after the other. */
+  /**
+   * Shorter waits are not reported, because voters that start together do not respond
+   * simultaneously.
+   */
   private static final long REPORT_AFTER_MS = 1_000;
 
   private enum Phase {
@@ -33,7 +36,10 @@ final class MissingVoterWait {
     this.context = context;
   }
 
-  /** The wait of this node's candidacy, from its start until the first tick of an open epoch. */
+  /**
+   * Returns the wait of this node's candidacy, from its start until the first tick of an open
+   * epoch.
+   */
   Optional<AwaitedVoters> awaited() {
     return awaited;
   }
@@ -48,14 +54,14 @@ final class MissingVoterWait {
     }
   }
 
-  /** The election is over, so the next one has a wait of its own. */
+  /** Resets the state after an election, so that the next election gets a full wait. */
   void reset() {
     awaited = Optional.empty();
     phase = Phase.SILENT;
   }
 
   /** Returns whether a candidate with a majority of pre-votes has to wait, and starts the wait. */
-  boolean delaysCandidate() {
+  boolean checkAndStartWait() {
     List<NodeId> voters = context.voters();
     responses.put(context.self, context.assurance());
     responses.keySet().retainAll(voters);

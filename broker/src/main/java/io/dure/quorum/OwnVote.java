@@ -4,53 +4,53 @@ import io.dure.base.NodeId;
 import java.util.Optional;
 
 /**
- * This node's vote in its present epoch. It is not sent before it is durable. Owned by its {@link
+ * This node's vote in its current epoch. It is not sent until it is durable. Owned by its {@link
  * Quorum}.
  */
 final class OwnVote {
-  private Optional<NodeId> given;
+  private Optional<NodeId> granted;
   private Optional<NodeId> durable;
-  private boolean unanswered;
+  private boolean responsePending;
 
   OwnVote(Optional<NodeId> restored) {
-    this.given = restored;
+    this.granted = restored;
     this.durable = restored;
   }
 
   Optional<NodeId> candidate() {
-    return given;
+    return granted;
   }
 
   Optional<NodeId> durable() {
     return durable;
   }
 
-  /** A newer epoch begins, with this vote or with none yet. */
+  /** Starts a newer epoch, with the given vote, if any. */
   void newEpoch(Optional<NodeId> vote) {
-    given = vote;
+    granted = vote;
     durable = Optional.empty();
-    unanswered = false;
+    responsePending = false;
   }
 
   void voteFor(NodeId candidate) {
-    given = Optional.of(candidate);
+    granted = Optional.of(candidate);
   }
 
-  void isDurable(NodeId candidate) {
+  void markDurable(NodeId candidate) {
     durable = Optional.of(candidate);
   }
 
-  /** The candidate that has this vote asked for it, and must be answered. */
+  /** Records a request from the candidate that has this vote; the request needs a response. */
   void onRequested() {
-    unanswered = true;
+    responsePending = true;
   }
 
-  /** The candidate to answer, if the vote is durable; once for each request. */
+  /** Returns the candidate to respond to, if the vote is durable; once for each request. */
   Optional<NodeId> pollResponse() {
-    if (!unanswered || durable.isEmpty()) {
+    if (!responsePending || durable.isEmpty()) {
       return Optional.empty();
     }
-    unanswered = false;
+    responsePending = false;
     return durable;
   }
 }

@@ -19,44 +19,47 @@ import java.util.Set;
  * the election of its leader. Owned by the event loop that owns the metadata log.
  *
  * <pre>
- *   Idle ── leader missed ─▶ PreVote ── a majority would vote ─▶ Vote ── a majority has voted ─▶ (replica leads)
- *    ▲                          │                                │
- *    └── a leader is heard, or another candidate gets the vote ──┴── no majority in time ─▶ PreVote
+ *   Idle ── leader timeout ─▶ PreVote ── a majority would vote ─▶ Vote ── a majority has voted ─▶ (replica leads)
+ *    ▲                          │                                 │
+ *    └── leader contact, or another candidate gets the vote ──────┴── no majority in time ─▶ PreVote
  * </pre>
  *
- * <p>The rules, and why:
+ * <p>The rules and their reasons:
  *
  * <ul>
- *   <li>A vote is a fence: a node that votes in epoch e refuses all older epochs from then on. So a
- *       majority of votes meets every commit quorum, and a candidate whose (joined epoch, end) is
- *       not below that of any of its voters holds everything that was committed.
- *   <li>A node sends a vote only when the vote is durable. The same holds for a candidate's own
- *       vote: before that it does not count, and the other voters are not asked. A candidate that
- *       asked sooner could lose epoch and log in a power cut, stand in the same epoch again, and
- *       win it with votes that were given for its former, longer log.
- *   <li>No node votes for another one while it hears from a leader, neither in a pre-vote nor in a
- *       vote, so that late or repeated requests and returning nodes do not disturb the leader. A
- *       node whose epoch is ahead of the leader's tells the leader, as it would be excluded for
- *       good otherwise; the leader then has itself elected in a later epoch.
+ *   <li>A vote is a fence: a node that votes in epoch e rejects all older epochs from then on. A
+ *       majority of votes therefore intersects every commit quorum, and a candidate whose (joined
+ *       epoch, log end offset) is not below that of any of its voters has all committed records.
+ *   <li>A node sends a vote only when the vote is durable. The same applies to a candidate's own
+ *       vote: until it is durable, it does not count and no vote requests are sent. A candidate
+ *       that sent them earlier could lose its epoch and log in a power failure, become a candidate
+ *       in the same epoch again, and win it with votes that were granted for its former, longer
+ *       log.
+ *   <li>A node that is in contact with a leader grants neither a pre-vote nor a vote to another
+ *       node, so that delayed or duplicate requests and returning nodes do not disrupt the leader.
+ *       A node whose epoch is ahead of the leader's notifies the leader, because it would otherwise
+ *       be excluded permanently; the leader then seeks re-election in a later epoch.
  *   <li>A leader that is about to stop, or is no longer a voter, transfers the leadership to a
- *       voter ({@link LeadershipTransfer}). The others need not miss the leader first; all other
- *       rules of an election hold.
+ *       voter ({@link LeadershipTransfer}). The other voters need not time out on the leader first;
+ *       all other election rules apply.
  *   <li>A leader steps down by starting a new epoch, since an epoch is led at most once.
- *   <li>If leaders are given up for their silence again and again, all voters wait longer ({@link
- *       AdaptiveTimeout}): on an overloaded machine, elections only add to the load.
- *   <li>A voter that has just started makes no promise before it is connected to the other voters
- *       ({@link InitialConnections}): they may know that its data folder is too old.
- *   <li>A node that its own log does not name as a voter stands, too, if a candidate with an older
- *       log needs its vote: nobody else could end that election.
- *   <li>A voter whose disk has lost something neither votes nor stands until it has joined an epoch
- *       again. If it has lost its votes, too, it first asks the others which epochs there are
- *       ({@link LostVoteRecovery}).
- *   <li>After an unclean stop a voter may lack acknowledged records without knowing it. A candidate
- *       whose bare majority depends on such a voter waits a bounded time for another one ({@link
- *       MissingVoterWait}), unless a voter has seen the others fail ({@link ClusterContact}).
- *   <li>Voters change one at a time. The record of the change holds as soon as it is appended, so a
- *       majority of either set meets each majority of the other. A node votes even if its own log
- *       does not list it as a voter: the candidate's log decides which votes count.
+ *   <li>If leaders are repeatedly replaced because of timeouts, all voters extend their timeouts
+ *       ({@link AdaptiveTimeout}): on an overloaded machine, elections only add to the load.
+ *   <li>A voter that has just started makes no promises until it is connected to the other voters
+ *       ({@link InitialConnections}), because they may know that its data directory is stale.
+ *   <li>A node that is not a voter according to its own log also becomes a candidate if a candidate
+ *       with an older log needs its vote, because no other node could complete that election.
+ *   <li>A voter whose disk has lost data neither votes nor becomes a candidate until it has joined
+ *       an epoch again. If it has also lost its votes, it first requests the newest epoch from the
+ *       other voters ({@link LostVoteRecovery}).
+ *   <li>After an unclean shutdown a voter may lack acknowledged records without knowing it. A
+ *       candidate whose bare majority depends on such a voter waits a bounded time for another
+ *       voter ({@link MissingVoterWait}), unless a voter has seen the others fail ({@link
+ *       ClusterContact}).
+ *   <li>Voters change one at a time. The record of the change takes effect as soon as it is
+ *       appended, so every majority of one set intersects every majority of the other. A node votes
+ *       even if its own log does not list it as a voter: the candidate's log decides which votes
+ *       count.
  * </ul>
  */
 public final class Quorum {
@@ -67,20 +70,21 @@ public final class Quorum {
   private final LeadershipTransfer transfer;
   private final Replica replica;
   private final VoterSets voters;
-  private long saidLifeMs = QuorumLiveness.LONG_AGO;
+  private long lastHeartbeatMs = QuorumLiveness.LONG_AGO;
 
-  /** The last message of a leader that came before this voter may follow one. */
+  /** The last leader message that arrived before this voter was allowed to follow a leader. */
   private Optional<ReplicaEvent.Received> postponed = Optional.empty();
 
-  private int toldEpoch = Integer.MIN_VALUE;
-  private Optional<NodeId> toldLeader = Optional.empty();
+  private int notifiedEpoch = Integer.MIN_VALUE;
+  private Optional<NodeId> notifiedLeader = Optional.empty();
 
   /**
    * @param voters the voters according to the snapshot and the recovered log; owned by this core
    *     from now on
-   * @param voterRecords finds changes of the voters in what is copied from a leader
-   * @param flushedEnd the end (exclusive) of what is known to be durable, as in {@link Replica}
-   * @param uncleanRestart whether the previous process of this node did not stop cleanly
+   * @param voterRecords finds voter changes in the records replicated from a leader
+   * @param flushedEnd the offset (exclusive) up to which the log is known to be durable, as in
+   *     {@link Replica}
+   * @param uncleanRestart whether the previous process of this node did not shut down cleanly
    */
   public Quorum(
       NodeId self,
@@ -97,9 +101,9 @@ public final class Quorum {
     this.replica =
         new Replica(
             self,
-            QuorumContext.ANY_LIFE,
+            QuorumContext.ANY_INCARNATION,
             new ReplicaState(restored.epoch(), restored.joinedEpoch()),
-            restored.hasLostPromises() ? -1 : Replica.UNNAMED,
+            restored.hasLostPromises() ? -1 : Replica.NO_PUBLISHED_EPOCH,
             history,
             flushedEnd,
             replicaSettings);
@@ -119,7 +123,7 @@ public final class Quorum {
     this.transfer = new LeadershipTransfer(context);
   }
 
-  /** Advances by one event. The effects must be run in order, all before the next step. */
+  /** Processes one event. The effects must be run in order, all before the next step. */
   public List<QuorumEffect> step(QuorumEvent event) {
     switch (event) {
       case QuorumEvent.Received(NodeId from, QuorumMessage message) ->
@@ -129,7 +133,7 @@ public final class Quorum {
       case QuorumEvent.PeerGone(NodeId peer) -> quorumElection.onPeerGone(peer);
       case QuorumEvent.BrokersChanged(Set<NodeId> now) -> onBrokersChanged(now);
       case QuorumEvent.VotersAppended(VoterSets.Change change) -> onVotersAppended(change);
-      case QuorumEvent.VotersKnown(List<NodeId> known, long end) -> voters.known(known, end);
+      case QuorumEvent.VotersKnown(List<NodeId> known, long end) -> voters.onSnapshot(known, end);
       case QuorumEvent.PromisesLost() -> onPromisesLost();
       case QuorumEvent.Stopping() -> transfer.begin();
       case QuorumEvent.Tick(long now) -> onTick(now);
@@ -139,7 +143,7 @@ public final class Quorum {
     return context.takeEffects();
   }
 
-  /** For reading only: events for the replica go through {@link #step}. */
+  /** Returns the replica for read-only access; events for it must go through {@link #step}. */
   public Replica replica() {
     return replica;
   }
@@ -157,8 +161,8 @@ public final class Quorum {
   }
 
   /**
-   * Whether this node does not lead and has not heard from any leader for two election timeouts:
-   * either there is none, or this node is not a member of the quorum.
+   * Returns whether this node is not the leader and has had no contact with any leader for two
+   * election timeouts: either there is no leader, or this node is not a member of the quorum.
    */
   public boolean hasLostContactWithLeader() {
     return !replica.leads()
@@ -167,122 +171,133 @@ public final class Quorum {
   }
 
   /**
-   * Whether this node is transferring its leadership to another voter; at most for one election
-   * timeout.
+   * Returns whether this node is transferring its leadership to another voter, which takes at most
+   * one election timeout.
    */
   public boolean isTransferringLeadership() {
-    return transfer.isUnderWay();
+    return transfer.isInProgress();
   }
 
-  /** The voters according to this node's log, committed or not; sorted. */
+  /** Returns the sorted voters according to this node's log, committed or not. */
   public List<NodeId> voters() {
     return voters.newest();
   }
 
-  /** The other brokers, which copy the metadata log without a vote. */
+  /** Returns the other brokers, which replicate the metadata log without a vote. */
   public Set<NodeId> learners() {
     return Set.copyOf(context.appointment().learners());
   }
 
-  /** The factor by which the election timeout is longer than usual now. */
-  public int patience() {
-    return context.liveness.patience(context.nowMs());
+  /** Returns the factor by which the election timeout is currently extended. */
+  public int timeoutFactor() {
+    return context.liveness.timeoutFactor(context.nowMs());
   }
 
-  /** Since when the cluster cannot have gone on without this process; empty if it can have. */
+  /**
+   * Returns the time since which the cluster cannot have made progress without this process; empty
+   * if it may have.
+   */
   public OptionalLong inContactSinceMs() {
     return context.contact.sinceMs();
   }
 
-  /** The voters that this node's current or won election has waited for, if it had to wait. */
+  /**
+   * Returns the voters that this node's current or won election has waited for, if it had to wait.
+   */
   public Optional<AwaitedVoters> awaitedVoters() {
     return missingVoterWait.awaited();
   }
 
-  // ---- who votes ----
+  // ---- voter changes ----
 
   /**
-   * Whether this leader may append a record that makes {@code next} the voters. That may be the
-   * present set again, or differ from it by one node. This epoch must be open and the last change
-   * committed. A new voter must be in sync, and so must be a majority of a new set.
+   * Returns whether this leader may append a record that makes {@code next} the voters. The set may
+   * equal the current set or differ from it by one node. This epoch must be open and the last
+   * change committed. A new voter must be in sync, and so must a majority of a new set.
    */
   public boolean canChangeVotersTo(List<NodeId> next) {
     return isSettled()
-        && voters.isOneStepTo(next)
+        && voters.differsByAtMostOne(next)
         && next.stream().allMatch(node -> voters().contains(node) || replica.hasInSync(node))
         && (voters().equals(next)
             || next.stream().filter(replica::hasInSync).count() > next.size() / 2);
   }
 
-  /** Whether this node leads, its epoch is open, and the last change of voters is committed. */
+  /**
+   * Returns whether this node is the leader, its epoch is open, and the last voter change is
+   * committed.
+   */
   public boolean isSettled() {
     return replica.isOpen() && voters.isSettled();
   }
 
   private void onVotersAppended(VoterSets.Change change) {
     Check.that(
-        canChangeVotersTo(change.voters()), "%s may not vote now, %s do", change.voters(), voters);
+        canChangeVotersTo(change.voters()),
+        "cannot change the voters to %s; the current voters are %s",
+        change.voters(),
+        voters);
     voters.appended(change);
-    context.liveness.votesFromNow(voters(), context.nowMs());
-    context.inReplica(new ReplicaEvent.VotersChanged(context.appointment()));
+    context.liveness.onVotersChanged(voters(), context.nowMs());
+    context.stepReplica(new ReplicaEvent.VotersChanged(context.appointment()));
   }
 
   private void onBrokersChanged(Set<NodeId> now) {
     context.brokers(now);
     if (replica.leads()) {
-      context.inReplica(new ReplicaEvent.Appointed(context.appointment()));
+      context.stepReplica(new ReplicaEvent.Appointed(context.appointment()));
     }
   }
 
   private void onPromisesLost() {
-    context.promisesLost();
-    context.inReplica(new ReplicaEvent.RecordsLost());
+    context.onPromisesLost();
+    context.stepReplica(new ReplicaEvent.RecordsLost());
   }
 
-  // ---- the replica inside ----
+  // ---- the embedded replica ----
 
   private void onReplicaEvent(ReplicaEvent event) {
     switch (event) {
       case ReplicaEvent.Received received -> onReplicaMessage(received);
       case ReplicaEvent.PeerConnected(NodeId peer) -> {
         context.initialConnections.onPeer(peer);
-        context.liveness.back(peer);
+        context.liveness.onAlive(peer);
         context.contact.onConnected(peer);
-        context.inReplica(event);
+        context.stepReplica(event);
       }
       case ReplicaEvent.Appended _,
           ReplicaEvent.Flushed _,
           ReplicaEvent.Sent _,
           ReplicaEvent.StartMoved _ ->
-          context.inReplica(event);
+          context.stepReplica(event);
       case ReplicaEvent.Fenced _,
           ReplicaEvent.Registered _,
-          ReplicaEvent.Named _,
+          ReplicaEvent.EpochPublished _,
           ReplicaEvent.RecordsLost _,
           ReplicaEvent.Appointed _,
           ReplicaEvent.VotersChanged _,
           ReplicaEvent.Persisted _,
           ReplicaEvent.Tick _ ->
-          Check.that(false, "an event that the quorum itself makes");
+          Check.that(false, "unexpected replica event: only the quorum itself generates this type");
     }
   }
 
   private void onReplicaMessage(ReplicaEvent.Received event) {
     NodeId from = event.from();
     ReplicaMessage message = event.message();
-    context.liveness.back(from);
-    if (isLeaders(message) && context.awaitsPeers()) {
+    context.liveness.onAlive(from);
+    if (isFromLeader(message) && context.awaitsPeers()) {
       postponed = Optional.of(event);
       return;
     }
     if (message.epoch() < epoch()) {
-      if (isLeaders(message) && leader().isEmpty()) {
+      if (isFromLeader(message) && leader().isEmpty()) {
         // That leader does not know that there is a newer epoch.
         context.sendVote(from, epoch(), false, false);
       }
       return;
     }
-    context.inReplica(event);
+    context.stepReplica(event);
     if (message.epoch() != epoch()) {
       return;
     }
@@ -292,16 +307,19 @@ public final class Quorum {
           && context.liveness.hasMajorityContact(voters(), context.nowMs())) {
         context.contact.onContact(context.nowMs());
       }
-      context.emit(new QuorumEffect.PeerHeard(from));
+      context.emit(new QuorumEffect.PeerResponded(from));
     } else if (leader().equals(Optional.of(from))) {
-      onLeaderHeard();
+      onLeaderContact();
       if (message instanceof ReplicaMessage.CommitAdvanced) {
-        replica.acknowledgement().ifPresent(ack -> context.sendOfReplica(from, ack));
+        replica.acknowledgement().ifPresent(ack -> context.sendReplicaMessage(from, ack));
       }
     }
   }
 
-  /** The leader repeats whatever was dropped before that message. */
+  /**
+   * Processes the postponed message, if allowed. The leader resends any earlier messages that were
+   * dropped.
+   */
   private void followIfPostponed() {
     if (postponed.isPresent() && !context.awaitsPeers()) {
       ReplicaEvent.Received last = postponed.get();
@@ -310,23 +328,23 @@ public final class Quorum {
     }
   }
 
-  private static boolean isLeaders(ReplicaMessage message) {
+  private static boolean isFromLeader(ReplicaMessage message) {
     return switch (message) {
       case ReplicaMessage.Begin _,
-          ReplicaMessage.Acknowledged _,
+          ReplicaMessage.LeaderRecordedEnd _,
           ReplicaMessage.Append _,
           ReplicaMessage.CommitAdvanced _,
           ReplicaMessage.ResetLog _ ->
           true;
-      case ReplicaMessage.Follow _, ReplicaMessage.Began _, ReplicaMessage.Acked _ -> false;
+      case ReplicaMessage.Follow _, ReplicaMessage.Began _, ReplicaMessage.FollowerAck _ -> false;
     };
   }
 
-  private void onLeaderHeard() {
-    context.liveness.leader(context.nowMs());
+  private void onLeaderContact() {
+    context.liveness.onLeaderContact(context.nowMs());
     context.contact.onContact(context.nowMs());
     missingVoterWait.reset();
-    context.attempt.over(epoch());
+    context.attempt.onLeaderElected(epoch());
     context.waitForLeader();
   }
 
@@ -335,7 +353,7 @@ public final class Quorum {
   private void onTick(long now) {
     context.advanceTime(now);
     followIfPostponed();
-    context.inReplica(new ReplicaEvent.Tick(now));
+    context.stepReplica(new ReplicaEvent.Tick(now));
     if (replica.leads()) {
       onLeaderTick();
     } else {
@@ -351,39 +369,40 @@ public final class Quorum {
       context.contact.onContact(context.nowMs());
     }
     if (context.attempt.state() instanceof CandidateState.PreVote
-        && context.attempt.isTime(context.nowMs())) {
+        && context.attempt.isExpired(context.nowMs())) {
       context.attempt.abandon();
     }
-    // A leader that is no longer a voter goes on until that is committed and a voter can take over.
+    // A leader that is no longer a voter continues until its removal is committed and a voter can
+    // take over.
     boolean removed = voters.isSettled() && !isVoter();
     if (removed) {
       transfer.begin();
     }
-    if ((removed && !transfer.isUnderWay())
+    if ((removed && !transfer.isInProgress())
         || !context.liveness.hasMajorityContact(voters(), context.nowMs())) {
-      context.inReplica(new ReplicaEvent.Fenced(epoch() + 1));
+      context.stepReplica(new ReplicaEvent.Fenced(epoch() + 1));
       context.waitForLeader();
       return;
     }
-    if (context.nowMs() - saidLifeMs >= context.settings.signOfLifeMs()) {
-      saidLifeMs = context.nowMs();
-      var life = new ReplicaMessage.CommitAdvanced(epoch(), replica.highWatermark());
+    if (context.nowMs() - lastHeartbeatMs >= context.settings.heartbeatIntervalMs()) {
+      lastHeartbeatMs = context.nowMs();
+      var heartbeat = new ReplicaMessage.CommitAdvanced(epoch(), replica.highWatermark());
       for (NodeId voter : voters()) {
         if (!voter.equals(self)) {
-          context.sendOfReplica(voter, life);
+          context.sendReplicaMessage(voter, heartbeat);
         }
       }
       for (NodeId learner : context.appointment().learners()) {
-        context.sendOfReplica(learner, life);
+        context.sendReplicaMessage(learner, heartbeat);
       }
     }
   }
 
   private void notifyLeader() {
-    if (toldEpoch != epoch() || !toldLeader.equals(leader())) {
-      toldEpoch = epoch();
-      toldLeader = leader();
-      context.emit(new QuorumEffect.LeaderIs(toldEpoch, toldLeader));
+    if (notifiedEpoch != epoch() || !notifiedLeader.equals(leader())) {
+      notifiedEpoch = epoch();
+      notifiedLeader = leader();
+      context.emit(new QuorumEffect.LeaderChanged(notifiedEpoch, notifiedLeader));
     }
   }
 }

@@ -17,16 +17,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * State that the election and the leader role of one member of the metadata quorum share: the
- * replica, the voters, its own vote, when others were last heard, the time, and the effects of the
- * current step. Mutable; owned by one {@link Quorum}.
+ * State shared by the election and the leader role of one member of the metadata quorum: the
+ * replica, the voters, its own vote, the last contact with each peer, the time, and the effects of
+ * the current step. Mutable; owned by one {@link Quorum}.
  */
 final class QuorumContext {
   /**
-   * The metadata log has no incarnations of leaders: votes are durable, so the epoch alone decides
-   * who may lead.
+   * The metadata log does not use leader incarnations: votes are durable, so the epoch alone
+   * decides which node may lead.
    */
-  static final Incarnation ANY_LIFE = Incarnation.NONE;
+  static final Incarnation ANY_INCARNATION = Incarnation.NONE;
 
   final NodeId self;
   final QuorumSettings settings;
@@ -47,7 +47,7 @@ final class QuorumContext {
   private boolean matched;
 
   private int seenEpoch;
-  private boolean ticks;
+  private boolean hasTicked;
   private long nowMs;
   private List<QuorumEffect> effects = new ArrayList<>();
 
@@ -58,7 +58,7 @@ final class QuorumContext {
       VoterRecords voterRecords,
       Replica replica,
       Optional<NodeId> votedFor,
-      boolean promisesLost,
+      boolean hasLostPromises,
       boolean uncleanRestart) {
     this.self = self;
     this.settings = settings;
@@ -71,7 +71,7 @@ final class QuorumContext {
     this.initialConnections = new InitialConnections(self, settings.connectingMs());
     this.contact = new ClusterContact(self, settings);
     this.uncleanRestart = uncleanRestart;
-    this.lostVotes = new LostVoteRecovery(promisesLost);
+    this.lostVotes = new LostVoteRecovery(hasLostPromises);
     this.seenEpoch = replica.epoch();
   }
 
@@ -83,7 +83,7 @@ final class QuorumContext {
     return replica.leader();
   }
 
-  /** The voters according to this node's log. */
+  /** Returns the voters according to this node's log. */
   List<NodeId> voters() {
     return voters.newest();
   }
@@ -92,28 +92,31 @@ final class QuorumContext {
     return voters().contains(self);
   }
 
-  /** This node has lost its votes, and must ask the other voters for the newest epoch. */
-  void promisesLost() {
+  /**
+   * Records that this node has lost its votes and must request the newest epoch from the other
+   * voters.
+   */
+  void onPromisesLost() {
     lostVotes = new LostVoteRecovery(true);
     vote.newEpoch(Optional.empty());
     attempt.abandon();
   }
 
   /**
-   * Whether this node's log may lack records that it has acknowledged. It then neither votes nor
-   * stands, until it is durable that the log is complete again: before that, there is no joined
-   * epoch to compare with a candidate's.
+   * Returns whether this node's log may lack records that it has acknowledged. The node then
+   * neither votes nor becomes a candidate until it has durably recorded that the log is complete
+   * again: before that, it has no joined epoch to compare with a candidate's.
    */
   boolean isIncomplete() {
     return replica.state().isIncomplete() || replica.durable().isIncomplete();
   }
 
   /**
-   * Whether this voter has just started, and may still be told that its data folder is too old. It
-   * then neither votes nor stands, and follows no leader.
+   * Returns whether this voter has just started and may still be notified that its data directory
+   * is stale. It then neither votes nor becomes a candidate, and does not follow a leader.
    */
   boolean awaitsPeers() {
-    return isVoter() && initialConnections.areAwaited(voters());
+    return isVoter() && initialConnections.isWaiting(voters());
   }
 
   Assurance assurance() {
@@ -126,48 +129,49 @@ final class QuorumContext {
     return contact.sinceMs().isPresent() ? Assurance.CURRENT : Assurance.INTACT;
   }
 
-  /** The members of the epoch that this node leads, or would lead. */
+  /** Returns the members of the epoch that this node leads, or would lead. */
   Appointment appointment() {
-    List<NodeId> copies =
+    List<NodeId> learners =
         brokers.stream()
             .filter(node -> !voters().contains(node) && !node.equals(self))
             .sorted()
             .toList();
-    return new Appointment(epoch(), self, ANY_LIFE, voters(), copies, voters().size() / 2 + 1);
+    return new Appointment(
+        epoch(), self, ANY_INCARNATION, voters(), learners, voters().size() / 2 + 1);
   }
 
   void brokers(Set<NodeId> now) {
     brokers = now;
   }
 
-  /** The newest epoch that this node knows of, even if only from a vote request. */
+  /** Returns the newest epoch known to this node, even if only from a vote request. */
   int seenEpoch() {
     return Math.max(seenEpoch, epoch());
   }
 
-  void saw(int epoch) {
+  void observeEpoch(int epoch) {
     seenEpoch = Math.max(seenEpoch, epoch);
   }
 
-  // ---- the replica inside ----
+  // ---- the embedded replica ----
 
-  /** Steps the replica. The state that it wants persisted is written together with the vote. */
-  void inReplica(ReplicaEvent event) {
-    inReplica(event, Optional.empty());
+  /** Steps the replica. Any state that it needs persisted is written together with the vote. */
+  void stepReplica(ReplicaEvent event) {
+    stepReplica(event, Optional.empty());
   }
 
   /**
-   * Steps the replica with an event that may begin a new epoch; {@code given} is this node's vote
-   * in it.
+   * Steps the replica with an event that may start a new epoch; {@code grantedVote} is this node's
+   * vote in that epoch.
    */
-  void inReplica(ReplicaEvent event, Optional<NodeId> given) {
+  void stepReplica(ReplicaEvent event, Optional<NodeId> grantedVote) {
     int before = replica.epoch();
     Optional<NodeId> leaderBefore = leader();
     List<ReplicaEffect> inner = replica.step(event);
     matched |= replica.hasJoined() && (replica.leads() || replica.role() instanceof Role.Copying);
     if (replica.epoch() > before) {
-      liveness.succeeded(leaderBefore, before, nowMs);
-      vote.newEpoch(given);
+      liveness.onEpochEnded(leaderBefore, before, nowMs);
+      vote.newEpoch(grantedVote);
       attempt.abandon();
     }
     for (int i = 0; i < inner.size(); i++) {
@@ -181,17 +185,17 @@ final class QuorumContext {
         persist(state);
         return;
       }
-      case ReplicaEffect.AnswerFence _ -> {
+      case ReplicaEffect.RespondToFence _ -> {
         return;
       }
-      case ReplicaEffect.Truncate(long end) -> voters.cutTo(end);
+      case ReplicaEffect.Truncate(long end) -> voters.truncateTo(end);
       case ReplicaEffect.Reset e -> voters.resetTo(e.start());
       case ReplicaEffect.Append(BatchSpan records) ->
-          voterRecords.in(records).forEach(voters::appended);
+          voterRecords.changesIn(records).forEach(voters::appended);
       case ReplicaEffect.Committed(long end) -> voters.committedTo(end);
       case ReplicaEffect.Send _,
           ReplicaEffect.SendRecords _,
-          ReplicaEffect.Leads _,
+          ReplicaEffect.BecameLeader _,
           ReplicaEffect.Opened _,
           ReplicaEffect.Resigned _,
           ReplicaEffect.InSync _ -> {}
@@ -200,8 +204,8 @@ final class QuorumContext {
   }
 
   void persist(ReplicaState state) {
-    // If the epoch were on disk, the next start would not ask for the lost votes.
-    int epoch = lostVotes.areOver() ? state.epoch() : -1;
+    // If the epoch were on disk, the next startup would skip the recovery of the lost votes.
+    int epoch = lostVotes.isComplete() ? state.epoch() : -1;
     effects.add(
         new QuorumEffect.Persist(new QuorumState(epoch, state.joinedEpoch(), vote.candidate())));
   }
@@ -213,27 +217,27 @@ final class QuorumContext {
   }
 
   /**
-   * If this process was paused, messages of its peers may still be unread. At most half an election
-   * timeout of the pause counts as silence of the peers; if none counted, a process that is always
-   * late would wait forever.
+   * Advances the time. If this process was paused, messages from its peers may still be unread. At
+   * most half an election timeout of the pause counts as silence of the peers; if none of it
+   * counted, a process that is always late would wait forever.
    */
   void advanceTime(long now) {
-    long forgivenMs = now - nowMs - settings.electionTimeoutMs() / 2;
-    if (ticks && forgivenMs > 0) {
-      liveness.excludePause(forgivenMs);
-      attempt.excludePause(forgivenMs);
+    long excludedMs = now - nowMs - settings.electionTimeoutMs() / 2;
+    if (hasTicked && excludedMs > 0) {
+      liveness.excludePause(excludedMs);
+      attempt.excludePause(excludedMs);
     }
-    if (ticks) {
+    if (hasTicked) {
       initialConnections.advanceTime(now - nowMs);
       contact.onTick(now, now - nowMs, 2 * liveness.electionTimeoutMs(now));
     }
-    ticks = true;
+    hasTicked = true;
     nowMs = now;
   }
 
-  /** Restarts the time until this node stands: there is a leader, or may be soon. */
+  /** Restarts the election timer, because there is a leader or may soon be one. */
   void waitForLeader() {
-    attempt.waitFor(liveness.electionTimeoutMs(nowMs), epoch(), nowMs);
+    attempt.resetTimer(liveness.electionTimeoutMs(nowMs), epoch(), nowMs);
   }
 
   void emit(QuorumEffect effect) {
@@ -248,7 +252,7 @@ final class QuorumContext {
     send(to, new QuorumMessage.VoteResponse(epoch, preVote, granted, assurance()));
   }
 
-  void sendOfReplica(NodeId to, ReplicaMessage message) {
+  void sendReplicaMessage(NodeId to, ReplicaMessage message) {
     effects.add(new QuorumEffect.OfReplica(new ReplicaEffect.Send(to, message)));
   }
 

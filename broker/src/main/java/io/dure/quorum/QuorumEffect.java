@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An action that a member of the metadata quorum asks of its host; to be run in order, all before
- * the next event.
+ * An action for the host of a metadata quorum member. Effects must be run in order, all before the
+ * next event.
  */
 public sealed interface QuorumEffect {
   record Send(NodeId to, QuorumMessage message) implements QuorumEffect {}
@@ -15,21 +15,27 @@ public sealed interface QuorumEffect {
   /** Make the state durable, then report {@link QuorumEvent.Persisted}. */
   record Persist(QuorumState state) implements QuorumEffect {}
 
-  /** An effect of the replica inside. Never its Persist, which is part of {@link Persist} here. */
+  /**
+   * An effect of the embedded replica. Never the replica's Persist, which is included in {@link
+   * Persist}.
+   */
   record OfReplica(ReplicaEffect effect) implements QuorumEffect {}
 
   /**
-   * Only while leading: {@code node}, a voter or a learner, has just answered in this epoch, so it
-   * is alive.
+   * Emitted only on the leader: {@code node}, a voter or a learner, has just responded in this
+   * epoch, so it is alive.
    */
-  record PeerHeard(NodeId node) implements QuorumEffect {}
+  record PeerResponded(NodeId node) implements QuorumEffect {}
 
-  /** For the log, once per election: it waits up to {@code remainingMs} for one of these voters. */
+  /**
+   * Log, once per election, that the election is waiting up to {@code remainingMs} for one of these
+   * voters.
+   */
   record WaitsForVoters(List<NodeId> missing, long remainingMs) implements QuorumEffect {}
 
-  /** For the log: the election continues without these voters. */
+  /** Log that the election continues without these voters. */
   record WaitExpired(List<NodeId> missing) implements QuorumEffect {}
 
   /** The leader of the metadata log in {@code epoch}, as far as this node knows. */
-  record LeaderIs(int epoch, Optional<NodeId> leader) implements QuorumEffect {}
+  record LeaderChanged(int epoch, Optional<NodeId> leader) implements QuorumEffect {}
 }

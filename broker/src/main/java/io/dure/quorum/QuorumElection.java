@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The election of one member of the metadata quorum: votes for others, and stands itself. {@link
- * Quorum} has the rules and the reasons.
+ * The election logic of one member of the metadata quorum, both as a voter and as a candidate. See
+ * {@link Quorum} for the rules and their reasons.
  */
 final class QuorumElection {
   private final NodeId self;
@@ -20,9 +20,9 @@ final class QuorumElection {
   private boolean started;
 
   /**
-   * The last epoch in which a candidate with an older log asked for this node's vote. That log has
-   * a set of voters with this node, which this node's own log may lack. The candidate may need this
-   * vote and cannot get it, so that only this node can end the election.
+   * The last epoch in which a candidate with an older log requested this node's vote. That log has
+   * a voter set that includes this node, which this node's own log may lack. The candidate may need
+   * this vote and cannot get it, so only this node can complete the election.
    */
   private int neededInEpoch = -1;
 
@@ -34,31 +34,31 @@ final class QuorumElection {
 
   // ---- time, peers ----
 
-  /** Called with each tick while this node does not lead. */
+  /** Called on each tick while this node is not the leader. */
   void onTick() {
     if (!started) {
       started = true;
       boolean alone = context.voters().equals(List.of(self));
-      long patienceMs = alone ? 0 : context.settings.firstElectionMs() + takeoverDelayMs();
-      context.attempt.standAt(context.nowMs() + patienceMs);
+      long timeoutMs = alone ? 0 : context.settings.firstElectionMs() + takeoverDelayMs();
+      context.attempt.setDeadline(context.nowMs() + timeoutMs);
     }
-    if (!context.lostVotes.areOver()) {
+    if (!context.lostVotes.isComplete()) {
       requestVoterEpochs();
     } else if (context.awaitsPeers()) {
-      context.attempt.standNoEarlierThan(context.nowMs() + takeoverDelayMs());
-    } else if (mayStand()) {
+      context.attempt.postponeDeadlineTo(context.nowMs() + takeoverDelayMs());
+    } else if (mayBeCandidate()) {
       onVoterTick();
     }
   }
 
-  private boolean mayStand() {
-    return (context.voters.mayNeed(self) || neededInEpoch == context.epoch())
+  private boolean mayBeCandidate() {
+    return (context.voters.mayBeVoter(self) || neededInEpoch == context.epoch())
         && !context.isIncomplete()
         && !context.awaitsPeers();
   }
 
   private void requestVoterEpochs() {
-    if (context.attempt.isTimeToAskAgain(context.nowMs())) {
+    if (context.attempt.isResendDue(context.nowMs())) {
       context.attempt.onVotesRequested(context.nowMs());
       for (NodeId voter : context.voters()) {
         if (!voter.equals(self)) {
@@ -69,28 +69,31 @@ final class QuorumElection {
   }
 
   private void onVoterTick() {
-    runIfPreVoteIsWon();
+    becomeCandidateIfPreVoteWon();
     if (context.attempt.awaitsOwnVote()) {
       return;
     }
-    if (context.attempt.isTime(context.nowMs())) {
+    if (context.attempt.isExpired(context.nowMs())) {
       startPreVote();
-    } else if (context.attempt.isTimeToAskAgain(context.nowMs())) {
+    } else if (context.attempt.isResendDue(context.nowMs())) {
       requestVotes();
     }
   }
 
   /**
-   * Called when the peer's process has ended. If it was the leader, the first voter in line stands
-   * at once, and each further one a little later, so that they do not split the votes.
+   * Called when the peer's process has exited. If it was the leader, the first voter in order
+   * becomes a candidate immediately, and each subsequent voter slightly later, to avoid split
+   * votes.
    */
   void onPeerGone(NodeId peer) {
     context.liveness.onGone(peer);
     context.initialConnections.onPeer(peer);
-    context.contact.onProcessEnded(peer, context.voters(), context.nowMs());
-    if (mayStand() && context.leader().equals(Optional.of(peer)) && context.attempt.waits()) {
-      context.attempt.standNoLaterThan(context.nowMs() + takeoverDelayMs());
-      if (context.attempt.isTime(context.nowMs())) {
+    context.contact.onProcessExited(peer, context.voters(), context.nowMs());
+    if (mayBeCandidate()
+        && context.leader().equals(Optional.of(peer))
+        && context.attempt.isIdle()) {
+      context.attempt.advanceDeadlineTo(context.nowMs() + takeoverDelayMs());
+      if (context.attempt.isExpired(context.nowMs())) {
         startPreVote();
       }
     }
@@ -106,12 +109,12 @@ final class QuorumElection {
     return before * context.settings.takeoverStepMs();
   }
 
-  /** A state, with or without a vote in it, is durable. */
+  /** Called when a state, with or without a vote, is durable. */
   void onPersisted(QuorumState written) {
     if (written.epoch() == context.epoch()) {
-      written.votedFor().ifPresent(context.vote::isDurable);
+      written.votedFor().ifPresent(context.vote::markDurable);
     }
-    context.inReplica(
+    context.stepReplica(
         new ReplicaEvent.Persisted(new ReplicaState(written.epoch(), written.joinedEpoch())));
     if (context.vote.durable().equals(Optional.of(self))) {
       if (context.attempt.awaitsOwnVote()) {
@@ -131,20 +134,20 @@ final class QuorumElection {
       return;
     }
     switch (message) {
-      case QuorumMessage.VoteRequest ask -> {
-        if (!context.replica.leads()) { // a leader itself knows whether it wants a transfer
-          context.liveness.ceded(ask.cededEpoch());
+      case QuorumMessage.VoteRequest request -> {
+        if (!context.replica.leads()) { // the leader itself knows whether it requested a transfer
+          context.liveness.onTransferRequested(request.transferEpoch());
         }
-        if (ask.preVote()) {
-          onSounded(from, ask);
+        if (request.preVote()) {
+          onPreVoteRequest(from, request);
         } else {
-          onAskedToVote(from, ask);
+          onVoteRequest(from, request);
         }
       }
-      case QuorumMessage.VoteResponse answer -> onVote(from, answer);
-      case QuorumMessage.TimeoutNow(int epoch) -> onTakeOver(from, epoch);
+      case QuorumMessage.VoteResponse response -> onVoteResponse(from, response);
+      case QuorumMessage.TimeoutNow(int epoch) -> onTimeoutNow(from, epoch);
       case QuorumMessage.EpochRequest _ -> {
-        if (context.lostVotes.areOver()) {
+        if (context.lostVotes.isComplete()) {
           context.sendVote(from, context.epoch(), true, false);
         }
       }
@@ -152,39 +155,39 @@ final class QuorumElection {
   }
 
   /**
-   * Answers a pre-vote request. Persists nothing, but lets a candidate that would get the vote go
-   * first.
+   * Responds to a pre-vote request. Persists nothing, but backs off for a candidate that would get
+   * the vote.
    */
-  private void onSounded(NodeId from, QuorumMessage.VoteRequest ask) {
-    if (!context.lostVotes.areOver()) {
-      return; // this voter itself still has to learn which epochs there are
+  private void onPreVoteRequest(NodeId from, QuorumMessage.VoteRequest request) {
+    if (!context.lostVotes.isComplete()) {
+      return; // this voter has not yet recovered the newest epoch itself
     }
-    if (ask.epoch() > context.epoch() && !isFarEnough(ask)) {
+    if (request.epoch() > context.epoch() && !isUpToDate(request)) {
       neededInEpoch = context.epoch();
     }
-    boolean would =
-        ask.epoch() > context.epoch() && mayVote() && mayVoteFor(from) && isFarEnough(ask);
-    if (would) {
+    boolean granted =
+        request.epoch() > context.epoch() && mayVote() && mayVoteFor(from) && isUpToDate(request);
+    if (granted) {
       context.attempt.backOff(context.epoch(), context.nowMs());
     }
-    context.sendVote(from, would ? ask.epoch() : context.epoch(), true, would);
+    context.sendVote(from, granted ? request.epoch() : context.epoch(), true, granted);
   }
 
-  private void onAskedToVote(NodeId from, QuorumMessage.VoteRequest ask) {
-    context.saw(ask.epoch());
+  private void onVoteRequest(NodeId from, QuorumMessage.VoteRequest request) {
+    context.observeEpoch(request.epoch());
     Optional<NodeId> voted =
-        ask.epoch() == context.epoch() ? context.vote.candidate() : Optional.empty();
+        request.epoch() == context.epoch() ? context.vote.candidate() : Optional.empty();
     if (voted.equals(Optional.of(from))) {
       context.vote.onRequested();
       sendVoteResponse();
     } else if (voted.isPresent()
-        || ask.epoch() < context.epoch()
+        || request.epoch() < context.epoch()
         || !mayVote()
         || !mayVoteFor(from)
-        || !isFarEnough(ask)) {
+        || !isUpToDate(request)) {
       context.sendVote(from, context.epoch(), false, false);
     } else {
-      vote(ask.epoch(), from);
+      vote(request.epoch(), from);
       context.vote.onRequested();
       context.waitForLeader();
     }
@@ -197,21 +200,21 @@ final class QuorumElection {
         .ifPresent(candidate -> context.sendVote(candidate, context.epoch(), false, true));
   }
 
-  /** Persists the vote. The candidate is answered when it is durable. */
+  /** Persists the vote. The response is sent to the candidate when the vote is durable. */
   private void vote(int epoch, NodeId candidate) {
     if (epoch > context.epoch()) {
-      context.inReplica(new ReplicaEvent.Fenced(epoch), Optional.of(candidate));
+      context.stepReplica(new ReplicaEvent.Fenced(epoch), Optional.of(candidate));
     } else {
-      Check.that(context.vote.candidate().isEmpty(), "a second vote in epoch %d", epoch, 0);
+      Check.that(context.vote.candidate().isEmpty(), "cannot vote twice in epoch %d", epoch, 0);
       context.vote.voteFor(candidate);
       context.persist(context.replica.state());
     }
   }
 
   /**
-   * A node that never joined an epoch and is not a voter must not vote: it has no log to compare
-   * with the candidate's. It may be a removed node that came back with an empty disk under its old
-   * id.
+   * Returns whether this node may vote. A node that never joined an epoch and is not a voter must
+   * not vote, because it has no log to compare with the candidate's. It may be a removed node that
+   * returned with an empty disk under its old ID.
    */
   private boolean mayVote() {
     return !context.isIncomplete()
@@ -220,8 +223,8 @@ final class QuorumElection {
   }
 
   /**
-   * Whether this node may vote for the candidate: it misses the leader, or the candidate is that
-   * leader, or the leader has asked for a transfer.
+   * Returns whether this node may vote for the candidate: the leader is missing, or the candidate
+   * is that leader, or the leader has requested a transfer.
    */
   private boolean mayVoteFor(NodeId candidate) {
     return context.liveness.isTransferRequested(context.epoch())
@@ -231,30 +234,30 @@ final class QuorumElection {
   }
 
   /**
-   * Whether the candidate's log goes at least as far as this voter's, so that it holds everything
-   * that this voter has acknowledged.
+   * Returns whether the candidate's log is at least as up to date as this voter's, so that it
+   * contains everything that this voter has acknowledged.
    */
-  private boolean isFarEnough(QuorumMessage.VoteRequest ask) {
+  private boolean isUpToDate(QuorumMessage.VoteRequest request) {
     int joined = context.replica.durable().joinedEpoch();
-    return ask.joinedEpoch() > joined
-        || (ask.joinedEpoch() == joined && ask.end() >= context.replica.history().end());
+    return request.joinedEpoch() > joined
+        || (request.joinedEpoch() == joined && request.end() >= context.replica.history().end());
   }
 
-  private void onVote(NodeId from, QuorumMessage.VoteResponse answer) {
-    if (context.lostVotes.areOverWith(from, answer.epoch(), self, context.voters())) {
-      context.saw(context.lostVotes.newestEpoch());
-      context.inReplica(new ReplicaEvent.Fenced(context.lostVotes.newestEpoch()));
-      context.inReplica(new ReplicaEvent.Named(Replica.UNNAMED));
+  private void onVoteResponse(NodeId from, QuorumMessage.VoteResponse response) {
+    if (context.lostVotes.recordResponse(from, response.epoch(), self, context.voters())) {
+      context.observeEpoch(context.lostVotes.newestEpoch());
+      context.stepReplica(new ReplicaEvent.Fenced(context.lostVotes.newestEpoch()));
+      context.stepReplica(new ReplicaEvent.EpochPublished(Replica.NO_PUBLISHED_EPOCH));
       return;
     }
-    if (!answer.granted()) {
-      context.saw(answer.epoch());
-      missingVoterWait.onResponse(from, false, answer.assurance());
+    if (!response.granted()) {
+      context.observeEpoch(response.epoch());
+      missingVoterWait.onResponse(from, false, response.assurance());
       if (context.replica.leads()
           && context.isVoter()
-          && answer.epoch() > context.epoch()
+          && response.epoch() > context.epoch()
           && !context.liveness.isTransferRequested(context.epoch())
-          && context.attempt.waits()) {
+          && context.attempt.isIdle()) {
         startPreVote();
       }
       return;
@@ -263,31 +266,31 @@ final class QuorumElection {
         switch (context.attempt.state()) {
           case CandidateState.Idle() -> false;
           case CandidateState.PreVote(int epoch, Set<NodeId> _) ->
-              answer.preVote() && answer.epoch() == epoch;
-          case CandidateState.Vote(boolean asked, Set<NodeId> _) ->
-              !answer.preVote() && answer.epoch() == context.epoch() && asked;
+              response.preVote() && response.epoch() == epoch;
+          case CandidateState.Vote(boolean requested, Set<NodeId> _) ->
+              !response.preVote() && response.epoch() == context.epoch() && requested;
         };
     if (counts) {
-      missingVoterWait.onResponse(from, true, answer.assurance());
+      missingVoterWait.onResponse(from, true, response.assurance());
       onGranted(from);
     }
   }
 
-  // ---- standing ----
+  // ---- candidacy ----
 
   /**
-   * The leader asks this node to stand. That needs no pre-vote, as the leader itself wants the
-   * election. The request holds for its epoch only, so that late and repeated ones have no effect
-   * later.
+   * Handles the leader's request to start an election. No pre-vote is needed, because the leader
+   * itself wants the election. The request is valid only for its epoch, so that delayed and
+   * duplicate requests have no later effect.
    */
-  private void onTakeOver(NodeId leader, int epoch) {
+  private void onTimeoutNow(NodeId leader, int epoch) {
     if (epoch == context.epoch()
         && context.leader().equals(Optional.of(leader))
         && context.isVoter()
         && !context.isIncomplete()
         && !context.awaitsPeers()) {
-      context.liveness.ceded(epoch);
-      run(context.seenEpoch() + 1);
+      context.liveness.onTransferRequested(epoch);
+      becomeCandidate(context.seenEpoch() + 1);
     }
   }
 
@@ -299,33 +302,33 @@ final class QuorumElection {
   }
 
   private void onGranted(NodeId from) {
-    if (!context.attempt.isEnoughWith(from, context.voters())) {
+    if (!context.attempt.recordVote(from, context.voters())) {
       return;
     }
     switch (context.attempt.state()) {
-      case CandidateState.PreVote _ -> runIfPreVoteIsWon();
-      case CandidateState.Vote _ -> win();
+      case CandidateState.PreVote _ -> becomeCandidateIfPreVoteWon();
+      case CandidateState.Vote _ -> becomeLeader();
       case CandidateState.Idle() -> {}
     }
   }
 
-  private void runIfPreVoteIsWon() {
+  private void becomeCandidateIfPreVoteWon() {
     if (context.attempt.state() instanceof CandidateState.PreVote(int epoch, Set<NodeId> _)
-        && context.attempt.isEnoughWith(self, context.voters())
-        && !missingVoterWait.delaysCandidate()) {
-      run(epoch);
+        && context.attempt.recordVote(self, context.voters())
+        && !missingVoterWait.checkAndStartWait()) {
+      becomeCandidate(epoch);
     }
   }
 
-  private void run(int epoch) {
+  private void becomeCandidate(int epoch) {
     vote(epoch, self);
     context.attempt.startVote();
   }
 
-  private void win() {
-    context.attempt.over(context.epoch());
+  private void becomeLeader() {
+    context.attempt.onLeaderElected(context.epoch());
     context.liveness.onLeadershipStarted(context.voters(), context.nowMs());
-    context.inReplica(new ReplicaEvent.Appointed(context.appointment()));
+    context.stepReplica(new ReplicaEvent.Appointed(context.appointment()));
   }
 
   private void requestVotes() {
@@ -333,8 +336,8 @@ final class QuorumElection {
     switch (context.attempt.state()) {
       case CandidateState.PreVote(int epoch, Set<NodeId> granted) ->
           sendVoteRequests(epoch, true, granted);
-      case CandidateState.Vote(boolean asked, Set<NodeId> granted) -> {
-        if (asked) {
+      case CandidateState.Vote(boolean requested, Set<NodeId> granted) -> {
+        if (requested) {
           sendVoteRequests(context.epoch(), false, granted);
         }
       }
@@ -343,16 +346,16 @@ final class QuorumElection {
   }
 
   private void sendVoteRequests(int epoch, boolean preVote, Set<NodeId> granted) {
-    var question =
+    var request =
         new QuorumMessage.VoteRequest(
             epoch,
             preVote,
             context.replica.durable().joinedEpoch(),
             context.replica.history().end(),
-            context.liveness.cededEpoch());
+            context.liveness.transferEpoch());
     for (NodeId voter : context.voters()) {
       if (!voter.equals(self) && !granted.contains(voter)) {
-        context.send(voter, question);
+        context.send(voter, request);
       }
     }
   }

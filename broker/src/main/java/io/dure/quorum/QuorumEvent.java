@@ -10,7 +10,7 @@ public sealed interface QuorumEvent {
   record Received(NodeId from, QuorumMessage message) implements QuorumEvent {}
 
   /**
-   * An event for the replica inside: replication messages, Appended, Flushed, Sent, StartMoved,
+   * An event for the embedded replica: replication messages, Appended, Flushed, Sent, StartMoved,
    * PeerConnected.
    */
   record ForReplica(ReplicaEvent event) implements QuorumEvent {}
@@ -19,12 +19,12 @@ public sealed interface QuorumEvent {
   record Persisted(QuorumState state) implements QuorumEvent {}
 
   /**
-   * The peer's process has ended (connection refused after a close), so voters need not wait until
-   * it was silent for an election timeout.
+   * The peer's process has exited (connection refused after a close), so voters need not wait for
+   * the election timeout.
    */
   record PeerGone(NodeId peer) implements QuorumEvent {}
 
-  /** All brokers. Those that are no voters copy the metadata log as learners. */
+  /** All brokers. Brokers that are not voters replicate the metadata log as learners. */
   record BrokersChanged(Set<NodeId> brokers) implements QuorumEvent {
     public BrokersChanged {
       brokers = Set.copyOf(brokers);
@@ -32,14 +32,14 @@ public sealed interface QuorumEvent {
   }
 
   /**
-   * The leader's host has appended a record that changes the voters, as {@link
-   * Quorum#canChangeVotersTo} allows. Comes before the {@code Appended} event of that batch.
+   * The leader's host has appended a record that changes the voters, as allowed by {@link
+   * Quorum#canChangeVotersTo}. Precedes the {@code Appended} event of that batch.
    */
   record VotersAppended(VoterSets.Change change) implements QuorumEvent {}
 
   /**
-   * A snapshot that ends at {@code end} (exclusive) is durable here; {@code voters} are the voters
-   * as of there. Comes before the log is dropped for the snapshot.
+   * A snapshot that ends at {@code end} (exclusive) is durable locally; {@code voters} are the
+   * voters as of that offset. Sent before the log is discarded in favor of the snapshot.
    */
   record VotersKnown(List<NodeId> voters, long end) implements QuorumEvent {
     public VotersKnown {
@@ -48,20 +48,20 @@ public sealed interface QuorumEvent {
   }
 
   /**
-   * The data folder is older than this node's last state: the node may have acknowledged records
-   * and given votes that are not in it.
+   * The data directory is older than this node's last state: the node may have acknowledged records
+   * and granted votes that the directory does not contain.
    */
   record PromisesLost() implements QuorumEvent {}
 
   /**
-   * The process is about to end. If this node leads, it transfers the leadership. The host appends
-   * nothing while {@link Quorum#isTransferringLeadership}.
+   * The process is about to exit. If this node is the leader, it transfers the leadership. The host
+   * appends nothing while {@link Quorum#isTransferringLeadership}.
    */
   record Stopping() implements QuorumEvent {}
 
   /**
-   * Time has passed; {@code nowMs} never falls. Sent every 20 to 50 ms; the replica inside gets it,
-   * too.
+   * Time has passed; {@code nowMs} never decreases. Sent every 20 to 50 ms, and forwarded to the
+   * embedded replica.
    */
   record Tick(long nowMs) implements QuorumEvent {}
 }

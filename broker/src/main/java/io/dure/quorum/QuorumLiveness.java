@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * When the leader and the other members were last heard, which processes are known to have ended,
- * and how long a silence may last. Owned by its {@link Quorum}.
+ * Tracks the last contact with the leader and the other members, the processes that are known to
+ * have exited, and the current timeouts. Owned by its {@link Quorum}.
  */
 final class QuorumLiveness {
   static final long LONG_AGO = Long.MIN_VALUE / 2;
@@ -19,138 +19,142 @@ final class QuorumLiveness {
   private final NodeId self;
   private final QuorumSettings settings;
   private final AdaptiveTimeout adaptiveTimeout;
-  private final Map<NodeId, Long> heardMs = new HashMap<>();
+  private final Map<NodeId, Long> lastContactMs = new HashMap<>();
   private final Set<NodeId> gone = new HashSet<>();
-  private long leaderHeardMs = LONG_AGO;
-  private int cededEpoch = -1;
+  private long leaderContactMs = LONG_AGO;
+  private int transferEpoch = -1;
 
   QuorumLiveness(NodeId self, QuorumSettings settings) {
     this.self = self;
     this.settings = settings;
-    this.adaptiveTimeout = new AdaptiveTimeout(settings.electionTimeoutMs(), settings.doublings());
+    this.adaptiveTimeout =
+        new AdaptiveTimeout(settings.electionTimeoutMs(), settings.maxDoublings());
   }
 
   /**
-   * {@code epoch} is over. If its leader is not known to have ended and did not ask for a transfer,
-   * it was given up for its silence alone, and repetitions make the timeouts longer.
+   * Records that {@code epoch} has ended. If its leader is not known to have exited and did not
+   * request a transfer, it was replaced only because of a timeout; repeated occurrences extend the
+   * timeouts.
    */
-  void succeeded(Optional<NodeId> leader, int epoch, long nowMs) {
-    leader
+  void onEpochEnded(Optional<NodeId> epochLeader, int epoch, long nowMs) {
+    epochLeader
         .filter(node -> !isGone(node) && !isTransferRequested(epoch))
-        .ifPresent(_ -> adaptiveTimeout.tried(nowMs));
+        .ifPresent(_ -> adaptiveTimeout.recordTimeout(nowMs));
   }
 
-  /** The leader of {@code epoch} has asked for a transfer of leadership. */
-  void ceded(int epoch) {
-    cededEpoch = Math.max(cededEpoch, epoch);
+  /** Records that the leader of {@code epoch} has requested a leadership transfer. */
+  void onTransferRequested(int epoch) {
+    transferEpoch = Math.max(transferEpoch, epoch);
   }
 
-  /** The transfer has ended. */
-  void leadsOn() {
-    cededEpoch = -1;
+  /** Records that the transfer has ended. */
+  void onTransferEnded() {
+    transferEpoch = -1;
   }
 
   /**
-   * True if the leader of {@code epoch}, or of a later epoch, asked for a transfer of leadership.
-   * Voters then need not wait until that leader has been silent for an election timeout.
+   * Returns whether the leader of {@code epoch}, or of a later epoch, requested a leadership
+   * transfer. Voters then need not wait until that leader has been silent for an election timeout.
    */
   boolean isTransferRequested(int epoch) {
-    return cededEpoch >= epoch;
+    return transferEpoch >= epoch;
   }
 
-  int cededEpoch() {
-    return cededEpoch;
+  int transferEpoch() {
+    return transferEpoch;
   }
 
-  /** The factor by which timeouts are longer than usual. */
-  int patience(long nowMs) {
+  /** Returns the factor by which the timeouts are currently extended. */
+  int timeoutFactor(long nowMs) {
     return adaptiveTimeout.factor(nowMs);
   }
 
   long electionTimeoutMs(long nowMs) {
-    return adaptiveTimeout.waitMs(nowMs);
+    return adaptiveTimeout.timeoutMs(nowMs);
   }
 
-  /** Excludes a pause of this process from the silence of all others. */
+  /** Excludes a pause of this process from the silence of all peers. */
   void excludePause(long ms) {
-    leaderHeardMs = later(leaderHeardMs, ms);
-    heardMs.replaceAll((_, atMs) -> later(atMs, ms));
+    leaderContactMs = later(leaderContactMs, ms);
+    lastContactMs.replaceAll((_, atMs) -> later(atMs, ms));
   }
 
   private static long later(long atMs, long byMs) {
     return atMs == LONG_AGO ? LONG_AGO : atMs + byMs;
   }
 
-  void back(NodeId peer) {
+  void onAlive(NodeId peer) {
     gone.remove(peer);
   }
 
   void onGone(NodeId peer) {
     gone.add(peer);
-    heardMs.put(peer, LONG_AGO);
+    lastContactMs.put(peer, LONG_AGO);
   }
 
   boolean isGone(NodeId peer) {
     return gone.contains(peer);
   }
 
-  /** The peer has answered this leader in its epoch. */
+  /** Records that the peer has responded to this leader in its epoch. */
   void onResponse(NodeId peer, long nowMs) {
-    Long beforeMs = heardMs.put(peer, nowMs);
+    Long beforeMs = lastContactMs.put(peer, nowMs);
     if (beforeMs != null) {
-      outlasted(nowMs - beforeMs, settings.checkQuorumMs(), nowMs);
+      recordSilence(nowMs - beforeMs, settings.checkQuorumMs(), nowMs);
     }
   }
 
   /**
-   * A peer was heard again before its silence had lasted for the timeout. If that was close, the
-   * timeouts become longer for a while.
+   * Records that a peer made contact before it timed out. After a near miss, the timeouts are
+   * temporarily extended.
    */
-  private void outlasted(long silenceMs, long usualMs, long nowMs) {
-    if (silenceMs < usualMs * patience(nowMs)) {
-      adaptiveTimeout.outlasted(silenceMs, nowMs);
+  private void recordSilence(long silenceMs, long usualMs, long nowMs) {
+    if (silenceMs < usualMs * timeoutFactor(nowMs)) {
+      adaptiveTimeout.recordNearMiss(silenceMs, nowMs);
     }
   }
 
   /**
-   * This node has become the leader: the silence of all voters is measured from now on, except
-   * those that are known to have ended.
+   * Records that this node has become the leader. The timeouts of all voters start now, except for
+   * voters that are known to have exited.
    */
   void onLeadershipStarted(List<NodeId> voters, long nowMs) {
-    voters.forEach(voter -> heardMs.put(voter, isGone(voter) ? LONG_AGO : nowMs));
+    voters.forEach(voter -> lastContactMs.put(voter, isGone(voter) ? LONG_AGO : nowMs));
   }
 
-  /** The silence of new voters is measured from now on. */
-  void votesFromNow(List<NodeId> voters, long nowMs) {
-    voters.forEach(voter -> heardMs.putIfAbsent(voter, isGone(voter) ? LONG_AGO : nowMs));
+  /** Starts the timeouts of new voters. */
+  void onVotersChanged(List<NodeId> voters, long nowMs) {
+    voters.forEach(voter -> lastContactMs.putIfAbsent(voter, isGone(voter) ? LONG_AGO : nowMs));
   }
 
-  /** Whether this leader has heard from a majority lately. */
+  /** Returns whether this leader has had recent contact with a majority. */
   boolean hasMajorityContact(List<NodeId> voters, long nowMs) {
-    long withinMs = settings.checkQuorumMs() * patience(nowMs);
-    int heard = 0;
+    long withinMs = settings.checkQuorumMs() * timeoutFactor(nowMs);
+    int reachable = 0;
     for (NodeId voter : voters) {
-      if (voter.equals(self) || nowMs - heardMs.getOrDefault(voter, LONG_AGO) < withinMs) {
-        heard++;
+      if (voter.equals(self) || nowMs - lastContactMs.getOrDefault(voter, LONG_AGO) < withinMs) {
+        reachable++;
       }
     }
-    return heard >= voters.size() / 2 + 1;
+    return reachable >= voters.size() / 2 + 1;
   }
 
-  void leader(long nowMs) {
-    outlasted(nowMs - leaderHeardMs, settings.electionTimeoutMs(), nowMs);
-    leaderHeardMs = nowMs;
+  void onLeaderContact(long nowMs) {
+    recordSilence(nowMs - leaderContactMs, settings.electionTimeoutMs(), nowMs);
+    leaderContactMs = nowMs;
   }
 
-  /** Whether no leader is known, or it has ended, or it was silent for an election timeout. */
-  boolean leaderMissing(Optional<NodeId> leader, long nowMs) {
-    return leader.isEmpty()
-        || isGone(leader.get())
+  /**
+   * Returns whether the leader is unknown, has exited, or has been silent for an election timeout.
+   */
+  boolean leaderMissing(Optional<NodeId> knownLeader, long nowMs) {
+    return knownLeader.isEmpty()
+        || isGone(knownLeader.get())
         || leaderSilentFor(nowMs, electionTimeoutMs(nowMs));
   }
 
-  /** Whether no leader at all was heard for {@code ms}. */
+  /** Returns whether there was no contact with any leader for {@code ms}. */
   boolean leaderSilentFor(long nowMs, long ms) {
-    return nowMs - leaderHeardMs >= ms;
+    return nowMs - leaderContactMs >= ms;
   }
 }

@@ -5,21 +5,21 @@ import io.dure.base.Check;
 /**
  * Timeouts of the metadata quorum. No safety rule depends on them.
  *
- * @param electionTimeoutMs a leader that was silent for so long is given up; before that, voters do
- *     not vote for another one
- * @param electionJitterMs up to so much is added, by node and epoch, so that voters rarely stand at
- *     the same time
- * @param firstElectionMs how long a voter waits for a leader after its start
- * @param candidateTimeoutMs how long a candidate waits for a majority before it starts again
- * @param resendMs how often it repeats its vote requests meanwhile
- * @param takeoverStepMs if the leader is known to have ended, each further voter in line waits so
- *     much longer
- * @param checkQuorumMs a leader steps down if no majority has answered it for so long
- * @param signOfLifeMs how often a leader sends a heartbeat
- * @param doublings how often {@code electionTimeoutMs} and {@code checkQuorumMs} are doubled at
- *     most, if leaders are given up for their silence again and again
+ * @param electionTimeoutMs a leader that has been silent for this long is considered failed; until
+ *     then, voters do not vote for another node
+ * @param electionJitterMs the maximum jitter, which varies by node and epoch so that voters rarely
+ *     become candidates simultaneously
+ * @param firstElectionMs how long a voter waits for a leader after startup
+ * @param candidateTimeoutMs how long a candidate waits for a majority before it retries
+ * @param resendMs the interval at which a candidate resends its vote requests
+ * @param takeoverStepMs if the leader is known to have exited, the additional delay of each
+ *     subsequent voter in order
+ * @param checkQuorumMs a leader steps down if no majority has responded for this long
+ * @param heartbeatIntervalMs the interval between the leader's heartbeats
+ * @param maxDoublings the maximum number of times that {@code electionTimeoutMs} and {@code
+ *     checkQuorumMs} are doubled if leaders repeatedly time out
  * @param uncleanRestartWaitMs how long a candidate with a bare majority waits for another voter
- *     after an unclean stop; 0: not at all
+ *     after an unclean shutdown; 0 disables the wait
  */
 public record QuorumSettings(
     long electionTimeoutMs,
@@ -29,19 +29,21 @@ public record QuorumSettings(
     long resendMs,
     long takeoverStepMs,
     long checkQuorumMs,
-    long signOfLifeMs,
-    int doublings,
+    long heartbeatIntervalMs,
+    int maxDoublings,
     long uncleanRestartWaitMs) {
   public static final QuorumSettings DEFAULT =
       new QuorumSettings(600, 300, 50, 200, 60, 50, 1_000, 100, 3, 0);
 
   public QuorumSettings {
     Check.that(
-        electionTimeoutMs > 2 * signOfLifeMs,
+        electionTimeoutMs > 2 * heartbeatIntervalMs,
         "an election timeout of %d ms is too short",
         electionTimeoutMs);
-    Check.that(electionJitterMs > 0, "no jitter: voters would stand at once");
-    Check.that(checkQuorumMs >= electionTimeoutMs, "a leader gives up before its voters do");
+    Check.that(electionJitterMs > 0, "electionJitterMs must be positive to avoid split votes");
+    Check.that(
+        checkQuorumMs >= electionTimeoutMs,
+        "checkQuorumMs must not be less than electionTimeoutMs");
   }
 
   public QuorumSettings withUncleanRestartWaitMs(long waitMs) {
@@ -53,13 +55,14 @@ public record QuorumSettings(
         resendMs,
         takeoverStepMs,
         checkQuorumMs,
-        signOfLifeMs,
-        doublings,
+        heartbeatIntervalMs,
+        maxDoublings,
         waitMs);
   }
 
   /**
-   * How long a voter waits after its start until it is connected to all others, before it votes.
+   * Returns how long a voter waits after startup for connections to all other voters before it
+   * votes.
    */
   long connectingMs() {
     return electionTimeoutMs / 2;

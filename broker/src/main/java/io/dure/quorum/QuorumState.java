@@ -5,9 +5,9 @@ import io.dure.replication.ReplicaState;
 import java.util.Optional;
 
 /**
- * A voter's durable state beside the metadata log. {@code epoch} and {@code joinedEpoch} are as in
- * {@link io.dure.replication.ReplicaState}; {@code votedFor} is the candidate that it voted for in
- * {@code epoch}.
+ * A voter's durable state, stored next to the metadata log. {@code epoch} and {@code joinedEpoch}
+ * are as in {@link io.dure.replication.ReplicaState}; {@code votedFor} is the candidate that it
+ * voted for in {@code epoch}.
  */
 public record QuorumState(int epoch, int joinedEpoch, Optional<NodeId> votedFor) {
   public static final QuorumState INITIAL = new QuorumState(-1, -1, Optional.empty());
@@ -16,7 +16,7 @@ public record QuorumState(int epoch, int joinedEpoch, Optional<NodeId> votedFor)
   public static final QuorumState UNKNOWN =
       new QuorumState(-1, ReplicaState.INCOMPLETE, Optional.empty());
 
-  /** The same state, of a voter whose log may hold less than it has acknowledged. */
+  /** Returns this state for a voter whose log may lack records that it has acknowledged. */
   public QuorumState incomplete() {
     return new QuorumState(epoch, ReplicaState.INCOMPLETE, votedFor);
   }

@@ -4,11 +4,13 @@ import io.dure.log.format.BatchSpan;
 import java.util.List;
 
 /**
- * Finds the changes of voters among the records of the metadata log, whose encoding the quorum does
- * not know. Pure: the same bytes give the same answer.
+ * Finds the voter changes among the records of the metadata log, whose encoding is opaque to the
+ * quorum. Pure: the same bytes produce the same result.
  */
 @FunctionalInterface
 public interface VoterRecords {
-  /** The changes in {@code records}, by offset. The buffer's position does not move. */
-  List<VoterSets.Change> in(BatchSpan records);
+  /**
+   * Returns the changes in {@code records}, in offset order. The buffer's position is not changed.
+   */
+  List<VoterSets.Change> changesIn(BatchSpan records);
 }

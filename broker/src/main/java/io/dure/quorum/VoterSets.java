@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The voters according to the metadata log of one node. A set holds as soon as its record is in the
- * log, committed or not, and only as long as the record is there (Ongaro's thesis, 4.1). Mutable;
- * owned by the node's {@link Quorum}.
+ * The voters according to the metadata log of one node. A set takes effect as soon as its record is
+ * in the log, committed or not, and only for as long as the record remains there (Ongaro's thesis,
+ * 4.1). Mutable; owned by the node's {@link Quorum}.
  *
- * <p>Committed records never change, so only later changes are kept one by one.
+ * <p>Committed records never change, so only later changes are tracked individually.
  */
 public final class VoterSets {
   /**
@@ -21,95 +21,101 @@ public final class VoterSets {
   public record Change(long offset, List<NodeId> voters) {
     public Change {
       voters = voters.stream().sorted().distinct().toList();
-      Check.that(!voters.isEmpty(), "nobody would vote");
+      Check.that(!voters.isEmpty(), "the voter set is empty");
     }
   }
 
-  private final List<Change> open = new ArrayList<>(2);
+  private final List<Change> uncommitted = new ArrayList<>(2);
   private List<NodeId> settled;
   private long settledEnd;
 
   /**
-   * @param voters the voters as of {@code end} (exclusive), below which everything is committed:
-   *     those of a snapshot, or the founders and 0
+   * @param voters the voters as of {@code end} (exclusive), below which all records are committed:
+   *     the voters of a snapshot, or the initial voters at offset 0
    */
   public VoterSets(List<NodeId> voters, long end) {
     this.settled = new Change(end, voters).voters();
     this.settledEnd = end;
   }
 
-  /** The present voters; sorted. */
+  /** Returns the current voters, sorted. */
   public List<NodeId> newest() {
-    return open.isEmpty() ? settled : open.getLast().voters();
+    return uncommitted.isEmpty() ? settled : uncommitted.getLast().voters();
   }
 
-  /** Whether the newest set is known to be committed. */
+  /** Returns whether the newest set is known to be committed. */
   public boolean isSettled() {
-    return open.isEmpty();
-  }
-
-  /** Whether the node is a voter, or was one in a set that may still come back. */
-  boolean mayNeed(NodeId node) {
-    return settled.contains(node)
-        || open.stream().anyMatch(change -> change.voters().contains(node));
-  }
-
-  /** A record was appended; changes come in the log's order. */
-  public void appended(Change change) {
-    if (change.offset() >= settledEnd) {
-      Check.that(
-          open.isEmpty() || open.getLast().offset() < change.offset(),
-          "voters named at %d again",
-          change.offset(),
-          0);
-      open.add(change);
-    }
-  }
-
-  /** The log was cut to {@code end}: later changes do not hold any more. */
-  void cutTo(long end) {
-    open.removeIf(change -> change.offset() >= end);
+    return uncommitted.isEmpty();
   }
 
   /**
-   * The whole log was dropped and restarts at {@code start}. The voters as of there must be known
-   * already.
+   * Returns whether the node is a voter, or was a voter in a set that a truncation may still
+   * restore.
+   */
+  boolean mayBeVoter(NodeId node) {
+    return settled.contains(node)
+        || uncommitted.stream().anyMatch(change -> change.voters().contains(node));
+  }
+
+  /** Records an appended change. Changes must be passed in log order. */
+  public void appended(Change change) {
+    if (change.offset() >= settledEnd) {
+      Check.that(
+          uncommitted.isEmpty() || uncommitted.getLast().offset() < change.offset(),
+          "the voter change at offset %d is a duplicate or out of order",
+          change.offset(),
+          0);
+      uncommitted.add(change);
+    }
+  }
+
+  /** Discards the changes at or after {@code end}, to which the log was truncated. */
+  void truncateTo(long end) {
+    uncommitted.removeIf(change -> change.offset() >= end);
+  }
+
+  /**
+   * Records that the whole log was discarded and restarts at {@code start}. The voters as of that
+   * offset must already be known.
    */
   void resetTo(long start) {
     Check.that(
         start <= settledEnd,
-        "the log starts at %d, who votes is known up to %d only",
+        "the log starts at offset %d, but the voters are known only up to offset %d",
         start,
         settledEnd);
-    open.clear();
+    uncommitted.clear();
   }
 
   void committedTo(long end) {
-    while (!open.isEmpty() && open.getFirst().offset() < end) {
-      settled = open.removeFirst().voters();
+    while (!uncommitted.isEmpty() && uncommitted.getFirst().offset() < end) {
+      settled = uncommitted.removeFirst().voters();
     }
     settledEnd = Math.max(settledEnd, end);
   }
 
-  /** A snapshot has the voters as of {@code end} (exclusive). */
-  void known(List<NodeId> voters, long end) {
+  /** Records the voters as of {@code end} (exclusive), taken from a snapshot. */
+  void onSnapshot(List<NodeId> voters, long end) {
     if (end > settledEnd) {
       settled = new Change(end, voters).voters();
-      open.removeIf(change -> change.offset() < end);
+      uncommitted.removeIf(change -> change.offset() < end);
       settledEnd = end;
     }
   }
 
-  /** Whether {@code next} is the present set, or has one node more or less. */
-  boolean isOneStepTo(List<NodeId> next) {
+  /** Returns whether {@code next} equals the current set or differs from it by one node. */
+  boolean differsByAtMostOne(List<NodeId> next) {
     List<NodeId> now = newest();
-    long gone = now.stream().filter(node -> !next.contains(node)).count();
+    long removed = now.stream().filter(node -> !next.contains(node)).count();
     long added = next.stream().filter(node -> !now.contains(node)).count();
-    return gone + added <= 1;
+    return removed + added <= 1;
   }
 
   @Override
   public String toString() {
-    return settled + " to " + settledEnd + (open.isEmpty() ? "" : ", then " + open);
+    return settled
+        + " up to offset "
+        + settledEnd
+        + (uncommitted.isEmpty() ? "" : ", then " + uncommitted);
   }
 }

@@ -5,15 +5,16 @@ import io.dure.base.NodeId;
 import java.util.List;
 
 /**
- * The leader and the voting set of one epoch, as committed in the metadata log; for the metadata
- * log itself, as the election decided.
+ * The leader and the voting set of one epoch, as committed in the metadata log or, for the metadata
+ * log itself, as decided by the election.
  *
  * @param leaderIncarnation the incarnation of the leader's process; no other process may lead the
  *     epoch
- * @param replicas all voting replicas, the leader among them, in preference order
- * @param learners replicas that copy but do not vote, and whose acknowledgements do not count
- * @param commitQuorum how many replicas must hold a record durably before it is committed; at least
- *     a majority
+ * @param replicas all voting replicas, including the leader, in preference order
+ * @param learners replicas that replicate the log but do not vote, and whose acknowledgments do not
+ *     count
+ * @param commitQuorum the number of replicas that must store a record durably before it is
+ *     committed; at least a majority
  */
 public record Appointment(
     int epoch,

@@ -3,19 +3,19 @@ package io.dure.replication;
 import io.dure.base.NodeId;
 
 /**
- * Progress of one follower or learner, as its leader knows it, for one epoch. Mutable; owned by the
+ * The leader's view of the progress of one follower or learner in one epoch. Mutable; owned by the
  * leader's {@link Replica}.
  *
- * <p>{@code joined} and {@code durableEnd} stay valid until the follower's disk loses something.
- * The state of the stream starts anew with every Begin.
+ * <p>{@code joined} and {@code durableEnd} stay valid until the follower's disk loses data. The
+ * state of the stream is reset with every Begin.
  */
 final class FollowerProgress {
   private static final long NOT_LAGGING = -1;
   private static final long[] NOTHING_SENT = {};
 
   /**
-   * A learner is close behind the leader if it holds what the log held at most this long ago. Once
-   * it votes, commits may have to wait for it.
+   * A learner is nearly caught up if it has everything that the log contained at most this long
+   * ago. Once it votes, commits may have to wait for it.
    */
   private static final long LEARNER_LAG_MS = 1_000;
 
@@ -29,8 +29,8 @@ final class FollowerProgress {
   private boolean begun;
   private boolean sending;
   private long nextOffset;
-  private long toldHighWatermark = -1;
-  private boolean tellAgain = true;
+  private long sentHighWatermark = -1;
+  private boolean resendHighWatermark = true;
   private final int window;
   private long[] inFlightEnds = NOTHING_SENT;
   private int inFlightHead;
@@ -38,7 +38,7 @@ final class FollowerProgress {
 
   private long lagTarget;
   private long laggingSinceMs = NOT_LAGGING;
-  private boolean closeBehind;
+  private boolean nearlyCaughtUp;
   private boolean reportedInSync;
 
   FollowerProgress(NodeId node, boolean voter, ReplicaSettings settings) {
@@ -52,7 +52,7 @@ final class FollowerProgress {
     return voter;
   }
 
-  /** Changes whether the follower votes; what it has joined and holds stays valid. */
+  /** Sets whether the follower votes; its joined state and durable end offset stay valid. */
   void votes(boolean now) {
     voter = now;
   }
@@ -61,12 +61,12 @@ final class FollowerProgress {
     return joined;
   }
 
-  /** The end (exclusive) of what is durable on the follower. */
+  /** Returns the follower's durable end offset (exclusive). */
   long durableEnd() {
     return durableEnd;
   }
 
-  /** Whether the follower has answered the last Begin with the end of its log. */
+  /** Returns whether the follower has responded to the last Begin with its log end offset. */
   boolean begun() {
     return begun;
   }
@@ -88,10 +88,10 @@ final class FollowerProgress {
   }
 
   /**
-   * Whether an answer is due: to a Begin, to records sent, or that the follower has joined although
-   * it has all records.
+   * Returns whether a response is outstanding: to a Begin, to records in flight, or a confirmation
+   * of joining from a follower that has all records.
    */
-  boolean owesAnswer(long logEnd) {
+  boolean isResponsePending(long logEnd) {
     return !begun || inFlight > 0 || (!joined && nextOffset == logEnd);
   }
 
@@ -99,39 +99,39 @@ final class FollowerProgress {
     return inFlight == 0 && !sending;
   }
 
-  boolean knows(long highWatermark) {
-    return toldHighWatermark >= highWatermark && !tellAgain;
+  boolean hasHighWatermark(long highWatermark) {
+    return sentHighWatermark >= highWatermark && !resendHighWatermark;
   }
 
   /**
-   * The high watermark was sent with records. A follower that misses earlier records ignores both,
-   * so the high watermark has to be sent alone, too.
+   * Records that the high watermark was sent with records. A follower that lacks earlier records
+   * ignores both, so the high watermark must also be sent separately.
    */
-  void toldWithRecords(long highWatermark) {
-    toldHighWatermark = highWatermark;
+  void onHighWatermarkSentWithRecords(long highWatermark) {
+    sentHighWatermark = highWatermark;
   }
 
-  void toldAlone(long highWatermark) {
-    toldHighWatermark = highWatermark;
-    tellAgain = false;
+  void onHighWatermarkSent(long highWatermark) {
+    sentHighWatermark = highWatermark;
+    resendHighWatermark = false;
   }
 
-  /** Stops sending until the follower answers a Begin or a ResetLog. */
+  /** Stops sending until the follower responds to a Begin or a ResetLog. */
   void awaitBegan() {
     begun = false;
-    forgetInFlight();
+    clearInFlight();
   }
 
   void onBegan(long end) {
     if (end < durableEnd) {
-      // The follower's disk has lost something, so it has to join once more before it counts again.
+      // The follower's disk has lost data, so it must rejoin before it counts again.
       joined = false;
       durableEnd = 0;
     }
     begun = true;
     nextOffset = end;
-    tellAgain = true;
-    forgetInFlight();
+    resendHighWatermark = true;
+    clearInFlight();
   }
 
   void startSending() {
@@ -156,20 +156,22 @@ final class FollowerProgress {
     return true;
   }
 
-  /** Allows another request to the host, which sent nothing or did not report it. */
-  void sendingGaveUp() {
+  /**
+   * Allows another request to the host after the host sent nothing or did not report the result.
+   */
+  void abortSend() {
     sending = false;
   }
 
   /**
-   * Records an acknowledgement, and returns whether it changed anything. An acknowledgement from
-   * before the follower joined is replaced when it joins, as it may describe a replica deleted
-   * since.
+   * Records an acknowledgment, and returns whether it changed anything. An acknowledgment from
+   * before the follower joined is replaced when it joins, because it may describe a replica that
+   * has since been deleted.
    */
-  boolean onAcked(boolean nowJoined, long end) {
+  boolean onFollowerAck(boolean nowJoined, long end) {
     boolean joins = nowJoined && !joined;
-    boolean news = joins || (nowJoined == joined && end > durableEnd);
-    if (news) {
+    boolean changed = joins || (nowJoined == joined && end > durableEnd);
+    if (changed) {
       joined = nowJoined;
       durableEnd = end;
     }
@@ -177,22 +179,22 @@ final class FollowerProgress {
       inFlightHead = (inFlightHead + 1) % window;
       inFlight--;
     }
-    return news;
+    return changed;
   }
 
   /**
-   * Updates how long the follower has been behind. It is measured against one end of the log at a
-   * time, as under load the log grows without pause.
+   * Updates how long the follower has been lagging. The lag is measured against one log end offset
+   * at a time, because the log grows continuously under load.
    */
   void measureLag(long logEnd, long nowMs) {
     if (durableEnd < lagTarget) {
       return;
     }
     boolean all = durableEnd >= logEnd;
-    closeBehind =
+    nearlyCaughtUp =
         all
             || (laggingSinceMs == NOT_LAGGING
-                ? closeBehind
+                ? nearlyCaughtUp
                 : nowMs - laggingSinceMs <= LEARNER_LAG_MS);
     lagTarget = logEnd;
     laggingSinceMs = all ? NOT_LAGGING : nowMs;
@@ -201,7 +203,7 @@ final class FollowerProgress {
   boolean inSync(long nowMs, long lagMs) {
     return joined
         && begun
-        && (voter || closeBehind)
+        && (voter || nearlyCaughtUp)
         && (laggingSinceMs == NOT_LAGGING || nowMs - laggingSinceMs <= lagMs);
   }
 
@@ -213,14 +215,14 @@ final class FollowerProgress {
     reportedInSync = inSync;
   }
 
-  /** Frees the window's memory if nothing is in it. */
-  void rest() {
+  /** Frees the window's memory if nothing is in flight. */
+  void releaseMemory() {
     if (inFlight == 0) {
       inFlightEnds = NOTHING_SENT;
     }
   }
 
-  private void forgetInFlight() {
+  private void clearInFlight() {
     sending = false;
     inFlightHead = 0;
     inFlight = 0;

@@ -6,22 +6,28 @@ import io.dure.log.format.EpochHistory;
 import java.util.Optional;
 
 /**
- * The follower role of a replica: cuts what its leader never had, copies the rest, and acknowledges
- * what is durable. Methods that change the role take the current one and return the next. Owned by
- * one {@link Replica}.
+ * The follower role of a replica: truncates the records that its leader never had, replicates the
+ * rest, and acknowledges what is durable. Methods that change the role take the current role and
+ * return the next. Owned by one {@link Replica}.
  */
 final class FollowerSide {
   private final ReplicaContext context;
   private final Retry retry;
   private long gapReportedAt = -1;
 
-  /** The newest epoch of which this log may contain records, or may have contained deleted ones. */
+  /**
+   * The newest epoch of which this log may contain records, or may have contained records that are
+   * now deleted.
+   */
   private int recordedEpoch;
 
-  /** Everything before was compacted before this process started, so it was committed. */
+  /**
+   * All records before this offset were compacted before this process started, so they were
+   * committed.
+   */
   private long compactedEnd;
 
-  /** Whether the log must be reset before anything is copied in this epoch. */
+  /** Whether the log must be reset before anything is replicated in this epoch. */
   private boolean discarding;
 
   FollowerSide(ReplicaContext context) {
@@ -30,8 +36,8 @@ final class FollowerSide {
     this.retry = new Retry(context.settings);
   }
 
-  /** Resets the retries, as a new role has begun. */
-  void entered() {
+  /** Resets the retry state at the start of a new role. */
+  void onRoleChanged() {
     gapReportedAt = -1;
     discarding = false;
     retry.reset();
@@ -41,8 +47,8 @@ final class FollowerSide {
     compactedEnd = end;
   }
 
-  /** This replica leads, and appends records of its own epoch. */
-  void leads() {
+  /** Records that this replica is the leader and appends records of its own epoch. */
+  void onBecameLeader() {
     recordedEpoch = context.epoch();
   }
 
@@ -52,27 +58,28 @@ final class FollowerSide {
   }
 
   /**
-   * This replica was there during the election, so the leader's Begin will reach it. Asking for one
-   * at once would double the messages of a failover.
+   * Waits for a Begin without requesting it. This replica took part in the election, so the
+   * leader's Begin will reach it; an immediate request would double the number of messages in a
+   * failover.
    */
   void awaitBegin() {
     retry.onSent(context.nowMs());
   }
 
   /**
-   * Asks the leader for a Begin again once the last request has timed out. To be called when the
-   * leader sent something else, as its Begin must have been lost, and on each tick.
+   * Requests a Begin again once the last request has timed out. Called on each tick, and when the
+   * leader sends any other message, because its Begin must then have been lost.
    */
-  void repeatFollow(NodeId leader) {
-    if (retry.due(context.nowMs())) {
+  void retryFollow(NodeId leader) {
+    if (retry.isDue(context.nowMs())) {
       sendFollow(leader);
     }
   }
 
-  /** Marks the replica as incomplete, and stops copying until its log has been reset. */
+  /** Marks the replica as incomplete, and stops replicating until its log has been reset. */
   Role discardLog(NodeId leader) {
     discarding = true;
-    context.lostRecords();
+    context.markIncomplete();
     retry.onSent(context.nowMs());
     return new Role.Following(leader);
   }
@@ -103,39 +110,42 @@ final class FollowerSide {
     }
     boolean isCopying = role instanceof Role.Copying;
     if (!isCopying) {
-      cutRecordsWithWrongEpoch(startLog);
+      truncateRecordsWithWrongEpoch(startLog);
     }
     EpochHistory own = context.history();
     long startEnd = startLog.end();
-    boolean prefix = isCopying || isOfThisEpoch(own, startLog);
-    if ((!prefix && !comparable(own, startLog)) || (!isCopying && hasLostRecords(startLog, own))) {
+    boolean prefix = isCopying || isKnownPrefix(own, startLog);
+    if ((!prefix && !comparable(own, startLog))
+        || (!isCopying && leaderLacksCommittedRecords(startLog, own))) {
       retry.onSent(context.nowMs());
-      // An end below the leader's start, so that the leader answers with a ResetLog.
+      // Report an end below the leader's log start offset, so that the leader responds with a
+      // ResetLog.
       long end = Math.min(own.end(), startLog.start() - 1);
       context.send(leader, new ReplicaMessage.Began(context.epoch(), end));
       return new Role.AwaitingReset(leader, startEnd);
     }
     if (!prefix) {
-      context.cutTo(own.commonEndWith(startLog));
+      context.truncateTo(own.commonEndWith(startLog));
     }
     recordedEpoch = context.epoch();
-    // The end in the first Begin counts: with later ones a follower of a busy leader might never
-    // join.
+    // Use the end offset from the first Begin: with later ones, a follower of a busy leader might
+    // never join.
     long joinsAt = role instanceof Role.Copying copying ? copying.startEnd() : startEnd;
     sendBegan(leader);
     context.joinIfDurable(joinsAt);
     if (context.flushedEnd() > context.history().start() || context.hasJoined()) {
-      context.send(leader, acked());
+      context.send(leader, followerAck());
     }
     return new Role.Copying(leader, joinsAt);
   }
 
   /**
-   * No checksum covers the epoch of a batch, so damage can give the last batch of a log the epoch
-   * that is led now. It shows in that the leader began the epoch elsewhere. The batch may have been
-   * acknowledged, so the replica is incomplete until it has copied it again.
+   * Truncates records that wrongly carry the current epoch. No checksum covers the epoch of a
+   * batch, so corruption can give the last batch of a log the current leader's epoch. This is
+   * detected because the leader started the epoch at a different offset. The batch may have been
+   * acknowledged, so the replica is incomplete until it has replicated the batch again.
    */
-  private void cutRecordsWithWrongEpoch(EpochHistory startLog) {
+  private void truncateRecordsWithWrongEpoch(EpochHistory startLog) {
     EpochHistory own = context.history();
     if (own.lastEpoch() != context.epoch()) {
       return;
@@ -145,19 +155,19 @@ final class FollowerSide {
     boolean tooEarly = first < begunAt && first >= startLog.start();
     boolean tooLate = first > begunAt && first > own.start();
     if (tooEarly || tooLate) {
-      context.lostRecords();
-      context.cutTo(first);
+      context.markIncomplete();
+      context.truncateTo(first);
     }
   }
 
   /**
    * Marks the replica as incomplete if its log ends before {@code end}, which it has acknowledged
-   * in this epoch. It cuts nothing after such an acknowledgement while the epoch lasts, so its disk
-   * has lost durable records.
+   * in this epoch. A replica never truncates within an epoch after such an acknowledgment, so its
+   * disk must have lost durable records.
    */
-  void onAcknowledged(long end) {
+  void onLeaderRecordedEnd(long end) {
     if (context.history().end() < end && !context.state().isIncomplete()) {
-      context.lostRecords();
+      context.markIncomplete();
     }
   }
 
@@ -167,23 +177,25 @@ final class FollowerSide {
   }
 
   /**
-   * Whether this log is a prefix of the leader's without a comparison: it holds a record of this
-   * epoch, copied from the same leader before a restart. Or it is empty, as everything before its
-   * start is committed.
+   * Returns whether this log is known to be a prefix of the leader's without a comparison. That is
+   * the case if it contains a record of this epoch, replicated from the same leader before a
+   * restart, or if it is empty, since everything before its start is committed.
    */
-  private boolean isOfThisEpoch(EpochHistory own, EpochHistory startLog) {
+  private boolean isKnownPrefix(EpochHistory own, EpochHistory startLog) {
     return own.lastEpoch() == context.epoch()
         || (own.start() == own.end() && own.end() >= startLog.start());
   }
 
   /**
-   * Whether the leader lacks committed records of this log, because an unclean election chose a
-   * replica without them. The records before this log's start were committed in the epoch of its
-   * first record or earlier, so a leader with a later epoch there has lost them. An empty log whose
-   * epoch was not stored before a power cut tells nothing.
+   * Returns whether the leader lacks committed records of this log, because an unclean election
+   * chose a replica without them. The records before this log's start were committed in the epoch
+   * of its first record or earlier, so a leader with a later epoch at that position has lost them.
+   * An empty log whose epoch was not stored before a power failure provides no evidence.
    */
-  private boolean hasLostRecords(EpochHistory startLog, EpochHistory own) {
-    if (!context.isNamed() || own.lastEpoch() == context.epoch() || context.hasJoined()) {
+  private boolean leaderLacksCommittedRecords(EpochHistory startLog, EpochHistory own) {
+    if (!context.hasAppointedLeaders()
+        || own.lastEpoch() == context.epoch()
+        || context.hasJoined()) {
       return false; // the metadata log has no unclean elections
     }
     int first = own.start() == own.end() ? recordedEpoch : own.epochAt(own.start());
@@ -192,8 +204,8 @@ final class FollowerSide {
   }
 
   /**
-   * Whether the offset at which the two logs diverge can be found: they share an epoch, or this log
-   * has no records before the leader's start.
+   * Returns whether the offset at which the two logs diverge can be determined: they share an
+   * epoch, or this log has no records before the leader's log start offset.
    */
   private static boolean comparable(EpochHistory own, EpochHistory startLog) {
     if (own.end() < startLog.start()) {
@@ -216,7 +228,7 @@ final class FollowerSide {
     BatchSpan records = append.records();
     long end = context.history().end();
     if (records.end() <= end) {
-      context.send(role.leader(), acked());
+      context.send(role.leader(), followerAck());
     } else if (records.from() == end) {
       context.append(records);
     } else {
@@ -227,8 +239,8 @@ final class FollowerSide {
   }
 
   /**
-   * Asks the leader to continue at {@code end}. Sent once per gap, as every message after the lost
-   * one shows the same gap.
+   * Requests that the leader resume at {@code end}. Sent once per gap, because every message after
+   * the lost one reveals the same gap.
    */
   private void reportGap(NodeId leader, long end) {
     if (gapReportedAt != end) {
@@ -237,13 +249,13 @@ final class FollowerSide {
     }
   }
 
-  void onAdvance(long toldHighWatermark) {
-    context.commitTo(Math.min(toldHighWatermark, context.history().end()));
+  void onAdvance(long leaderHighWatermark) {
+    context.commitTo(Math.min(leaderHighWatermark, context.history().end()));
   }
 
   /**
-   * Drops the whole log and starts anew where the leader's starts; everything before that is
-   * committed.
+   * Discards the whole log and restarts it at the leader's log start offset; everything before that
+   * offset is committed.
    */
   Role restartAt(NodeId leader, long startEnd, ReplicaMessage.ResetLog resetLog) {
     long start = resetLog.start();
@@ -256,19 +268,26 @@ final class FollowerSide {
     return new Role.Copying(leader, startEnd);
   }
 
-  /** The metadata now name the epoch that this replica copies in, so it may join. */
-  void onNamed(Role.Copying role) {
+  /**
+   * Called when the metadata contains the epoch in which this replica is replicating, so that it
+   * may join.
+   */
+  void onEpochPublished(Role.Copying role) {
     context.joinIfDurable(role.startEnd());
   }
 
-  /** More of the log is durable, so the replica may join, and acknowledges. */
+  /**
+   * Called when more of the log is durable; joins the epoch if possible and sends an
+   * acknowledgment.
+   */
   void onFlushed(Role.Copying role) {
     context.joinIfDurable(role.startEnd());
-    context.send(role.leader(), acked());
+    context.send(role.leader(), followerAck());
   }
 
-  ReplicaMessage acked() {
-    return new ReplicaMessage.Acked(context.epoch(), context.hasJoined(), context.flushedEnd());
+  ReplicaMessage followerAck() {
+    return new ReplicaMessage.FollowerAck(
+        context.epoch(), context.hasJoined(), context.flushedEnd());
   }
 
   void onConnected(Role role, NodeId peer) {
@@ -280,7 +299,7 @@ final class FollowerSide {
         retry.reset();
         sendFollow(peer);
       }
-      case Role.Copying _ -> context.send(peer, acked());
+      case Role.Copying _ -> context.send(peer, followerAck());
       case Role.Unattached _, Role.AwaitingReset _, Role.Leading _ -> {}
     }
   }

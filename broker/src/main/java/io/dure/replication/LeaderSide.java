@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * The leader role of a replica: sends Begin to every other replica, streams the records that each
- * lacks, and commits what q joined replicas hold durably. Owned by one {@link Replica}; the state
- * of the epoch is in its {@link Leadership}.
+ * lacks, and commits the records that q joined replicas have stored durably. Owned by one {@link
+ * Replica}; the state of the epoch is in its {@link Leadership}.
  */
 final class LeaderSide {
   private final ReplicaContext context;
@@ -16,42 +16,42 @@ final class LeaderSide {
     this.context = context;
   }
 
-  /** Begins the epoch with all followers. The replica must already have the role of leader. */
+  /** Starts the epoch with all followers. The replica must already have the leader role. */
   void begin(Leadership leadership) {
     Appointment appointment = leadership.appointment();
     Check.that(
         2 * appointment.commitQuorum() > appointment.replicas().size(),
-        "a commit quorum of %d of %d replicas is no majority",
+        "a commit quorum of %d out of %d replicas is not a majority",
         appointment.commitQuorum(),
         appointment.replicas().size());
-    context.emit(new ReplicaEffect.Leads(context.epoch()));
+    context.emit(new ReplicaEffect.BecameLeader(context.epoch()));
     context.joinIfDurable(leadership.startLog().end());
     for (FollowerProgress follower : leadership.followers()) {
       beginWith(follower);
     }
   }
 
-  /** Takes the members of a repeated appointment, in which only the learners may differ. */
-  void takeMembers(Leadership leadership, Appointment appointment) {
+  /** Applies the members of a repeated appointment, in which only the learners may differ. */
+  void updateMembers(Leadership leadership, Appointment appointment) {
     Appointment now = leadership.appointment();
     Check.that(
         appointment.replicas().equals(now.replicas())
             && appointment.commitQuorum() == now.commitQuorum(),
-        "the replicas of an epoch changed within it");
+        "the replicas must not change within an epoch");
     beginWithAdded(leadership, appointment);
   }
 
   /**
-   * Changes the voters within the epoch. For the metadata log only, whose quorum decides when that
+   * Changes the voters within the epoch. Only for the metadata log, whose quorum decides when this
    * is allowed.
    */
-  void takeVoters(Leadership leadership, Appointment appointment) {
+  void updateVoters(Leadership leadership, Appointment appointment) {
     beginWithAdded(leadership, appointment);
     commit(leadership);
   }
 
   private void beginWithAdded(Leadership leadership, Appointment appointment) {
-    for (FollowerProgress added : leadership.takeMembers(appointment)) {
+    for (FollowerProgress added : leadership.updateMembers(appointment)) {
       beginWith(added);
     }
   }
@@ -65,16 +65,16 @@ final class LeaderSide {
     follower.retry.onSent(context.nowMs());
     if (follower.joined() && follower.durableEnd() > 0) {
       context.send(
-          follower.node, new ReplicaMessage.Acknowledged(context.epoch(), follower.durableEnd()));
+          follower.node,
+          new ReplicaMessage.LeaderRecordedEnd(context.epoch(), follower.durableEnd()));
     }
     context.send(follower.node, new ReplicaMessage.Begin(context.epoch(), context.history()));
   }
 
   /**
-   * Sends Begin at once, because the follower does not know this epoch yet or its connection is
-   * new.
+   * Sends Begin immediately, because the follower does not know this epoch yet or has reconnected.
    */
-  void beginAnew(FollowerProgress follower) {
+  void resendBegin(FollowerProgress follower) {
     follower.retry.reset();
     beginWith(follower);
   }
@@ -88,31 +88,32 @@ final class LeaderSide {
       restart(follower);
     } else {
       follower.onBegan(end);
-      pump(follower);
+      replicateTo(follower);
     }
   }
 
   private void restart(FollowerProgress follower) {
     follower.awaitBegan();
-    follower.retry.waitMs(context.nowMs(), context.settings.longestTimeoutMs());
+    follower.retry.setTimeout(context.nowMs(), context.settings.maxTimeoutMs());
     context.send(
         follower.node, new ReplicaMessage.ResetLog(context.epoch(), context.history().start()));
   }
 
-  void onAcked(Leadership leadership, FollowerProgress follower, ReplicaMessage.Acked acked) {
+  void onFollowerAck(
+      Leadership leadership, FollowerProgress follower, ReplicaMessage.FollowerAck acked) {
     if (acked.flushedEnd() > context.history().end()) {
       return;
     }
-    if (follower.onAcked(acked.joined(), acked.flushedEnd())) {
+    if (follower.onFollowerAck(acked.joined(), acked.flushedEnd())) {
       follower.retry.reset();
-      follower.retry.waitMs(context.nowMs(), context.settings.recordsTimeoutMs());
+      follower.retry.setTimeout(context.nowMs(), context.settings.recordsTimeoutMs());
       commit(leadership);
     }
-    pump(follower);
+    replicateTo(follower);
   }
 
   /**
-   * Commits what it can after this leader has joined its own epoch or made more of its log durable.
+   * Advances the commit after this leader has joined its own epoch or made more of its log durable.
    */
   void onDurable(Leadership leadership) {
     context.joinIfDurable(leadership.startLog().end());
@@ -120,8 +121,9 @@ final class LeaderSide {
   }
 
   /**
-   * Commits what q joined replicas hold durably. Before q have joined nothing is committed; then at
-   * least the log that this leader began with is.
+   * Commits the records that q joined replicas have stored durably. Nothing is committed until q
+   * replicas have joined; from then on, at least the log that this leader started with is
+   * committed.
    */
   private void commit(Leadership leadership) {
     long committed = leadership.committedEnd(context.hasJoined(), context.flushedEnd());
@@ -130,33 +132,33 @@ final class LeaderSide {
     }
     Check.that(
         committed >= leadership.startLog().end(),
-        "committed to %d, but the epoch began with %d",
+        "committed offset %d is below the epoch's start offset %d",
         committed,
         leadership.startLog().end());
     boolean advanced = committed > context.highWatermark();
     context.commitTo(committed);
     if (advanced) {
-      pumpAll(leadership);
+      replicateToAll(leadership);
     }
     if (!leadership.opened()) {
-      // After commitTo, so that the host knows the high watermark when the epoch opens.
+      // Runs after commitTo, so that the host knows the high watermark when the epoch opens.
       leadership.open();
       context.emit(new ReplicaEffect.Opened(context.epoch()));
     }
   }
 
-  void pumpAll(Leadership leadership) {
+  void replicateToAll(Leadership leadership) {
     List<FollowerProgress> followers = leadership.followers();
     for (int i = 0; i < followers.size(); i++) {
-      pump(followers.get(i));
+      replicateTo(followers.get(i));
     }
   }
 
   /**
    * Sends the records that the follower lacks, as far as its window allows. If it has all records,
-   * sends the high watermark alone.
+   * sends only the high watermark.
    */
-  private void pump(FollowerProgress follower) {
+  private void replicateTo(FollowerProgress follower) {
     if (!follower.begun() || follower.sending()) {
       return;
     }
@@ -167,11 +169,11 @@ final class LeaderSide {
     } else if (next < context.history().end()) {
       if (follower.windowOpen()) {
         follower.startSending();
-        follower.toldWithRecords(mark);
+        follower.onHighWatermarkSentWithRecords(mark);
         context.emit(new ReplicaEffect.SendRecords(follower.node, context.epoch(), next, mark));
       }
-    } else if (follower.nothingInFlight() && !follower.knows(mark)) {
-      follower.toldAlone(mark);
+    } else if (follower.nothingInFlight() && !follower.hasHighWatermark(mark)) {
+      follower.onHighWatermarkSent(mark);
       context.send(follower.node, new ReplicaMessage.CommitAdvanced(context.epoch(), mark));
     }
   }
@@ -182,40 +184,41 @@ final class LeaderSide {
     }
     boolean first = !follower.anythingInFlight();
     if (!follower.onSent(end)) {
-      follower.toldWithRecords(-1);
+      follower.onHighWatermarkSentWithRecords(-1);
       return;
     }
     if (first) {
-      follower.retry.waitMs(context.nowMs(), context.settings.recordsTimeoutMs());
+      follower.retry.setTimeout(context.nowMs(), context.settings.recordsTimeoutMs());
     }
-    pump(follower);
+    replicateTo(follower);
   }
 
   void onTick(Leadership leadership) {
     long nowMs = context.nowMs();
     long logEnd = context.history().end();
     for (FollowerProgress follower : leadership.followers()) {
-      if (follower.owesAnswer(logEnd) && follower.retry.due(nowMs)) {
+      if (follower.isResponsePending(logEnd) && follower.retry.isDue(nowMs)) {
         beginWith(follower);
       } else {
-        follower.sendingGaveUp();
-        pump(follower);
+        follower.abortSend();
+        replicateTo(follower);
       }
     }
     leadership
-        .inSyncToReport(context.hasJoined(), logEnd, nowMs)
+        .pollInSyncChange(context.hasJoined(), logEnd, nowMs)
         .ifPresent(inSync -> context.emit(new ReplicaEffect.InSync(context.epoch(), inSync)));
   }
 
   /**
-   * Whether no follower has anything left to receive or to answer, and no in-sync change to report.
+   * Returns whether no follower has anything left to receive or acknowledge, and no ISR change is
+   * waiting to be reported.
    */
-  boolean quiet(Leadership leadership) {
-    return leadership.quiet(context.history().end(), context.highWatermark());
+  boolean isIdle(Leadership leadership) {
+    return leadership.isIdle(context.history().end(), context.highWatermark());
   }
 
   /** Runs {@code step} if {@code node} is a follower of this leader. */
-  void with(Leadership leadership, NodeId node, LeaderStep step) {
+  void withFollower(Leadership leadership, NodeId node, LeaderStep step) {
     leadership.follower(node).ifPresent(follower -> step.run(leadership, follower));
   }
 

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * State of the epoch that a replica leads: the log it began with, and the progress of each
- * follower. Mutable; owned by the leader's {@link Replica}, and discarded with the epoch.
+ * The state of the epoch that a replica leads: the log that it started with, and the progress of
+ * each follower. Mutable; owned by the leader's {@link Replica}, and discarded with the epoch.
  */
 public final class Leadership {
   private final NodeId self;
@@ -29,19 +29,25 @@ public final class Leadership {
     this.settings = settings;
     this.startLog = startLog;
     this.appointment = appointment;
-    takeMembers(appointment);
+    updateMembers(appointment);
   }
 
   public Appointment appointment() {
     return appointment;
   }
 
-  /** The epochs, start and end of the leader's log when it began to lead. */
+  /**
+   * Returns the epochs, start offset and end offset of the leader's log at the time it became the
+   * leader.
+   */
   public EpochHistory startLog() {
     return startLog;
   }
 
-  /** Whether q replicas have joined, so that the log that this leader began with is committed. */
+  /**
+   * Returns whether q replicas have joined, so that the log that this leader started with is
+   * committed.
+   */
   public boolean opened() {
     return opened;
   }
@@ -63,8 +69,8 @@ public final class Leadership {
     return Optional.empty();
   }
 
-  /** Changes the members within the epoch, and returns the new ones. */
-  List<FollowerProgress> takeMembers(Appointment newer) {
+  /** Changes the members within the epoch, and returns the added members. */
+  List<FollowerProgress> updateMembers(Appointment newer) {
     var before = followers;
     var now = new ArrayList<FollowerProgress>();
     var added = new ArrayList<FollowerProgress>();
@@ -99,13 +105,13 @@ public final class Leadership {
   }
 
   /**
-   * The end (exclusive) up to which q joined replicas hold the log durably, or -1 while fewer have
-   * joined. A leader that does not vote itself (of the metadata log, while its own removal is not
-   * committed) counts the others only.
+   * Returns the offset (exclusive) up to which q joined replicas have stored the log durably, or -1
+   * while fewer have joined. A leader that is not itself a voter (the leader of the metadata log,
+   * while its own removal is uncommitted) counts only the other replicas.
    *
    * <p>A follower that joined and was then restarted may not know yet how much of its log is
-   * durable. It counts again once it acknowledges everything that the epoch began with, because all
-   * of that is committed in an open epoch.
+   * durable. It counts again once it acknowledges everything that the epoch started with, because
+   * all of that is committed in an open epoch.
    *
    * @param ownJoined whether this leader has joined its own epoch
    */
@@ -124,8 +130,9 @@ public final class Leadership {
   }
 
   /**
-   * The sum of the durable ends of all voting followers. It grows with every acknowledgement of a
-   * voter, which shows that this leader makes progress; it is not an offset.
+   * Returns the sum of the durable end offsets of all voting followers. It grows with every
+   * acknowledgment from a voter, which shows that this leader is making progress; it is not an
+   * offset.
    */
   public long acknowledged() {
     long sum = 0;
@@ -135,7 +142,10 @@ public final class Leadership {
     return sum;
   }
 
-  /** The end (exclusive) of what was sent to all followers that take records now. */
+  /**
+   * Returns the offset (exclusive) up to which records were sent to all followers that currently
+   * accept records.
+   */
   public long sentEnd() {
     long end = Long.MAX_VALUE;
     for (FollowerProgress follower : followers) {
@@ -144,7 +154,7 @@ public final class Leadership {
     return end;
   }
 
-  /** Inserts an end so that the array stays in descending order. */
+  /** Inserts an end offset, keeping the array in descending order. */
   private int insert(long end, int count) {
     int at = count;
     while (at > 0 && durableEnds[at - 1] < end) {
@@ -156,10 +166,10 @@ public final class Leadership {
   }
 
   /**
-   * The replicas in sync, learners included, if they have changed and the change has lasted for
-   * {@link ReplicaSettings#inSyncSettleMs}.
+   * Returns the in-sync replicas, including learners, if they have changed and the change has
+   * lasted for {@link ReplicaSettings#inSyncSettleMs}.
    */
-  Optional<Set<NodeId>> inSyncToReport(boolean ownJoined, long logEnd, long nowMs) {
+  Optional<Set<NodeId>> pollInSyncChange(boolean ownJoined, long logEnd, long nowMs) {
     boolean changed = ownJoined != selfReported;
     for (FollowerProgress follower : followers) {
       follower.measureLag(logEnd, nowMs);
@@ -195,7 +205,7 @@ public final class Leadership {
     return inSync;
   }
 
-  /** Whether the node, this leader itself or another, is in sync. */
+  /** Returns whether the node, which may be this leader, is in sync. */
   boolean isInSync(NodeId node, boolean ownJoined, long nowMs) {
     return node.equals(self)
         ? ownJoined
@@ -203,10 +213,10 @@ public final class Leadership {
   }
 
   /**
-   * Whether all members are in sync, reported as such, and have nothing left to receive or to
-   * answer.
+   * Returns whether all members are in sync, are reported as such, and have nothing left to receive
+   * or acknowledge.
    */
-  boolean quiet(long logEnd, long highWatermark) {
+  boolean isIdle(long logEnd, long highWatermark) {
     if (!opened || !selfReported || inSyncDueMs >= 0) {
       return false;
     }
@@ -217,7 +227,7 @@ public final class Leadership {
               && follower.reportedInSync()
               && follower.nothingInFlight()
               && follower.nextOffset() == logEnd
-              && follower.knows(highWatermark);
+              && follower.hasHighWatermark(highWatermark);
       if (!done) {
         return false;
       }

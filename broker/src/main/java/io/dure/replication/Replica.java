@@ -15,50 +15,54 @@ import java.util.Optional;
  *   Unattached ── Appointed(other), a leader's message ─▶ Following ── Begin ─▶ Copying
  *                                                         Following ── Begin ─▶ AwaitingReset ── ResetLog ─▶ Copying
  *   Unattached ── Appointed(self, this process) ──▶ Leading
- *   any ── Fenced(newer epoch) ─▶ Unattached      any ── newer epoch's leader ─▶ its role there
+ *   any ── Fenced(newer epoch) ─▶ Unattached      any ── newer epoch's leader ─▶ its role in that epoch
  * </pre>
  *
- * <p>The rules, with their reasons:
+ * <p>The rules and their reasons:
  *
  * <ul>
- *   <li>A Begin carries the leader's log as it was when the message was sent. A follower that
- *       already holds a record of the epoch has a prefix of its leader's log and cuts nothing, so a
- *       late duplicate of a Begin cannot remove acknowledged records. The same holds for a follower
- *       whose log is empty: everything before its start is committed.
- *   <li>Records that claim the leader's epoch, but not from the offset at which the leader began
- *       it, are damaged and no such prefix. The follower cuts them and is incomplete.
- *   <li>A replica whose disk has lost something is incomplete. Its answer to a fence does not
- *       count, until it has joined an epoch again. A Begin that reaches this process describes a
- *       log with everything that an earlier process of this node may have acknowledged in the
- *       epoch, so a follower that holds all of it is complete.
- *   <li>A follower cuts exactly what its leader never had. Cutting more would remove committed
- *       records from a replica that the next election may need.
- *   <li>An epoch is joined only when the cut is durable, not only the copy. Otherwise a power cut
- *       could bring the cut records back on a replica that has stored the epoch as joined, and it
- *       would seem to be ahead of the replicas that hold the committed records.
- *   <li>An epoch is joined only when the metadata known here names it. A node whose metadata lag
- *       may hold a replica that was removed and added again within the epoch: it would acknowledge
- *       records of the copy that it is about to delete.
- *   <li>Where a log shares no epoch with its leader's and starts before it, its records before the
- *       leader's start cannot be compared. The whole log is dropped ({@link Role.AwaitingReset}),
- *       but only when the leader sends a ResetLog: until then this replica may be the one that
- *       holds a committed record.
+ *   <li>A Begin describes the leader's log at the time the message was sent. A follower that
+ *       already has a record of the epoch has a prefix of its leader's log and truncates nothing,
+ *       so a delayed duplicate of a Begin cannot remove acknowledged records. The same applies to a
+ *       follower whose log is empty: everything before its start offset is committed.
+ *   <li>Records that carry the leader's epoch, but do not start at the offset at which the leader
+ *       started that epoch, are corrupt and are not such a prefix. The follower truncates them and
+ *       becomes incomplete.
+ *   <li>A replica whose disk has lost data is incomplete. Its response to a fence does not count
+ *       until it has joined an epoch again. A Begin that reaches this process describes a log that
+ *       contains everything that an earlier process of this node may have acknowledged in the
+ *       epoch, so a follower that has all of that log is complete.
+ *   <li>A follower truncates exactly the records that its leader never had. Truncating more would
+ *       remove committed records from a replica that the next election may need.
+ *   <li>An epoch is joined only when the truncation is durable, not just the replicated records.
+ *       Otherwise a power failure could restore the truncated records on a replica that has stored
+ *       the epoch as joined, and that replica would appear to be ahead of the replicas that have
+ *       the committed records.
+ *   <li>An epoch is joined only when the local metadata contains it. A node whose metadata lags may
+ *       have a replica that was removed and added again within the epoch: it would acknowledge
+ *       records of the replica that it is about to delete.
+ *   <li>If a log shares no epoch with its leader's log and starts before it, its records before the
+ *       leader's log start offset cannot be compared. The whole log is discarded ({@link
+ *       Role.AwaitingReset}), but only when the leader sends a ResetLog: until then a committed
+ *       record may depend on this replica.
  *   <li>A follower whose log is discarded ({@link #discardLog}) loses committed records. It is
- *       durably incomplete before the log is dropped, and until it has joined the epoch again.
- *   <li>A dropped log counts as not durable until it is flushed, even though it is empty: after a
- *       power cut the old log may be there again.
- *   <li>A power cut may leave the records of an epoch and lose the epoch itself, as the two are
- *       flushed separately. The epoch is then taken from the log, and persisted before any answer.
+ *       durably marked as incomplete before the log is dropped, and stays incomplete until it has
+ *       joined the epoch again.
+ *   <li>A dropped log is not considered durable until it is flushed, even though it is empty: after
+ *       a power failure the old log may reappear.
+ *   <li>A power failure may preserve the records of an epoch and lose the epoch itself, because the
+ *       two are flushed separately. The epoch is then taken from the log, and persisted before any
+ *       response is sent.
  * </ul>
  *
  * <p>Offsets count records, and every "end" is exclusive.
  */
 public final class Replica {
   /**
-   * Named epoch of the metadata log's replicas: its epochs are won by votes, so no metadata names
-   * them.
+   * The published epoch of metadata log replicas. Their epochs are won by votes, so they do not
+   * appear in the metadata.
    */
-  public static final int UNNAMED = Integer.MAX_VALUE;
+  public static final int NO_PUBLISHED_EPOCH = Integer.MAX_VALUE;
 
   private static final Role UNATTACHED = new Role.Unattached();
 
@@ -66,7 +70,7 @@ public final class Replica {
   private final FollowerSide following;
   private final LeaderSide leading;
   private Incarnation incarnation;
-  private int unansweredFence = -1;
+  private int pendingFence = -1;
 
   /** The newest epoch that this process has adopted because of a fence. */
   private int fencedEpoch = -1;
@@ -76,62 +80,64 @@ public final class Replica {
   /**
    * @param incarnation the incarnation of this process, or NONE until {@link
    *     ReplicaEvent.Registered}
-   * @param namedEpoch the newest epoch that the metadata known here names; {@link #UNNAMED} for the
-   *     metadata log
-   * @param history the epochs of the log as recovered
-   * @param flushedEnd the end (exclusive) of what is known to be durable, earlier cuts included.
-   *     The log's end means that everything is durable, -1 that nothing is known. After a crash of
-   *     the process without a power cut, cuts and records may still be in the page cache only, so
-   *     the log's end may be given only after a flush. The host flushes without being asked.
+   * @param publishedEpoch the newest epoch in the local metadata; {@link #NO_PUBLISHED_EPOCH} for
+   *     the metadata log
+   * @param history the epochs of the recovered log
+   * @param flushedEnd the offset (exclusive) up to which the log is known to be durable, including
+   *     earlier truncations. The log end offset means that everything is durable, and -1 that
+   *     nothing is known. After a process crash without a power failure, truncations and records
+   *     may still be only in the page cache, so the log end offset may be passed only after a
+   *     flush. The host flushes without an explicit request.
    */
   public Replica(
       NodeId self,
       Incarnation incarnation,
       ReplicaState restored,
-      int namedEpoch,
+      int publishedEpoch,
       EpochHistory history,
       long flushedEnd,
       ReplicaSettings settings) {
     this.incarnation = incarnation;
-    this.context = new ReplicaContext(self, restored, namedEpoch, history, flushedEnd, settings);
+    this.context =
+        new ReplicaContext(self, restored, publishedEpoch, history, flushedEnd, settings);
     this.following = new FollowerSide(context);
     this.leading = new LeaderSide(context);
   }
 
   /**
-   * To be called before the first step: the records before {@code end} were compacted, so they were
-   * committed.
+   * Declares that the records before {@code end} were compacted, so they were committed. Must be
+   * called before the first step.
    */
   public void compactedBefore(long end) {
     following.compactedBefore(end);
   }
 
   /**
-   * Sets the time of the next events. Without it their timeouts count from the last tick, which may
-   * be long ago for a replica that is {@link #idle}.
+   * Sets the time of the next events. Otherwise their timeouts are measured from the last tick,
+   * which may be long ago for a replica that is {@link #idle}.
    */
   public void advanceTime(long nowMs) {
     context.advanceTime(nowMs);
   }
 
   /**
-   * Frees memory that an idle replica does not need; changes nothing else.
+   * Frees memory that an idle replica does not need; has no other effect.
    *
-   * @param ofLog the log's history
+   * @param logHistory the log's history
    */
-  public void rest(EpochHistory ofLog) {
-    context.share(ofLog);
+  public void releaseMemory(EpochHistory logHistory) {
+    context.share(logHistory);
     if (role instanceof Role.Leading(Leadership leadership)) {
-      leadership.followers().forEach(FollowerProgress::rest);
+      leadership.followers().forEach(FollowerProgress::releaseMemory);
     }
   }
 
-  /** Advances by one event. The effects must be run in order, all before the next step. */
+  /** Processes one event. The effects must be run in order, all before the next step. */
   public List<ReplicaEffect> step(ReplicaEvent event) {
     switch (event) {
       case ReplicaEvent.Fenced e -> onFenced(e.epoch());
       case ReplicaEvent.Registered e -> incarnation = e.incarnation();
-      case ReplicaEvent.Named e -> onNamed(e.epoch());
+      case ReplicaEvent.EpochPublished e -> onEpochPublished(e.epoch());
       case ReplicaEvent.RecordsLost _ -> onRecordsLost();
       case ReplicaEvent.Appointed e -> onAppointed(e.appointment());
       case ReplicaEvent.VotersChanged e -> onVotersChanged(e.appointment());
@@ -150,9 +156,9 @@ public final class Replica {
   }
 
   /**
-   * Has a follower that copies replace its whole log by the leader's, because the leader's records
-   * cannot continue it: compaction has removed tombstones or markers that its records need. The
-   * effects must be run as those of {@link #step}.
+   * Makes a replicating follower replace its whole log with the leader's, because the leader's
+   * records cannot continue it: compaction has removed tombstones or markers that its records need.
+   * The effects must be run like those of {@link #step}.
    */
   public List<ReplicaEffect> discardLog() {
     if (role instanceof Role.Copying copying) {
@@ -173,17 +179,17 @@ public final class Replica {
     return role;
   }
 
-  /** The state as decided; {@link #durable} may still be older. */
+  /** Returns the latest decided state; {@link #durable} may still be older. */
   public ReplicaState state() {
     return context.state();
   }
 
-  /** The state that is known to be on disk. */
+  /** Returns the state that is known to be on disk. */
   public ReplicaState durable() {
     return context.durable();
   }
 
-  /** The epochs, start and end of the log, all appends included. */
+  /** Returns the epochs, start offset and end offset of the log, including all appends. */
   public EpochHistory history() {
     return context.history();
   }
@@ -193,22 +199,22 @@ public final class Replica {
   }
 
   /**
-   * Everything before it is durable here and committed, so no later leader has it truncated. At
-   * least 1 if anything is durable.
+   * Returns the offset below which all records are both locally durable and committed, so that no
+   * later leader causes their truncation. At least 1 if any record is durable.
    */
   public long committedDurableEnd() {
     return Math.max(Math.min(1, flushedEnd()), Math.min(flushedEnd(), highWatermark()));
   }
 
   /**
-   * The high watermark (exclusive) as far as this replica knows it. It falls only if the log is
+   * Returns the high watermark (exclusive) known to this replica. It decreases only if the log is
    * replaced because an unclean election has lost committed records.
    */
   public long highWatermark() {
     return context.highWatermark();
   }
 
-  /** Whether this replica has joined its epoch, durably. */
+  /** Returns whether this replica has durably joined its epoch. */
   public boolean hasJoined() {
     return context.hasJoined();
   }
@@ -217,30 +223,33 @@ public final class Replica {
     return role instanceof Role.Leading;
   }
 
-  /** Whether this replica leads and its epoch is open: the log that it began with is committed. */
+  /**
+   * Returns whether this replica is the leader and its epoch is open: the log that it started with
+   * is committed.
+   */
   public boolean isOpen() {
     return role instanceof Role.Leading(Leadership leadership) && leadership.opened();
   }
 
-  /** Whether this replica leads and {@code node}, possibly itself, is in sync. */
+  /** Returns whether this replica is the leader and {@code node}, possibly itself, is in sync. */
   public boolean hasInSync(NodeId node) {
     return role instanceof Role.Leading(Leadership leadership)
         && leading.isInSync(leadership, node);
   }
 
   /**
-   * Whether this replica leads and {@code node}, another one, has joined and durably holds the
-   * whole log.
+   * Returns whether this replica is the leader and the follower {@code node} has joined and has
+   * stored the whole log durably.
    */
-  public boolean holdsAll(NodeId node) {
-    return holds(node, context.history().end());
+  public boolean isFullyReplicatedTo(NodeId node) {
+    return isReplicatedTo(node, context.history().end());
   }
 
   /**
-   * Whether this replica leads and {@code node}, another one, has joined and durably holds
-   * everything before {@code end}.
+   * Returns whether this replica is the leader and the follower {@code node} has joined and has
+   * stored everything before {@code end} durably.
    */
-  public boolean holds(NodeId node, long end) {
+  public boolean isReplicatedTo(NodeId node, long end) {
     return role instanceof Role.Leading(Leadership leadership)
         && leadership
             .follower(node)
@@ -248,7 +257,7 @@ public final class Replica {
             .isPresent();
   }
 
-  /** The leader of the epoch, if this replica knows it. */
+  /** Returns the leader of the epoch, if known. */
   public Optional<NodeId> leader() {
     return leaderIn(role, context.self);
   }
@@ -264,47 +273,47 @@ public final class Replica {
   }
 
   /**
-   * Whether a tick would change nothing. The host may then skip ticks until another event comes.
+   * Returns whether a tick would have no effect. The host may then skip ticks until the next event.
    */
   public boolean idle() {
     return switch (role) {
       case Role.Unattached _, Role.Copying _ -> true;
       case Role.Following _, Role.AwaitingReset _ -> false;
-      case Role.Leading(Leadership leadership) -> leading.quiet(leadership);
+      case Role.Leading(Leadership leadership) -> leading.isIdle(leadership);
     };
   }
 
   /**
-   * The acknowledgement that this replica can send to its leader now; empty unless it copies from
-   * one.
+   * Returns the acknowledgment that this replica can send to its leader now; empty unless it is
+   * replicating from a leader.
    */
   public Optional<ReplicaMessage> acknowledgement() {
-    return role instanceof Role.Copying ? Optional.of(following.acked()) : Optional.empty();
+    return role instanceof Role.Copying ? Optional.of(following.followerAck()) : Optional.empty();
   }
 
   // ---- epochs ----
 
   /**
-   * Adopts the fenced epoch and answers once that is durable, because the answer counts in the
-   * choice of the next leader. A fence of an older epoch is answered with the newer epoch, so that
-   * its sender learns of it.
+   * Adopts the fenced epoch and responds once it is durable, because the response counts in the
+   * election of the next leader. The response to a fence of an older epoch carries the newer epoch,
+   * so that the sender discovers it.
    */
   private void onFenced(int epoch) {
     if (epoch > context.epoch()) {
       enter(epoch, UNATTACHED);
       fencedEpoch = epoch;
     }
-    unansweredFence = context.epoch();
-    answerFence();
+    pendingFence = context.epoch();
+    respondToFence();
   }
 
-  private void answerFence() {
+  private void respondToFence() {
     ReplicaState durable = context.durable();
-    if (unansweredFence == context.epoch() && durable.epoch() >= unansweredFence) {
+    if (pendingFence == context.epoch() && durable.epoch() >= pendingFence) {
       context.emit(
-          new ReplicaEffect.AnswerFence(
-              unansweredFence, durable.joinedEpoch(), context.history().end()));
-      unansweredFence = -1;
+          new ReplicaEffect.RespondToFence(
+              pendingFence, durable.joinedEpoch(), context.history().end()));
+      pendingFence = -1;
     }
   }
 
@@ -315,17 +324,17 @@ public final class Replica {
     }
     context.adopt(epoch);
     role = newRole;
-    following.entered();
+    following.onRoleChanged();
   }
 
   private void onPersisted(ReplicaState written) {
     boolean justJoined = context.onPersisted(written);
     following.onPersisted(role);
-    answerFence();
+    respondToFence();
     if (justJoined) {
       switch (role) {
         case Role.Leading(Leadership leadership) -> leading.onDurable(leadership);
-        case Role.Copying copying -> context.send(copying.leader(), following.acked());
+        case Role.Copying copying -> context.send(copying.leader(), following.followerAck());
         case Role.Unattached _, Role.Following _, Role.AwaitingReset _ -> {}
       }
     }
@@ -335,28 +344,28 @@ public final class Replica {
     if (leads()) {
       enter(context.epoch() + 1, UNATTACHED);
     }
-    context.lostPromises();
-    context.lostRecords();
+    context.onPromisesLost();
+    context.markIncomplete();
   }
 
-  private void onNamed(int epoch) {
-    context.named(epoch);
+  private void onEpochPublished(int epoch) {
+    context.onEpochPublished(epoch);
     if (role instanceof Role.Copying copying) {
-      following.onNamed(copying);
+      following.onEpochPublished(copying);
     }
   }
 
   /**
-   * Takes the role of this replica in an appointed epoch. Only the process whose incarnation was
-   * appointed may lead: after a restart it could assign other records to offsets that its followers
-   * have already copied.
+   * Takes this replica's role in an appointed epoch. Only the process whose incarnation was
+   * appointed may lead: a restarted process could assign different records to offsets that its
+   * followers have already replicated.
    */
   private void onAppointed(Appointment appointment) {
     int epoch = appointment.epoch();
     if (epoch < context.epoch()) {
       return;
     }
-    context.named(epoch);
+    context.onEpochPublished(epoch);
     boolean newer = epoch > context.epoch();
     if (!appointment.leader().equals(context.self)) {
       if (newer || role instanceof Role.Unattached) {
@@ -367,16 +376,16 @@ public final class Replica {
           following.sendFollow(appointment.leader());
         }
       } else if (role instanceof Role.Copying copying) {
-        following.onNamed(copying);
+        following.onEpochPublished(copying);
       }
       return;
     }
-    boolean thisLife = appointment.leaderIncarnation().equals(incarnation);
+    boolean thisIncarnation = appointment.leaderIncarnation().equals(incarnation);
     if (!newer && role instanceof Role.Leading(Leadership leadership)) {
-      if (thisLife) {
-        leading.takeMembers(leadership, appointment);
+      if (thisIncarnation) {
+        leading.updateMembers(leadership, appointment);
       }
-    } else if (thisLife) {
+    } else if (thisIncarnation) {
       lead(appointment);
     } else if (newer) {
       enter(epoch, UNATTACHED);
@@ -386,14 +395,14 @@ public final class Replica {
   private void onVotersChanged(Appointment appointment) {
     if (role instanceof Role.Leading(Leadership leadership)
         && appointment.epoch() == context.epoch()) {
-      leading.takeVoters(leadership, appointment);
+      leading.updateVoters(leadership, appointment);
     }
   }
 
   private void lead(Appointment appointment) {
     var leadership = new Leadership(context.self, appointment, context.history(), context.settings);
     enter(appointment.epoch(), new Role.Leading(leadership));
-    following.leads();
+    following.onBecameLeader();
     leading.begin(leadership);
   }
 
@@ -406,41 +415,43 @@ public final class Replica {
     int epoch = message.epoch();
     switch (message) {
       case ReplicaMessage.Begin m -> {
-        if (acceptsFrom(from, epoch)) {
+        if (adoptAndCheckLeader(from, epoch)) {
           role = following.onBegin(role, from, m.startLog());
         }
       }
-      case ReplicaMessage.Acknowledged m -> {
-        if (acceptsFrom(from, epoch)) {
-          following.onAcknowledged(m.end());
+      case ReplicaMessage.LeaderRecordedEnd m -> {
+        if (adoptAndCheckLeader(from, epoch)) {
+          following.onLeaderRecordedEnd(m.end());
         }
       }
       case ReplicaMessage.Append m -> {
-        if (acceptsFrom(from, epoch)) {
+        if (adoptAndCheckLeader(from, epoch)) {
           onAppend(from, m);
         }
       }
       case ReplicaMessage.CommitAdvanced m -> {
-        if (acceptsFrom(from, epoch)) {
+        if (adoptAndCheckLeader(from, epoch)) {
           onAdvance(from, m);
         }
       }
       case ReplicaMessage.ResetLog m -> {
-        if (acceptsFrom(from, epoch)) {
-          onRestart(from, m);
+        if (adoptAndCheckLeader(from, epoch)) {
+          onResetLog(from, m);
         }
       }
-      case ReplicaMessage.Follow _ -> asLeaderOf(epoch, from, (_, f) -> leading.beginAnew(f));
+      case ReplicaMessage.Follow _ -> asLeaderOf(epoch, from, (_, f) -> leading.resendBegin(f));
       case ReplicaMessage.Began m -> asLeaderOf(epoch, from, (_, f) -> leading.onBegan(f, m.end()));
-      case ReplicaMessage.Acked m -> asLeaderOf(epoch, from, (l, f) -> leading.onAcked(l, f, m));
+      case ReplicaMessage.FollowerAck m ->
+          asLeaderOf(epoch, from, (l, f) -> leading.onFollowerAck(l, f, m));
     }
   }
 
   /**
-   * Whether {@code from} is another replica that leads {@code epoch}. A newer epoch is adopted, as
-   * only its leader sends such messages; they may come before this node knows the appointment.
+   * Returns whether {@code from} is another replica that leads {@code epoch}. A newer epoch is
+   * adopted, because only its leader sends such messages; they may arrive before this node knows
+   * the appointment.
    */
-  private boolean acceptsFrom(NodeId from, int epoch) {
+  private boolean adoptAndCheckLeader(NodeId from, int epoch) {
     if (epoch > context.epoch() || role instanceof Role.Unattached) {
       enter(epoch, new Role.Following(from));
     }
@@ -450,7 +461,7 @@ public final class Replica {
   private void onAppend(NodeId leader, ReplicaMessage.Append append) {
     switch (role) {
       case Role.Copying copying -> following.onAppend(copying, append);
-      case Role.Following _ -> following.repeatFollow(leader);
+      case Role.Following _ -> following.retryFollow(leader);
       case Role.Unattached _, Role.AwaitingReset _, Role.Leading _ -> {}
     }
   }
@@ -458,16 +469,16 @@ public final class Replica {
   private void onAdvance(NodeId leader, ReplicaMessage.CommitAdvanced commitAdvanced) {
     switch (role) {
       case Role.Copying _ -> following.onAdvance(commitAdvanced.highWatermark());
-      case Role.Following _ -> following.repeatFollow(leader);
+      case Role.Following _ -> following.retryFollow(leader);
       case Role.Unattached _, Role.AwaitingReset _, Role.Leading _ -> {}
     }
   }
 
   /**
-   * Drops the log only if it ends before the leader's start, or if the last Begin could not be
-   * compared with it. A late duplicate of the message changes nothing.
+   * Discards the log only if it ends before the leader's log start offset, or if the last Begin
+   * could not be compared with it. A delayed duplicate of the message has no effect.
    */
-  private void onRestart(NodeId leader, ReplicaMessage.ResetLog resetLog) {
+  private void onResetLog(NodeId leader, ReplicaMessage.ResetLog resetLog) {
     switch (role) {
       case Role.AwaitingReset(NodeId _, long startEnd) ->
           role = following.restartAt(leader, startEnd, resetLog);
@@ -476,24 +487,24 @@ public final class Replica {
           role = following.restartAt(leader, startEnd, resetLog);
         }
       }
-      case Role.Following _ -> following.repeatFollow(leader);
+      case Role.Following _ -> following.retryFollow(leader);
       case Role.Unattached _, Role.Leading _ -> {}
     }
   }
 
   private void asLeaderOf(int epoch, NodeId from, LeaderSide.LeaderStep then) {
     if (epoch == context.epoch() && role instanceof Role.Leading(Leadership leadership)) {
-      leading.with(leadership, from, then);
+      leading.withFollower(leadership, from, then);
     }
   }
 
   // ---- log, connections, time ----
 
   private void onAppended(long end) {
-    Check.that(leads(), "records appended by a replica that does not lead");
+    Check.that(leads(), "records were appended by a replica that is not the leader");
     context.appended(end);
     if (role instanceof Role.Leading(Leadership leadership)) {
-      leading.pumpAll(leadership);
+      leading.replicateToAll(leadership);
     }
   }
 
@@ -514,7 +525,7 @@ public final class Replica {
   }
 
   private void onPeerConnected(NodeId peer) {
-    asLeaderOf(context.epoch(), peer, (_, f) -> leading.beginAnew(f));
+    asLeaderOf(context.epoch(), peer, (_, f) -> leading.resendBegin(f));
     following.onConnected(role, peer);
   }
 
@@ -522,8 +533,8 @@ public final class Replica {
     context.advanceTime(nowMs);
     switch (role) {
       case Role.Leading(Leadership leadership) -> leading.onTick(leadership);
-      case Role.Following(NodeId leader) -> following.repeatFollow(leader);
-      case Role.AwaitingReset(NodeId leader, long _) -> following.repeatFollow(leader);
+      case Role.Following(NodeId leader) -> following.retryFollow(leader);
+      case Role.AwaitingReset(NodeId leader, long _) -> following.retryFollow(leader);
       case Role.Unattached _, Role.Copying _ -> {}
     }
   }

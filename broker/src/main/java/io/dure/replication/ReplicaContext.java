@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * State that the leader role and the follower role of one replica share: the epochs of the log, the
+ * State shared by the leader role and the follower role of one replica: the epochs of the log, the
  * promises, the high watermark, the time, and the effects of the current step. Mutable; owned by
  * one {@link Replica}.
  *
- * <p>{@code state} is what was decided, {@code durable} what is known to be on disk. Only the
- * latter is told to other nodes.
+ * <p>{@code state} is the latest decided state, and {@code durable} the state known to be on disk.
+ * Only the latter is reported to other nodes.
  */
 final class ReplicaContext {
   final NodeId self;
@@ -23,10 +23,10 @@ final class ReplicaContext {
   private ReplicaState state;
   private ReplicaState durable;
   private int pendingPersists;
-  private int namedEpoch;
+  private int publishedEpoch;
   private EpochHistory history;
   private long generation;
-  private boolean shapeDurable;
+  private boolean generationDurable;
   private long flushedEnd;
   private long highWatermark;
   private long nowMs;
@@ -35,21 +35,21 @@ final class ReplicaContext {
   ReplicaContext(
       NodeId self,
       ReplicaState restored,
-      int namedEpoch,
+      int publishedEpoch,
       EpochHistory history,
       long flushedEnd,
       ReplicaSettings settings) {
     this.self = self;
     this.settings = settings;
-    this.namedEpoch = namedEpoch;
+    this.publishedEpoch = publishedEpoch;
     this.state = restored;
     this.durable = restored;
     this.history = history;
-    this.shapeDurable = flushedEnd >= history.end();
+    this.generationDurable = flushedEnd >= history.end();
     this.flushedEnd = Math.clamp(flushedEnd, 0, history.end());
     this.highWatermark = history.start();
     if (history.lastEpoch() > restored.epoch()) {
-      // A power cut left the records on disk, but not yet the epoch that they came with.
+      // A power failure preserved the records on disk, but not yet their epoch.
       persist(new ReplicaState(history.lastEpoch(), restored.joinedEpoch()));
     }
   }
@@ -74,19 +74,21 @@ final class ReplicaContext {
     }
   }
 
-  /** The metadata known here name {@code epoch}, so it may be joined. */
-  void named(int epoch) {
-    namedEpoch = Math.max(namedEpoch, epoch);
+  /** Records that the local metadata contains {@code epoch}, so it may be joined. */
+  void onEpochPublished(int epoch) {
+    publishedEpoch = Math.max(publishedEpoch, epoch);
   }
 
-  /** Whether the controller appoints the leaders of this log. It does not for the metadata log. */
-  boolean isNamed() {
-    return namedEpoch >= 0 && namedEpoch != Replica.UNNAMED;
+  /**
+   * Returns whether the controller appoints the leaders of this log. False for the metadata log.
+   */
+  boolean hasAppointedLeaders() {
+    return publishedEpoch >= 0 && publishedEpoch != Replica.NO_PUBLISHED_EPOCH;
   }
 
-  /** Promises were lost, so no epoch may be joined until it is named again. */
-  void lostPromises() {
-    namedEpoch = -1;
+  /** Records that promises were lost, so no epoch may be joined until it is published again. */
+  void onPromisesLost() {
+    publishedEpoch = -1;
   }
 
   private void persist(ReplicaState next) {
@@ -112,15 +114,15 @@ final class ReplicaContext {
   }
 
   /**
-   * Marks this replica as incomplete: it has acknowledged records that it does not hold. That holds
-   * at once, before the mark is durable.
+   * Marks this replica as incomplete: it has acknowledged records that it no longer has. This takes
+   * effect immediately, before the mark is durable.
    */
-  void lostRecords() {
+  void markIncomplete() {
     durable = durable.incomplete();
     persist(state.incomplete());
   }
 
-  /** Whether every state that was decided is on disk. */
+  /** Returns whether every decided state is on disk. */
   boolean isStateDurable() {
     return pendingPersists == 0;
   }
@@ -130,14 +132,14 @@ final class ReplicaContext {
   }
 
   /**
-   * Stores the epoch as joined once everything below {@code startEnd} and every cut is durable
-   * here, and the metadata name the epoch. Until they do, this replica may be one that is to be
-   * deleted.
+   * Stores the epoch as joined once everything below {@code startEnd} and every truncation is
+   * locally durable, and the metadata contains the epoch. Until the metadata contains it, this
+   * replica may be due for deletion.
    */
   void joinIfDurable(long startEnd) {
     if (state.joinedEpoch() < state.epoch()
-        && namedEpoch >= state.epoch()
-        && shapeDurable
+        && publishedEpoch >= state.epoch()
+        && generationDurable
         && flushedEnd >= startEnd) {
       persist(new ReplicaState(state.epoch(), state.epoch()));
     }
@@ -150,10 +152,11 @@ final class ReplicaContext {
   }
 
   /**
-   * Takes the host's objects where they equal its own, so that only one of each stays in memory.
+   * Reuses the host's objects where they equal its own, so that only one instance of each stays in
+   * memory.
    */
-  void share(EpochHistory ofLog) {
-    history = history.equals(ofLog) ? ofLog : history;
+  void share(EpochHistory logHistory) {
+    history = history.equals(logHistory) ? logHistory : history;
     durable = durable.equals(state) ? state : durable;
   }
 
@@ -161,12 +164,12 @@ final class ReplicaContext {
     return flushedEnd;
   }
 
-  /** This leader has appended records of its own epoch. */
+  /** Records that this leader has appended records of its own epoch. */
   void appended(long end) {
     history = history.append(state.epoch(), end);
   }
 
-  /** Appends records that the leader sent, which begin where this log ends. */
+  /** Appends records from the leader, which start at this log's end offset. */
   void append(BatchSpan records) {
     List<EpochHistory.Entry> epochs = records.epochs();
     for (int i = 0; i < epochs.size(); i++) {
@@ -176,19 +179,23 @@ final class ReplicaContext {
     emit(new ReplicaEffect.Append(records));
   }
 
-  void cutTo(long end) {
+  void truncateTo(long end) {
     if (end < history.end()) {
-      Check.that(end >= highWatermark, "cut to %d below the high watermark %d", end, highWatermark);
+      Check.that(
+          end >= highWatermark,
+          "cannot truncate to offset %d, which is below the high watermark %d",
+          end,
+          highWatermark);
       history = history.truncateTo(end);
-      reshaped(Math.min(flushedEnd, end));
+      startGeneration(Math.min(flushedEnd, end));
       emit(new ReplicaEffect.Truncate(end));
     }
   }
 
-  /** Replaces the log. The high watermark falls if an unclean election has lost its records. */
+  /** Replaces the log. The high watermark decreases if an unclean election has lost its records. */
   void resetTo(long start, ByteBuffer producers) {
     history = EpochHistory.emptyAt(start);
-    reshaped(0);
+    startGeneration(0);
     emit(new ReplicaEffect.Reset(start, producers));
     if (highWatermark > start) {
       highWatermark = start;
@@ -196,9 +203,9 @@ final class ReplicaContext {
     }
   }
 
-  private void reshaped(long newFlushedEnd) {
+  private void startGeneration(long newFlushedEnd) {
     generation++;
-    shapeDurable = false;
+    generationDurable = false;
     flushedEnd = newFlushedEnd;
   }
 
@@ -207,19 +214,19 @@ final class ReplicaContext {
   }
 
   /**
-   * Records a flush. One of an earlier generation says nothing about the current log and is
+   * Records a flush. A flush of an earlier generation implies nothing about the current log and is
    * ignored.
    *
-   * @return whether more is durable than was known
+   * @return whether more of the log is now known to be durable
    */
   boolean onFlushed(long flushedGeneration, long end) {
     if (flushedGeneration != generation) {
       return false;
     }
-    boolean news = end > flushedEnd || !shapeDurable;
-    shapeDurable = true;
+    boolean advanced = end > flushedEnd || !generationDurable;
+    generationDurable = true;
     flushedEnd = Math.max(flushedEnd, end);
-    return news;
+    return advanced;
   }
 
   long highWatermark() {
@@ -263,19 +270,22 @@ final class ReplicaContext {
   void checkInvariants() {
     Check.that(
         highWatermark <= history.end(),
-        "high watermark %d past log end %d",
+        "high watermark %d exceeds the log end offset %d",
         highWatermark,
         history.end());
     Check.that(
-        flushedEnd <= history.end(), "flushed %d past log end %d", flushedEnd, history.end());
+        flushedEnd <= history.end(),
+        "flushed offset %d exceeds the log end offset %d",
+        flushedEnd,
+        history.end());
     Check.that(
         history.lastEpoch() <= state.epoch(),
-        "log epoch %d past own %d",
+        "log epoch %d exceeds the replica's epoch %d",
         history.lastEpoch(),
         state.epoch());
     Check.that(
         state.joinedEpoch() <= state.epoch(),
-        "joined %d past own %d",
+        "joined epoch %d exceeds the replica's epoch %d",
         state.joinedEpoch(),
         state.epoch());
   }

@@ -3,11 +3,11 @@ package io.dure.replication;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 
-/** An event that the host of a replica passes to it. */
+/** An event that the host passes to a replica. */
 public sealed interface ReplicaEvent {
   /**
-   * The controller, or a candidate in the metadata quorum, asks this replica to refuse every epoch
-   * below {@code epoch}, and to answer with its joined epoch and the end of its log.
+   * The controller, or a candidate in the metadata quorum, requests that this replica reject every
+   * epoch below {@code epoch} and respond with its joined epoch and its log end offset.
    */
   record Fenced(int epoch) implements ReplicaEvent {}
 
@@ -18,15 +18,15 @@ public sealed interface ReplicaEvent {
   record Registered(Incarnation incarnation) implements ReplicaEvent {}
 
   /**
-   * Epochs up to {@code epoch} may be joined, because the metadata known here name it. For the
-   * metadata log: because the promises that its replica had lost are known again. An appointment
-   * says the same of its own epoch.
+   * Epochs up to {@code epoch} may be joined, because the local metadata contains that epoch or,
+   * for the metadata log, because the promises that its replica had lost were recovered. An
+   * appointment implies the same for its own epoch.
    */
-  record Named(int epoch) implements ReplicaEvent {}
+  record EpochPublished(int epoch) implements ReplicaEvent {}
 
   /**
-   * The disk has lost promises or records: this replica may have acknowledged records that it does
-   * not hold, even in an epoch that it does not know.
+   * The disk has lost promises or records: this replica may have acknowledged records that it no
+   * longer has, even in an epoch that it does not know.
    */
   record RecordsLost() implements ReplicaEvent {}
 
@@ -37,7 +37,7 @@ public sealed interface ReplicaEvent {
   record Appointed(Appointment appointment) implements ReplicaEvent {}
 
   /**
-   * The voters of the epoch that this replica leads have changed. For the metadata log only: the
+   * The voters of the epoch that this replica leads have changed. Only for the metadata log: the
    * voters of a partition never change within an epoch.
    */
   record VotersChanged(Appointment appointment) implements ReplicaEvent {}
@@ -51,11 +51,12 @@ public sealed interface ReplicaEvent {
   record Appended(long end) implements ReplicaEvent {}
 
   /**
-   * Everything below {@code end} is durable in the log of this {@code generation}, the cut or the
-   * reset that began the generation included. The host flushes without being asked: after opening
-   * the log, after appends, after a cut (even if nothing is appended) and after a reset.
+   * Everything below {@code end} is durable in the log of this {@code generation}, including the
+   * truncation or reset that started the generation. The host flushes without an explicit request:
+   * after opening the log, after appends, after a truncation (even if nothing is appended) and
+   * after a reset.
    *
-   * @param generation how often this log was cut or reset since it was opened
+   * @param generation the number of times that this log was truncated or reset since it was opened
    */
   record Flushed(long generation, long end) implements ReplicaEvent {}
 
@@ -64,24 +65,24 @@ public sealed interface ReplicaEvent {
 
   /**
    * The host has sent the records of a {@link ReplicaEffect.SendRecords} up to {@code end}
-   * (exclusive). If it could send none, {@code end} is the offset asked for, and the replica asks
-   * again later. This is the next event after the effects.
+   * (exclusive). If it could not send any, {@code end} is the requested offset, and the replica
+   * retries later. This must be the next event after the effects.
    */
   record Sent(NodeId to, int epoch, long end) implements ReplicaEvent {}
 
   /**
-   * The log no longer holds the records before {@code start}: retention, DeleteRecords or a
+   * The log no longer contains the records before {@code start}: retention, DeleteRecords or a
    * snapshot removed them.
    */
   record StartMoved(long start) implements ReplicaEvent {}
 
   /**
-   * A new connection to {@code peer} is established; messages sent on the old one may be lost. A
-   * host that drops messages for {@code peer} while a connection stands must report this event,
-   * too, once it takes messages again.
+   * A new connection to {@code peer} is established; messages sent on the old connection may be
+   * lost. A host that drops messages for {@code peer} while connected must also report this event
+   * once it accepts messages again.
    */
   record PeerConnected(NodeId peer) implements ReplicaEvent {}
 
-  /** The current time, in milliseconds; it never falls. Sent every 20 to 100 ms. */
+  /** The current time, in milliseconds; it never decreases. Sent every 20 to 100 ms. */
   record Tick(long nowMs) implements ReplicaEvent {}
 }

@@ -3,23 +3,23 @@ package io.dure.replication;
 import io.dure.base.Check;
 
 /**
- * Timeouts and window of a replica. No safety rule depends on them.
+ * The timeouts and the send window of a replica. No safety rule depends on them.
  *
- * @param windowMessages largest number of messages with records that were sent to one follower and
- *     are not durable there yet
- * @param beginTimeoutMs how long to wait for the first answer to a Begin or a Follow; doubles with
- *     every repetition
- * @param longestTimeoutMs upper limit of that doubling, and how long to wait for an answer to a
+ * @param windowMessages the maximum number of messages with records that were sent to one follower
+ *     and are not yet durable there
+ * @param beginTimeoutMs how long to wait for the first response to a Begin or a Follow; doubles
+ *     with every retry
+ * @param maxTimeoutMs the upper bound on that doubling, and how long to wait for a response to a
  *     ResetLog
  * @param recordsTimeoutMs how long a follower may take to make records durable before the leader
- *     takes them for lost
- * @param inSyncLagMs how far a follower may be behind and still be reported as in sync
- * @param inSyncSettleMs how long a change of the in-sync replicas must last before it is reported
+ *     considers them lost
+ * @param inSyncLagMs how far a follower may lag and still be reported as in sync
+ * @param inSyncSettleMs how long a change of the ISR must last before it is reported
  */
 public record ReplicaSettings(
     int windowMessages,
     long beginTimeoutMs,
-    long longestTimeoutMs,
+    long maxTimeoutMs,
     long recordsTimeoutMs,
     long inSyncLagMs,
     long inSyncSettleMs) {
@@ -27,9 +27,11 @@ public record ReplicaSettings(
       new ReplicaSettings(8, 200, 2_000, 1_000, 10_000, 200);
 
   public ReplicaSettings {
-    Check.that(windowMessages > 0, "a window of %d messages", windowMessages);
+    Check.that(windowMessages > 0, "windowMessages must be positive, but is %d", windowMessages);
     Check.that(
-        beginTimeoutMs > 0 && longestTimeoutMs >= beginTimeoutMs, "timeouts of Begin out of order");
-    Check.that(recordsTimeoutMs > 0, "records timeout of %d ms", recordsTimeoutMs);
+        beginTimeoutMs > 0 && maxTimeoutMs >= beginTimeoutMs,
+        "the Begin timeout must be positive and must not exceed the maximum timeout");
+    Check.that(
+        recordsTimeoutMs > 0, "recordsTimeoutMs must be positive, but is %d", recordsTimeoutMs);
   }
 }

@@ -3,16 +3,16 @@ package io.dure.replication;
 import io.dure.base.JoinedEpoch;
 
 /**
- * The state that a replica stores durably beside its log.
+ * The state that a replica stores durably next to its log.
  *
- * @param epoch the newest epoch seen; older ones are refused
- * @param joinedEpoch the last epoch whose leader's log this replica has matched and holds durably;
- *     -1 if there is none; for an incomplete replica see {@link JoinedEpoch}
+ * @param epoch the newest epoch seen; older epochs are rejected
+ * @param joinedEpoch the last epoch whose leader's log this replica has matched and stored durably;
+ *     -1 if none; for an incomplete replica see {@link JoinedEpoch}
  */
 public record ReplicaState(int epoch, int joinedEpoch) {
   /**
-   * Joined epoch of a replica that may hold less than it has acknowledged, because its disk has
-   * lost something. The replica counts in no election and no commit until it has joined an epoch
+   * The joined epoch of a replica that may lack records that it has acknowledged, because its disk
+   * has lost data. The replica is excluded from elections and commits until it has joined an epoch
    * again.
    */
   public static final int INCOMPLETE = JoinedEpoch.INCOMPLETE;
@@ -23,16 +23,19 @@ public record ReplicaState(int epoch, int joinedEpoch) {
     return JoinedEpoch.isIncomplete(joinedEpoch);
   }
 
-  /** This state with the replica marked as incomplete; nothing is known of what is left. */
+  /**
+   * Returns this state with the replica marked as incomplete, with no information about the
+   * remaining records.
+   */
   public ReplicaState incomplete() {
     return new ReplicaState(epoch, INCOMPLETE);
   }
 
   /**
-   * This state with the replica marked as incomplete because only the end of its log may be lost.
-   * The epoch that it had joined still tells how far it is.
+   * Returns this state with the replica marked as incomplete because only the tail of its log may
+   * be lost. The epoch that it had joined still indicates its position.
    */
-  public ReplicaState withoutEnd() {
+  public ReplicaState withLostTail() {
     return isIncomplete() ? this : new ReplicaState(epoch, JoinedEpoch.ofIncomplete(joinedEpoch));
   }
 }

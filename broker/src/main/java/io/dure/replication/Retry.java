@@ -1,6 +1,6 @@
 package io.dure.replication;
 
-/** The time at which an unanswered message is sent again. Mutable; owned by one replica. */
+/** The time at which a message without a response is resent. Mutable; owned by one replica. */
 final class Retry {
   private final ReplicaSettings settings;
   private long dueMs;
@@ -10,27 +10,24 @@ final class Retry {
     this.settings = settings;
   }
 
-  boolean due(long nowMs) {
+  boolean isDue(long nowMs) {
     return nowMs >= dueMs;
   }
 
-  /** The message was just sent: wait for the answer, twice as long with every repetition. */
+  /** Records that the message was sent. The timeout doubles with every retry. */
   void onSent(long nowMs) {
-    long patienceMs = settings.beginTimeoutMs() << Math.min(attempts, 16);
-    dueMs = nowMs + Math.min(patienceMs, settings.longestTimeoutMs());
+    long timeoutMs = settings.beginTimeoutMs() << Math.min(attempts, 16);
+    dueMs = nowMs + Math.min(timeoutMs, settings.maxTimeoutMs());
     attempts++;
   }
 
-  /**
-   * The message was answered, or the connection is new: a resend is due at once, and the timeout is
-   * back at its initial length.
-   */
+  /** Resets the timeout after a response or a reconnect, and makes a resend due immediately. */
   void reset() {
     attempts = 0;
     dueMs = Long.MIN_VALUE;
   }
 
-  void waitMs(long nowMs, long patienceMs) {
-    dueMs = nowMs + patienceMs;
+  void setTimeout(long nowMs, long timeoutMs) {
+    dueMs = nowMs + timeoutMs;
   }
 }

@@ -5,8 +5,8 @@ import io.dure.base.NodeId;
 /** The role of a replica in its epoch. */
 public sealed interface Role {
   /**
-   * The leader of the epoch is not known, or it is an earlier process of this node, which this
-   * process must not replace.
+   * The leader of the epoch is unknown, or is an earlier process of this node, which this process
+   * must not replace.
    */
   record Unattached() implements Role {}
 
@@ -14,16 +14,16 @@ public sealed interface Role {
   record Following(NodeId leader) implements Role {}
 
   /**
-   * The log ends before the leader's starts, or shares no epoch with it, so it cannot be continued.
-   * It is kept until the leader's ResetLog comes.
+   * The log ends before the leader's log starts, or shares no epoch with it, so it cannot be
+   * continued. It is kept until the leader's ResetLog arrives.
    */
   record AwaitingReset(NodeId leader, long startEnd) implements Role {}
 
   /**
    * The log is a prefix of the leader's, and is continued with the records that the leader sends.
    *
-   * @param startEnd the end (exclusive) of the leader's log when it sent the first Begin. The
-   *     follower joins the epoch once it durably holds everything below it.
+   * @param startEnd the leader's log end offset (exclusive) when it sent the first Begin. The
+   *     follower joins the epoch once it has stored everything below that offset durably.
    */
   record Copying(NodeId leader, long startEnd) implements Role {}
 

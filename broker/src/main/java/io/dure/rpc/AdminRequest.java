@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The administrative requests that Kafka's protocol lacks. A client may send each to any broker.
- * Their ids are 100 to 199.
+ * The administrative requests that Kafka's protocol lacks. A client may send any of them to any
+ * broker. Their IDs are 100 to 199.
  */
 public sealed interface AdminRequest<R> extends TypedRequest<R> {
   /** A request for the state of one node. A broker forwards a client's request to that node. */
@@ -39,7 +39,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R> {
 
     public record Partition(String topic, int index) {}
 
-    /** Lacks the partitions of which the node has no open replica. */
+    /** Omits the partitions for which the node has no open replica. */
     public record Response(Map<Partition, ReplicaReport> replicas) {}
   }
 
@@ -67,8 +67,8 @@ public sealed interface AdminRequest<R> extends TypedRequest<R> {
     public record Response(List<Token> tokens) {}
 
     /**
-     * @param endMs when it expires, in milliseconds since 1970
-     * @param creator principal and address; empty if the creation was not recorded
+     * @param endMs the expiration time, in milliseconds since the Unix epoch
+     * @param creator the principal and address; empty if the creation was not recorded
      */
     public record Token(
         String id,
@@ -88,14 +88,15 @@ public sealed interface AdminRequest<R> extends TypedRequest<R> {
   }
 
   /**
-   * @param endMs when the token expires; needed only if the cluster has no record of it
+   * @param endMs the token's expiration time; required only if the cluster has no record of the
+   *     token
    */
   @Id(106)
   record RevokeJoinToken(String id, Optional<Long> endMs)
       implements AdminRequest<RevokeJoinToken.Response> {
     public RevokeJoinToken {
       if (!isId(id)) {
-        throw new IllegalArgumentException("the id of a join token has 16 hexadecimal digits");
+        throw new IllegalArgumentException("a join token ID must have 16 hexadecimal digits");
       }
     }
 
@@ -109,11 +110,11 @@ public sealed interface AdminRequest<R> extends TypedRequest<R> {
   @Id(107)
   record DescribeAuthorities() implements AdminRequest<Authorities> {}
 
-  /** Creates a further CA, which all nodes trust. */
+  /** Creates an additional CA, which all nodes trust. */
   @Id(108)
   record AddAuthority() implements AdminRequest<Authorities> {}
 
-  /** Makes all nodes use certificates of a CA. */
+  /** Switches all nodes to certificates issued by a CA. */
   @Id(109)
   record UseAuthority(String name) implements AdminRequest<Authorities> {}
 
@@ -124,9 +125,9 @@ public sealed interface AdminRequest<R> extends TypedRequest<R> {
   /**
    * The CAs that the nodes trust.
    *
-   * @param nodes their names by node id, beginning with the CA that signed the node's certificate;
-   *     none if the node does not respond
-   * @param certificates of all these CAs, in PEM format
+   * @param nodes the CA names by node ID, starting with the CA that signed the node's certificate;
+   *     empty for a node that does not respond
+   * @param certificates the certificates of all these CAs, in PEM format
    */
   record Authorities(Map<Integer, List<String>> nodes, String certificates) {}
 }

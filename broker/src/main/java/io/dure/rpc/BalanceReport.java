@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The state of the balancer. The maps are sorted by broker id.
+ * The state of the balancer. The maps are sorted by broker ID.
  *
  * @param brokers the state of each broker, such as {@code open} or {@code drained}
  * @param loads empty until the leaders have reported to the active controller
@@ -39,7 +39,7 @@ public record BalanceReport(
 
   /**
    * @param code a string, because a later release may add codes
-   * @param values for the placeholders in the code's text
+   * @param values the values for the placeholders in the code's text
    */
   public record Reason(String code, List<String> values) {
     /** The reason for a reassignment that an operator requested. */

@@ -1,27 +1,27 @@
 package io.dure.rpc;
 
 import io.dure.codec.Id;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The requests between consoles, with which each console shows the whole cluster. A node reports
- * only its own state, and no request changes anything. Their ids are from 200.
+ * The requests that consoles exchange so that each console can show the whole cluster. A node
+ * reports only its own state, and all requests are read-only. Their IDs start at 200.
  */
 public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
-  /** JSON that the requesting console passes to the browser without reading it. */
+  /** JSON that the requesting console passes to the browser without parsing it. */
   record Rendered(String json) {}
 
   record TopicPartition(String topic, int partition) {}
 
-  /** Where to start reading a partition. */
+  /** The position at which to start reading a partition. */
   sealed interface From {
     @Id(1)
     record Earliest() implements From {}
 
-    /** At the end, so that the newest records are read. */
+    /** The end of the partition, so that the newest records are read. */
     @Id(2)
     record Latest() implements From {}
 
@@ -40,7 +40,7 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
   @Id(201)
   record Replicas(String topic, int from, int count) implements ConsoleRequest<Rendered> {}
 
-  /** Requests the clients that push metrics to the node, and have {@code filter} in their id. */
+  /** Requests the clients that push metrics to the node and whose ID contains {@code filter}. */
   @Id(202)
   record Clients(String filter) implements ConsoleRequest<Rendered> {}
 
@@ -58,33 +58,33 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
   @Id(204)
   record Records(String topic, From from, int limit, String find, List<Part> parts)
       implements ConsoleRequest<Records.Response> {
-    /** Partitions that the node cannot read now are omitted. */
+    /** Partitions that the node cannot currently read are omitted. */
     public record Response(List<PartitionPage> parts) {}
 
     /**
      * The request for one partition.
      *
-     * @param left the range to read, without an end if {@code to} is {@link #OPEN}; empty if {@code
-     *     from} decides
-     * @param reachedMs timestamp of the last record that was read before, or {@link
-     *     PartitionPage#NOWHERE}
+     * @param left the range to read, unbounded if {@code to} is {@link #OPEN}; empty if {@code
+     *     from} determines it
+     * @param reachedMs the timestamp of the last record read so far, or {@link
+     *     PartitionPage#NO_TIMESTAMP}
      */
-    public record Part(int partition, Optional<Stretch> left, long reachedMs) {
+    public record Part(int partition, Optional<Range> left, long reachedMs) {
       public static final long OPEN = Long.MAX_VALUE;
 
       public static Part all(int partition) {
-        return new Part(partition, Optional.empty(), PartitionPage.NOWHERE);
+        return new Part(partition, Optional.empty(), PartitionPage.NO_TIMESTAMP);
       }
 
-      /** The range that a page left. */
+      /** Returns a request for the range that remains after a page. */
       public static Part rest(PartitionPage part) {
         return new Part(part.partition(), Optional.of(part.left()), part.reachedMs());
       }
 
-      /** The records written after a page. */
+      /** Returns a request for the records written after a page. */
       public static Part after(PartitionPage part) {
-        var open = new Stretch(part.ends().end(), OPEN);
-        return new Part(part.partition(), Optional.of(open), PartitionPage.NOWHERE);
+        var open = new Range(part.ends().end(), OPEN);
+        return new Part(part.partition(), Optional.of(open), PartitionPage.NO_TIMESTAMP);
       }
     }
   }
@@ -97,7 +97,7 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
     public record Response(Optional<Rendered> record) {}
   }
 
-  /** Requests from a leader what remains to be read from these offsets on. */
+  /** Requests from a leader the backlog of records starting at these offsets. */
   @Id(206)
   record Backlogs(Map<TopicPartition, Long> offsets) implements ConsoleRequest<Backlogs.Response> {
     /** Partitions that the node does not lead are omitted. */
@@ -106,7 +106,7 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
 
   /**
    * @param end the offset after the last committed record
-   * @param oldestMs the timestamp of the first record to be read; -1 if there is none
+   * @param oldestMs the timestamp of the first record to be read; -1 if no record remains
    */
   record Backlog(long end, long oldestMs) {}
 
@@ -116,13 +116,16 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
     public record Response(Map<TopicPartition, Long> bytes) {}
   }
 
-  /** Requests the operations that the node has denied recently, the last one first. */
+  /** Requests the operations that the node has denied recently, newest first. */
   @Id(208)
   record Denials() implements ConsoleRequest<Denials.Response> {
     public record Response(List<Denial> denials) {}
   }
 
-  /** Requests the address of the node's pages. The response is empty if it serves none. */
+  /**
+   * Requests the URL of the node's console. The response is empty if the node does not serve a
+   * console.
+   */
   @Id(209)
   record Link() implements ConsoleRequest<Link.Response> {
     /**

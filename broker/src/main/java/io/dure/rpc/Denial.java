@@ -6,13 +6,13 @@ import io.dure.security.ResourceType;
 import java.util.Optional;
 
 /**
- * An operation that a client was denied, once or several times.
+ * An operation that was denied to a client one or more times.
  *
- * @param principal in Kafka's notation
+ * @param principal the principal in Kafka's notation
  * @param host the client's IP address
- * @param rule the ACL that denies it; empty if none allows it
- * @param times how often since {@code firstMs}
- * @param firstMs milliseconds since 1970, as {@code lastMs}
+ * @param rule the ACL that denies the operation; empty if it was denied because no ACL allows it
+ * @param times the number of denials since {@code firstMs}
+ * @param firstMs milliseconds since the Unix epoch, like {@code lastMs}
  */
 public record Denial(
     String principal,

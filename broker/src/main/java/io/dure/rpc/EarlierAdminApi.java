@@ -9,11 +9,15 @@ import java.util.function.Function;
  */
 public interface EarlierAdminApi {
   /**
-   * @param request a request of Kafka's protocol, with its header
-   * @param response decodes the response after its correlation id; throws if it is an error
+   * @param request a Kafka protocol request, with its header
+   * @param response decodes the response after its correlation ID; throws if the response is an
+   *     error
    */
   record Translation<R>(ByteBuffer request, Function<ByteBuffer, R> response) {}
 
-  /** Throws Kafka's {@code UnsupportedVersionException} if that release has no such request. */
+  /**
+   * Translates the request. Throws Kafka's {@code UnsupportedVersionException} if the earlier
+   * release has no such request.
+   */
   <R> Translation<R> translate(AdminRequest<R> request, String clientId);
 }

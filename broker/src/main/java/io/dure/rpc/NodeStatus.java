@@ -9,15 +9,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The state that only one node knows, for {@code dure status}, {@code dure doctor} and the console.
- * What a node does not report is empty.
+ * The local state of one node, for {@code dure status}, {@code dure doctor} and the console. Values
+ * that a node does not report are empty.
  *
- * @param unheard live nodes from which it receives no messages, and for how many milliseconds
- * @param waits the clients that it has throttled recently, the longest wait first
- * @param openAddresses its addresses at which any client on another machine may do everything
- * @param wallMs its clock, in milliseconds since 1970
- * @param failedReplicas directories of replicas that are offline because the disk failed
- * @param flushP99Ms the recent 99th percentile of its flush times
+ * @param unheard the live nodes from which it receives no messages, with the time since the last
+ *     message in milliseconds
+ * @param waits the clients that it has throttled recently, the longest delay first
+ * @param openAddresses its addresses at which any remote client has unrestricted access
+ * @param wallMs its wall clock time, in milliseconds since the Unix epoch
+ * @param failedReplicas the directories of replicas that are offline because the disk failed
+ * @param flushP99Ms the recent p99 of its flush latency
  * @param certificateLeftMs the time until its certificate expires; empty without TLS
  */
 public record NodeStatus(
@@ -56,7 +57,7 @@ public record NodeStatus(
     }
   }
 
-  /** The shares of the heap that this release knows. */
+  /** Returns the usage of the heap shares that are known to this release. */
   public List<MemoryUse> memory() {
     return shares.stream().flatMap(Share::ifKnown).toList();
   }

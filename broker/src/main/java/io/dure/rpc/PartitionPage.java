@@ -3,29 +3,30 @@ package io.dure.rpc;
 import java.util.List;
 
 /**
- * The part of one partition in a console's page of records.
+ * One partition's part of a page of records in the console.
  *
- * @param size number of offsets in the requested range
- * @param left the rest of the range, for the next request
- * @param reachedMs timestamp of the last record that was read; {@link #NOWHERE} if none was
- * @param whole false if some of the range could not be read
- * @param found records in the order in which the partition was read
+ * @param size the number of offsets in the requested range
+ * @param left the remaining range, for the next request
+ * @param reachedMs the timestamp of the last record read; {@link #NO_TIMESTAMP} if no record was
+ *     read
+ * @param whole false if part of the range could not be read
+ * @param found the records in the order in which the partition was read
  */
 public record PartitionPage(
     int partition,
     Ends ends,
     long size,
-    Stretch left,
+    Range left,
     long reachedMs,
     boolean whole,
     List<Found> found) {
-  public static final long NOWHERE = -1;
+  public static final long NO_TIMESTAMP = -1;
 
-  /** The first stored offset, and the offset after the last committed record. */
+  /** The log start offset, and the offset after the last committed record. */
   public record Ends(long start, long end) {}
 
   /** Offsets from {@code from} (inclusive) to {@code to} (exclusive). */
-  public record Stretch(long from, long to) {}
+  public record Range(long from, long to) {}
 
   /**
    * A record on the page.
@@ -38,11 +39,11 @@ public record PartitionPage(
     found = List.copyOf(found);
   }
 
-  public long leftToRead() {
+  public long remaining() {
     return Math.max(0, left.to() - left.from());
   }
 
   public boolean isUntouched() {
-    return reachedMs == NOWHERE && leftToRead() == size;
+    return reachedMs == NO_TIMESTAMP && remaining() == size;
   }
 }

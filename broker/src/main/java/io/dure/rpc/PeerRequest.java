@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** The requests that only nodes send to each other. Their ids are below 100. */
+/** The requests that only nodes send to each other. Their IDs are below 100. */
 public sealed interface PeerRequest<R> extends TypedRequest<R> {
-  /** A request of Kafka's protocol, with its header. */
+  /** A Kafka protocol request, with its header. */
   @Id(1)
   record Kafka(ByteBuffer request) implements PeerRequest<Kafka.Response> {
     public record Response(ByteBuffer body) {}
@@ -38,10 +38,11 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
       implements PeerRequest<Batches> {}
 
   /**
-   * As {@link Repair}, for compacted batches that fit between the records that the sender keeps.
+   * Like {@link Repair}, for compacted batches that fit between the records that the sender keeps.
    *
-   * @param compactedEnd how far (exclusive) the sender's log is compacted
-   * @param touchedEnd compaction has removed nothing of the sender's log from this offset on
+   * @param compactedEnd the offset (exclusive) up to which the sender's log is compacted
+   * @param touchedEnd compaction has removed no records at or after this offset from the sender's
+   *     log
    */
   @Id(4)
   record CompactedRepair(
@@ -51,7 +52,7 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
   /**
    * Record batches for a repair.
    *
-   * @param purgedEnd tombstones or markers below this offset may be missing from them
+   * @param purgedEnd tombstones or markers below this offset may be missing from the batches
    */
   record Batches(ByteBuffer batches, long purgedEnd) {}
 
@@ -61,7 +62,10 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
     public record Response(long offset) {}
   }
 
-  /** The leader of {@code epoch} announces records from below its purged end to a follower. */
+  /**
+   * The leader of {@code epoch} notifies a follower that it is about to send records from below its
+   * purged end offset.
+   */
   @Id(6)
   record PrepareCopy(PartitionId partition, int epoch, long purgedEnd)
       implements PeerRequest<PrepareCopy.Response> {
@@ -69,9 +73,9 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
   }
 
   /**
-   * Has the controller record the creation, a use or the revocation of a join token.
+   * Requests that the controller record the creation, a use or the revocation of a join token.
    *
-   * @param token its state if the cluster has no record of it yet
+   * @param token the token's state if the cluster has no record of it yet
    */
   @Id(7)
   record ChangeJoinToken(JoinTokenEvent event, JoinTokenImage token, long wallMs)
@@ -80,7 +84,7 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
   }
 
   /**
-   * Requests the certificate authorities that a node trusts.
+   * Requests the CAs that a node trusts.
    *
    * @param replacement keys and certificates in PEM format that the node adopts first
    */
@@ -91,7 +95,7 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
       return "Authorities";
     }
 
-    /** The node's authorities, or why it does not disclose or adopt them. */
+    /** The node's CAs, or the reason why it does not disclose or adopt them. */
     public sealed interface Response {}
 
     /** Keys and certificates in PEM format. */
@@ -107,7 +111,9 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
     public record Rejected(String reason) implements Response {}
   }
 
-  /** Requests that the receiver forwards a request to its node, which the sender cannot reach. */
+  /**
+   * Requests that the receiver forward a request to its target node, which the sender cannot reach.
+   */
   @Id(9)
   record Relay(AdminRequest.NodeRequest<?> request) implements PeerRequest<Relay.Response> {
     /** The encoded response; empty if that node does not respond. */

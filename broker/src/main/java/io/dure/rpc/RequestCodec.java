@@ -18,7 +18,7 @@ public final class RequestCodec {
               return response;
             }
           }
-          throw new IllegalArgumentException(request + " does not name its response");
+          throw new IllegalArgumentException(request + " does not declare its response type");
         }
       };
 
@@ -40,7 +40,7 @@ public final class RequestCodec {
     return responseSchema(request).decode(bytes);
   }
 
-  /** The type argument of a request's record. */
+  /** Returns the response type, which is the type argument of the request's record. */
   public static Class<?> responseType(Class<?> request) {
     return RESPONSE_TYPES.get(request);
   }

@@ -1,6 +1,6 @@
 /**
  * The typed requests that Kafka's protocol lacks, and their responses. {@link
- * io.dure.rpc.TypedRequest} is the table of all of them.
+ * io.dure.rpc.TypedRequest} is the root of all request types.
  */
 @NullMarked
 package io.dure.rpc;

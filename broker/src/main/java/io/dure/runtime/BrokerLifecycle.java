@@ -14,22 +14,23 @@ import java.util.Optional;
 
 /**
  * Registers this process with the controller until its broker is unfenced, and sends heartbeats to
- * all peers. Accessed only from the metadata loop, but for {@link #isServing}.
+ * all peers. Accessed only from the metadata loop, except for {@link #isServing}.
  */
 final class BrokerLifecycle {
   private static final long HEARTBEAT_MS = 200;
   private static final long REGISTER_MS = 200;
 
   /**
-   * Other messages replace heartbeats, but not one in so many: a peer believes the last one that
-   * arrived, and that may be a late one which says that this disk is nearly full.
+   * Other messages normally replace heartbeats, but one heartbeat is always sent per this many
+   * periods. A peer trusts the last heartbeat it received, which may be a delayed one that reports
+   * low disk space.
    */
   private static final int REPEAT_EVERY = 25;
 
   private final LoopContext context;
   private final MetadataHost metadata;
 
-  /** The connected peers, and whether each was told last that this disk is nearly full. */
+  /** The connected peers, and whether the last heartbeat to each reported low disk space. */
   private final Map<NodeId, Boolean> connected = new HashMap<>();
 
   private int knownLeaderEpoch = -1;
@@ -50,7 +51,10 @@ final class BrokerLifecycle {
     closed = true;
   }
 
-  /** Whether this process is registered and its broker is not fenced. Callable from any thread. */
+  /**
+   * Returns true if this process is registered and its broker is not fenced. Callable from any
+   * thread.
+   */
   boolean isServing() {
     return metadata.published().incarnation().isPresent()
         && metadata
@@ -61,7 +65,10 @@ final class BrokerLifecycle {
             .isPresent();
   }
 
-  /** The first message on a new connection names the process that sends it. */
+  /**
+   * Sends a heartbeat, so that the first message on a new connection identifies the sending
+   * process.
+   */
   void onPeerConnected(NodeId peer) {
     sendHeartbeat(peer);
   }
@@ -80,14 +87,15 @@ final class BrokerLifecycle {
     if (closed) {
       return;
     }
-    // A delayed message can make a peer believe that the previous process of this node is running;
-    // it then ignores our heartbeats. So the process id is repeated until this node is unfenced.
+    // A delayed message can make a peer assume that the previous process of this node is still
+    // running, in which case it ignores our heartbeats. The process ID is therefore repeated until
+    // this node is unfenced.
     boolean unconfirmed = !isServing();
     context.diskSpace().refreshFreeSpace();
     boolean low = context.diskSpace().isLow();
     boolean repeats = ++periods % REPEAT_EVERY == 0;
-    connected.forEach((peer, toldLow) -> {
-      if (!context.sender().removeContacted(peer) || unconfirmed || repeats || toldLow != low) {
+    connected.forEach((peer, reportedLow) -> {
+      if (!context.sender().removeContacted(peer) || unconfirmed || repeats || reportedLow != low) {
         sendHeartbeat(peer);
       }
     });
@@ -99,8 +107,8 @@ final class BrokerLifecycle {
       return;
     }
     if (metadata.hasLostContactWithLeader()) {
-      // This node may have been removed from the cluster while it was paused or cut off. A metadata
-      // leader sends only to members and voters, so nothing would ever tell this node.
+      // This node may have been removed from the cluster while it was paused or partitioned. The
+      // metadata leader sends only to members and voters, so this node would never be notified.
       sendRegistration();
     } else {
       register();
@@ -109,8 +117,8 @@ final class BrokerLifecycle {
   }
 
   /**
-   * The first image of a new metadata leader: a controller is active now, so registration need not
-   * wait for the next period.
+   * Registers on the first image of a new metadata leader. A controller is now active, so
+   * registration need not wait for the next period.
    */
   void onImage() {
     int epoch = metadata.published().leaderEpoch();
@@ -147,17 +155,17 @@ final class BrokerLifecycle {
   }
 
   /**
-   * Handles the registration of a node. A node that does not know the metadata leader sends it to
-   * all reachable peers, and each passes it on once.
+   * Handles the registration of a node. A node that does not know the metadata leader sends its
+   * registration to all reachable peers, and each peer forwards it once.
    */
   void onRegister(NodeId from, PeerMessage.Register register) {
     NodeSettings settings = context.settings();
     if (from.equals(register.node())) {
-      // A registration that a peer passed on may be late, and of a process that has ended.
+      // A forwarded registration may be delayed and belong to a process that has exited.
       metadata.onAlive(register.node(), register.process());
     }
     if (register.node().equals(settings.self()) && !register.process().equals(settings.process())) {
-      return; // of a previous process of this node, passed on late by a peer
+      return; // delayed registration of a previous process of this node
     }
     if (metadata.controller().isActive()) {
       metadata

@@ -16,12 +16,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Sends requests of this node to single brokers, itself included. Each is sent once. It is lost
- * when its deadline passes, or when the connection or the broker's process ends; the broker may
- * have carried it out nevertheless. Accessed only from the metadata loop.
+ * Sends this node's requests to individual brokers, including itself. Each request is sent once. It
+ * is considered lost if its deadline expires, the connection closes or the broker's process exits,
+ * although the broker may have executed it. Accessed only from the metadata loop.
  */
 final class BrokerRpcClient {
-  /** Bound of the requests under way to one node. More are lost at once. */
+  /**
+   * The maximum number of in-flight requests per node. Further requests are immediately reported as
+   * lost.
+   */
   private static final int MAX_PER_NODE = 5_000;
 
   private record PendingRequest(
@@ -33,32 +36,34 @@ final class BrokerRpcClient {
 
   private final LoopContext context;
   private final Map<Long, PendingRequest> pending = new LinkedHashMap<>();
-  private final Map<NodeId, Integer> underWay = new LinkedHashMap<>();
-  private final long life;
+  private final Map<NodeId, Integer> inFlight = new LinkedHashMap<>();
+  private final long incarnationId;
   private long nextId;
 
-  private record LastRequest(long life, long id) {}
+  private record LastRequest(long incarnationId, long id) {}
 
   private final Map<NodeId, LastRequest> lastRequests = new HashMap<>();
 
   /**
-   * @param life a random number that identifies this process. Request ids start from it, so that no
-   *     response to a previous process matches
+   * Creates the client.
+   *
+   * @param incarnationId a random number that identifies this process. Request IDs start from it,
+   *     so that responses to a previous process never match
    */
-  BrokerRpcClient(LoopContext context, long life) {
+  BrokerRpcClient(LoopContext context, long incarnationId) {
     this.context = context;
-    this.life = life;
-    this.nextId = life >>> 1;
+    this.incarnationId = incarnationId;
+    this.nextId = incarnationId >>> 1;
   }
 
   /**
-   * Whether a request of another node is to be carried out. A request that arrives after a later
-   * one was delayed on a broken connection. Its sender has given it up, and may since have done
-   * something that the request must not undo.
+   * Records a request from another node and returns true if it should be executed. A request that
+   * arrives after a later one was delayed on a broken connection. Its sender has abandoned it and
+   * may since have made changes that the request must not undo.
    */
-  boolean isInTime(NodeId from, PeerMessage.BrokerRequest incoming) {
+  boolean acceptIfInOrder(NodeId from, PeerMessage.BrokerRequest incoming) {
     LastRequest last = lastRequests.get(from);
-    if (last != null && last.life == incoming.life() && incoming.id() <= last.id) {
+    if (last != null && last.incarnationId == incoming.life() && incoming.id() <= last.id) {
       return false;
     }
     lastRequests.put(from, new LastRequest(incoming.life(), incoming.id()));
@@ -66,8 +71,8 @@ final class BrokerRpcClient {
   }
 
   /**
-   * Sends a request. {@code done} gets the response, which may be empty; {@code lost} runs if no
-   * response arrives. Both run through {@code caller}.
+   * Sends a request. {@code done} receives the response, which may be empty; {@code lost} runs if
+   * no response arrives. Both run on {@code caller}.
    */
   void add(
       NodeId to,
@@ -76,56 +81,57 @@ final class BrokerRpcClient {
       Executor caller,
       Consumer<Optional<ByteBuffer>> done,
       Runnable lost) {
-    if (underWay.getOrDefault(to, 0) >= MAX_PER_NODE || !context.peerLiveness().reachable(to)) {
+    if (inFlight.getOrDefault(to, 0) >= MAX_PER_NODE || !context.peerLiveness().reachable(to)) {
       reportLost(caller, lost);
       return;
     }
     long id = nextId++;
     pending.put(id, new PendingRequest(to, deadlineMs, caller, done, lost));
-    underWay.merge(to, 1, Integer::sum);
-    context.sender().send(to, new PeerMessage.BrokerRequest(life, id, request));
+    inFlight.merge(to, 1, Integer::sum);
+    context.sender().send(to, new PeerMessage.BrokerRequest(incarnationId, id, request));
   }
 
-  void onAnswer(NodeId from, PeerMessage.BrokerResponse answer) {
-    PendingRequest pendingRequest = pending.get(answer.id());
+  void onResponse(NodeId from, PeerMessage.BrokerResponse response) {
+    PendingRequest pendingRequest = pending.get(response.id());
     if (pendingRequest != null
         && pendingRequest.to.equals(from)
-        && end(answer.id(), pendingRequest)) {
-      Loop.reply(pendingRequest.caller, pendingRequest.done, answer.response());
+        && complete(response.id(), pendingRequest)) {
+      Loop.reply(pendingRequest.caller, pendingRequest.done, response.response());
     }
   }
 
   /**
-   * Gives up the requests to {@code peer}: its process has ended, or the connection is a new one.
+   * Abandons the requests to {@code peer} after its process has exited or the connection was
+   * reestablished.
    */
   void onPeerReset(NodeId peer) {
-    giveUp(pendingRequest -> pendingRequest.to.equals(peer));
+    abandon(pendingRequest -> pendingRequest.to.equals(peer));
   }
 
   void onTick(long nowMs) {
-    giveUp(pendingRequest -> pendingRequest.deadlineMs <= nowMs);
+    abandon(pendingRequest -> pendingRequest.deadlineMs <= nowMs);
   }
 
-  private void giveUp(Predicate<PendingRequest> which) {
+  private void abandon(Predicate<PendingRequest> which) {
     List<Map.Entry<Long, PendingRequest>> lost = new ArrayList<>();
     for (Map.Entry<Long, PendingRequest> each : pending.entrySet()) {
       if (which.test(each.getValue())) {
         lost.add(Map.entry(each.getKey(), each.getValue()));
       }
     }
-    // A callback may send another request at once.
+    // A callback may immediately send another request.
     lost.forEach(each -> {
-      if (end(each.getKey(), each.getValue())) {
+      if (complete(each.getKey(), each.getValue())) {
         reportLost(each.getValue().caller, each.getValue().lost);
       }
     });
   }
 
-  private boolean end(long id, PendingRequest pendingRequest) {
+  private boolean complete(long id, PendingRequest pendingRequest) {
     if (pending.remove(id) == null) {
       return false;
     }
-    underWay.merge(pendingRequest.to, -1, (old, less) -> old + less == 0 ? null : old + less);
+    inFlight.merge(pendingRequest.to, -1, (old, less) -> old + less == 0 ? null : old + less);
     return true;
   }
 

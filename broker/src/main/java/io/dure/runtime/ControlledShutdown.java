@@ -9,17 +9,17 @@ import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.peer.PeerMessage;
 
 /**
- * Hands the leadership of a broker's partitions over before its process ends. It asks the
- * controller for other leaders until this node leads no partition that another replica could lead.
- * Then, if this node is the controller, it has another node take over. Accessed only from the
- * metadata loop.
+ * Transfers the leadership of a broker's partitions before its process exits. Requests new leaders
+ * from the controller until this node leads no partition that another replica could lead. If this
+ * node is the controller, it then transfers that role as well. Accessed only from the metadata
+ * loop.
  */
 final class ControlledShutdown {
   private static final long REPEAT_MS = 50;
 
   /**
-   * For so long after the last leadership this node still answers clients that have outdated
-   * metadata.
+   * How long this node keeps responding to clients with stale metadata after its last leadership
+   * has moved.
    */
   private static final long LINGER_MS = 300;
 
@@ -28,7 +28,7 @@ final class ControlledShutdown {
   private final long deadlineMs;
   private final Runnable then;
   private long lingerUntilMs = Long.MIN_VALUE;
-  private boolean metadataIsLast;
+  private boolean metadataTransferStarted;
 
   ControlledShutdown(LoopContext context, MetadataHost metadata, long deadlineMs, Runnable then) {
     this.context = context;
@@ -40,11 +40,12 @@ final class ControlledShutdown {
   void step() {
     long nowMs = context.clock().nowMs();
     boolean leads =
-        metadata.published().incarnation().isPresent() && isNeeded(metadata.published().image());
+        metadata.published().incarnation().isPresent()
+            && leadsTransferablePartition(metadata.published().image());
     if (leads) {
       lingerUntilMs = nowMs + LINGER_MS;
-    } else if (!metadataIsLast) {
-      metadataIsLast = true;
+    } else if (!metadataTransferStarted) {
+      metadataTransferStarted = true;
       metadata.handOver();
     }
     boolean done = !leads && !metadata.isTransferringLeadership() && nowMs >= lingerUntilMs;
@@ -57,8 +58,8 @@ final class ControlledShutdown {
   }
 
   /**
-   * Sends the message until the end, because a new controller does not know of it yet and would
-   * appoint this node again.
+   * Sends the Stopping message. It is repeated until shutdown completes, because a new controller
+   * is unaware of the shutdown and would elect this node again.
    */
   private void sendStopping() {
     metadata
@@ -72,7 +73,7 @@ final class ControlledShutdown {
                     leader -> context.sender().send(leader, new PeerMessage.Stopping(life))));
   }
 
-  private boolean isNeeded(ClusterImage image) {
+  private boolean leadsTransferablePartition(ClusterImage image) {
     NodeId self = context.settings().self();
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {

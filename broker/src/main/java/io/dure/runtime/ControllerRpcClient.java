@@ -14,18 +14,21 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Sends requests of this node to the active controller, whichever node that is, until they are
- * answered or time out. Accessed only from the metadata loop.
+ * Sends this node's requests to the active controller until they receive a response or time out.
+ * Accessed only from the metadata loop.
  *
- * <p>A controller that is replaced still answers the requests whose outcome it knows. So a request
- * goes to another controller only if the first one says that it has done nothing, or is
- * unreachable. In the latter case it may be carried out twice.
+ * <p>A replaced controller still responds to requests whose outcome it knows. A request is
+ * therefore resent to another controller only if the first one reports that it did nothing, or is
+ * unreachable. In the latter case the request may be executed twice.
  */
 final class ControllerRpcClient {
-  /** Bound of the requests under way. More get an empty response at once. */
+  /**
+   * The maximum number of in-flight requests. Further requests immediately receive an empty
+   * response.
+   */
   private static final int MAX = 5_000;
 
-  /** Pause after a node has answered that it is not the controller. */
+  /** The backoff after a node responds that it is not the controller. */
   private static final long RETRY_MS = 50;
 
   private static final class PendingRequest {
@@ -51,7 +54,10 @@ final class ControllerRpcClient {
   private long nextId;
 
   /**
-   * @param firstId a random number, so that no response to a previous process of this node matches
+   * Creates the client.
+   *
+   * @param firstId a random number, so that responses to a previous process of this node never
+   *     match
    */
   ControllerRpcClient(LoopContext context, MetadataView metadata, long firstId) {
     this.context = context;
@@ -71,7 +77,7 @@ final class ControllerRpcClient {
     send(id, pendingRequest, context.clock().nowMs());
   }
 
-  void onAnswer(NodeId from, PeerMessage.ControllerResponse controllerResponse) {
+  void onResponse(NodeId from, PeerMessage.ControllerResponse controllerResponse) {
     PendingRequest pendingRequest = pending.get(controllerResponse.id());
     if (pendingRequest == null || !pendingRequest.sentTo.equals(Optional.of(from))) {
       return;
@@ -86,8 +92,8 @@ final class ControllerRpcClient {
   }
 
   /**
-   * Sends the requests to {@code peer} again: its process has ended, or the connection is a new
-   * one.
+   * Resends the requests to {@code peer} after its process has exited or the connection was
+   * reestablished.
    */
   void onPeerReset(NodeId peer) {
     for (PendingRequest pendingRequest : pending.values()) {

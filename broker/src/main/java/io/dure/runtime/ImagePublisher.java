@@ -17,26 +17,26 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Gives every newer committed image to the replicas on all event loops, and to listeners. Accessed
- * only from the metadata loop, but for {@link #addListener}.
+ * Publishes each new committed image to the replicas on all event loops and to listeners. Accessed
+ * only from the metadata loop, except for {@link #addListener}.
  */
 final class ImagePublisher {
   private final LoopContext context;
   private final MetadataView metadata;
-  private final List<LoopReplicas> shards;
+  private final List<LoopReplicas> replicasByLoop;
   private final BrokerLifecycle brokerLifecycle;
   private final CopyOnWriteArrayList<Consumer<ClusterImage>> listeners =
       new CopyOnWriteArrayList<>();
-  private boolean settling;
+  private boolean markingIncomplete;
 
   ImagePublisher(
       LoopContext context,
       MetadataView metadata,
-      List<LoopReplicas> shards,
+      List<LoopReplicas> replicasByLoop,
       BrokerLifecycle brokerLifecycle) {
     this.context = context;
     this.metadata = metadata;
-    this.shards = shards;
+    this.replicasByLoop = replicasByLoop;
     this.brokerLifecycle = brokerLifecycle;
   }
 
@@ -48,9 +48,9 @@ final class ImagePublisher {
     context.peerLiveness().onImage(image);
     Optional<Incarnation> incarnation = metadata.incarnation();
     if (incarnation.isPresent() && context.states().isInDoubt()) {
-      settle(image);
+      markReplicasIncomplete(image);
     } else {
-      for (LoopReplicas replicas : shards) {
+      for (LoopReplicas replicas : replicasByLoop) {
         replicas.loop().run(() -> replicas.onImage(image, incarnation));
       }
     }
@@ -59,14 +59,14 @@ final class ImagePublisher {
   }
 
   /**
-   * Records durably that all replicas assigned to this node now are incomplete, before any of them
-   * is opened. Replicas of topics that are created later have lost nothing.
+   * Durably marks all replicas currently assigned to this node as incomplete, before any of them is
+   * opened. Replicas of topics created later have lost no data.
    */
-  private void settle(ClusterImage image) {
-    if (settling) {
+  private void markReplicasIncomplete(ClusterImage image) {
+    if (markingIncomplete) {
       return;
     }
-    settling = true;
+    markingIncomplete = true;
     NodeId self = context.settings().self();
     Map<PartitionId, Integer> epochs = new HashMap<>();
     for (TopicImage topic : image.topics()) {
@@ -78,11 +78,11 @@ final class ImagePublisher {
     }
     context
         .states()
-        .settle(
+        .markUnknownReplicasIncomplete(
             epochs,
             context.loop(),
             () -> {
-              settling = false;
+              markingIncomplete = false;
               publish(metadata.image());
             });
   }

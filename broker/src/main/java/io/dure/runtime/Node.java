@@ -1,6 +1,6 @@
 package io.dure.runtime;
 
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Disk;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
@@ -38,11 +38,11 @@ import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.peer.PeerSender;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.DiskSpaceGuard;
-import io.dure.runtime.storage.FolderLocks;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.ReplicaStates;
-import io.dure.runtime.storage.StrayFolders;
+import io.dure.runtime.storage.StrayDirectories;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,13 +54,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * One node without sockets and without threads of its own: a member of the metadata quorum, the
- * controller while it leads the quorum, and a broker with its partitions. It runs on event loops in
- * production, and on one thread in the simulator.
+ * A single node, without sockets or threads: a member of the metadata quorum, the controller while
+ * it leads the quorum, and a broker with its partitions. It runs on event loops in production and
+ * on one thread in the simulator.
  *
- * <p>All methods may be called from any thread, {@link #start} and {@link #close} once each. The
- * first loop owns the metadata, and each partition is owned by one of the loops. They share only
- * immutable and published objects.
+ * <p>All methods may be called from any thread; {@link #start} and {@link #close} may be called
+ * once each. The first loop owns the metadata, and each partition is owned by one of the loops. The
+ * loops share only immutable and published objects.
  */
 public final class Node {
   private static final long STRAY_CHECK_MS = 60_000;
@@ -73,7 +73,7 @@ public final class Node {
   private final DiskSpaceGuard diskSpace;
   private final MetadataHost metadata;
   private final BrokerLifecycle brokerLifecycle;
-  private final List<LoopReplicas> shards = new ArrayList<>();
+  private final List<LoopReplicas> replicasByLoop = new ArrayList<>();
   private final List<LoopContext> contexts = new ArrayList<>();
   private final PartitionRouter partitions;
   private final ControllerRpcClient controllerRpcClient;
@@ -87,8 +87,8 @@ public final class Node {
   private volatile boolean closed;
 
   /**
-   * Reads the node's durable state from the disk, which blocks. Partitions are opened when the
-   * metadata names them.
+   * Reads the node's durable state from disk. This call blocks. Partitions are opened when they
+   * appear in the metadata.
    */
   public Node(
       NodeSettings settings,
@@ -99,11 +99,11 @@ public final class Node {
     this.settings = settings;
     this.environment = environment;
     this.peerLiveness = new PeerLiveness(settings.self(), environment.clock());
-    PartitionFolders.deleteAllRetired(environment.disk());
+    PartitionDirectories.deleteAllRetired(environment.disk());
     this.diskSpace = new DiskSpaceGuard(environment.disk(), settings.diskReserveBytes());
     this.states = ReplicaStates.open(environment.disk(), environment.flushes(), settings);
     this.journal = Journal.open(environment.disk(), environment.flushes(), settings.journal());
-    FolderLocks folders = new FolderLocks();
+    DirectoryLocks directories = new DirectoryLocks();
     ReplicationThrottle replicationThrottle = new ReplicationThrottle();
     for (Loop loop : environment.loops()) {
       PeerSender sender =
@@ -120,7 +120,7 @@ public final class Node {
               peerLiveness,
               states,
               durabilityContext(loop),
-              folders,
+              directories,
               new ByteBudget(
                   LoopContext.tailLimit(environment.memory().budget(), environment.loops().size())),
               replicationThrottle,
@@ -134,7 +134,7 @@ public final class Node {
             environment.rng(),
             quorumSettings,
             replicaSettings,
-            controllerSettings.withStarted(settings.started()),
+            controllerSettings.withStaticDefaults(settings.started()),
             this::onPublished);
     this.brokerLifecycle = new BrokerLifecycle(contexts.getFirst(), metadata);
     this.controllerRpcClient =
@@ -144,7 +144,7 @@ public final class Node {
     this.requests = new NodeRequests(metadataLoop(), brokerRpcClient, controllerRpcClient);
     for (int i = 0; i < contexts.size(); i++) {
       int index = i;
-      shards.add(
+      replicasByLoop.add(
           new LoopReplicas(
               contexts.get(i),
               contexts.size(),
@@ -154,17 +154,19 @@ public final class Node {
               replicaSettings,
               requests));
     }
-    this.partitions = new PartitionRouter(List.copyOf(shards), metadata.published(), listeners);
+    this.partitions =
+        new PartitionRouter(List.copyOf(replicasByLoop), metadata.published(), listeners);
     this.peerEvents =
         new PeerEventRouter(
             contexts.getFirst(),
             metadata,
-            shards,
+            replicasByLoop,
             brokerLifecycle,
             controllerRpcClient,
             brokerRpcClient);
     this.images =
-        new ImagePublisher(contexts.getFirst(), metadata.published(), shards, brokerLifecycle);
+        new ImagePublisher(
+            contexts.getFirst(), metadata.published(), replicasByLoop, brokerLifecycle);
     images.addListener(new MetadataMemory(contexts.getFirst())::onImage);
   }
 
@@ -175,44 +177,44 @@ public final class Node {
         environment.flushes(),
         states,
         journal,
-        new JournalLimits(settings.journal().leastAppends(), settings.journal().entryBytes()),
-        new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::wanted));
+        new JournalLimits(settings.journal().minAppends(), settings.journal().entryBytes()),
+        new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::flushThreshold));
   }
 
-  /** The use of the heap on this node. */
+  /** Returns the heap accounting of this node. */
   public MemoryAccounts memory() {
     return environment.memory();
   }
 
   /** Starts the node. */
   public void start() {
-    shards.forEach(loopReplicas -> loopReplicas.loop().run(loopReplicas::start));
+    replicasByLoop.forEach(loopReplicas -> loopReplicas.loop().run(loopReplicas::start));
     metadataLoop()
         .run(() -> {
           metadata.start();
           brokerLifecycle.start();
           tickRequests();
-          expireStrayFolders();
+          expireStrayDirectories();
         });
   }
 
-  private void expireStrayFolders() {
+  private void expireStrayDirectories() {
     if (closed) {
       return;
     }
-    journal.rest();
-    // If the metadata of this node is incomplete, a stray folder may be the only copy of its
+    journal.shrinkIfIdle();
+    // If the metadata on this node is incomplete, a stray directory may hold the only copy of its
     // records.
     if (isServing() && !metadata.isIncomplete()) {
       long wallMs = environment.clock().plausibleWallMs();
       environment
           .backgroundTasks()
           .submit(
-              () -> StrayFolders.expire(environment.disk(), wallMs, diskSpace.isLow()),
+              () -> StrayDirectories.expire(environment.disk(), wallMs, diskSpace.isLow()),
               metadataLoop(),
               () -> {});
     }
-    metadataLoop().schedule(STRAY_CHECK_MS, this::expireStrayFolders);
+    metadataLoop().schedule(STRAY_CHECK_MS, this::expireStrayDirectories);
   }
 
   private Loop metadataLoop() {
@@ -221,49 +223,52 @@ public final class Node {
 
   // ---- peers ----
 
-  /** Handles a message of a peer. Messages of one connection must be passed in their order. */
+  /** Handles a message from a peer. Messages from one connection must be passed in order. */
   public void onPeerMessage(NodeId from, PeerMessage message) {
     peerEvents.onMessage(from, message);
   }
 
   /**
-   * A connection to {@code peer} is established. Also to be called when a connection accepts
-   * messages again after it dropped some.
+   * Handles an established connection to {@code peer}. Must also be called when a connection
+   * accepts messages again after dropping some.
    */
   public void peerConnected(NodeId peer) {
     peerEvents.onPeerConnected(peer);
   }
 
-  /** The process of {@code peer} has ended: its connection broke, and a new one was refused. */
+  /**
+   * Handles the exit of the process of {@code peer}: its connection broke and reconnecting was
+   * refused.
+   */
   public void peerGone(NodeId peer) {
     peerEvents.onPeerGone(peer);
   }
 
   /**
-   * Whether a message of {@code peer} arrived within about the last second; true for this node
-   * itself.
+   * Returns true if a message from {@code peer} arrived within about the last second. Always true
+   * for this node.
    */
   public boolean reachable(NodeId peer) {
     return peerLiveness.reachable(peer);
   }
 
   /**
-   * Live peers of which this node receives nothing, and for how many milliseconds. The controller
-   * counts them as live, so only the link from them to this node is broken. Empty while no
-   * controller is reachable, because nobody knows then which nodes live.
+   * Returns the live peers from which this node receives no messages, with the duration in
+   * milliseconds. The controller considers them live, so only the link from them to this node is
+   * broken. Empty while no controller is reachable, because liveness is then unknown.
    */
-  public Map<NodeId, Long> unheard() {
+  public Map<NodeId, Long> silentPeers() {
     boolean isControlled = metadata.status().leader().filter(peerLiveness::reachable).isPresent();
-    return isControlled ? peerLiveness.unheard() : Map.of();
+    return isControlled ? peerLiveness.silentPeers() : Map.of();
   }
 
-  /** Whether replicas of the topic acknowledge records here before they flush them. */
+  /** Returns true if local replicas of the topic acknowledge records before flushing them. */
   public boolean acknowledgesUnflushed(TopicImage topic) {
-    return TopicSettings.inForce(topic, image(), settings.self(), settings.started())
+    return TopicSettings.effective(topic, image(), settings.self(), settings.started())
         .acknowledgesUnflushed(topic.internal());
   }
 
-  /** Whether this node refuses producers' records because its disk is nearly full. */
+  /** Returns true if this node rejects produce requests because its disk is nearly full. */
   public boolean diskIsLow() {
     return diskSpace.isLow();
   }
@@ -278,73 +283,74 @@ public final class Node {
   }
 
   /**
-   * Sets the executor that runs the conversion of the data directory to storage version 2. It must
-   * first make earlier releases reject the directory. A task that it drops is submitted again with
-   * the next image.
+   * Sets the executor that converts the data directory to storage version 2. It must first make
+   * earlier releases reject the directory. A task that it drops is resubmitted with the next image.
    */
   public void setStorageUpgradeGate(Executor gate) {
     storageUpgradeGate = gate;
   }
 
-  /** The processes that have used a data folder, for a folder that no node uses now. */
-  public static DataFolderHistory lives(Disk disk) {
-    return ReplicaStates.lives(disk);
+  /** Returns the processes that have used a data directory that is not currently in use. */
+  public static DataDirectoryHistory directoryHistory(Disk disk) {
+    return ReplicaStates.directoryHistory(disk);
   }
 
-  /** The processes that have used this node's data folder, including this one. */
-  public DataFolderHistory lives() {
-    return states.lives();
-  }
-
-  /**
-   * A process of {@code peer} that is registered in the metadata, or was heard here, and is unknown
-   * to the peer's data folder. If there is one, the folder is not the one that the peer had last,
-   * or an older copy of it. To be called whenever the peer connects to this node.
-   */
-  public Optional<UUID> missingLife(NodeId peer, DataFolderHistory dataFolderHistory) {
-    return metadata.missingLife(peer, dataFolderHistory);
+  /** Returns the processes that have used this node's data directory, including the current one. */
+  public DataDirectoryHistory directoryHistory() {
+    return states.directoryHistory();
   }
 
   /**
-   * A peer knows {@code process} as a process of this node. To be called before the connection to
-   * that peer counts as established.
+   * Returns a process of {@code peer} that is registered in the metadata or has contacted this
+   * node, but is missing from the history of the peer's data directory. In that case the directory
+   * has been replaced or restored from an older copy. Must be called whenever the peer connects to
+   * this node.
    */
-  public void livedOn(UUID process) {
-    peerEvents.onMetadataLoop(() -> metadata.livedOn(process));
+  public Optional<UUID> findMissingProcess(NodeId peer, DataDirectoryHistory dataDirectoryHistory) {
+    return metadata.findMissingProcess(peer, dataDirectoryHistory);
   }
 
-  /** The newest committed image that this node knows. */
+  /**
+   * Records that a peer knows {@code process} as a process of this node. Must be called before the
+   * connection to that peer is considered established.
+   */
+  public void onProcessKnownToPeer(UUID process) {
+    peerEvents.onMetadataLoop(() -> metadata.onProcessKnownToPeer(process));
+  }
+
+  /** Returns the latest committed image known to this node. */
   public ClusterImage image() {
     return metadata.published().image();
   }
 
-  /** Calls {@code listener} with every newer committed image, on the metadata loop. */
+  /** Calls {@code listener} on the metadata loop with each new committed image. */
   public void onImage(Consumer<ClusterImage> listener) {
     images.addListener(listener);
   }
 
-  /** The incarnation of this process; empty until its registration is committed. */
+  /** Returns the incarnation of this process, or empty until its registration is committed. */
   public Optional<Incarnation> incarnation() {
     return metadata.published().incarnation();
   }
 
-  /** Whether this process is registered and its broker is not fenced. */
+  /** Returns true if this process is registered and its broker is not fenced. */
   public boolean isServing() {
     return brokerLifecycle.isServing();
   }
 
   /**
-   * Whether the image has everything that was committed before this process started: its own
-   * registration is in the log behind all that. It stays true when the node is cut off later.
+   * Returns true if the image contains everything committed before this process started, which is
+   * the case once it contains the registration of this process. Remains true if the node is
+   * partitioned later.
    */
   public boolean hasCaughtUp() {
     return incarnation().isPresent();
   }
 
   /**
-   * Whether the image is up to date, as far as this node can know. After its start a node knows
-   * only its last snapshot, if any, until it has found the others. A node that is cut off from the
-   * majority of the quorum receives nothing new.
+   * Returns true if the image is up to date, as far as this node can determine. After startup a
+   * node has only its last snapshot, if any, until it connects to its peers. A node that is
+   * partitioned from the quorum majority receives no updates.
    */
   public boolean isCurrent() {
     return hasCaughtUp() && !metadata.published().isMinority();
@@ -361,9 +367,10 @@ public final class Node {
   }
 
   /**
-   * The broker that clients should ask for a partition: the leader that the committed image names.
-   * If that leader is unreachable and there is no metadata leader, it is this node if it holds a
-   * replica, which then serves committed records. Empty if nobody leads.
+   * Returns the broker that clients should use for a partition, normally the leader in the
+   * committed image. If that leader is unreachable and there is no metadata leader, returns this
+   * node provided it hosts a replica, which then serves committed records. Empty if there is no
+   * leader.
    */
   public Optional<Partitions.Leadership> leaderForClients(PartitionId partition) {
     return image()
@@ -377,69 +384,72 @@ public final class Node {
         });
   }
 
-  /** The counters of all partitions on this node, summed loop by loop. */
-  public void numbers(Executor caller, Consumer<PartitionMetrics> done) {
-    addNumbers(0, new PartitionMetrics(), caller, done);
+  /** Collects the metrics of all partitions on this node, one event loop at a time. */
+  public void collectMetrics(Executor caller, Consumer<PartitionMetrics> done) {
+    addMetrics(0, new PartitionMetrics(), caller, done);
   }
 
-  private void addNumbers(
+  private void addMetrics(
       int index, PartitionMetrics sum, Executor caller, Consumer<PartitionMetrics> done) {
-    if (index == shards.size()) {
+    if (index == replicasByLoop.size()) {
       caller.execute(() -> done.accept(sum));
       return;
     }
-    LoopReplicas loopReplicas = shards.get(index);
+    LoopReplicas loopReplicas = replicasByLoop.get(index);
     loopReplicas
         .loop()
         .execute(() -> {
-          loopReplicas.metrics().holds(loopReplicas.hosts().size());
+          loopReplicas.metrics().setReplicaCount(loopReplicas.hosts().size());
           sum.add(loopReplicas.metrics());
-          addNumbers(index + 1, sum, caller, done);
+          addMetrics(index + 1, sum, caller, done);
         });
   }
 
   /**
-   * The state of this node's replica of a partition, for people. Called only on the partition's
-   * event loop.
+   * Returns a human-readable description of the local replica of a partition. Called only on the
+   * partition's event loop.
    */
   public String describe(PartitionId partition) {
-    return shards
-        .get(PartitionRouter.loopOf(partition, shards.size()))
+    return replicasByLoop
+        .get(PartitionRouter.loopOf(partition, replicasByLoop.size()))
         .host(partition)
         .map(ReplicaHost::toString)
         .orElse("no replica of " + partition);
   }
 
-  /** For the simulator, which checks whole nodes. */
-  public List<LoopReplicas> shards() {
-    return List.copyOf(shards);
+  /** Visible for the simulator's invariant checks. */
+  public List<LoopReplicas> replicasByLoop() {
+    return List.copyOf(replicasByLoop);
   }
 
-  /** For the simulator, which checks whole nodes. */
+  /** Visible for the simulator's invariant checks. */
   public MetadataHost metadataHost() {
     return metadata;
   }
 
   // ---- requests ----
 
-  /** Sends requests to other nodes and to this one. */
+  /** Returns the client for requests to other nodes and to this node. */
   public BrokerRequests requests() {
     return requests;
   }
 
-  /** The handlers of the requests that any node, including this one, sends to this node. */
+  /** Returns the handlers for requests sent to this node by any node, including itself. */
   public RequestHandlers brokerHandlers() {
     return peerEvents.brokerHandlers();
   }
 
-  /** The handlers of the requests to the controller; they are called while it is active here. */
+  /**
+   * Returns the handlers for controller requests. They are called while this node is the active
+   * controller.
+   */
   public RequestHandlers controllerHandlers() {
     return peerEvents.controllerHandlers();
   }
 
   /**
-   * Has the controller on this node carry out a command. {@code done} gets the result when it is
-   * committed, or nothing if this node is not the active controller, or no longer was before the
+   * Executes a command on the local controller. {@code done} receives the result once it is
+   * committed, or empty if this node is not the active controller or loses that role before the
    * commit.
    */
   public void command(Command command, Executor caller, Consumer<Optional<CommandResult>> done) {
@@ -447,9 +457,9 @@ public final class Node {
   }
 
   /**
-   * Hands over the leadership of this node's partitions and of the metadata quorum, as far as other
-   * nodes can take it. The node goes on answering meanwhile. Runs {@code then} on the metadata loop
-   * afterwards, at the latest after {@code withinMs}.
+   * Transfers the leadership of this node's partitions and of the metadata quorum to other nodes
+   * where possible. The node keeps serving requests during the transfer. Runs {@code then} on the
+   * metadata loop when the transfer completes or {@code withinMs} elapses.
    */
   public void handOver(long withinMs, Runnable then) {
     metadataLoop()
@@ -475,8 +485,8 @@ public final class Node {
   public void close(Runnable then) {
     closed = true;
     peerEvents.close();
-    var left = new AtomicInteger(shards.size() + 1);
-    Runnable oneLess =
+    var left = new AtomicInteger(replicasByLoop.size() + 1);
+    Runnable countDown =
         () -> {
           if (left.decrementAndGet() == 0) {
             metadataLoop()
@@ -486,13 +496,13 @@ public final class Node {
                 });
           }
         };
-    for (LoopReplicas loopReplicas : shards) {
-      loopReplicas.loop().run(() -> loopReplicas.close(oneLess));
+    for (LoopReplicas loopReplicas : replicasByLoop) {
+      loopReplicas.loop().run(() -> loopReplicas.close(countDown));
     }
     metadataLoop()
         .run(() -> {
           brokerLifecycle.close();
-          metadata.close(oneLess);
+          metadata.close(countDown);
         });
   }
 }

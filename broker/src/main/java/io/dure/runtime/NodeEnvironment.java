@@ -11,12 +11,11 @@ import io.dure.runtime.peer.Outbox;
 import java.util.List;
 
 /**
- * Everything that a {@link Node} gets from outside.
+ * The external dependencies of a {@link Node}.
  *
- * @param loops at least one. The first owns the metadata, and all own partitions
- * @param flushes runs disk work that requests wait for
- * @param backgroundTasks runs disk work that may take long: compaction, scrubbing, deletion of
- *     files
+ * @param loops at least one event loop. The first owns the metadata, and all of them own partitions
+ * @param flushes runs disk I/O that requests wait for
+ * @param backgroundTasks runs long-running disk I/O: compaction, scrubbing and file deletion
  */
 public record NodeEnvironment(
     Disk disk,

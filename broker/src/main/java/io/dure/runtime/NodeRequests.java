@@ -43,7 +43,9 @@ record NodeRequests(Loop metadataLoop, BrokerRpcClient brokers, ControllerRpcCli
         () -> controller.add(bytes, deadlineMs, caller, decoding(request, done, lost)));
   }
 
-  /** A response that cannot be decoded counts as lost. */
+  /**
+   * Wraps a callback with response decoding. A response that cannot be decoded is treated as lost.
+   */
   private static <R> Consumer<Optional<ByteBuffer>> decoding(
       TypedRequest<R> request, Consumer<Optional<R>> done, Runnable lost) {
     return bytes -> {
@@ -52,7 +54,7 @@ record NodeRequests(Loop metadataLoop, BrokerRpcClient brokers, ControllerRpcCli
         response = bytes.map(present -> RequestCodec.decodeResponse(request, present));
       } catch (MalformedData e) {
         LOG.warn(
-            "the response to {} is malformed: {}",
+            "received a malformed response to {}: {}",
             request.getClass().getSimpleName(),
             e.getMessage());
         lost.run();

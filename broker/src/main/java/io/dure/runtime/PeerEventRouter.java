@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Passes messages and connection changes of peers to the event loops that they concern, and answers
- * the requests of peers. Callable from any thread.
+ * Routes peer messages and connection changes to the relevant event loops, and responds to peer
+ * requests. Callable from any thread.
  */
 final class PeerEventRouter {
   private final LoopContext metadataContext;
   private final MetadataHost metadata;
-  private final List<LoopReplicas> shards;
+  private final List<LoopReplicas> replicasByLoop;
   private final BrokerLifecycle brokerLifecycle;
   private final ControllerRpcClient controllerRpcClient;
   private final BrokerRpcClient brokerRpcClient;
@@ -33,13 +33,13 @@ final class PeerEventRouter {
   PeerEventRouter(
       LoopContext metadataContext,
       MetadataHost metadata,
-      List<LoopReplicas> shards,
+      List<LoopReplicas> replicasByLoop,
       BrokerLifecycle brokerLifecycle,
       ControllerRpcClient controllerRpcClient,
       BrokerRpcClient brokerRpcClient) {
     this.metadataContext = metadataContext;
     this.metadata = metadata;
-    this.shards = shards;
+    this.replicasByLoop = replicasByLoop;
     this.brokerLifecycle = brokerLifecycle;
     this.controllerRpcClient = controllerRpcClient;
     this.brokerRpcClient = brokerRpcClient;
@@ -54,7 +54,7 @@ final class PeerEventRouter {
     return brokerHandlers;
   }
 
-  /** Drops everything that arrives from now on. */
+  /** Drops all subsequent events. */
   void close() {
     closed = true;
   }
@@ -78,9 +78,10 @@ final class PeerEventRouter {
       case PeerMessage.Register m -> onMetadataLoop(() -> brokerLifecycle.onRegister(from, m));
       case PeerMessage.ControllerRequest m -> onMetadataLoop(() -> onControllerRequest(from, m));
       case PeerMessage.ControllerResponse m ->
-          onMetadataLoop(() -> controllerRpcClient.onAnswer(from, m));
+          onMetadataLoop(() -> controllerRpcClient.onResponse(from, m));
       case PeerMessage.BrokerRequest m -> onMetadataLoop(() -> onBrokerRequest(from, m));
-      case PeerMessage.BrokerResponse m -> onMetadataLoop(() -> brokerRpcClient.onAnswer(from, m));
+      case PeerMessage.BrokerResponse m ->
+          onMetadataLoop(() -> brokerRpcClient.onResponse(from, m));
       case PeerMessage.Heartbeat m -> {
         metadataContext.peerLiveness().onDiskLowReported(from, m.diskLow());
         onMetadataLoop(() -> metadata.onAlive(from, m.process()));
@@ -96,7 +97,7 @@ final class PeerEventRouter {
       brokerRpcClient.onPeerReset(peer);
       brokerLifecycle.register();
     });
-    for (LoopReplicas replicas : shards) {
+    for (LoopReplicas replicas : replicasByLoop) {
       onLoop(replicas.loop(), () -> replicas.onPeerConnected(peer));
     }
   }
@@ -109,13 +110,14 @@ final class PeerEventRouter {
       controllerRpcClient.onPeerReset(peer);
       brokerRpcClient.onPeerReset(peer);
     });
-    for (LoopReplicas replicas : shards) {
+    for (LoopReplicas replicas : replicasByLoop) {
       onLoop(replicas.loop(), replicas::onPeerGone);
     }
   }
 
   private void onOwner(PartitionId partition, Consumer<LoopReplicas> task) {
-    LoopReplicas owner = shards.get(PartitionRouter.loopOf(partition, shards.size()));
+    LoopReplicas owner =
+        replicasByLoop.get(PartitionRouter.loopOf(partition, replicasByLoop.size()));
     onLoop(owner.loop(), () -> task.accept(owner));
   }
 
@@ -131,16 +133,17 @@ final class PeerEventRouter {
     });
   }
 
-  /** Gives each loop the partitions that it owns. */
+  /** Routes each fenced partition to the loop that owns it. */
   private void onFence(NodeId from, PeerMessage.Fence fence) {
-    for (int i = 0; i < shards.size(); i++) {
-      LoopReplicas replicas = shards.get(i);
+    for (int i = 0; i < replicasByLoop.size(); i++) {
+      LoopReplicas replicas = replicasByLoop.get(i);
       List<PeerMessage.FenceOf> partitions = fence.partitions();
-      if (shards.size() > 1) {
+      if (replicasByLoop.size() > 1) {
         int index = i;
         partitions =
             partitions.stream()
-                .filter(each -> PartitionRouter.loopOf(each.partition(), shards.size()) == index)
+                .filter(each ->
+                    PartitionRouter.loopOf(each.partition(), replicasByLoop.size()) == index)
                 .toList();
       }
       if (!partitions.isEmpty()) {
@@ -150,7 +153,9 @@ final class PeerEventRouter {
     }
   }
 
-  /** Answers with nothing if this node is not the active controller. */
+  /**
+   * Handles a controller request. The response is empty if this node is not the active controller.
+   */
   private void onControllerRequest(NodeId from, PeerMessage.ControllerRequest request) {
     if (!metadata.controller().isActive()) {
       metadataContext
@@ -160,23 +165,23 @@ final class PeerEventRouter {
     }
     controllerHandlers.handleEncoded(
         request.request(),
-        answer ->
+        response ->
             onMetadataLoop(() ->
                 metadataContext
                     .sender()
-                    .send(from, new PeerMessage.ControllerResponse(request.id(), answer))));
+                    .send(from, new PeerMessage.ControllerResponse(request.id(), response))));
   }
 
   private void onBrokerRequest(NodeId from, PeerMessage.BrokerRequest request) {
-    if (!brokerRpcClient.isInTime(from, request)) {
+    if (!brokerRpcClient.acceptIfInOrder(from, request)) {
       return;
     }
     brokerHandlers.handleEncoded(
         request.request(),
-        answer ->
+        response ->
             onMetadataLoop(() ->
                 metadataContext
                     .sender()
-                    .send(from, new PeerMessage.BrokerResponse(request.id(), answer))));
+                    .send(from, new PeerMessage.BrokerResponse(request.id(), response))));
   }
 }

@@ -1,9 +1,9 @@
 package io.dure.security;
 
 /**
- * One entry of the access lists: allows or denies one operation to a principal.
+ * An ACL, which allows or denies one operation to a principal.
  *
- * @param principal {@code TYPE:NAME}; {@link #EVERYONE} stands for all principals
+ * @param principal {@code TYPE:NAME}, or {@link #EVERYONE} for all principals
  * @param host the client's IP address as text, an {@link IpNetwork}, or {@link #ANY_HOST}
  */
 public record Acl(
@@ -16,19 +16,22 @@ public record Acl(
   public static final String ANY_HOST = "*";
 
   /**
-   * Whether the ACL allows or denies {@code asked} to a client at {@code from}. Of what is allowed,
-   * reading, writing, deleting and altering include describing, and altering settings includes
-   * describing them. What is denied includes nothing else.
+   * Returns whether the ACL applies to the operation {@code requested} by a client at {@code from}.
+   * Allowing READ, WRITE, DELETE or ALTER implies DESCRIBE, and allowing ALTER_CONFIGS implies
+   * DESCRIBE_CONFIGS. Denying an operation implies nothing else.
    */
-  boolean decides(AclOperation asked, String from) {
+  boolean appliesTo(AclOperation requested, String from) {
     boolean applies =
-        operation == asked
+        operation == requested
             || operation == AclOperation.ALL
-            || (permission == PermissionType.ALLOW && implies(asked));
+            || (permission == PermissionType.ALLOW && implies(requested));
     return applies && (host.equals(ANY_HOST) || host.equals(from) || networkContains(from));
   }
 
-  /** A malformed network, which an earlier release may have stored, contains no address. */
+  /**
+   * Returns whether the ACL's network contains the address. A malformed network, which an earlier
+   * release may have stored, contains no address.
+   */
   private boolean networkContains(String from) {
     return IpNetwork.isCidr(host)
         && IpNetwork.parse(host)
@@ -36,10 +39,10 @@ public record Acl(
             .isPresent();
   }
 
-  private boolean implies(AclOperation asked) {
+  private boolean implies(AclOperation requested) {
     return switch (operation) {
-      case READ, WRITE, DELETE, ALTER -> asked == AclOperation.DESCRIBE;
-      case ALTER_CONFIGS -> asked == AclOperation.DESCRIBE_CONFIGS;
+      case READ, WRITE, DELETE, ALTER -> requested == AclOperation.DESCRIBE;
+      case ALTER_CONFIGS -> requested == AclOperation.DESCRIBE_CONFIGS;
       case ALL,
           CREATE,
           DESCRIBE,

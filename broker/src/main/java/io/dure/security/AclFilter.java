@@ -3,9 +3,9 @@ package io.dure.security;
 import java.util.Optional;
 
 /**
- * Selects ACLs, as requests to describe or delete them do. An empty field selects all.
+ * A filter for the ACLs to describe or delete. An empty field matches any value.
  *
- * @param name the name in the ACL; for {@link NameMatch#COVERING} that of a resource
+ * @param name the name in the ACL or, for {@link NameMatch#COVERING}, the name of a resource
  */
 public record AclFilter(
     Optional<ResourceType> type,
@@ -15,7 +15,7 @@ public record AclFilter(
     Optional<String> host,
     Optional<AclOperation> operation,
     Optional<PermissionType> permission) {
-  /** Which pattern types a filter selects, and how it compares the name. */
+  /** The pattern types that a filter selects, and how it compares the name. */
   public enum NameMatch {
     ANY_TYPE,
     LITERAL,
@@ -34,7 +34,7 @@ public record AclFilter(
           Optional.empty(),
           Optional.empty());
 
-  /** A filter that selects this ACL alone. */
+  /** Returns a filter that matches only this ACL. */
   public static AclFilter of(Acl acl) {
     return new AclFilter(
         Optional.of(acl.resource().type()),

@@ -3,9 +3,12 @@ package io.dure.security;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What a client does to a resource. The codes are Kafka's, in requests as in our records. */
+/**
+ * An operation that a client performs on a resource. Requests and metadata records both use Kafka's
+ * codes.
+ */
 public enum AclOperation {
-  /** In access lists only: every operation. */
+  /** All operations. Valid only in ACLs. */
   ALL(2),
   READ(3),
   WRITE(4),
@@ -31,7 +34,10 @@ public enum AclOperation {
     return code;
   }
 
-  /** Empty if there is no such operation; ANY, which only filters have, is none. */
+  /**
+   * Returns the operation with this code. Returns empty for unknown codes and for ANY, which only
+   * filters use.
+   */
   public static Optional<AclOperation> find(int code) {
     return Arrays.stream(values()).filter(each -> each.code == code).findFirst();
   }

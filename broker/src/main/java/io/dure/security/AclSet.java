@@ -9,37 +9,41 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * All ACLs of the cluster. Immutable; a changed copy shares nearly everything with the original.
- * What it costs to ask for a principal and a resource hardly depends on the number of ACLs.
+ * All ACLs of the cluster. Immutable; a modified copy shares most of its structure with the
+ * original. The cost of a lookup by principal and resource is nearly independent of the number of
+ * ACLs.
  */
 public final class AclSet {
   public static final AclSet EMPTY =
       new AclSet(SortedTree.empty(Comparator.<String>naturalOrder()), PatternMap.empty(), 0);
 
-  private record Owned(String principal, PrincipalAcls acls) {}
+  private record PrincipalEntry(String principal, PrincipalAcls acls) {}
 
-  private final SortedTree<String, Owned> byPrincipal;
+  private final SortedTree<String, PrincipalEntry> byPrincipal;
 
   /** The principals with an ACL on a pattern. */
-  private record Touching(ResourcePattern pattern, SortedTree<String, String> principals) {
-    static Touching nobody(ResourcePattern pattern) {
-      return new Touching(pattern, SortedTree.empty(Comparator.<String>naturalOrder()));
+  private record PatternPrincipals(ResourcePattern pattern, SortedTree<String, String> principals) {
+    static PatternPrincipals empty(ResourcePattern pattern) {
+      return new PatternPrincipals(pattern, SortedTree.empty(Comparator.<String>naturalOrder()));
     }
 
-    Touching with(String principal) {
-      return new Touching(pattern, principals.with(principal, principal));
+    PatternPrincipals with(String principal) {
+      return new PatternPrincipals(pattern, principals.with(principal, principal));
     }
 
-    Touching without(String principal) {
-      return new Touching(pattern, principals.without(principal));
+    PatternPrincipals without(String principal) {
+      return new PatternPrincipals(pattern, principals.without(principal));
     }
   }
 
-  private final PatternMap<Touching> byPattern;
+  private final PatternMap<PatternPrincipals> byPattern;
 
   private final int size;
 
-  private AclSet(SortedTree<String, Owned> byPrincipal, PatternMap<Touching> byPattern, int size) {
+  private AclSet(
+      SortedTree<String, PrincipalEntry> byPrincipal,
+      PatternMap<PatternPrincipals> byPattern,
+      int size) {
     this.byPrincipal = byPrincipal;
     this.byPattern = byPattern;
     this.size = size;
@@ -53,21 +57,22 @@ public final class AclSet {
     return of(acl.principal()).on(acl.resource()).contains(acl);
   }
 
-  /** A set that also has {@code acl}. */
+  /** Returns this set with {@code acl} added. */
   public AclSet with(Acl acl) {
     if (contains(acl)) {
       return this;
     }
     String principal = acl.principal();
     ResourcePattern pattern = acl.resource();
-    Touching touching = byPattern.get(pattern).orElseGet(() -> Touching.nobody(pattern));
+    PatternPrincipals holders =
+        byPattern.get(pattern).orElseGet(() -> PatternPrincipals.empty(pattern));
     return new AclSet(
-        byPrincipal.with(principal, new Owned(principal, of(principal).with(acl))),
-        byPattern.with(pattern, touching.with(principal)),
+        byPrincipal.with(principal, new PrincipalEntry(principal, of(principal).with(acl))),
+        byPattern.with(pattern, holders.with(principal)),
         size + 1);
   }
 
-  /** A set that does not have {@code acl}. */
+  /** Returns this set with {@code acl} removed. */
   public AclSet without(Acl acl) {
     if (!contains(acl)) {
       return this;
@@ -77,34 +82,38 @@ public final class AclSet {
     return new AclSet(
         left.isEmpty()
             ? byPrincipal.without(principal)
-            : byPrincipal.with(principal, new Owned(principal, left)),
-        left.on(acl.resource()).isEmpty() ? untouchedBy(principal, acl.resource()) : byPattern,
+            : byPrincipal.with(principal, new PrincipalEntry(principal, left)),
+        left.on(acl.resource()).isEmpty() ? withoutPrincipal(principal, acl.resource()) : byPattern,
         size - 1);
   }
 
-  private PatternMap<Touching> untouchedBy(String principal, ResourcePattern pattern) {
-    Touching left = byPattern.get(pattern).orElseThrow().without(principal);
+  private PatternMap<PatternPrincipals> withoutPrincipal(
+      String principal, ResourcePattern pattern) {
+    PatternPrincipals left = byPattern.get(pattern).orElseThrow().without(principal);
     return left.principals().size() == 0
         ? byPattern.without(pattern)
         : byPattern.with(pattern, left);
   }
 
-  /** The ACLs that name exactly this principal. */
+  /** Returns the ACLs for exactly this principal. */
   PrincipalAcls of(String principal) {
-    return byPrincipal.get(principal).map(Owned::acls).orElse(PrincipalAcls.EMPTY);
+    return byPrincipal.get(principal).map(PrincipalEntry::acls).orElse(PrincipalAcls.EMPTY);
   }
 
-  /** Whether any ACL covers the resource, of whichever principal. */
-  boolean touches(ResourceType type, String resource) {
+  /** Returns whether any ACL of any principal covers the resource. */
+  boolean hasAclFor(ResourceType type, String resource) {
     return !byPattern.covering(type, resource).isEmpty();
   }
 
-  /** Passes all ACLs, by principal and pattern. */
+  /** Visits all ACLs, ordered by principal and pattern. */
   public void forEach(Consumer<Acl> visitor) {
     byPrincipal.values().forEach(each -> each.acls().forEach(visitor));
   }
 
-  /** The ACLs that a filter selects. Only a filter without name and principal looks at all. */
+  /**
+   * Returns the ACLs that match a filter. Only a filter with neither a name nor a principal scans
+   * all ACLs.
+   */
   public List<Acl> matching(AclFilter filter) {
     List<Acl> found = new ArrayList<>();
     Consumer<Acl> check =
@@ -135,7 +144,7 @@ public final class AclSet {
     return byPattern.get(pattern).map(each -> each.principals().values()).orElse(List.of());
   }
 
-  /** The patterns with ACLs that a filter with this name may select. */
+  /** Returns the patterns that a filter with this name can match. */
   private List<ResourcePattern> patterns(
       ResourceType type, String name, AclFilter.NameMatch match) {
     return switch (match) {
@@ -143,7 +152,8 @@ public final class AclSet {
       case PREFIXED -> List.of(ResourcePattern.prefixed(type, name));
       case ANY_TYPE ->
           List.of(ResourcePattern.literal(type, name), ResourcePattern.prefixed(type, name));
-      case COVERING -> byPattern.covering(type, name).stream().map(Touching::pattern).toList();
+      case COVERING ->
+          byPattern.covering(type, name).stream().map(PatternPrincipals::pattern).toList();
     };
   }
 }

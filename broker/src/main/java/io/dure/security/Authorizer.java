@@ -3,13 +3,13 @@ package io.dure.security;
 import java.util.Set;
 
 /**
- * The rules by which ACLs are read; they are those of Apache Kafka's StandardAuthorizer.
+ * Evaluates ACLs with the rules of Apache Kafka's StandardAuthorizer.
  *
- * <p>A super user may do everything. Otherwise an ACL that denies wins over one that allows, and
- * what no ACL allows is denied.
+ * <p>A super user may perform any operation. Otherwise a DENY ACL takes precedence over an ALLOW
+ * ACL, and an operation that no ACL allows is denied.
  *
- * @param superUsers principals in Kafka's notation
- * @param allowsWithoutAcl whether everybody may use a resource that no ACL covers ({@code
+ * @param superUsers the super users, as principals in Kafka's notation
+ * @param allowsWithoutAcl whether all users may access a resource that no ACL covers ({@code
  *     allow.everyone.if.no.acl.found})
  */
 public record Authorizer(Set<String> superUsers, boolean allowsWithoutAcl) {
@@ -22,11 +22,11 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutAcl) {
   }
 
   /**
-   * What a client may do.
+   * Returns the permissions of a client.
    *
-   * @param host its IP address as text
+   * @param host the client's IP address as text
    */
-  public ClientRights rightsOf(String principal, String host, AclSet acls) {
-    return new ClientRights(this, principal, host, acls);
+  public ClientPermissions permissionsOf(String principal, String host, AclSet acls) {
+    return new ClientPermissions(this, principal, host, acls);
   }
 }

@@ -1,10 +1,10 @@
 package io.dure.security;
 
-/** Whether a client may do something, and the rule that decided it. */
+/** The result of an authorization, and the rule that determined it. */
 public sealed interface Decision {
   boolean allowed();
 
-  /** The client is a super user, whom no ACL concerns. */
+  /** The client is a super user, to whom ACLs do not apply. */
   record SuperUser() implements Decision {
     @Override
     public boolean allowed() {
@@ -12,7 +12,7 @@ public sealed interface Decision {
     }
   }
 
-  /** This ACL allows or denies it. */
+  /** This ACL allows or denies the operation. */
   record ByAcl(Acl acl) implements Decision {
     @Override
     public boolean allowed() {
@@ -20,6 +20,6 @@ public sealed interface Decision {
     }
   }
 
-  /** No ACL speaks of it. */
+  /** No ACL applies to the operation. */
   record ByDefault(boolean allowed) implements Decision {}
 }

@@ -5,9 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A range of IPv4 or IPv6 addresses in CIDR notation, as ACLs may have it for their host
- * (KIP-1276). Bits after the prefix are ignored. An IPv4 network contains no IPv6 address, and the
- * reverse.
+ * A range of IPv4 or IPv6 addresses in CIDR notation, which an ACL may use as its host (KIP-1276).
+ * Bits after the prefix are ignored. An IPv4 network contains no IPv6 address, and vice versa.
  *
  * @param high the first 64 bits of the address; an IPv4 address is in the first 32
  * @param prefix the number of leading bits that all addresses of the network share
@@ -21,12 +20,12 @@ public record IpNetwork(boolean isIpv6, long high, long low, int prefix) {
   private static final int GROUPS = 8;
   private static final int MAX_CHARS = 200;
 
-  /** Whether the host of an ACL is meant as a network. It may still be malformed. */
+  /** Returns whether the host of an ACL is in CIDR notation. It may still be malformed. */
   public static boolean isCidr(String host) {
     return host.indexOf('/') >= 0;
   }
 
-  /** Parses {@code ADDRESS/PREFIX}, or an address as the network that has only that address. */
+  /** Parses {@code ADDRESS/PREFIX}, or a plain address as a single-address network. */
   public static Optional<IpNetwork> parse(String text) {
     if (text.length() > MAX_CHARS) {
       return Optional.empty();
@@ -44,7 +43,7 @@ public record IpNetwork(boolean isIpv6, long high, long low, int prefix) {
         : Optional.empty();
   }
 
-  /** Whether every address of the other network is in this one. */
+  /** Returns whether this network contains every address of the other network. */
   public boolean contains(IpNetwork other) {
     return isIpv6 == other.isIpv6
         && prefix <= other.prefix
@@ -85,7 +84,7 @@ public record IpNetwork(boolean isIpv6, long high, long low, int prefix) {
       int place = i < head.length ? i : i + GROUPS - given;
       bits[place / 4] |= Long.parseLong(group, 16) << (48 - 16 * (place % 4));
     }
-    // Clients with IPv4-mapped addresses are seen as IPv4, so such a network could match none.
+    // Clients with IPv4-mapped addresses appear as IPv4, so such a network would never match.
     boolean isMapped = bits[0] == 0 && (bits[1] >>> 32) == 0xffff;
     return isMapped ? Optional.empty() : Optional.of(new IpNetwork(true, bits[0], bits[1], 128));
   }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A map from resource patterns that finds all patterns which cover a resource, without looking at
- * the others. Immutable.
+ * A map keyed by resource patterns that finds all patterns covering a resource without scanning the
+ * others. Immutable.
  */
 final class PatternMap<V> {
   private record Entry<V>(ResourcePattern pattern, V value) {}
@@ -40,14 +40,14 @@ final class PatternMap<V> {
     return new PatternMap<>(entries.without(pattern));
   }
 
-  /** Passes all values by ascending pattern. */
+  /** Visits all values in ascending order of pattern. */
   void forEach(Consumer<V> visitor) {
     entries.values().forEach(each -> visitor.accept(each.value()));
   }
 
   /**
-   * The values of all patterns that cover the resource: its own name, every prefix of it, and all
-   * resources.
+   * Returns the values of all patterns that cover the resource: its literal name, every prefix of
+   * it, and the wildcard.
    */
   List<V> covering(ResourceType type, String resource) {
     if (isEmpty()) {
@@ -63,8 +63,8 @@ final class PatternMap<V> {
   }
 
   /**
-   * Goes down from the resource's name. The greatest prefixed pattern up to a name is either a
-   * prefix of it, or shows how much shorter the next prefix has to be.
+   * Searches downward from the resource's name. The greatest prefixed pattern at or below a name is
+   * either a prefix of that name, or bounds the length of the next prefix.
    */
   private void addPrefixes(ResourceType type, String resource, List<V> found) {
     int length = resource.length();

@@ -3,11 +3,13 @@ package io.dure.security;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** How the name in an ACL selects resources. The codes are Kafka's. */
+/** The way in which the name in an ACL matches resources. The codes are Kafka's. */
 public enum PatternType {
-  /** The resource of that name; the name {@link ResourcePattern#ANY_NAME} selects all. */
+  /**
+   * Matches the resource with this name; {@link ResourcePattern#ANY_NAME} matches all resources.
+   */
   LITERAL(3),
-  /** All resources whose names begin with it. */
+  /** Matches all resources whose names start with this name. */
   PREFIXED(4);
 
   private final int code;
@@ -20,7 +22,10 @@ public enum PatternType {
     return code;
   }
 
-  /** Empty for any other code, ANY and MATCH of filters included. */
+  /**
+   * Returns the type with this code. Returns empty for unknown codes and for ANY and MATCH, which
+   * only filters use.
+   */
   public static Optional<PatternType> find(int code) {
     return Arrays.stream(values()).filter(each -> each.code == code).findFirst();
   }

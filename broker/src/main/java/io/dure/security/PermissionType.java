@@ -18,7 +18,10 @@ public enum PermissionType {
     return code;
   }
 
-  /** Empty for any other code, ANY of filters included. */
+  /**
+   * Returns the type with this code. Returns empty for unknown codes and for ANY, which only
+   * filters use.
+   */
   public static Optional<PermissionType> find(int code) {
     return Arrays.stream(values()).filter(each -> each.code == code).findFirst();
   }

@@ -18,12 +18,12 @@ final class PrincipalAcls {
     return byPattern.isEmpty();
   }
 
-  /** The ACLs with exactly this pattern. */
+  /** Returns the ACLs with exactly this pattern. */
   List<Acl> on(ResourcePattern pattern) {
     return byPattern.get(pattern).orElse(List.of());
   }
 
-  /** The ACLs whose patterns cover the resource, by pattern. */
+  /** Returns the ACLs whose patterns cover the resource, grouped by pattern. */
   List<List<Acl>> covering(ResourceType type, String resource) {
     return byPattern.covering(type, resource);
   }

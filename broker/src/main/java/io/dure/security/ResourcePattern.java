@@ -1,9 +1,9 @@
 package io.dure.security;
 
-/** The resources that an ACL is about. Ordered by type, pattern type and name. */
+/** The resources that an ACL applies to. Ordered by type, pattern type and name. */
 public record ResourcePattern(ResourceType type, PatternType patternType, String name)
     implements Comparable<ResourcePattern> {
-  /** As a literal name: all resources of the type. */
+  /** The literal name that matches all resources of a type. */
   public static final String ANY_NAME = "*";
 
   public static ResourcePattern literal(ResourceType type, String name) {
@@ -14,7 +14,7 @@ public record ResourcePattern(ResourceType type, PatternType patternType, String
     return new ResourcePattern(type, PatternType.PREFIXED, name);
   }
 
-  /** Whether the pattern selects the resource {@code resource} of its type. */
+  /** Returns whether the pattern matches the resource of its type named {@code resource}. */
   public boolean covers(String resource) {
     return switch (patternType) {
       case LITERAL -> name.equals(resource) || name.equals(ANY_NAME);

@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A kind of thing that access lists protect. The codes are Kafka's. */
+/** A type of resource that ACLs protect. The codes are Kafka's. */
 public enum ResourceType {
   TOPIC(2, READ, WRITE, CREATE, DESCRIBE, DELETE, ALTER, DESCRIBE_CONFIGS, ALTER_CONFIGS),
   GROUP(3, READ, DESCRIBE, DELETE, DESCRIBE_CONFIGS, ALTER_CONFIGS),
@@ -52,12 +52,15 @@ public enum ResourceType {
     return code;
   }
 
-  /** The operations that exist for resources of this type. */
+  /** Returns the operations that are valid for resources of this type. */
   public List<AclOperation> operations() {
     return operations;
   }
 
-  /** Empty if there is no such type; ANY, which only filters have, is none. */
+  /**
+   * Returns the type with this code. Returns empty for unknown codes and for ANY, which only
+   * filters use.
+   */
   public static Optional<ResourceType> find(int code) {
     return Arrays.stream(values()).filter(each -> each.code == code).findFirst();
   }

@@ -3,7 +3,10 @@ package io.dure.security;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The hash function of a SCRAM login. The codes are Kafka's, in requests as in our records. */
+/**
+ * A SCRAM mechanism, identified by its hash function. Requests and metadata records both use
+ * Kafka's codes.
+ */
 public enum ScramMechanism {
   SHA_256(1, "SCRAM-SHA-256"),
   SHA_512(2, "SCRAM-SHA-512");
@@ -20,7 +23,7 @@ public enum ScramMechanism {
     return code;
   }
 
-  /** The mechanism's name in SASL and in {@code sasl.enabled.mechanisms}. */
+  /** Returns the name of the mechanism in SASL and in {@code sasl.enabled.mechanisms}. */
   public String saslName() {
     return saslName;
   }

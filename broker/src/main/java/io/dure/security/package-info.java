@@ -1,6 +1,6 @@
 /**
- * Who may do what: access lists (ACLs) and the decisions that they lead to, with the rules of
- * Apache Kafka. Pure.
+ * Authorization: access control lists (ACLs) and their evaluation, with the rules of Apache Kafka.
+ * This package performs no I/O.
  */
 @NullMarked
 package io.dure.security;

@@ -34,15 +34,15 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/** Creates what the API handlers use, from the settings of this broker. */
+/** Creates the services that the API handlers use, from the settings of this broker. */
 final class BrokerServicesFactory {
   private BrokerServicesFactory() {}
 
   /**
    * @param audit records operations that may lose records
-   * @param home the event loop of state that belongs to the whole broker
+   * @param home the event loop that owns broker-wide state
    */
-  static BrokerServices make(
+  static BrokerServices create(
       Config config,
       NodeCluster cluster,
       Node node,
@@ -81,21 +81,21 @@ final class BrokerServicesFactory {
   }
 
   private static DataVolume volume(Config config) {
-    var folder = new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile();
+    var directory = new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile();
     return new DataVolume() {
       @Override
       public String path() {
-        return folder.getPath();
+        return directory.getPath();
       }
 
       @Override
       public long totalBytes() {
-        return folder.getTotalSpace();
+        return directory.getTotalSpace();
       }
 
       @Override
       public long usableBytes() {
-        return folder.getUsableSpace();
+        return directory.getUsableSpace();
       }
     };
   }
@@ -105,9 +105,10 @@ final class BrokerServicesFactory {
         config.get(StorageKeys.AUTO_CREATE_TOPICS),
         config.get(StorageKeys.DELETE_TOPICS),
         config.topicDefaults(),
-        // The length of a response must stay below 2 GiB, with everything around the records.
+        // A response must stay below 2 GiB, including the overhead around the records.
         Math.min(config.get(NetworkKeys.FETCH_MAX_BYTES), 1 << 30),
-        config.isGiven(NetworkKeys.READ_NEARBY) && config.get(NetworkKeys.READ_NEARBY),
+        config.isGiven(NetworkKeys.FETCH_FROM_FOLLOWER)
+            && config.get(NetworkKeys.FETCH_FROM_FOLLOWER),
         config.get(NetworkKeys.FETCH_SESSIONS),
         config.get(CoordinatorKeys.OFFSETS_PARTITIONS),
         config.get(CoordinatorKeys.TRANSACTION_PARTITIONS));
@@ -151,7 +152,7 @@ final class BrokerServicesFactory {
                 config.get(CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS))));
   }
 
-  /** The settings as DescribeConfigs returns them. */
+  /** Returns the settings in the form that DescribeConfigs reports. */
   private static List<BrokerConfig> configs(Config config) {
     var configs = new ArrayList<BrokerConfig>();
     for (Setting<?> setting : Settings.STARTUP) {

@@ -6,8 +6,8 @@ import java.io.PrintStream;
 import java.util.List;
 
 /**
- * The output of a command: lines of text, or one JSON object if that was asked for. Callers give
- * both; only one is printed.
+ * The output of a command: lines of text, or one JSON object if requested. Callers supply both
+ * forms; only one is printed.
  */
 final class CommandOutput {
   private final PrintStream out;
@@ -41,7 +41,7 @@ final class CommandOutput {
     return this;
   }
 
-  /** Ends the output; prints the object in JSON mode. */
+  /** Ends the output and, in JSON mode, prints the object. */
   void end() {
     facts.end();
     if (json) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A log layout whose {@code %msg} and {@code %rEx} escape control characters. Messages and
- * exceptions contain text from clients, which must not start a line of its own.
+ * exceptions contain text from clients, which must not be able to forge log lines.
  */
 final class EscapingLayout extends PatternLayout {
   EscapingLayout() {
@@ -34,7 +34,10 @@ final class EscapingLayout extends PatternLayout {
     }
   }
 
-  /** An exception with its message escaped, as are those of its causes and suppressed ones. */
+  /**
+   * An exception whose message is escaped, as are the messages of its causes and suppressed
+   * exceptions.
+   */
   private record Escaped(IThrowableProxy failure) implements IThrowableProxy {
     @Override
     public String getMessage() {

@@ -5,10 +5,7 @@ import io.dure.runtime.loop.FatalHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Halts the process, with status 1, at the first error that this broker cannot go on after. Safe
- * for all threads.
- */
+/** Halts the process with status 1 on the first unrecoverable error. Thread-safe. */
 final class FatalErrors implements FatalHandler {
   private static final Logger log = LoggerFactory.getLogger(FatalErrors.class);
 
@@ -20,15 +17,19 @@ final class FatalErrors implements FatalHandler {
       return;
     }
     if (cause instanceof DiskException) {
-      log.error("this node stops: {}", reason); // the disk is at fault: a stack trace adds nothing
-      log.debug("where it was noticed", cause);
+      log.error(
+          "fatal error, stopping the broker: {}",
+          reason); // a stack trace does not help with a disk failure
+      log.debug("stack trace of the disk error", cause);
     } else {
-      log.error("this node stops: {}", reason, cause);
+      log.error("fatal error, stopping the broker: {}", reason, cause);
     }
     Runtime.getRuntime().halt(1);
   }
 
-  /** Ignores errors from now on: while the node is closed, tasks may fail that still use a part. */
+  /**
+   * Ignores all further errors. During shutdown, tasks that still use a closed component may fail.
+   */
   void ignore() {
     ignored = true;
   }

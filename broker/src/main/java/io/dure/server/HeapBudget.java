@@ -7,7 +7,7 @@ import io.dure.server.config.Config;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the memory budget of this broker from its heap and its settings. */
+/** Creates the memory budget of this broker from its heap size and settings. */
 final class HeapBudget {
   private static final Logger LOG = LoggerFactory.getLogger(HeapBudget.class);
 
@@ -21,8 +21,9 @@ final class HeapBudget {
     }
     if (requestBytes > heapBytes / 3) {
       LOG.warn(
-          "queued.max.request.bytes={} is more than a third of the heap of {} bytes, so requests can"
-              + " exhaust the heap; remove the setting, or give the broker more heap (docs/sizing.md)",
+          "queued.max.request.bytes={} is more than a third of the heap ({} bytes), so"
+              + " requests can exhaust the heap; remove the setting or increase the heap size"
+              + " (docs/sizing.md)",
           requestBytes,
           heapBytes);
     }

@@ -56,12 +56,12 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The console's client of the cluster: sends Kafka requests, which the handlers of this broker or
- * of another answer as for any client. Blocks; safe for all threads.
+ * The console's cluster client. It sends Kafka requests, which this broker or another one handles
+ * like those of any other client. Calls block. Thread-safe.
  */
 final class InProcessClusterClient implements ClusterClient {
-  private static final long READ_MS = 2_000;
-  private static final int CHANGE_MS = 10_000;
+  private static final long READ_TIMEOUT_MS = 2_000;
+  private static final int CHANGE_TIMEOUT_MS = 10_000;
   private static final byte TOPIC = 2;
 
   private final NodeId self;
@@ -84,12 +84,13 @@ final class InProcessClusterClient implements ClusterClient {
   public List<Group> groups(List<NodeId> among) {
     List<Group> groups = new ArrayList<>();
     for (NodeId node : among) {
-      Optional<ListGroupsResponseData> answer =
+      Optional<ListGroupsResponseData> response =
           nodes
               .get()
               .flatMap(client ->
-                  client.ask(node, ApiKeys.LIST_GROUPS, 5, new ListGroupsRequestData(), READ_MS));
-      answer.ifPresent(listed ->
+                  client.send(
+                      node, ApiKeys.LIST_GROUPS, 5, new ListGroupsRequestData(), READ_TIMEOUT_MS));
+      response.ifPresent(listed ->
           listed
               .groups()
               .forEach(group ->
@@ -111,9 +112,9 @@ final class InProcessClusterClient implements ClusterClient {
 
   private List<Member> consumerMembers(Group group) {
     var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(group.id()));
-    ConsumerGroupDescribeResponseData answer =
-        ask(group.coordinator(), ApiKeys.CONSUMER_GROUP_DESCRIBE, 1, request, READ_MS);
-    var described = answer.groups().getFirst();
+    ConsumerGroupDescribeResponseData response =
+        send(group.coordinator(), ApiKeys.CONSUMER_GROUP_DESCRIBE, 1, request, READ_TIMEOUT_MS);
+    var described = response.groups().getFirst();
     check(described.errorCode(), described.errorMessage(), "group " + group.id());
     List<Member> members = new ArrayList<>();
     described
@@ -132,9 +133,9 @@ final class InProcessClusterClient implements ClusterClient {
 
   private List<Member> classicMembers(Group group) {
     var request = new DescribeGroupsRequestData().setGroups(List.of(group.id()));
-    DescribeGroupsResponseData answer =
-        ask(group.coordinator(), ApiKeys.DESCRIBE_GROUPS, 6, request, READ_MS);
-    var described = answer.groups().getFirst();
+    DescribeGroupsResponseData response =
+        send(group.coordinator(), ApiKeys.DESCRIBE_GROUPS, 6, request, READ_TIMEOUT_MS);
+    var described = response.groups().getFirst();
     check(described.errorCode(), described.errorMessage(), "group " + group.id());
     List<Member> members = new ArrayList<>();
     described
@@ -149,10 +150,7 @@ final class InProcessClusterClient implements ClusterClient {
     return members;
   }
 
-  /**
-   * Decodes an assignment of Kafka's consumer protocol. Members of other protocols have assignments
-   * of their own format.
-   */
+  /** Decodes an assignment of Kafka's consumer protocol. Other protocols use different formats. */
   private static Map<String, List<Integer>> assigned(byte[] assignment) {
     Map<String, List<Integer>> partitions = new HashMap<>();
     if (assignment.length < 2) {
@@ -175,14 +173,14 @@ final class InProcessClusterClient implements ClusterClient {
   @Override
   public List<Committed> committed(Group group) {
     var asked = new OffsetFetchRequestGroup().setGroupId(group.id()).setTopics(null);
-    OffsetFetchResponseData answer =
-        ask(
+    OffsetFetchResponseData response =
+        send(
             group.coordinator(),
             ApiKeys.OFFSET_FETCH,
             9,
             new OffsetFetchRequestData().setGroups(List.of(asked)),
-            READ_MS);
-    var fetched = answer.groups().getFirst();
+            READ_TIMEOUT_MS);
+    var fetched = response.groups().getFirst();
     check(fetched.errorCode(), null, "group " + group.id());
     List<Committed> committed = new ArrayList<>();
     fetched
@@ -204,14 +202,14 @@ final class InProcessClusterClient implements ClusterClient {
             .setResourceType(TOPIC)
             .setResourceName(topic)
             .setConfigurationKeys(null);
-    DescribeConfigsResponseData answer =
-        ask(
+    DescribeConfigsResponseData response =
+        send(
             self,
             ApiKeys.DESCRIBE_CONFIGS,
             4,
             new DescribeConfigsRequestData().setResources(List.of(resource)),
-            READ_MS);
-    var result = answer.results().getFirst();
+            READ_TIMEOUT_MS);
+    var result = response.results().getFirst();
     check(result.errorCode(), result.errorMessage(), topic);
     return result.configs().stream()
         .map(config ->
@@ -223,7 +221,7 @@ final class InProcessClusterClient implements ClusterClient {
         .toList();
   }
 
-  /** The names of Kafka's config source codes. */
+  /** Returns the name of a Kafka config source code. */
   private static String source(byte code) {
     return switch (code) {
       case 1 -> "TOPIC";
@@ -238,7 +236,7 @@ final class InProcessClusterClient implements ClusterClient {
   public Optional<Plan> plan() {
     return nodes
         .get()
-        .flatMap(client -> client.request(self, new DescribeBalance(), READ_MS))
+        .flatMap(client -> client.request(self, new DescribeBalance(), READ_TIMEOUT_MS))
         .map(InProcessClusterClient::plan);
   }
 
@@ -247,7 +245,7 @@ final class InProcessClusterClient implements ClusterClient {
         report.enabled() ? "on" : "paused",
         report.loads().entrySet().stream()
             .map(it ->
-                new Carried(it.getKey(), it.getValue().bytes(), it.getValue().bytesPerSecond()))
+                new BrokerLoad(it.getKey(), it.getValue().bytes(), it.getValue().bytesPerSecond()))
             .toList(),
         report.plan().stream().map(InProcessClusterClient::planned).toList());
   }
@@ -270,11 +268,11 @@ final class InProcessClusterClient implements ClusterClient {
             .setReplicationFactor((short) replicas);
     settings.forEach((key, value) ->
         topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
-    var request = new CreateTopicsRequestData().setTimeoutMs(CHANGE_MS);
+    var request = new CreateTopicsRequestData().setTimeoutMs(CHANGE_TIMEOUT_MS);
     request.topics().add(topic);
-    CreateTopicsResponseData answer =
-        ask(self, ApiKeys.CREATE_TOPICS, 7, request, CHANGE_MS + READ_MS);
-    CreatableTopicResult result = answer.topics().iterator().next();
+    CreateTopicsResponseData response =
+        send(self, ApiKeys.CREATE_TOPICS, 7, request, CHANGE_TIMEOUT_MS + READ_TIMEOUT_MS);
+    CreatableTopicResult result = response.topics().iterator().next();
     check(result.errorCode(), result.errorMessage(), name);
     return Math.max(1, result.numPartitions());
   }
@@ -284,10 +282,10 @@ final class InProcessClusterClient implements ClusterClient {
     var request =
         new DeleteTopicsRequestData()
             .setTopics(List.of(new DeleteTopicState().setName(name)))
-            .setTimeoutMs(CHANGE_MS);
-    DeleteTopicsResponseData answer =
-        ask(self, ApiKeys.DELETE_TOPICS, 6, request, CHANGE_MS + READ_MS);
-    DeletableTopicResult result = answer.responses().iterator().next();
+            .setTimeoutMs(CHANGE_TIMEOUT_MS);
+    DeleteTopicsResponseData response =
+        send(self, ApiKeys.DELETE_TOPICS, 6, request, CHANGE_TIMEOUT_MS + READ_TIMEOUT_MS);
+    DeletableTopicResult result = response.responses().iterator().next();
     check(result.errorCode(), result.errorMessage(), name);
   }
 
@@ -295,10 +293,7 @@ final class InProcessClusterClient implements ClusterClient {
   public Written write(
       String topicName, Optional<Integer> wanted, Optional<byte[]> key, Optional<byte[]> value) {
     TopicImage topic =
-        image
-            .get()
-            .topic(topicName)
-            .orElseThrow(() -> new Refused("there is no topic " + topicName));
+        image.get().topic(topicName).orElseThrow(() -> new Rejected("unknown topic " + topicName));
     int count = topic.partitions().size();
     int partition =
         wanted.orElseGet(() ->
@@ -309,36 +304,35 @@ final class InProcessClusterClient implements ClusterClient {
             .partitions()
             .get(partition)
             .leader()
-            .orElseThrow(
-                () -> new Refused("%s-%d has no leader now".formatted(topicName, partition)));
+            .orElseThrow(() ->
+                new Rejected("%s-%d currently has no leader".formatted(topicName, partition)));
     var data = new PartitionProduceData().setIndex(partition);
     WireRecords.put(data, new BatchBuilder().add(key, value, clock.wallMs()).build());
-    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(CHANGE_MS);
+    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(CHANGE_TIMEOUT_MS);
     request
         .topicData()
         .add(new TopicProduceData().setName(topicName).setPartitionData(List.of(data)));
-    ProduceResponseData answer = ask(leader, ApiKeys.PRODUCE, 12, request, CHANGE_MS + READ_MS);
+    ProduceResponseData response =
+        send(leader, ApiKeys.PRODUCE, 12, request, CHANGE_TIMEOUT_MS + READ_TIMEOUT_MS);
     PartitionProduceResponse result =
-        answer.responses().iterator().next().partitionResponses().getFirst();
+        response.responses().iterator().next().partitionResponses().getFirst();
     check(result.errorCode(), result.errorMessage(), topicName + "-" + partition);
     return new Written(partition, result.baseOffset());
   }
 
   @SuppressWarnings("TypeParameterUnusedInFormals") // the response class of the API
-  private <R extends ApiMessage> R ask(
+  private <R extends ApiMessage> R send(
       NodeId node, ApiKeys api, int version, ApiMessage body, long timeoutMs) {
-    Optional<R> answer =
-        nodes.get().flatMap(client -> client.ask(node, api, version, body, timeoutMs));
-    return answer.orElseThrow(() ->
-        new Refused(
-            "broker %d did not answer in time; whether it did what it was asked is not known"
-                .formatted(node.value())));
+    Optional<R> response =
+        nodes.get().flatMap(client -> client.send(node, api, version, body, timeoutMs));
+    return response.orElseThrow(() ->
+        new Rejected(
+            "the request to broker %d timed out; its outcome is unknown".formatted(node.value())));
   }
 
   private static void check(short code, @Nullable String message, String what) {
     if (code != WireError.NONE.code()) {
-      String reason = message == null || message.isEmpty() ? "" : ": " + message;
-      throw new Refused("%s: %s%s".formatted(what, WireError.of(code), reason));
+      throw new Rejected(what + ": " + WireError.of(code).describe(message));
     }
   }
 }

@@ -9,13 +9,16 @@ import io.dure.broker.security.AccessLog;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures the logging of a broker process: short lines on standard error. Done in code, since
- * reading XML would delay the start.
+ * Configures logging for a broker process: short lines on standard error. This is done in code
+ * because parsing XML would slow down startup.
  */
 final class LogSetup {
   private LogSetup() {}
 
-  /** The system property {@code dure.log} sets the level, for example {@code debug}. */
+  /**
+   * Directs the log to standard error. The system property {@code dure.log} sets the level, for
+   * example {@code debug}.
+   */
   static void toStandardError() {
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
       return;
@@ -40,7 +43,7 @@ final class LogSetup {
     context
         .getLogger("io.dure")
         .setLevel(Level.toLevel(System.getProperty("dure.log", "info"), Level.INFO));
-    // Kafka's logger for what clients are denied, by which people find the missing right.
+    // Kafka's logger for denied requests, which operators use to find a missing permission.
     context.getLogger(AccessLog.LOGGER).setLevel(Level.INFO);
   }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.LoggerFactory;
 
-/** Reads and sets the log levels of this process, in logback. */
+/** Reads and sets the Logback log levels of this process. */
 final class LogbackLoggers implements Loggers {
   private static final String ROOT = "root";
 

@@ -12,24 +12,25 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Entry point of {@code dure start}, the broker process. Prints one line on standard output when
- * the broker serves. Exit status 0 after SIGTERM or SIGINT; 1, with a message on standard error, if
- * the broker cannot start or go on.
+ * the broker is ready. Exits with status 0 after SIGTERM or SIGINT, and with status 1 and a message
+ * on standard error if the broker cannot start or continue.
  */
 public final class Main {
   /**
-   * How long Java keeps the address of a name, and that a name has none, in seconds. Its own 30 and
-   * 10 keep brokers apart that come back with another address, as pods of Kubernetes do.
+   * How long the JVM caches successful and failed DNS lookups, in seconds. The defaults of 30 and
+   * 10 delay reconnecting to a broker that restarts with a different address, as Kubernetes pods
+   * do.
    */
-  private static final String ADDRESS_SECONDS = "1";
+  private static final String DNS_CACHE_TTL_SECONDS = "1";
 
   private Main() {}
 
   public static void main(String[] args) throws InterruptedException {
-    Locale.setDefault(Locale.ROOT); // files, peers and programs get the same digits everywhere
-    Security.setProperty("networkaddress.cache.ttl", ADDRESS_SECONDS);
-    Security.setProperty("networkaddress.cache.negative.ttl", ADDRESS_SECONDS);
+    Locale.setDefault(Locale.ROOT); // number formatting must not depend on the machine's locale
+    Security.setProperty("networkaddress.cache.ttl", DNS_CACHE_TTL_SECONDS);
+    Security.setProperty("networkaddress.cache.negative.ttl", DNS_CACHE_TTL_SECONDS);
     List<String> arguments = List.of(args);
-    if (Arguments.asksForHelp(arguments)) {
+    if (Arguments.isHelpRequested(arguments)) {
       System.out.print(Arguments.help());
       return;
     }
@@ -45,8 +46,9 @@ public final class Main {
       System.err.println("dure: " + e.getMessage());
       Runtime.getRuntime().halt(1);
     } catch (RuntimeException | Error e) {
-      LoggerFactory.getLogger(Main.class).error("this node stops: the main thread failed", e);
-      Runtime.getRuntime().halt(1); // event loops may be running, and would go on
+      LoggerFactory.getLogger(Main.class)
+          .error("fatal error, stopping the broker: the main thread failed", e);
+      Runtime.getRuntime().halt(1); // running event loops would keep the process alive
     }
   }
 }

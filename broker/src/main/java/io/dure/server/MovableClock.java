@@ -14,25 +14,28 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Clocks that run ahead of the machine's by as many milliseconds as a file says: its first eight
- * bytes, big-endian. Tests move the time of all their brokers forward with it. Only a JVM flag
- * chooses it, so that no setting of a real cluster can.
+ * A clock that runs ahead of the system clock by an offset in milliseconds, read from the first
+ * eight bytes of a file (big-endian). Tests use it to advance time on all their brokers. Only a JVM
+ * flag enables it, so that no setting of a production cluster can.
  */
 final class MovableClock implements Clock {
-  /** The flag: a file's URI, since flags have no spaces. */
+  /**
+   * The system property that specifies the file. Its value is a URI because JVM flags cannot
+   * contain spaces.
+   */
   private static final String FILE = "dure.clock";
 
   private static final VarHandle LONG =
       MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-  private final Clock machine = new SystemClock();
+  private final Clock systemClock = new SystemClock();
   private final ByteBuffer file;
 
   MovableClock(Path path) {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       file = channel.map(FileChannel.MapMode.READ_ONLY, 0, Long.BYTES);
     } catch (IOException e) {
-      throw new UncheckedIOException("the clock's file " + path + " cannot be read", e);
+      throw new UncheckedIOException("cannot read the clock offset file " + path, e);
     }
   }
 
@@ -47,16 +50,16 @@ final class MovableClock implements Clock {
 
   @Override
   public long nowMs() {
-    return machine.nowMs() + aheadMs();
+    return systemClock.nowMs() + aheadMs();
   }
 
   @Override
   public long nowNs() {
-    return machine.nowNs() + aheadMs() * 1_000_000;
+    return systemClock.nowNs() + aheadMs() * 1_000_000;
   }
 
   @Override
   public long wallMs() {
-    return machine.wallMs() + aheadMs();
+    return systemClock.wallMs() + aheadMs();
   }
 }

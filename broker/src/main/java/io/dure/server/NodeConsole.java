@@ -28,10 +28,10 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/** The web console of this broker: connects it to the node, and opens it as the settings say. */
+/** Wires the web console to this node and opens it according to the settings. */
 final class NodeConsole {
-  /** Number of further ports tried when the default one is taken. */
-  private static final int FURTHER_PORTS = 32;
+  /** The number of additional ports to try when the default port is in use. */
+  private static final int FALLBACK_PORTS = 32;
 
   private final Config config;
   private final Optional<Tls> tls;
@@ -42,9 +42,9 @@ final class NodeConsole {
   private String address = "off";
 
   /**
-   * @param listeners whose certificates and users are those of the console, too
+   * @param listeners the listeners whose certificates and users the console shares
    * @param node empty until the node has started
-   * @param handlers empty until the node takes requests
+   * @param handlers empty until the node accepts requests
    */
   NodeConsole(
       Config config,
@@ -78,11 +78,14 @@ final class NodeConsole {
             new InProcessRecordReader(() -> node.get().map(Node::partitions)));
   }
 
-  /** Empty where everybody may do everything at the broker's port. */
+  /**
+   * Returns the login settings, or empty if the broker has neither authentication nor
+   * authorization.
+   */
   private static Optional<ConsoleSettings.Login> login(
       Config config, ServerListeners listeners, Supplier<Optional<ApiHandlers>> handlers) {
     boolean hasAuthorizer = config.authorizer().isPresent();
-    return hasAuthorizer || listeners.haveLogins()
+    return hasAuthorizer || listeners.hasSaslListener()
         ? Optional.of(
             new ConsoleSettings.Login(
                 new NodeAccounts(
@@ -91,7 +94,7 @@ final class NodeConsole {
         : Optional.empty();
   }
 
-  /** Serves the console, if the settings ask for it. */
+  /** Starts the console if it is enabled. */
   void open(String advertisedHost) throws ConfigException {
     Optional<Endpoint> wanted = config.get(NodeKeys.CONSOLE);
     if (wanted.isEmpty()) {
@@ -104,7 +107,7 @@ final class NodeConsole {
               .open(
                   new ConsoleSettings(
                       wanted.get(),
-                      given ? 0 : FURTHER_PORTS,
+                      given ? 0 : FALLBACK_PORTS,
                       switch (config.get(NodeKeys.CONSOLE_WRITE)) {
                         case "true" -> ConsoleSettings.Write.ALWAYS;
                         case "false" -> ConsoleSettings.Write.NEVER;
@@ -116,7 +119,8 @@ final class NodeConsole {
               .toString();
     } catch (IOException e) {
       throw new ConfigException(
-          "cannot serve the console at %s: %s; choose another address with --console, or --console off"
+          ("cannot start the console on %s: %s; choose another address with --console, or"
+                  + " disable it with --console off")
               .formatted(wanted.get(), e.getMessage()));
     }
   }
@@ -130,17 +134,17 @@ final class NodeConsole {
         tls.clientAuth() == ClientAuth.REQUIRED);
   }
 
-  /** Uses the certificates that are in use now for new connections. */
+  /** Uses the current certificates for new connections. */
   void refreshCertificates() {
     console.refreshCertificates();
   }
 
-  /** The address where the console is served; {@code off} if it is not. */
+  /** Returns the address of the console, or {@code off} if it is not running. */
   String address() {
     return address;
   }
 
-  /** Connects this console with those of the other brokers. */
+  /** Connects this console to the consoles of the other brokers. */
   void connect(NodeClient brokers, RequestHandlers handlers) {
     rpcClient.connect(brokers);
     rpcClient.registerWith(handlers, console);

@@ -21,7 +21,7 @@ import java.util.Optional;
 final class NodeFactory {
   private NodeFactory() {}
 
-  static Node make(Config config, NodeIdentity identity, NodeEnvironment environment) {
+  static Node create(Config config, NodeIdentity identity, NodeEnvironment environment) {
     return new Node(
         nodeSettings(config, identity),
         environment,
@@ -43,9 +43,9 @@ final class NodeFactory {
         config.get(StorageKeys.RETENTION_CHECK_MS),
         config.get(StorageKeys.COMPACTION_CHECK_MS),
         config.get(CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS),
-        NodeSettings.REST_MS,
+        NodeSettings.IDLE_MS,
         NodeSettings.LOAD_ROUND_MS,
-        NodeSettings.OPENED_AT_ONCE,
+        NodeSettings.OPEN_BATCH_SIZE,
         config.get(StorageKeys.DISK_RESERVE_BYTES),
         identity.meta().cluster().isEmpty(),
         config.get(StorageKeys.SCRUB_INTERVAL_MS),
@@ -60,7 +60,7 @@ final class NodeFactory {
             config.get(StorageKeys.NUM_PARTITIONS),
             config.get(StorageKeys.DEFAULT_REPLICATION_FACTOR))
         .withBalance(
-            BalanceSettings.DEFAULTS.startedWith(
+            BalanceSettings.DEFAULTS.withStaticSettings(
                 config.get(BalanceKeys.BALANCE),
                 config.get(BalanceKeys.BALANCE_GRACE_MS),
                 config.get(BalanceKeys.BALANCE_MOVES)))

@@ -25,7 +25,10 @@ record NodeStatusReader(
     Supplier<Optional<Double>> flushP99Ms,
     Clock clock)
     implements Supplier<NodeStatus> {
-  /** A stalled event loop must not delay the rest of the status beyond the sender's timeout. */
+  /**
+   * The timeout for the event loops. A stalled loop must not delay the rest of the status beyond
+   * the requester's timeout.
+   */
   private static final long LOOPS_WAIT_MS = 500;
 
   @Override
@@ -34,11 +37,11 @@ record NodeStatusReader(
     node.partitions().failures(Runnable::run, failures::complete);
     List<String> failed =
         failures.completeOnTimeout(List.of(), LOOPS_WAIT_MS, TimeUnit.MILLISECONDS).join().stream()
-            .map(Partitions.Failure::folder)
+            .map(Partitions.Failure::directory)
             .sorted()
             .toList();
     Map<Integer, Long> unheard = new LinkedHashMap<>();
-    node.unheard().forEach((other, silentMs) -> unheard.put(other.value(), silentMs));
+    node.silentPeers().forEach((other, silentMs) -> unheard.put(other.value(), silentMs));
     long wallMs = clock.wallMs();
     return new NodeStatus(
         unheard,

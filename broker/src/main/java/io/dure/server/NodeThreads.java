@@ -8,14 +8,12 @@ import io.dure.runtime.loop.Flusher;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The threads that the broker runs on: its event loops, each with its sockets, and its flushers.
- */
+/** The broker's threads: the event loops with their sockets, and the flushers. */
 final class NodeThreads implements AutoCloseable {
   private static final int FLUSH_THREADS = 8;
 
-  /** A long compaction does not hold up the removal of deleted logs. */
-  private static final int CHORE_THREADS = 2;
+  /** Two threads, so that a long compaction does not delay the removal of deleted logs. */
+  private static final int BACKGROUND_THREADS = 2;
 
   private final List<EventLoop> loops = new ArrayList<>();
   private final List<SocketLoop> sockets = new ArrayList<>();
@@ -24,7 +22,7 @@ final class NodeThreads implements AutoCloseable {
 
   NodeThreads(int loopCount, Clock clock, FatalHandler fatal) {
     flusher = new Flusher("flusher", FLUSH_THREADS, fatal);
-    chores = new Flusher("chores", CHORE_THREADS, fatal);
+    chores = new Flusher("chores", BACKGROUND_THREADS, fatal);
     for (int i = 0; i < loopCount; i++) {
       var source = new SocketLoop();
       var loop = new EventLoop("loop-" + i, source, clock, fatal);
@@ -38,22 +36,22 @@ final class NodeThreads implements AutoCloseable {
     return loops;
   }
 
-  /** The loop that owns what belongs to the whole node: the metadata log and streams to peers. */
+  /** Returns the loop that owns node-wide state: the metadata log and the streams to peers. */
   EventLoop first() {
     return loops.getFirst();
   }
 
-  /** The sockets of each event loop, in the order of {@link #loops}. */
+  /** Returns the sockets of each event loop, in the order of {@link #loops}. */
   List<SocketLoop> sockets() {
     return sockets;
   }
 
-  /** Flushes files that a request or a peer waits for. */
+  /** Returns the flusher for files that a request or a peer is waiting for. */
   Flusher flusher() {
     return flusher;
   }
 
-  /** Runs long tasks that no request waits for: compaction and the removal of deleted logs. */
+  /** Returns the executor for long background tasks: compaction and the removal of deleted logs. */
   Flusher chores() {
     return chores;
   }

@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Passes the events of the peer connections on to the {@link Node}. Connections exist before the
- * node does: what happened until then is repeated to it. Safe for all threads.
+ * Forwards the events of peer connections to the {@link Node}. Connections can exist before the
+ * node does, so earlier events are replayed when it starts. Thread-safe.
  */
 final class PeerEventForwarder implements PeerEvents {
   private final NodeIdentity identity;
@@ -29,38 +29,48 @@ final class PeerEventForwarder implements PeerEvents {
 
   private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
 
-  /** Processes of this broker that peers know and its data folder does not. */
+  /**
+   * Incarnations of this broker that peers have seen but that are not recorded in its data
+   * directory.
+   */
   private final Set<UUID> missingProcesses = ConcurrentHashMap.newKeySet();
 
-  /** The node once it has read its data directory. It checks the hellos of peers from then on. */
+  /**
+   * The node, once it has read its data directory. From then on it validates the hellos of peers.
+   */
   private volatile Optional<Node> opened = Optional.empty();
 
-  /** The node once it has started. */
+  /** The node, once it has started. */
   private volatile Optional<Node> node = Optional.empty();
 
   /** See {@link PeerEvents#join}. */
   interface JoinHandler {
-    void join(String token, String host, Consumer<JoinRequest.Answer> done);
+    void join(String token, String host, Consumer<JoinRequest.Response> done);
   }
 
-  /** Receives the events of handshakes, on an event loop. */
+  /** Receives handshake events on an event loop. */
   interface Listener {
-    /** Gets the hello of a peer, whichever side has connected. */
-    void onMet(PeerHello peer);
+    /** Called with the hello of a peer, regardless of which side opened the connection. */
+    void onHello(PeerHello peer);
 
-    /** A peer knows a process of this broker that did not use this data directory. */
+    /**
+     * Called when a peer has seen an incarnation of this broker that did not use this data
+     * directory.
+     */
     void onOutdated();
 
-    /** A peer has accepted this broker's hello. Follows {@link #onOutdated}, if any. */
+    /**
+     * Called when a peer has accepted this broker's hello, after any call to {@link #onOutdated}.
+     */
     void onConnected(NodeId peer);
 
-    /** Gets the reason why a peer does not belong to this broker's cluster. */
-    void onRefused(String reason);
+    /** Called with the reason why a peer does not belong to this broker's cluster. */
+    void onMembershipRejected(String reason);
 
-    /** See {@link PeerEvents#rejected}. */
+    /** See {@link PeerEvents#onAuthenticationFailed}. */
     void onRejected(Endpoint address, String reason);
 
-    /** See {@link PeerEvents#hungUp}. */
+    /** See {@link PeerEvents#onClosedImmediately}. */
     void onHungUp(Endpoint address);
 
     /** See {@link PeerEvents#accepted}. */
@@ -68,7 +78,7 @@ final class PeerEventForwarder implements PeerEvents {
   }
 
   /**
-   * @param onJoin answers a new node that shows a join token
+   * @param onJoin responds to a new node that presents a join token
    */
   PeerEventForwarder(
       NodeIdentity identity, PeerComparedClock clock, Listener listener, JoinHandler onJoin) {
@@ -82,25 +92,25 @@ final class PeerEventForwarder implements PeerEvents {
     opened = Optional.of(unstarted);
   }
 
-  /** Starts the node, and passes events to it from now on. */
+  /** Starts the node and begins forwarding events to it. */
   void start(Node started) {
-    // An only voter elects itself in its first step, unless it knows that it is incomplete.
-    missingProcesses.forEach(started::livedOn);
+    // A sole voter elects itself in its first step, unless it knows that it is incomplete.
+    missingProcesses.forEach(started::onProcessKnownToPeer);
     started.start();
     node = Optional.of(started);
-    missingProcesses.forEach(started::livedOn);
+    missingProcesses.forEach(started::onProcessKnownToPeer);
     connected.forEach(started::peerConnected);
   }
 
-  /** The peers that this broker has a connection to. */
+  /** Returns the peers that this broker is connected to. */
   Set<NodeId> connected() {
     return connected;
   }
 
   @Override
-  public void met(PeerHello peer) {
+  public void onPeerHello(PeerHello peer) {
     clock.onPeerTime(peer.node(), peer.wallMs());
-    listener.onMet(peer);
+    listener.onHello(peer);
   }
 
   @Override
@@ -111,7 +121,7 @@ final class PeerEventForwarder implements PeerEvents {
   }
 
   @Override
-  public void gone(NodeId peer) {
+  public void onPeerExited(NodeId peer) {
     connected.remove(peer);
     clock.onPeerGone(peer);
     node.ifPresent(here -> here.peerGone(peer));
@@ -123,42 +133,43 @@ final class PeerEventForwarder implements PeerEvents {
   }
 
   @Override
-  public Optional<String> objection(PeerHello peer) {
+  public Optional<String> rejection(PeerHello peer) {
     ClusterImage image = opened.map(Node::image).orElse(ClusterImage.EMPTY);
-    return Admission.objection(identity.meta(), image, clock.wallMs(), peer);
+    return Admission.rejection(identity.meta(), image, clock.wallMs(), peer);
   }
 
   @Override
   public Optional<UUID> missingProcess(PeerHello peer) {
-    // A broker of an earlier release does not name the processes that its data folder has seen.
-    return peer.dataFolderHistory().processes().isEmpty()
+    // Brokers of earlier releases do not send the incarnations recorded in their data directory.
+    return peer.dataDirectoryHistory().processes().isEmpty()
         ? Optional.empty()
-        : opened.flatMap(here -> here.missingLife(peer.node(), peer.dataFolderHistory()));
+        : opened.flatMap(here -> here.findMissingProcess(peer.node(), peer.dataDirectoryHistory()));
   }
 
   @Override
   public void onMissingProcess(UUID process) {
-    node.ifPresentOrElse(here -> here.livedOn(process), () -> missingProcesses.add(process));
+    node.ifPresentOrElse(
+        here -> here.onProcessKnownToPeer(process), () -> missingProcesses.add(process));
     listener.onOutdated();
   }
 
   @Override
-  public void join(String token, String host, Consumer<JoinRequest.Answer> done) {
+  public void join(String token, String host, Consumer<JoinRequest.Response> done) {
     onJoin.join(token, host, done);
   }
 
   @Override
-  public void refused(String reason) {
-    listener.onRefused(reason);
+  public void onHelloRejected(String reason) {
+    listener.onMembershipRejected(reason);
   }
 
   @Override
-  public void rejected(Endpoint address, String reason) {
+  public void onAuthenticationFailed(Endpoint address, String reason) {
     listener.onRejected(address, reason);
   }
 
   @Override
-  public void hungUp(Endpoint address) {
+  public void onClosedImmediately(Endpoint address) {
     listener.onHungUp(address);
   }
 

@@ -1,5 +1,6 @@
 package io.dure.server;
 
+import io.dure.base.ErrorText;
 import io.dure.config.TlsKeys;
 import io.dure.net.tls.TlsSettings;
 import io.dure.server.config.Config;
@@ -14,15 +15,15 @@ import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file from which the image's health check learns that the broker has started, and where its
- * console is. It has one line: the process id, and {@code HOST:PORT} or {@code off}.
+ * The file that tells the container health check that the broker has started and where its console
+ * listens. It contains one line: the process ID, followed by {@code HOST:PORT} or {@code off}.
  */
 final class ReadyFile {
   private static final Pattern READY = Pattern.compile("^ready .* console=(\\S+)");
 
   private ReadyFile() {}
 
-  /** Returns a consumer of the broker's output lines that writes the file at the ready line. */
+  /** Returns a consumer of the broker's output that writes the file when it sees the ready line. */
   static Consumer<String> writer(Config config, Map<String, String> variables) {
     String file = variables.getOrDefault(EnvironmentSettings.READY_FILE, "");
     return line -> {
@@ -33,7 +34,10 @@ final class ReadyFile {
     };
   }
 
-  /** The health check has no client certificate, so it cannot use such a console. */
+  /**
+   * Returns whether the console requires a client certificate, which the health check does not
+   * have.
+   */
   private static boolean requiresCertificate(Config config) {
     Map<String, String> ssl =
         config.listeners().getFirst().tls().map(TlsSettings::ssl).orElse(Map.of());
@@ -45,7 +49,7 @@ final class ReadyFile {
       Files.writeString(file, ProcessHandle.current().pid() + " " + console + "\n");
     } catch (IOException e) {
       LoggerFactory.getLogger(ReadyFile.class)
-          .warn("the health check will fail: cannot write {}: {}", file, e.toString());
+          .warn("the health check will fail: cannot write {}: {}", file, ErrorText.of(e));
     }
   }
 }

@@ -3,12 +3,15 @@ package io.dure.server;
 import java.util.List;
 import java.util.Locale;
 
-/** Entry point of {@code ./dure recover-metadata}. Exit status: 0 done, 1 failed, 2 wrong usage. */
+/**
+ * Entry point of {@code ./dure recover-metadata}. Exits with status 0 on success, 1 on failure and
+ * 2 on a usage error.
+ */
 public final class RecoverMain {
   private RecoverMain() {}
 
   public static void main(String[] args) {
-    Locale.setDefault(Locale.ROOT); // files, peers and programs get the same digits everywhere
+    Locale.setDefault(Locale.ROOT); // number formatting must not depend on the machine's locale
     LogSetup.toStandardError();
     System.exit(new RecoverMetadata(System.out).run(List.of(args), System.err));
   }

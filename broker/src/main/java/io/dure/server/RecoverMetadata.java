@@ -13,11 +13,11 @@ import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.loop.SystemRng;
 import io.dure.runtime.metadata.MetadataRecovery;
 import io.dure.runtime.metadata.MetadataRecovery.Found;
-import io.dure.runtime.metadata.MetadataRecovery.LogHeld;
+import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.server.config.Arguments;
 import io.dure.server.directory.AuditFile;
-import io.dure.server.directory.DataFolder;
+import io.dure.server.directory.DataDirectory;
 import io.dure.server.directory.MetaProperties;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -30,55 +30,57 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The command {@code dure recover-metadata}: makes the metadata in the data folder of a stopped
- * broker usable after most voters were lost for good. Without {@code --yes-lose-data} it only
- * reports.
+ * The command {@code dure recover-metadata}. It makes the metadata in a stopped broker's data
+ * directory usable after the permanent loss of a majority of the voters. Without {@code
+ * --yes-lose-data} it is a dry run.
  */
 final class RecoverMetadata {
   static final String HELP =
       """
       Usage: dure recover-metadata --data DIR [--follow CLUSTER,NODE@HOST:PORT] [--yes-lose-data] [-o json]
 
-      When most voters of the metadata are lost for good, with their data folders: have a node that is left
-      go on without them. If enough of them can come back with their folders, start those instead: nothing is
-      lost then. Shows what a stopped node's folder holds, and does nothing more without --yes-lose-data.
+      Recover after the permanent loss of the metadata quorum: let a surviving broker continue when a majority
+      of the voters and their data directories are lost. If a majority can be restarted with their data, do
+      that instead; no data is lost that way. Without --yes-lose-data, the command only describes the metadata
+      in the data directory of a stopped broker.
 
-        --data DIR         the folder of the node, which must not run
-        --follow WHOM      have this node follow the one that goes on, as that one's recovery says
-        --yes-lose-data    do it: what was decided after the metadata that are left ends is lost
+        --data DIR           the data directory of the broker, which must be stopped
+        --follow TARGET      follow the recovered broker; use the value that its recovery printed
+        --yes-lose-data      perform the recovery; metadata changes missing from the surviving log are lost
         -o, --output FORMAT  text or json (default text)
 
-      1. Stop every broker that is left. Run this on each: the one that joined the latest epoch, and of these
-         the one whose metadata go furthest, knows most.
-      2. There: --yes-lose-data. Start it. It votes alone, under a new cluster id.
-      3. On each of the others: --follow with what step 2 said, and --yes-lose-data. Start it.
-      4. ./dure broker recover  for partitions of which most copies are lost; ./dure broker decommission N  for
-         brokers that will not come back.
+      1. Stop all surviving brokers and run this command on each. Choose the broker with the highest epoch
+         and, among those, the highest end offset.
+      2. On that broker, run the command with --yes-lose-data, then start the broker. It becomes the only
+         voter, with a new cluster ID.
+      3. On each other broker, run the --follow command that step 2 printed, then start the broker.
+      4. Run './dure broker recover' for partitions that have lost a majority of their replicas, and
+         './dure broker decommission N' for brokers that will not return.
       """;
 
   private static final int OK = 0;
   private static final int FAILED = 1;
-  private static final int WRONG_USAGE = 2;
+  private static final int USAGE_ERROR = 2;
 
   private final PrintStream out;
-  private String folder = NodeKeys.LOG_DIRS.defaultValue();
-  private Optional<Followed> followed = Optional.empty();
-  private boolean yes;
+  private String directory = NodeKeys.LOG_DIRS.defaultValue();
+  private Optional<FollowTarget> followed = Optional.empty();
+  private boolean confirmed;
   private boolean json;
 
-  /** The broker that has recovered the metadata already, and the new id of its cluster. */
-  private record Followed(UUID cluster, NodeId node, Endpoint address) {
-    static Followed parse(String text) throws ConfigException {
+  /** The broker that has already recovered the metadata, and its new cluster ID. */
+  private record FollowTarget(UUID cluster, NodeId node, Endpoint address) {
+    static FollowTarget parse(String text) throws ConfigException {
       String[] parts = text.split("[,@]", -1);
       try {
-        return new Followed(
+        return new FollowTarget(
             UUID.fromString(parts[0]),
             new NodeId(NodeKeys.NODE_ID.read(parts[1])),
             Addresses.read(parts[2]));
       } catch (ArrayIndexOutOfBoundsException | IllegalArgumentException e) {
         throw new ConfigException(
-            "--follow takes CLUSTER,NODE@HOST:PORT as the recovery of the node that goes on says"
-                + " it, not "
+            "--follow must be CLUSTER,NODE@HOST:PORT, as printed by the recovery of the first"
+                + " broker, not "
                 + text);
       }
     }
@@ -88,9 +90,9 @@ final class RecoverMetadata {
     this.out = out;
   }
 
-  /** Returns the exit status. */
+  /** Runs the command and returns the exit status. */
   int run(List<String> args, PrintStream errors) {
-    if (Arguments.asksForHelp(args)) {
+    if (Arguments.isHelpRequested(args)) {
       out.print(HELP);
       return OK;
     }
@@ -98,13 +100,16 @@ final class RecoverMetadata {
       read(args);
     } catch (ConfigException e) {
       errors.println("dure: " + e.getMessage());
-      return WRONG_USAGE;
+      return USAGE_ERROR;
     }
-    if (!Files.isDirectory(Path.of(folder))) {
-      errors.println("dure: there is no folder " + folder + "; name a node's folder with --data");
+    if (!Files.isDirectory(Path.of(directory))) {
+      errors.println(
+          "dure: the directory "
+              + directory
+              + " does not exist; specify a broker's data directory with --data");
       return FAILED;
     }
-    try (FileDisk disk = FileDisk.open(Path.of(folder))) {
+    try (FileDisk disk = FileDisk.open(Path.of(directory))) {
       recover(disk);
       return OK;
     } catch (ConfigException | DiskException e) {
@@ -117,21 +122,21 @@ final class RecoverMetadata {
     for (int i = 0; i < args.size(); i++) {
       String flag = args.get(i);
       switch (flag) {
-        case "--yes-lose-data" -> yes = true;
+        case "--yes-lose-data" -> confirmed = true;
         case "--data", "--follow", "-o", "--output" -> {
           if (i + 1 == args.size()) {
-            throw new ConfigException(flag + " needs a value; see dure recover-metadata --help");
+            throw new ConfigException(flag + " requires a value; see dure recover-metadata --help");
           }
           String value = args.get(++i);
           switch (flag) {
-            case "--data" -> folder = value;
-            case "--follow" -> followed = Optional.of(Followed.parse(value));
+            case "--data" -> directory = value;
+            case "--follow" -> followed = Optional.of(FollowTarget.parse(value));
             default -> json = isJson(flag, value);
           }
         }
         default ->
             throw new ConfigException(
-                "unknown flag " + flag + "; see dure recover-metadata --help");
+                "unknown option " + flag + "; see dure recover-metadata --help");
       }
     }
   }
@@ -140,47 +145,49 @@ final class RecoverMetadata {
     return switch (format.toLowerCase(Locale.ROOT)) {
       case "json" -> true;
       case "text" -> false;
-      default -> throw new ConfigException("%s takes text or json, not %s".formatted(flag, format));
+      default ->
+          throw new ConfigException("%s must be text or json, not %s".formatted(flag, format));
     };
   }
 
   private void recover(FileDisk disk) throws ConfigException {
     MetaProperties meta =
-        DataFolder.owner(disk, disk.root().toString())
+        DataDirectory.owner(disk, disk.root().toString())
             .filter(owner -> owner.cluster().isPresent())
             .orElseThrow(() ->
                 new ConfigException(
-                    "the data folder %s holds no cluster's metadata; name a node's folder with --data"
+                    ("the data directory %s contains no cluster metadata; specify a broker's"
+                            + " data directory with --data")
                         .formatted(disk.root())));
-    Found found = MetadataRecovery.look(disk, meta.voters());
+    Found found = MetadataRecovery.inspect(disk, meta.voters());
     var commandOutput = new CommandOutput(out, json);
     show(disk, meta, found, commandOutput);
     if (followed.isPresent()) {
       follow(disk, meta, found, followed.get(), commandOutput);
     } else {
-      goOnAlone(disk, meta, found, commandOutput);
+      recoverAsOnlyVoter(disk, meta, found, commandOutput);
     }
-    commandOutput.fact("done", yes).end();
+    commandOutput.fact("done", confirmed).end();
   }
 
   private static void show(
       FileDisk disk, MetaProperties meta, Found found, CommandOutput commandOutput) {
     commandOutput.line(
-        "node %d of cluster %s, in %s",
+        "broker %d of cluster %s, data directory %s",
         meta.node().value(), meta.cluster().orElseThrow(), disk.root());
     commandOutput.line(
-        "its metadata: epoch %d, up to %d%s; %d brokers, %d topics; the voters are %s",
+        "metadata: epoch %d, end offset %d%s; %d brokers, %d topics; voters %s",
         found.epoch(),
         found.end(),
         found.lastChangeMs().map(ms -> ", last changed " + Instant.ofEpochMilli(ms)).orElse(""),
         found.image().brokers().size(),
         found.image().topics().size(),
         ids(found.voters()));
-    LogHeld log = found.log();
+    LogSummary log = found.log();
     commandOutput.line(
-        "its log: %s, %d bytes; %s",
+        "metadata log: %s, %d bytes; %s",
         log.end() > log.start()
-            ? "records %d to %d, the last one of epoch %d"
+            ? "offsets %d to %d, last epoch %d"
                 .formatted(log.start(), log.end() - 1, log.lastEpoch())
             : "no records",
         log.sizeBytes(),
@@ -210,37 +217,38 @@ final class RecoverMetadata {
     return nodes.stream().map(node -> "" + node.value()).collect(Collectors.joining(", "));
   }
 
-  private void goOnAlone(
+  private void recoverAsOnlyVoter(
       FileDisk disk, MetaProperties meta, Found found, CommandOutput commandOutput) {
     commandOutput.line(
-        "A majority of these voters, %d, is enough: if so many can start with their folders, start"
-            + " them; nothing is lost then.",
+        "If a majority of these voters (%d) can be restarted with their data directories, do"
+            + " that instead; no data is lost that way.",
         found.voters().size() / 2 + 1);
-    if (!yes) {
+    if (!confirmed) {
       commandOutput.line(
-          "With --yes-lose-data node %d goes on alone, under a new cluster id. What was decided"
-              + " after %d is lost: topics made or deleted,%nsettings, leaders and replicas since"
-              + " then; records of topics that it does not know go with their copies. Nothing was"
-              + " changed.",
+          "With --yes-lose-data, broker %d becomes the only voter, with a new cluster ID."
+              + " Metadata changes from offset %d on are lost: topic creations%nand deletions,"
+              + " settings, leaders and replica assignments. Topics unknown to this broker are"
+              + " deleted with their records. No changes were made.",
           meta.node().value(), found.end());
       return;
     }
     UUID recovered = newId();
     var clock = new SystemClock();
     new AuditFile(disk, clock)
-        .note(
-            who(),
-            "recovers the metadata of cluster %s, epoch %d up to %d, voters %s: goes on alone as cluster %s"
+        .write(
+            localUser(),
+            ("recovered the metadata of cluster %s (epoch %d, end offset %d, voters %s) as the"
+                    + " only voter of new cluster %s")
                 .formatted(
                     meta.cluster().orElseThrow(),
                     found.epoch(),
                     found.end(),
                     ids(found.voters()),
                     recovered));
-    // Write the identity first: if the rest is interrupted, it cannot win an election with the old
-    // log.
+    // Write the identity first, so that the broker cannot win an election with the old log if the
+    // recovery is interrupted.
     meta.withCluster(recovered).withVoters(List.of(meta.node())).write(disk);
-    MetadataRecovery.goOnAlone(disk, meta.node(), found.voters(), recovered);
+    MetadataRecovery.becomeSoleVoter(disk, meta.node(), found.voters(), recovered);
     String address =
         found
             .image()
@@ -250,11 +258,11 @@ final class RecoverMetadata {
             .orElse("HOST:PORT");
     String follow = "%s,%d@%s".formatted(recovered, meta.node().value(), address);
     commandOutput.line(
-        "Done. Start it as before, but without --cluster and --join. It is the only voter of"
-            + " cluster %s.",
+        "Done. Start the broker as before, but without --cluster and --join. It is the only"
+            + " voter of cluster %s.",
         recovered);
     commandOutput.line(
-        "On each other broker that is left, stopped:%n  "
+        "Stop each other surviving broker and run:%n  "
             + DURE
             + " recover-metadata --data DIR --follow"
             + " %s --yes-lose-data",
@@ -263,43 +271,49 @@ final class RecoverMetadata {
   }
 
   private void follow(
-      FileDisk disk, MetaProperties meta, Found found, Followed whom, CommandOutput commandOutput)
+      FileDisk disk,
+      MetaProperties meta,
+      Found found,
+      FollowTarget target,
+      CommandOutput commandOutput)
       throws ConfigException {
-    if (whom.node().equals(meta.node())) {
+    if (target.node().equals(meta.node())) {
       throw new ConfigException(
-          "node %d is the one that goes on: it follows nobody".formatted(meta.node().value()));
+          "broker %d cannot follow itself; use --follow only on the other brokers"
+              .formatted(meta.node().value()));
     }
-    if (meta.cluster().equals(Optional.of(whom.cluster()))
+    if (meta.cluster().equals(Optional.of(target.cluster()))
         && !found.voters().isEmpty()
-        && found.image().clusterId().equals(Optional.of(whom.cluster()))) {
+        && found.image().clusterId().equals(Optional.of(target.cluster()))) {
       throw new ConfigException(
-          "node %d is a member of cluster %s already"
-              .formatted(meta.node().value(), whom.cluster()));
+          "broker %d is already a member of cluster %s"
+              .formatted(meta.node().value(), target.cluster()));
     }
-    if (!yes) {
+    if (!confirmed) {
       commandOutput.line(
-          "With --yes-lose-data it forgets these metadata and follows node %d at %s as a member of"
-              + " cluster %s, with the copies of partitions%nthat it has; those of topics which"
-              + " that cluster does not know are deleted. Nothing was changed.",
-          whom.node().value(), whom.address(), whom.cluster());
+          "With --yes-lose-data, this broker discards its metadata and follows broker %d at"
+              + " %s as a member of cluster %s. It keeps its%npartition replicas, except those of"
+              + " topics unknown to that cluster, which are deleted. No changes were made.",
+          target.node().value(), target.address(), target.cluster());
       return;
     }
     new AuditFile(disk, new SystemClock())
-        .note(
-            who(),
-            "gives up the metadata of cluster %s, epoch %d up to %d: follows node %d of cluster %s"
+        .write(
+            localUser(),
+            ("discarded the metadata of cluster %s (epoch %d, end offset %d) to follow broker"
+                    + " %d of cluster %s")
                 .formatted(
                     meta.cluster().orElseThrow(),
                     found.epoch(),
                     found.end(),
-                    whom.node().value(),
-                    whom.cluster()));
-    meta.withCluster(whom.cluster())
-        .withVoters(List.of(whom.node()))
-        .withMembers(List.of(whom.address().toString()))
+                    target.node().value(),
+                    target.cluster()));
+    meta.withCluster(target.cluster())
+        .withVoters(List.of(target.node()))
+        .withMembers(List.of(target.address().toString()))
         .write(disk);
-    MetadataRecovery.startAnew(disk);
-    commandOutput.line("Done. Start it as before, but without --cluster and --join.");
+    MetadataRecovery.deleteMetadata(disk);
+    commandOutput.line("Done. Start the broker as before, but without --cluster and --join.");
   }
 
   private static UUID newId() {
@@ -307,7 +321,7 @@ final class RecoverMetadata {
     return new UUID(rng.nextLong(), rng.nextLong());
   }
 
-  private static String who() {
-    return System.getProperty("user.name", "somebody") + " on this machine";
+  private static String localUser() {
+    return System.getProperty("user.name", "unknown user") + " on this machine";
   }
 }

@@ -53,33 +53,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts one broker, part by part. It listens first, so that other brokers can learn its node id;
- * starts its {@link Node} once the voters of the metadata quorum are known ({@link NodeStarter});
- * and lets requests in when it is registered with the controller, or after a moment without a
- * majority, to answer what it can without one. Confined to the main thread; other threads post
- * tasks to it.
+ * Starts a broker, one component at a time. It first listens, so that other brokers can learn its
+ * node ID. It starts its {@link Node} once the voters of the metadata quorum are known ({@link
+ * NodeStarter}). It accepts requests once it has registered with the controller or, if there is no
+ * quorum, after a short delay, so that it can serve the requests that do not need one. Confined to
+ * the main thread; other threads post tasks to it.
  */
 final class Server {
   private static final Logger log = LoggerFactory.getLogger(Server.class);
 
-  /** Requests are held back for at most this long after the node has started. */
-  private static final long OPEN_ANYWAY_MS = 1_500;
+  /** The maximum time that requests are held back after the node has started. */
+  private static final long MAX_OPEN_DELAY_MS = 1_500;
 
   /**
-   * A refusal by a peer ends the process for this long after its start, even if it serves: a broker
-   * that is a majority by itself serves before it has connected to the others.
+   * For this long after startup, a rejection by a peer terminates the process even if it is already
+   * serving. A broker that forms a majority on its own starts serving before it has connected to
+   * the others.
    */
   private static final long STARTING_MS = 5_000;
 
   private static final long REPORT_EVERY_MS = 5_000;
 
-  /** Time between two comparisons with the peers' clocks, while the wall clock is implausible. */
+  /**
+   * The interval between comparisons with the peers' clocks while the wall clock is implausible.
+   */
   private static final long COMPARE_CLOCKS_EVERY_MS = 600_000;
 
   private static final long REFRESH_CERTIFICATES_EVERY_MS = 5_000;
 
-  /** Bound of the main thread's task queue, which no start comes near. */
-  private static final int TASKS = 10_000;
+  /** The capacity of the main thread's task queue, far more than a startup needs. */
+  private static final int TASK_QUEUE_CAPACITY = 10_000;
 
   private final Config config;
   private final Consumer<String> announce;
@@ -88,7 +91,7 @@ final class Server {
   private final SystemRng rng = new SystemRng();
   private final FatalErrors fatalErrors = new FatalErrors();
   private final ConnectionLimit connectionLimit = ConnectionLimit.ofThisProcess();
-  private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>(TASKS);
+  private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>(TASK_QUEUE_CAPACITY);
 
   private final MemoryAccounts memory;
   private final FileDisk disk;
@@ -96,8 +99,8 @@ final class Server {
   private final ServerListeners listeners;
   private final ListenerAddresses addresses;
 
-  /** Where everybody who comes from another machine may do everything. */
-  private final List<String> openToAll;
+  /** The addresses at which remote clients have unrestricted access. */
+  private final List<String> unprotectedAddresses;
 
   private final NodeIdentity identity;
   private final NodeThreads threads;
@@ -116,9 +119,9 @@ final class Server {
   private boolean serving;
 
   /**
-   * Takes the data folder and the port, or throws and leaves nothing behind.
+   * Locks the data directory and binds the port, or throws and leaves nothing behind.
    *
-   * @param announce gets one line when the broker serves
+   * @param announce receives one line when the broker is ready
    */
   Server(Config config, Consumer<String> announce) throws ConfigException, InterruptedException {
     this.config = config;
@@ -130,10 +133,10 @@ final class Server {
     security = ServerSecurity.open(config, disk, clock);
     listeners = new ServerListeners(config, new NodeUsers(() -> node), clock);
     var process = new UUID(rng.nextLong(), rng.nextLong());
-    openToAll = listeners.openToAll(config.authorizer().isPresent());
+    unprotectedAddresses = listeners.unprotectedAddresses(config.authorizer().isPresent());
     identity = new NodeIdentity(config, disk, disk.root().toString(), process, listeners.brokers());
     threads = new NodeThreads(config.get(NetworkKeys.LOOPS), clock, fatalErrors);
-    peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::answer);
+    peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::handleJoin);
     peers =
         new PeerLinks(
             threads.sockets(),
@@ -148,12 +151,12 @@ final class Server {
             config, identity.node(), threads, peers, listeners, clock, () -> node, () -> handlers);
     listeners.bind(threads.sockets(), peers);
     addresses = listeners.addresses(identity.node());
-    identity.advertise(addresses.main(), addresses.further());
+    identity.advertise(addresses.main(), addresses.clientListeners());
     entry = new ClusterEntry(config, identity, listeners, clock, new EntryHost());
     entry.bind(threads.sockets());
     onlyVoterCheck = entry.onlyVoterCheck();
     starter = new NodeStarter(onlyVoterCheck, clock);
-    peers.introduce(identity.hello());
+    peers.setHello(identity.hello());
   }
 
   private NetSettings netSettings() {
@@ -165,31 +168,36 @@ final class Server {
         config.get(NetworkKeys.PEER_QUEUE_BYTES));
   }
 
-  /** Runs the broker until the process ends. */
+  /** Runs the broker until the process exits. */
   void run() throws ConfigException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
-    log.info("node {} at {}, data in {}", identity.node().value(), identity.address(), disk.root());
+    log.info(
+        "starting broker {} at {} with data directory {}",
+        identity.node().value(),
+        identity.address(),
+        disk.root());
     config.notices().forEach(notice -> log.warn("{}", notice));
     listeners
         .tls()
         .filter(Tls::allowsPlaintext)
         .ifPresent(_ ->
             log.warn(
-                "this port also serves everybody without TLS (ssl.allow.plaintext); turn that off"
-                    + " when all clients and brokers use it"));
-    openToAll.forEach(address ->
+                "this port also accepts connections without TLS (ssl.allow.plaintext);"
+                    + " disable the setting once all clients and brokers use TLS"));
+    unprotectedAddresses.forEach(address ->
         log.warn(
-            "everybody who reaches {} may read, change and delete everything. To prevent that, start"
-                + " with --secure (docs/security.md), or listen on 127.0.0.1",
+            "any client that can reach {} can read, change and delete all data. To prevent"
+                + " this, start with --secure (docs/security.md) or listen on 127.0.0.1",
             address));
     threads.start();
     if (identity.hello().founders().size() > 1) {
-      introduce(); // the other founders need the token before this node serves
+      printIntroduction(); // the other founders need the token before this node is ready
     }
     entry.start();
-    // Not before: brokers that connect are told if their data folder is too old, as the node knows.
+    // Start listening only now: the node is needed to notify connecting brokers that their data
+    // directory is outdated.
     listeners.start();
-    threads.first().schedule(entry.memberWaitMs(), () -> post(entry::onMembersAwaited));
+    threads.first().schedule(entry.memberWaitMs(), () -> post(entry::onMemberWaitExpired));
     console.open(identity.address().host()); // while the event loops open the replicas
     threads.first().schedule(REPORT_EVERY_MS, this::report);
     threads.first().schedule(COMPARE_CLOCKS_EVERY_MS, this::compareClocks);
@@ -200,7 +208,7 @@ final class Server {
   }
 
   private void stop() {
-    log.info("node {} stops", identity.node().value());
+    log.info("shutting down broker {}", identity.node().value());
     new Shutdown(
             () -> node,
             fatalErrors,
@@ -210,18 +218,18 @@ final class Server {
 
   private void post(Task task) {
     if (!tasks.offer(task)) {
-      log.warn("too much happens at once for the main thread");
+      log.warn("main thread queue is full; dropping a task");
     }
   }
 
   // ---- starting the node
 
-  /** Moves the events of handshakes to the main thread. */
+  /** Forwards handshake events to the main thread. */
   private final class Handshakes implements PeerEventForwarder.Listener {
     @Override
-    public void onMet(PeerHello peer) {
-      addresses.met(peer);
-      post(() -> entry.onMet(peer));
+    public void onHello(PeerHello peer) {
+      addresses.onHello(peer);
+      post(() -> entry.onHello(peer));
     }
 
     @Override
@@ -244,8 +252,8 @@ final class Server {
     }
 
     @Override
-    public void onRefused(String reason) {
-      Server.this.onRefused(reason);
+    public void onMembershipRejected(String reason) {
+      Server.this.onMembershipRejected(reason);
     }
 
     @Override
@@ -277,7 +285,7 @@ final class Server {
 
     @Override
     public void greet(Endpoint address) {
-      peers.greetAnew(address);
+      peers.repeatHandshake(address);
     }
 
     @Override
@@ -298,7 +306,7 @@ final class Server {
   }
 
   private void openNode(MetaProperties meta, List<NodeId> voters) {
-    remember(meta.withVoters(voters));
+    storeIdentity(meta.withVoters(voters));
     var environment =
         new NodeEnvironment(
             disk,
@@ -310,7 +318,7 @@ final class Server {
             peers,
             memory,
             fatalErrors);
-    Node fresh = NodeFactory.make(config, identity, environment);
+    Node fresh = NodeFactory.create(config, identity, environment);
     peerEvents.onOpened(fresh);
     starter.onOpened(identity.node(), fresh.metadata(), () -> startNode(fresh));
     if (starter.waitsFor().isPresent()) {
@@ -329,13 +337,13 @@ final class Server {
             fresh,
             () -> handlers,
             new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
-            openToAll,
+            unprotectedAddresses,
             listeners.tls(),
             console::flushP99Ms,
             clock);
     ApiHandlers apis =
         ApiHandlers.of(
-            BrokerServicesFactory.make(
+            BrokerServicesFactory.create(
                 config,
                 cluster,
                 fresh,
@@ -346,15 +354,15 @@ final class Server {
                 status,
                 security.joinTokens(),
                 new ListenerStores(listeners.secured(), console::refreshCertificates),
-                security.authorities(nodes, cluster)));
+                security.certificateAuthorities(nodes, cluster)));
     apis.reports().registerWith(fresh.brokerHandlers());
     apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());
     console.connect(nodes, fresh.brokerHandlers());
-    security.registerWith(fresh.brokerHandlers(), this::takeUpCertificates);
+    security.registerWith(fresh.brokerHandlers(), this::reloadCertificates);
     handlers = Optional.of(apis);
     fresh.setStorageUpgradeGate(upgrade ->
         post(() -> {
-          remember(identity.meta().upgraded());
+          storeIdentity(identity.meta().upgraded());
           upgrade.run();
         }));
     fresh.onImage(this::exitOnUnsupportedFeatureLevel);
@@ -362,16 +370,18 @@ final class Server {
     fresh.onImage(image -> post(() -> onImage(image)));
     peerEvents.start(fresh);
     node = Optional.of(fresh);
-    home.schedule(OPEN_ANYWAY_MS, () -> post(this::openForRequests));
+    home.schedule(MAX_OPEN_DELAY_MS, () -> post(this::openForRequests));
     post(() -> onImage(fresh.image()));
   }
 
-  private void remember(MetaProperties meta) {
+  private void storeIdentity(MetaProperties meta) {
     boolean joined = identity.meta().cluster().isEmpty() && meta.cluster().isPresent();
     identity.store(meta);
-    peers.introduce(identity.hello());
+    peers.setHello(identity.hello());
     if (joined) {
-      post(entry::onClusterKnown); // after the hellos that were answered without the cluster id
+      post(
+          entry
+              ::onClusterKnown); // runs after the hellos that were exchanged without the cluster ID
     }
   }
 
@@ -382,37 +392,39 @@ final class Server {
     }
   }
 
-  // ---- changes of the metadata
+  // ---- metadata changes
 
   /**
-   * Runs on the metadata loop, before this broker decides or answers anything by that image. Other
-   * brokers refuse connections of this one as well, but that does not stop a voter that they still
-   * need, nor a broker without others.
+   * Exits if the cluster uses a feature level that this broker does not support. Runs on the
+   * metadata loop, before this broker acts on the image. Other brokers also reject this broker's
+   * connections, but that does not stop a voter that they still need, or a broker that has no
+   * peers.
    */
   private void exitOnUnsupportedFeatureLevel(ClusterImage image) {
     FeatureMismatch.between(image.features(), Feature.supported())
         .ifPresent(featureMismatch -> {
-          System.err.println("dure: " + featureMismatch.told(identity.node(), identity.address()));
+          System.err.println(
+              "dure: " + featureMismatch.message(identity.node(), identity.address()));
           Runtime.getRuntime().halt(1);
         });
   }
 
   private void onImage(ClusterImage image) throws ConfigException {
     if (image.clusterId().isPresent() && identity.meta().cluster().isEmpty()) {
-      log.info("cluster {}", image.clusterId().get());
-      remember(identity.meta().withCluster(image.clusterId().get()));
+      log.info("cluster ID is {}", image.clusterId().get());
+      storeIdentity(identity.meta().withCluster(image.clusterId().get()));
     }
-    rememberMembers(image);
+    storeMembers(image);
     int connections = config.get(NetworkKeys.MAX_CONNECTIONS);
-    listeners.allow(
+    listeners.setMaxConnections(
         connectionLimit.limitFor(
-            image.configs().inForce(identity.node(), NetworkKeys.MAX_CONNECTIONS, connections)));
+            image.configs().effective(identity.node(), NetworkKeys.MAX_CONNECTIONS, connections)));
     if (!serving && node.filter(Node::isServing).isPresent()) {
       serving = true;
       entry.onServing();
       identity.releaseClaim();
       openForRequests();
-      log.info("serving after {} ms", clock.nowMs() - startedMs);
+      log.info("broker started in {} ms", clock.nowMs() - startedMs);
       NodeClient nodes = client.orElseThrow();
       security.start(
           nodes,
@@ -426,15 +438,15 @@ final class Server {
         "ready node=%d listen=%s console=%s%s"
             .formatted(
                 identity.node().value(), identity.address(), console.address(), security.status()));
-    introduce();
+    printIntroduction();
   }
 
-  private void introduce() throws ConfigException {
+  private void printIntroduction() throws ConfigException {
     security.introduction().forEach(announce);
   }
 
-  /** Connects to brokers at new addresses, and stores all addresses for the next start. */
-  private void rememberMembers(ClusterImage image) {
+  /** Connects to brokers at new addresses and stores all addresses for the next startup. */
+  private void storeMembers(ClusterImage image) {
     List<Endpoint> others =
         image.brokers().stream()
             .filter(broker -> !broker.node().equals(identity.node()))
@@ -442,12 +454,12 @@ final class Server {
             .toList();
     List<String> members = others.stream().map(Endpoint::toString).toList();
     if (!members.isEmpty() && !members.equals(identity.meta().members())) {
-      remember(identity.meta().withMembers(members));
+      storeIdentity(identity.meta().withMembers(members));
       others.forEach(peers::dial);
     }
   }
 
-  // ---- what may go wrong meanwhile
+  // ---- periodic checks and failures
 
   private void report() {
     post(() -> {
@@ -460,23 +472,29 @@ final class Server {
       } else if (!serving) {
         exitIfMetadataIsLost();
         log.info(
-            "waiting for a majority of {}; connected to {}{}",
-            identity.meta().voters(),
-            peerEvents.connected(),
+            "waiting for a majority of voters {}; connected to {}{}",
+            identity.meta().voters().stream().map(NodeId::value).toList(),
+            peerEvents.connected().stream().map(NodeId::value).toList(),
             node.get().metadata().incomplete()
-                ? ". If most voters have lost their data, see dure recover-metadata --help"
+                ? ". If a majority of the voters have lost their data, see dure"
+                    + " recover-metadata --help"
                 : "");
       }
     });
     threads.first().schedule(REPORT_EVERY_MS, this::report);
   }
 
-  /** No other broker can replace the damaged metadata: an operator has to decide. */
+  /**
+   * Fails if the metadata is damaged and no other broker can restore it, so that an operator can
+   * decide.
+   */
   private void exitIfMetadataIsLost() throws ConfigException {
     boolean incomplete = node.filter(here -> here.metadata().incomplete()).isPresent();
     if (incomplete && peerEvents.connected().isEmpty() && identity.meta().members().isEmpty()) {
       throw new ConfigException(
-          "the metadata in %s are damaged, and no other node has a copy; bring the folder back from a copy of yours, or see what is left of them: dure recover-metadata --data %s"
+          ("the metadata in %s is damaged and no other broker has a replica; restore the data"
+                  + " directory from a backup, or inspect the remaining metadata with: dure"
+                  + " recover-metadata --data %s")
               .formatted(disk.root(), disk.root()));
     }
   }
@@ -486,27 +504,30 @@ final class Server {
     threads.first().schedule(REFRESH_CERTIFICATES_EVERY_MS, () -> refresh(certificates));
   }
 
-  /** Callable from any thread. */
-  private void takeUpCertificates() throws GeneralSecurityException {
+  /** Reloads the certificates. May be called from any thread. */
+  private void reloadCertificates() throws GeneralSecurityException {
     for (Tls certificates : listeners.certificates()) {
-      certificates.takeUp();
+      certificates.reloadNow();
     }
     console.refreshCertificates();
   }
 
-  /** Peers tell their time when they are greeted. */
+  /**
+   * Repeats the handshakes if the wall clock is implausible, since peers report their time in the
+   * handshake.
+   */
   private void compareClocks() {
     if (!clock.wallIsPlausible()) {
-      peers.greetAnew();
+      peers.repeatHandshake();
     }
     threads.first().schedule(COMPARE_CLOCKS_EVERY_MS, this::compareClocks);
   }
 
   /**
-   * A refusal by a peer ends the process while it starts. Later it is only logged, unless this node
-   * was just started with {@code --cluster} or {@code --join}.
+   * Handles a rejection by a peer, which is fatal during startup. Later it is only logged, unless
+   * this node was just started with {@code --cluster} or {@code --join}.
    */
-  private void onRefused(String reason) {
+  private void onMembershipRejected(String reason) {
     boolean namedOthers = config.isGiven(NodeKeys.CLUSTER) || config.isGiven(NodeKeys.JOIN);
     post(() -> {
       if (!serving || (namedOthers && clock.nowMs() - startedMs < STARTING_MS)) {

@@ -17,17 +17,17 @@ import io.dure.server.bootstrap.Membership;
 import io.dure.server.config.Config;
 import io.dure.server.config.ListenerConfig;
 import io.dure.server.config.SecureSettings;
-import io.dure.server.directory.DataFolder;
+import io.dure.server.directory.DataDirectory;
 import io.dure.server.directory.MetaProperties;
 import io.dure.server.secure.AdminAccount;
-import io.dure.server.secure.AuthorityRequests;
-import io.dure.server.secure.AuthorityRollout;
+import io.dure.server.secure.CaRequestHandler;
+import io.dure.server.secure.CaRollout;
 import io.dure.server.secure.JoinAdmission;
 import io.dure.server.secure.NodeJoinTokens;
 import io.dure.server.secure.NodeSecurity;
-import io.dure.server.secure.NodeSecurity.CertificateUse;
+import io.dure.server.secure.NodeSecurity.CertificateReloader;
 import io.dure.server.secure.OwnHosts;
-import io.dure.server.secure.SecurityUpkeep;
+import io.dure.server.secure.SecurityMaintenance;
 import io.dure.wire.JoinRequest;
 import java.io.Console;
 import java.util.ArrayList;
@@ -39,8 +39,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Connects {@link NodeSecurity} with this node's settings and addresses. Does nothing on a node
- * that is not secure. Confined to the main thread, except for {@link #answer} and {@link
+ * Wires {@link NodeSecurity} to this node's settings and addresses. Does nothing unless the node
+ * runs in secure mode. Confined to the main thread, except for {@link #handleJoin} and {@link
  * #ownHosts}.
  */
 public final class ServerSecurity {
@@ -54,14 +54,14 @@ public final class ServerSecurity {
     this.security = security;
   }
 
-  /** Makes or fetches the certificates that the settings name, as far as they are missing. */
+  /** Creates or fetches any missing certificates that the settings refer to. */
   public static ServerSecurity open(Config config, FileDisk disk, Clock clock)
       throws ConfigException, InterruptedException {
     if (!config.get(SecurityKeys.SECURE)) {
       return new ServerSecurity(config, Optional.empty());
     }
     SecureSettings.requireTls(config);
-    Optional<MetaProperties> owner = DataFolder.owner(disk, disk.root().toString());
+    Optional<MetaProperties> owner = DataDirectory.owner(disk, disk.root().toString());
     NodeSecurity security =
         NodeSecurity.open(
             disk.root(),
@@ -85,35 +85,38 @@ public final class ServerSecurity {
     return hosts;
   }
 
-  /** Responds to a new node that shows a join token. Safe for all threads. */
-  void answer(String token, String host, Consumer<JoinRequest.Answer> done) {
+  /** Responds to a new node that presents a join token. Thread-safe. */
+  void handleJoin(String token, String host, Consumer<JoinRequest.Response> done) {
     if (security.isEmpty()) {
-      done.accept(new JoinRequest.Answer.Refused("this node was not started with --secure"));
+      done.accept(new JoinRequest.Response.Rejected("this broker was not started with --secure"));
       return;
     }
     var admission = new JoinAdmission(security.get(), cluster);
     Thread.ofVirtual().name("join").start(() -> done.accept(admission.decide(token, host)));
   }
 
-  /** Empty on an open node. Must follow {@link #connect}. */
+  /**
+   * Returns the join tokens, or empty if the node is not in secure mode. Must be called after
+   * {@link #connect}.
+   */
   Optional<JoinTokens> joinTokens() {
     return security.map(here -> new NodeJoinTokens(here, cluster.orElseThrow()));
   }
 
-  /** The node has opened its metadata. */
+  /** Called when the node has opened its metadata. */
   void connect(Cluster opened) {
     cluster = Optional.of(opened);
   }
 
-  /** The authorities of the whole cluster. */
-  CertificateAuthorities authorities(NodeClient client, NodeCluster cluster) {
+  /** Returns the cluster-wide CA operations. */
+  CertificateAuthorities certificateAuthorities(NodeClient client, NodeCluster cluster) {
     return security.isPresent()
-        ? new AuthorityRollout(client, cluster::image, cluster::wallMs)
+        ? new CaRollout(client, cluster::image, cluster::wallMs)
         : CertificateAuthorities.NONE;
   }
 
-  /** Registers the handler of other nodes' requests about certificate authorities. */
-  void registerWith(RequestHandlers handlers, CertificateUse certificates) {
+  /** Registers the handler for CA requests from other nodes. */
+  void registerWith(RequestHandlers handlers, CertificateReloader certificates) {
     boolean allowsPlaintext =
         config.listeners().stream()
             .flatMap(each -> each.tls().stream())
@@ -121,38 +124,41 @@ public final class ServerSecurity {
     security.ifPresent(node ->
         handlers.register(
             PeerRequest.Authorities.class,
-            new AuthorityRequests(node, allowsPlaintext, this::ownHosts, certificates)));
+            new CaRequestHandler(node, allowsPlaintext, this::ownHosts, certificates)));
   }
 
   /**
-   * Begins to look after the security of this node, which serves now.
+   * Starts periodic security maintenance once this node is serving.
    *
-   * @param own where clients reach this node
-   * @param whenAdminCanLogIn called once, on any thread
+   * @param own the address at which clients reach this node
+   * @param onAdminReady called once, on any thread
    */
-  void start(NodeClient client, Endpoint own, Runnable whenAdminCanLogIn) throws ConfigException {
+  void start(NodeClient client, Endpoint own, Runnable onAdminReady) throws ConfigException {
     if (security.isEmpty()) {
-      whenAdminCanLogIn.run();
+      onAdminReady.run();
       return;
     }
     List<Endpoint> founders = Membership.founderAddresses(config);
     String bootstrap =
         (founders.isEmpty() ? List.of(own) : founders)
             .stream().map(Endpoint::toString).collect(Collectors.joining(","));
-    SecurityUpkeep.start(
+    SecurityMaintenance.start(
         security.get(),
         this::ownHosts,
         new AdminAccount(client, cluster.orElseThrow(), bootstrap),
         new NodeJoinTokens(security.get(), cluster.orElseThrow()),
-        whenAdminCanLogIn);
+        onAdminReady);
   }
 
-  /** What is added to the line that says that this node serves. */
+  /** Returns the suffix for the ready line. */
   String status() {
     return security.isPresent() ? " security=on" : "";
   }
 
-  /** Returns once what the one who has made this cluster has to know. */
+  /**
+   * Returns the instructions for the operator who created this cluster. Later calls return an empty
+   * list.
+   */
   List<String> introduction() throws ConfigException {
     if (introduced || security.isEmpty()) {
       return List.of();

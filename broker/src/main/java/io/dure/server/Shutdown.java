@@ -10,37 +10,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of the process on SIGTERM and SIGINT: other brokers take over the leaderships first, so
- * that clients need not wait until the absence of this broker is noticed; then everything is closed
- * in order.
+ * Controlled shutdown on SIGTERM and SIGINT. Leadership is first transferred to other brokers, so
+ * that clients do not have to wait for failure detection. Then all components are closed in order.
  */
 final class Shutdown {
   private static final Logger log = LoggerFactory.getLogger(Shutdown.class);
-  private static final long CLOSE_WITHIN_MS = 8_000;
-  private static final long HAND_OVER_WITHIN_MS = 5_000;
+  private static final long CLOSE_TIMEOUT_MS = 8_000;
+  private static final long HAND_OVER_TIMEOUT_MS = 5_000;
 
   private final Supplier<Optional<Node>> node;
   private final FatalErrors fatalErrors;
-  private final List<Runnable> closings;
+  private final List<Runnable> closeActions;
 
   /**
    * @param node empty while the broker is starting
-   * @param closings run in this order once the node is closed
+   * @param closeActions the actions to run, in order, after the node is closed
    */
-  Shutdown(Supplier<Optional<Node>> node, FatalErrors fatalErrors, List<Runnable> closings) {
+  Shutdown(Supplier<Optional<Node>> node, FatalErrors fatalErrors, List<Runnable> closeActions) {
     this.node = node;
     this.fatalErrors = fatalErrors;
-    this.closings = List.copyOf(closings);
+    this.closeActions = List.copyOf(closeActions);
   }
 
-  /** Ends the process, with status 0 if the node was closed in time. */
+  /** Terminates the process, with status 0 if the node was closed in time. */
   void run() {
     handOver();
     fatalErrors.ignore();
     boolean clean = close();
-    closings.forEach(Runnable::run);
+    closeActions.forEach(Runnable::run);
     if (!clean) {
-      log.warn("not everything could be closed within {} ms", CLOSE_WITHIN_MS);
+      log.warn("shutdown did not complete within {} ms", CLOSE_TIMEOUT_MS);
     }
     Runtime.getRuntime().halt(clean ? 0 : 1);
   }
@@ -49,10 +48,10 @@ final class Shutdown {
     var done = new CountDownLatch(1);
     node.get()
         .ifPresentOrElse(
-            here -> here.handOver(HAND_OVER_WITHIN_MS, done::countDown), done::countDown);
+            here -> here.handOver(HAND_OVER_TIMEOUT_MS, done::countDown), done::countDown);
     try {
-      if (!done.await(HAND_OVER_WITHIN_MS + 1_000, TimeUnit.MILLISECONDS)) {
-        log.warn("the leaderships of this node were not handed over in time");
+      if (!done.await(HAND_OVER_TIMEOUT_MS + 1_000, TimeUnit.MILLISECONDS)) {
+        log.warn("timed out transferring partition leadership to other brokers");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -63,7 +62,7 @@ final class Shutdown {
     var closed = new CountDownLatch(1);
     node.get().ifPresentOrElse(here -> here.close(closed::countDown), closed::countDown);
     try {
-      return closed.await(CLOSE_WITHIN_MS, TimeUnit.MILLISECONDS);
+      return closed.await(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

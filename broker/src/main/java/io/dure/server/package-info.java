@@ -1,9 +1,9 @@
 /**
- * Start and wiring of one broker: from the command line and settings to a process that serves, and
- * its shutdown.
+ * Startup, wiring and shutdown of one broker, from the command line and settings to a running
+ * process.
  *
- * <p>Enter at {@link io.dure.server.Main}. {@link io.dure.server.Server} starts the parts in order;
- * {@link io.dure.server.Shutdown} ends the process.
+ * <p>Start reading at {@link io.dure.server.Main}. {@link io.dure.server.Server} starts the
+ * components in order; {@link io.dure.server.Shutdown} stops them.
  */
 @NullMarked
 package io.dure.server;

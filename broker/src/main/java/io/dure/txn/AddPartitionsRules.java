@@ -9,8 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules of AddPartitionsToTxn, which adds partitions to a transaction or verifies them.
- * Stateless.
+ * Handles AddPartitionsToTxn, which adds partitions to a transaction or verifies them. Stateless.
  */
 final class AddPartitionsRules {
   private final TxnSettings settings;
@@ -23,26 +22,27 @@ final class AddPartitionsRules {
     Optional<Transaction> known = turn.find(add.transactionalId());
     WireError error = checkProducer(known, add.producer());
     if (error != WireError.NONE) {
-      return answered(add.partitions(), error);
+      return respond(add.partitions(), error);
     }
     Transaction current = known.orElseThrow();
     if (current.state().isEnding()) {
-      // In version 2 the request comes from a partition's leader, which holds a verification guard.
-      // The marker of the previous transaction makes the guard void, so the leader has to begin
-      // again after it and must not wait.
+      // In version 2 the request is sent by a partition leader, which holds a verification guard.
+      // The previous transaction's marker invalidates the guard, so the leader must retry after the
+      // marker and the request must not wait.
       return add.clientVersion() >= Transaction.VERSION_2
-          ? answered(add.partitions(), WireError.CONCURRENT_TRANSACTIONS)
-          : new TxnRuleResult.Later();
+          ? respond(add.partitions(), WireError.CONCURRENT_TRANSACTIONS)
+          : new TxnRuleResult.Deferred();
     }
     if (current.state() == TransactionState.ONGOING
         && current.partitions().containsAll(add.partitions())) {
-      return answered(add.partitions(), WireError.NONE);
+      return respond(add.partitions(), WireError.NONE);
     }
     Set<NamedPartition> all = new HashSet<>(current.partitions());
     all.addAll(add.partitions());
     if (all.size() > settings.maxPartitions() || !turn.admit(add.transactionalId(), all)) {
-      // Older clients do not know TRANSACTION_ABORTABLE, after which a client aborts and continues.
-      return answered(
+      // Older clients do not support TRANSACTION_ABORTABLE, which causes a client to abort and
+      // continue.
+      return respond(
           add.partitions(),
           add.clientVersion() >= Transaction.VERSION_2
               ? WireError.TRANSACTION_ABORTABLE
@@ -50,19 +50,19 @@ final class AddPartitionsRules {
     }
     turn.store(
         add.transactionalId(),
-        current.joinedBy(add.partitions(), add.clientVersion(), turn.wallMs()));
-    return answered(add.partitions(), WireError.NONE);
+        current.withPartitionsAdded(add.partitions(), add.clientVersion(), turn.wallMs()));
+    return respond(add.partitions(), WireError.NONE);
   }
 
   TxnRuleResult verify(TxnCommand.Verify verify, TxnDecisionBuilder turn) {
     Optional<Transaction> known = turn.find(verify.transactionalId());
     WireError error = checkProducer(known, verify.producer());
     if (error != WireError.NONE) {
-      return answered(verify.partitions(), error);
+      return respond(verify.partitions(), error);
     }
     Transaction current = known.orElseThrow();
     if (current.state().isEnding()) {
-      return answered(verify.partitions(), WireError.CONCURRENT_TRANSACTIONS);
+      return respond(verify.partitions(), WireError.CONCURRENT_TRANSACTIONS);
     }
     Map<NamedPartition, WireError> errors = new HashMap<>();
     for (NamedPartition each : verify.partitions()) {
@@ -70,12 +70,12 @@ final class AddPartitionsRules {
           each,
           current.partitions().contains(each) ? WireError.NONE : WireError.TRANSACTION_ABORTABLE);
     }
-    return new TxnRuleResult.Answered(new TxnAnswer.Partitions(errors));
+    return new TxnRuleResult.Answered(new TxnResponse.Partitions(errors));
   }
 
   /**
-   * NONE if the producer is the current user of the transactional id. While a transaction is being
-   * finished, that is the producer id and epoch for the next one.
+   * Returns NONE if the producer is the current owner of the transactional ID. While a transaction
+   * is completing, the owner is identified by the producer ID and epoch of the next transaction.
    */
   private static WireError checkProducer(Optional<Transaction> known, ProducerRef producer) {
     Optional<ProducerRef> user = known.map(Transaction::successor);
@@ -85,7 +85,7 @@ final class AddPartitionsRules {
     return user.get().epoch() == producer.epoch() ? WireError.NONE : WireError.PRODUCER_FENCED;
   }
 
-  private static TxnRuleResult answered(Set<NamedPartition> partitions, WireError error) {
-    return new TxnRuleResult.Answered(TxnAnswer.Partitions.all(partitions, error));
+  private static TxnRuleResult respond(Set<NamedPartition> partitions, WireError error) {
+    return new TxnRuleResult.Answered(TxnResponse.Partitions.all(partitions, error));
   }
 }

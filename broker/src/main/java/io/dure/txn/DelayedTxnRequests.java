@@ -8,21 +8,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Requests that wait for the previous transaction to be finished, by transactional id; each for a
- * short time only. Confined to its shard.
+ * Requests that wait briefly for the previous transaction to complete, keyed by transactional ID.
+ * Confined to its shard.
  */
 final class DelayedTxnRequests {
   private static final int MAX = 10_000;
 
   /**
-   * @param untilMs monotonic time at which the wait ends and the client has to retry
+   * @param untilMs the monotonic time at which the wait expires and the client must retry
    */
   record Parked(long ticket, TxnCommand command, long untilMs) {}
 
   private final Map<String, Deque<Parked>> byId = new TreeMap<>();
   private int count;
 
-  /** Adds a request, and returns whether there was room. */
+  /** Adds a request. Returns false if the limit has been reached. */
   boolean add(String transactionalId, Parked parked) {
     if (count >= MAX) {
       return false;
@@ -32,9 +32,7 @@ final class DelayedTxnRequests {
     return true;
   }
 
-  /**
-   * Removes and returns the requests for a transactional id, in the order in which they arrived.
-   */
+  /** Removes and returns the requests for a transactional ID, in arrival order. */
   List<Parked> removeAll(String transactionalId) {
     Deque<Parked> taken = byId.remove(transactionalId);
     if (taken == null) {

@@ -4,14 +4,14 @@ import io.dure.coordinator.ProducerRef;
 import java.util.List;
 
 /**
- * A request for the markers of one transaction. Its host has the partitions' leaders write them,
+ * A request to write the markers of one transaction. The host has the partition leaders write them,
  * however long that takes, and then reports {@link TxnCommand.MarkersWritten}. A marker may be
  * written twice.
  *
- * @param producer the producer whose transaction ends, with the epoch that the markers carry
- * @param transactionVersion the transaction version of the client; with 2, nothing has been written
- *     with the epoch yet
- * @param partitions sorted
+ * @param producer the producer whose transaction is ending, with the epoch that the markers carry
+ * @param transactionVersion the client's transaction version; with version 2, nothing has been
+ *     written with this epoch yet
+ * @param partitions the partitions, sorted
  */
 public record MarkerRequest(
     String transactionalId,

@@ -2,7 +2,7 @@ package io.dure.txn;
 
 import java.util.Comparator;
 
-/** A partition by its topic's name, as Kafka's transaction log names it. */
+/** A partition identified by topic name, as in Kafka's transaction log. */
 public record NamedPartition(String topic, int partition) implements Comparable<NamedPartition> {
   private static final Comparator<NamedPartition> ORDER =
       Comparator.comparing(NamedPartition::topic).thenComparingInt(NamedPartition::partition);

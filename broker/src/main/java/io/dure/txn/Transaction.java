@@ -7,7 +7,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The state of one transactional id. Immutable; each method that returns a transaction is a step of
+ * The state of one transactional ID. Immutable; each method that returns a transaction is one of
+ * these transitions:
  *
  * <pre>
  *   Empty ──▶ Ongoing ──▶ PrepareCommit ──▶ CompleteCommit ─┐
@@ -15,20 +16,20 @@ import java.util.Set;
  *     └ init ────┴──────────────────────────────────────────┘
  * </pre>
  *
- * <p>In version 2 an id can also be aborted from Empty and from both Complete states, as the
+ * <p>In version 2, an abort is also allowed from Empty and from both Complete states, because the
  * producer may have sent writes that have not reached the coordinator yet.
  *
- * @param producerId the current producer id
- * @param previousProducerId the producer id before the last step, or -1. It identifies a repeated
- *     request of a producer that got a new id because its epochs were used up.
- * @param nextProducerId the producer id that replaces the current one when the markers are written,
+ * @param producerId the current producer ID
+ * @param previousProducerId the producer ID before the last transition, or -1. It identifies a
+ *     retry from a producer that was given a new ID because its epochs were exhausted.
+ * @param nextProducerId the producer ID that replaces the current one once the markers are written,
  *     or -1
- * @param epoch the producer's epoch; in a Prepare state the epoch of the markers
+ * @param epoch the producer's epoch; in a Prepare state, the epoch of the markers
  * @param lastEpoch the producer's epoch before it requested the current one, or -1. It identifies a
- *     repeated request. Kafka does not store it when the coordinator moves; Dure does.
- * @param partitions the partitions that have, or may have, records of the transaction
- * @param startMs when the transaction began, in milliseconds since 1970, or -1
- * @param updateMs time of the last step, in milliseconds since 1970
+ *     retry. Unlike Kafka, Dure preserves it when the coordinator moves.
+ * @param partitions the partitions that contain, or may contain, records of the transaction
+ * @param startMs the start time of the transaction in milliseconds since the Unix epoch, or -1
+ * @param updateMs the time of the last transition in milliseconds since the Unix epoch
  * @param clientVersion the transaction version that the client used: 0 or 2
  */
 public record Transaction(
@@ -48,8 +49,8 @@ public record Transaction(
   static final short VERSION_2 = 2;
 
   /**
-   * The highest epoch. No client gets it, so that a producer with the epoch below it can still be
-   * fenced.
+   * The highest epoch. It is never given to a client, so that a producer with the next lower epoch
+   * can still be fenced.
    */
   private static final short MAX_EPOCH = Short.MAX_VALUE;
 
@@ -65,33 +66,33 @@ public record Transaction(
     return new ProducerRef(producerId, epoch);
   }
 
-  /** The producer id and epoch that are valid once the markers are written. */
+  /** Returns the producer ID and epoch that are valid once the markers are written. */
   ProducerRef successor() {
     return nextProducerId == NO_ID ? producer() : new ProducerRef(nextProducerId, (short) 0);
   }
 
   /**
-   * Whether the current epoch belongs to no client: the producer was fenced, and no other has
-   * replaced it.
+   * Returns whether the current epoch belongs to no client, because the producer was fenced and has
+   * not been replaced.
    */
   boolean isOrphaned() {
     return successor().epoch() == MAX_EPOCH;
   }
 
   /**
-   * The time at which the transaction is aborted, in milliseconds since 1970, unless the wall clock
-   * is set meanwhile.
+   * Returns the time at which the transaction times out, in milliseconds since the Unix epoch,
+   * assuming that the wall clock is not adjusted.
    */
   long expiryMs() {
     return startMs + timeoutMs;
   }
 
-  /** Whether the last step came after the expiry time. */
-  boolean lastedTooLong() {
+  /** Returns whether the last transition occurred after the transaction timed out. */
+  boolean exceededTimeout() {
     return updateMs >= expiryMs();
   }
 
-  // ---- a producer registers
+  // ---- producer initialization
 
   static Transaction fresh(long producerId, int timeoutMs, long wallMs) {
     return new Transaction(
@@ -108,13 +109,13 @@ public record Transaction(
         (short) 0);
   }
 
-  /** The next epoch. */
+  /** Returns the state with a bumped epoch. */
   Transaction bumped(short newLastEpoch, int newTimeoutMs, long wallMs) {
-    Check.that(!isExhausted(epoch), "no epoch after %d to hand out", epoch);
+    Check.that(!isExhausted(epoch), "cannot bump exhausted producer epoch %d", epoch);
     return emptied(producerId, (short) (epoch + 1), newLastEpoch, newTimeoutMs, wallMs);
   }
 
-  /** A new producer id, because the epochs of the old one are used up. */
+  /** Returns the state with a new producer ID, for when the epochs of the old ID are exhausted. */
   Transaction rotated(long newProducerId, short newLastEpoch, int newTimeoutMs, long wallMs) {
     return emptied(newProducerId, (short) 0, newLastEpoch, newTimeoutMs, wallMs);
   }
@@ -135,11 +136,12 @@ public record Transaction(
         clientVersion);
   }
 
-  // ---- partitions join
+  // ---- adding partitions
 
-  Transaction joinedBy(Set<NamedPartition> added, short version, long wallMs) {
+  Transaction withPartitionsAdded(Set<NamedPartition> added, short version, long wallMs) {
     var all = new HashSet<>(partitions);
-    // Partitions of one topic share its name, although each may come in a request of its own.
+    // Partitions of the same topic share one name string, even if they were added by separate
+    // requests.
     var names = new HashMap<String, String>();
     partitions.forEach(each -> names.putIfAbsent(each.topic(), each.topic()));
     for (NamedPartition each : added) {
@@ -159,26 +161,26 @@ public record Transaction(
         version);
   }
 
-  // ---- the transaction ends
+  // ---- ending the transaction
 
-  /** Decides the outcome as older clients expect it: the epoch stays. */
+  /** Prepares the commit or abort without bumping the epoch, as older clients expect. */
   Transaction prepared(boolean commit, long wallMs) {
     return prepared(commit, epoch, lastEpoch, NO_ID, (short) 0, wallMs);
   }
 
   /**
-   * Decides the outcome in version 2, in which every transaction has its own epoch.
+   * Prepares the commit or abort in version 2, in which every transaction has its own epoch.
    *
-   * @param next the producer id to continue with, or -1 while epochs are left
+   * @param next the producer ID to continue with, or -1 if the epochs are not exhausted
    */
   Transaction preparedAndBumped(boolean commit, long next, long wallMs) {
     return prepared(commit, (short) (epoch + 1), epoch, next, VERSION_2, wallMs);
   }
 
   /**
-   * Aborts the transaction after its timeout, as if its producer had requested that. When the
-   * producer does so later, it gets the new epoch and continues. If no epoch is left, the producer
-   * is fenced.
+   * Aborts a timed-out transaction as if its producer had requested the abort. If the producer
+   * aborts later, it receives the new epoch and continues. If the epochs are exhausted, the
+   * producer is fenced.
    */
   Transaction timedOut(long wallMs) {
     long atMs = Math.max(wallMs, expiryMs());
@@ -186,9 +188,8 @@ public record Transaction(
   }
 
   /**
-   * Aborts the transaction and fences its producer, as another one replaces it. The epoch rises by
-   * two, so that a request of the fenced producer has too low an epoch to be taken for a
-   * repetition.
+   * Aborts the transaction and fences its producer, which is being replaced. The epoch is bumped by
+   * two, so that a request from the fenced producer cannot be mistaken for a retry.
    */
   Transaction fencedAndAborted(long wallMs) {
     short fence = (short) Math.min(epoch + 1, MAX_EPOCH);
@@ -214,7 +215,7 @@ public record Transaction(
 
   /** Completes the transaction once all markers are written. */
   Transaction completed(long wallMs) {
-    Check.that(state.isEnding(), "completed from %s", state);
+    Check.that(state.isEnding(), "cannot complete a transaction in state %s", state);
     ProducerRef successor = successor();
     return new Transaction(
         successor.id(),

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** State of a transaction. The codes are those of Kafka's log, the names those of its tools. */
+/** The state of a transaction. The codes match Kafka's log, and the names match Kafka's tools. */
 public enum TransactionState {
   EMPTY(0, "Empty"),
   ONGOING(1, "Ongoing"),
@@ -14,7 +14,8 @@ public enum TransactionState {
   COMPLETE_ABORT(5, "CompleteAbort");
 
   /**
-   * Names of states that only Kafka has, in transitions; a transaction of Dure is never in them.
+   * The names of transitional states that exist only in Kafka. A Dure transaction is never in these
+   * states.
    */
   private static final List<String> OTHERS = List.of("Dead", "PrepareEpochFence");
 
@@ -34,7 +35,7 @@ public enum TransactionState {
     return text;
   }
 
-  /** Whether the outcome is decided, but markers may still be missing. */
+  /** Returns whether the outcome is decided but markers may still be missing. */
   public boolean isEnding() {
     return this == PREPARE_COMMIT || this == PREPARE_ABORT;
   }
@@ -43,7 +44,7 @@ public enum TransactionState {
     return Stream.of(values()).filter(state -> state.code == code).findFirst();
   }
 
-  /** Whether Kafka has a state of this name. */
+  /** Returns whether Kafka has a state with the given name. */
   public static boolean isName(String name) {
     return OTHERS.contains(name) || Stream.of(values()).anyMatch(s -> s.text.equals(name));
   }

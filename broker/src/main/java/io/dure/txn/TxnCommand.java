@@ -6,21 +6,25 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** A command for a shard. Most have an answer of one type, which their comment names. */
-public sealed interface TxnCommand extends CoordinatorCommand<TxnAnswer> {
+/**
+ * A command for a shard. Most commands have a single response type, which is stated in their
+ * Javadoc.
+ */
+public sealed interface TxnCommand extends CoordinatorCommand<TxnResponse> {
   /**
-   * A producer requests its id and epoch (InitProducerId): {@link TxnAnswer.Given}.
+   * Requests a producer ID and epoch (InitProducerId). The response is {@link
+   * TxnResponse.ProducerResult}.
    *
-   * @param expected the producer id and epoch that it has used so far (KIP-360)
-   * @param freshId an unused producer id, in case one is needed
+   * @param expected the producer ID and epoch that the producer has used so far (KIP-360)
+   * @param freshId an unused producer ID, in case one is needed
    */
   record Init(
       String transactionalId, int timeoutMs, Optional<ProducerRef> expected, OptionalLong freshId)
       implements TxnCommand {}
 
   /**
-   * Adds partitions to the transaction, which begins with the first: {@link TxnAnswer.Partitions},
-   * all with the same error.
+   * Adds partitions to the transaction; the first partition starts it. The response is {@link
+   * TxnResponse.Partitions}, with the same error for all partitions.
    *
    * @param clientVersion the transaction version that the client uses: 0 or 2
    */
@@ -35,7 +39,10 @@ public sealed interface TxnCommand extends CoordinatorCommand<TxnAnswer> {
     }
   }
 
-  /** Asks whether partitions are part of the transaction: {@link TxnAnswer.Partitions}. */
+  /**
+   * Verifies that partitions are part of the transaction. The response is {@link
+   * TxnResponse.Partitions}.
+   */
   record Verify(String transactionalId, ProducerRef producer, Set<NamedPartition> partitions)
       implements TxnCommand {
     public Verify {
@@ -44,10 +51,11 @@ public sealed interface TxnCommand extends CoordinatorCommand<TxnAnswer> {
   }
 
   /**
-   * The producer ends its transaction: {@link TxnAnswer.Given}, with the epoch for the next one.
+   * Ends the producer's transaction. The response is {@link TxnResponse.ProducerResult}, with the
+   * epoch for the next transaction.
    *
-   * @param bumpsEpoch whether the client uses version 2, in which the epoch rises
-   * @param freshId an unused producer id, in case the epochs of the old one are used up
+   * @param bumpsEpoch whether the client uses version 2, which bumps the epoch
+   * @param freshId an unused producer ID, in case the epochs of the old ID are exhausted
    */
   record End(
       String transactionalId,
@@ -57,12 +65,12 @@ public sealed interface TxnCommand extends CoordinatorCommand<TxnAnswer> {
       OptionalLong freshId)
       implements TxnCommand {}
 
-  /** All markers of a {@link MarkerRequest} are written. Has no answer. */
+  /** Reports that all markers of a {@link MarkerRequest} are written. Has no response. */
   record MarkersWritten(String transactionalId, ProducerRef producer) implements TxnCommand {}
 
-  /** Describes one transactional id: {@link TxnAnswer.Described}. */
+  /** Describes one transactional ID. The response is {@link TxnResponse.Described}. */
   record Describe(String transactionalId) implements TxnCommand {}
 
-  /** Lists all transactional ids of the shard: {@link TxnAnswer.Listed}. */
+  /** Lists all transactional IDs in the shard. The response is {@link TxnResponse.Listed}. */
   record ListAll() implements TxnCommand {}
 }

@@ -13,8 +13,8 @@ final class TxnDecisionBuilder {
   private final TxnTable table;
   private final Moment at;
   private final List<TxnRecord> records = new ArrayList<>();
-  private final List<Decision.Reply<TxnAnswer>> replies = new ArrayList<>();
-  private final List<MarkerRequest> orders = new ArrayList<>();
+  private final List<Decision.Reply<TxnResponse>> replies = new ArrayList<>();
+  private final List<MarkerRequest> markerRequests = new ArrayList<>();
 
   TxnDecisionBuilder(TxnTable table, Moment at) {
     this.table = table;
@@ -34,8 +34,8 @@ final class TxnDecisionBuilder {
   }
 
   /**
-   * Returns whether there is memory for the id with these partitions in its transaction, and counts
-   * a rejection if not.
+   * Returns whether there is enough memory for the transactional ID with the given partitions, and
+   * counts a rejection if not.
    */
   boolean admit(String transactionalId, Set<NamedPartition> partitions) {
     MemoryAllowance memory = table.memory();
@@ -45,20 +45,20 @@ final class TxnDecisionBuilder {
         bytes - table.sizeBytes(transactionalId));
   }
 
-  int ids() {
+  int idCount() {
     return table.size();
   }
 
-  /** Adds and applies a record, so that the following steps of this decision see it. */
+  /** Adds and applies a record, so that later steps of this decision see its effect. */
   void store(String transactionalId, Transaction transaction) {
-    take(new TxnRecord.Stored(transactionalId, transaction));
+    append(new TxnRecord.Stored(transactionalId, transaction));
   }
 
   void forget(String transactionalId) {
-    take(new TxnRecord.Forgotten(transactionalId));
+    append(new TxnRecord.Forgotten(transactionalId));
   }
 
-  private void take(TxnRecord record) {
+  private void append(TxnRecord record) {
     records.add(record);
     table.apply(record, nowMs());
   }
@@ -69,20 +69,20 @@ final class TxnDecisionBuilder {
     finish(transactionalId, prepared);
   }
 
-  /** Requests the markers. A transaction without partitions is complete at once. */
+  /** Requests the markers. A transaction without partitions is completed immediately. */
   void finish(String transactionalId, Transaction ending) {
     if (ending.partitions().isEmpty()) {
       store(transactionalId, ending.completed(wallMs()));
     } else {
-      orders.add(MarkerRequest.of(transactionalId, ending));
+      markerRequests.add(MarkerRequest.of(transactionalId, ending));
     }
   }
 
-  void reply(long ticket, TxnAnswer answer) {
-    replies.add(new Decision.Reply<>(ticket, answer));
+  void reply(long ticket, TxnResponse response) {
+    replies.add(new Decision.Reply<>(ticket, response));
   }
 
-  Decision<TxnRecord, TxnAnswer, MarkerRequest> done() {
-    return new Decision<>(records, replies, orders);
+  Decision<TxnRecord, TxnResponse, MarkerRequest> done() {
+    return new Decision<>(records, replies, markerRequests);
   }
 }

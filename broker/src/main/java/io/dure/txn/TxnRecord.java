@@ -1,12 +1,12 @@
 package io.dure.txn;
 
-/** A record in the log of a shard. */
+/** A record in a shard's log. */
 public sealed interface TxnRecord {
   String transactionalId();
 
-  /** The new state of a transactional id. */
+  /** The new state of a transactional ID. */
   record Stored(String transactionalId, Transaction transaction) implements TxnRecord {}
 
-  /** The transactional id has expired and is removed. */
+  /** The transactional ID has expired and is removed. */
   record Forgotten(String transactionalId) implements TxnRecord {}
 }

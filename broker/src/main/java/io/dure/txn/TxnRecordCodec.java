@@ -11,9 +11,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Encodes and decodes records in the format of Kafka's {@code __transaction_state}: key version 0;
- * values are written in version 1 and read in 0 and 1. The last epoch is a tagged field of Dure,
- * with a tag far from Kafka's, which Kafka ignores. The layout is in docs/formats.md. Stateless.
+ * Encodes and decodes records in the format of Kafka's {@code __transaction_state}. Keys use
+ * version 0; values are written in version 1 and read in versions 0 and 1. The last epoch is a
+ * Dure-specific tagged field that Kafka ignores; its tag is far from the tags that Kafka uses. The
+ * layout is described in docs/formats.md. Stateless.
  */
 public final class TxnRecordCodec {
   private static final short KEY_VERSION = 0;
@@ -30,7 +31,7 @@ public final class TxnRecordCodec {
     return new FieldWriter().int16(KEY_VERSION).string(record.transactionalId()).toArray();
   }
 
-  /** The value; empty for a tombstone. */
+  /** Returns the record's value, or empty for a tombstone. */
   public static Optional<byte[]> value(TxnRecord record) {
     return switch (record) {
       case TxnRecord.Stored stored -> Optional.of(value(stored.transaction()));
@@ -38,7 +39,7 @@ public final class TxnRecordCodec {
     };
   }
 
-  /** Decodes a record; empty if its kind is unknown. */
+  /** Decodes a record. Returns empty if the record type is unknown. */
   public static Optional<TxnRecord> decode(byte[] key, Optional<byte[]> value) {
     var in = new FieldReader(key);
     if (in.int16() != KEY_VERSION) {
@@ -73,7 +74,7 @@ public final class TxnRecordCodec {
     return out.toArray();
   }
 
-  /** Writes the tagged fields. Those with default values are left out, as in Kafka. */
+  /** Writes the tagged fields. As in Kafka, fields with default values are omitted. */
   private static void writeTags(Transaction t, FieldWriter out) {
     boolean previous = t.previousProducerId() != Transaction.NO_ID;
     boolean next = t.nextProducerId() != Transaction.NO_ID;
@@ -97,7 +98,8 @@ public final class TxnRecordCodec {
   private static Transaction transaction(FieldReader in) {
     short version = in.int16();
     if (version < 0 || version > VALUE_VERSION) {
-      throw new MalformedData("value version " + version + " is neither 0 nor 1");
+      throw new MalformedData(
+          "value version " + version + " is not supported; expected version 0 or 1");
     }
     boolean flexible = version > 0;
     long producerId = in.int64();
@@ -124,7 +126,7 @@ public final class TxnRecordCodec {
 
   private static TransactionState state(byte code) {
     return TransactionState.of(code)
-        .orElseThrow(() -> new MalformedData("no transaction rests in state " + code));
+        .orElseThrow(() -> new MalformedData("invalid stored transaction state " + code));
   }
 
   private static Set<NamedPartition> partitions(FieldReader in, boolean flexible) {

@@ -1,12 +1,11 @@
 package io.dure.txn;
 
-/** The result of a rule for a command. */
+/** The result of applying a rule to a command. */
 sealed interface TxnRuleResult {
-  record Answered(TxnAnswer answer) implements TxnRuleResult {}
+  record Answered(TxnResponse response) implements TxnRuleResult {}
 
   /**
-   * The previous transaction is still being finished; the command has to be decided again after
-   * that.
+   * The previous transaction is still completing; the command must be processed again afterwards.
    */
-  record Later() implements TxnRuleResult {}
+  record Deferred() implements TxnRuleResult {}
 }

@@ -1,21 +1,21 @@
 package io.dure.txn;
 
 /**
- * Settings and limits of transactions.
+ * Transaction settings and limits.
  *
- * @param maxTimeoutMs longest timeout that a producer may request (inclusive)
- * @param expirationMs how long an unused transactional id is stored
- * @param expiryCheckMs interval at which expired ids are removed
- * @param patienceMs how long a request waits for the previous transaction to be finished, before
- *     the client has to retry
- * @param maxIds most transactional ids of one shard
- * @param maxPartitions most partitions of one transaction
+ * @param maxTimeoutMs the maximum timeout that a producer may request (inclusive)
+ * @param expirationMs how long an unused transactional ID is retained
+ * @param expiryCheckMs the interval at which expired IDs are removed
+ * @param maxWaitMs how long a request waits for the previous transaction to complete before the
+ *     client must retry
+ * @param maxIds the maximum number of transactional IDs per shard
+ * @param maxPartitions the maximum number of partitions per transaction
  */
 public record TxnSettings(
     int maxTimeoutMs,
     long expirationMs,
     long expiryCheckMs,
-    long patienceMs,
+    long maxWaitMs,
     int maxIds,
     int maxPartitions) {
   public static final TxnSettings DEFAULTS =
@@ -23,6 +23,6 @@ public record TxnSettings(
 
   public TxnSettings with(int newMaxTimeoutMs, long newExpirationMs, long newExpiryCheckMs) {
     return new TxnSettings(
-        newMaxTimeoutMs, newExpirationMs, newExpiryCheckMs, patienceMs, maxIds, maxPartitions);
+        newMaxTimeoutMs, newExpirationMs, newExpiryCheckMs, maxWaitMs, maxIds, maxPartitions);
   }
 }

@@ -7,16 +7,16 @@ import io.dure.wire.WireError;
 import java.util.Optional;
 
 /**
- * The transactional ids of one coordinator partition, as a state machine: it takes commands and the
- * time, and returns records, replies and requests for markers. Confined to the event loop of its
- * partition; rebuilt by replaying the partition's log.
+ * The state machine for the transactional IDs in one coordinator partition. Its inputs are commands
+ * and time; its outputs are records, replies and marker requests. Confined to the event loop of its
+ * partition, and rebuilt by replaying the partition's log.
  *
  * <pre>
  *   new ── apply(record) … ──▶ resume(now) ── decide(command), tick(now) … ──▶ dropped
  * </pre>
  *
- * <p>A request that finds the previous transaction unfinished waits for it for a short time, so its
- * reply may be in a later decision. The shard reads no clock and draws no random numbers.
+ * <p>A request that arrives while the previous transaction is still completing waits briefly for
+ * it, so its reply may be part of a later decision. The shard uses no clock and no random numbers.
  */
 public final class TxnShard {
   private final TxnSettings settings;
@@ -26,7 +26,7 @@ public final class TxnShard {
   private final AddPartitionsRules addPartitionsRules;
   private long nextExpiryMs = Long.MAX_VALUE;
 
-  /** Creates a shard without a limit on its memory. */
+  /** Creates a shard with no memory limit. */
   public TxnShard(TxnSettings settings) {
     this(settings, MemoryAllowance.unlimited());
   }
@@ -39,23 +39,23 @@ public final class TxnShard {
   }
 
   /**
-   * Applies a record of the log. To be called only before {@link #resume}: later decisions are
-   * applied when they are made.
+   * Applies a record during log replay. Must not be called after {@link #resume}, because later
+   * decisions are applied as they are made.
    */
   public void apply(TxnRecord record) {
     table.apply(record);
   }
 
   /**
-   * Ends the replay. Markers of transactions whose outcome is decided may be missing, so all of
-   * them are requested again.
+   * Finishes the replay. Prepared transactions may be missing markers, so all of their markers are
+   * requested again.
    */
-  public Decision<TxnRecord, TxnAnswer, MarkerRequest> resume(Moment now) {
+  public Decision<TxnRecord, TxnResponse, MarkerRequest> resume(Moment now) {
     var turn = new TxnDecisionBuilder(table, now);
     table.memory().markLoaded();
     nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
     table.startTimeouts(now);
-    for (TxnAnswer.Entry each : table.all()) {
+    for (TxnResponse.Entry each : table.all()) {
       if (each.transaction().state().isEnding()) {
         turn.finish(each.transactionalId(), each.transaction());
       }
@@ -63,65 +63,66 @@ public final class TxnShard {
     return turn.done();
   }
 
-  /** Decides on a command; the reply to {@code ticket} is in this decision or in a later one. */
-  public Decision<TxnRecord, TxnAnswer, MarkerRequest> decide(
+  /** Processes a command. The reply for {@code ticket} is part of this decision or a later one. */
+  public Decision<TxnRecord, TxnResponse, MarkerRequest> decide(
       long ticket, TxnCommand command, Moment now) {
     var turn = new TxnDecisionBuilder(table, now);
     decide(
-        new DelayedTxnRequests.Parked(ticket, command, now.nowMs() + settings.patienceMs()), turn);
+        new DelayedTxnRequests.Parked(ticket, command, now.nowMs() + settings.maxWaitMs()), turn);
     return turn.done();
   }
 
-  private void decide(DelayedTxnRequests.Parked asked, TxnDecisionBuilder turn) {
-    switch (asked.command()) {
+  private void decide(DelayedTxnRequests.Parked request, TxnDecisionBuilder turn) {
+    switch (request.command()) {
       case TxnCommand.Init c ->
-          settle(c.transactionalId(), asked, initProducerIdRules.decide(c, turn), turn);
+          settle(c.transactionalId(), request, initProducerIdRules.decide(c, turn), turn);
       case TxnCommand.Add c ->
-          settle(c.transactionalId(), asked, addPartitionsRules.add(c, turn), turn);
+          settle(c.transactionalId(), request, addPartitionsRules.add(c, turn), turn);
       case TxnCommand.Verify c ->
-          settle(c.transactionalId(), asked, addPartitionsRules.verify(c, turn), turn);
+          settle(c.transactionalId(), request, addPartitionsRules.verify(c, turn), turn);
       case TxnCommand.End c ->
-          settle(c.transactionalId(), asked, EndTxnRules.decide(c, turn), turn);
+          settle(c.transactionalId(), request, EndTxnRules.decide(c, turn), turn);
       case TxnCommand.MarkersWritten c -> complete(c, turn);
       case TxnCommand.Describe c ->
-          turn.reply(asked.ticket(), new TxnAnswer.Described(table.find(c.transactionalId())));
-      case TxnCommand.ListAll _ -> turn.reply(asked.ticket(), new TxnAnswer.Listed(table.all()));
+          turn.reply(request.ticket(), new TxnResponse.Described(table.find(c.transactionalId())));
+      case TxnCommand.ListAll _ ->
+          turn.reply(request.ticket(), new TxnResponse.Listed(table.all()));
     }
   }
 
   private void settle(
       String transactionalId,
-      DelayedTxnRequests.Parked asked,
+      DelayedTxnRequests.Parked request,
       TxnRuleResult txnRuleResult,
       TxnDecisionBuilder turn) {
     switch (txnRuleResult) {
-      case TxnRuleResult.Answered(TxnAnswer answer) -> turn.reply(asked.ticket(), answer);
-      case TxnRuleResult.Later _ -> {
+      case TxnRuleResult.Answered(TxnResponse response) -> turn.reply(request.ticket(), response);
+      case TxnRuleResult.Deferred _ -> {
         boolean unfinished =
             table.find(transactionalId).filter(t -> t.state().isEnding()).isPresent();
         if (!unfinished) {
-          // The command has aborted a transaction without partitions, which needs no markers, so it
-          // can continue.
-          decide(asked, turn);
-        } else if (asked.untilMs() <= turn.nowMs()
-            || !delayedTxnRequests.add(transactionalId, asked)) {
-          turn.reply(asked.ticket(), concurrent(asked.command()));
+          // The command aborted a transaction without partitions, which needs no markers, so the
+          // command can proceed.
+          decide(request, turn);
+        } else if (request.untilMs() <= turn.nowMs()
+            || !delayedTxnRequests.add(transactionalId, request)) {
+          turn.reply(request.ticket(), concurrent(request.command()));
         }
       }
     }
   }
 
-  /** The error after which clients retry, soon and without a limit. */
-  private static TxnAnswer concurrent(TxnCommand command) {
+  /** Returns the error that causes clients to retry promptly and indefinitely. */
+  private static TxnResponse concurrent(TxnCommand command) {
     WireError error = WireError.CONCURRENT_TRANSACTIONS;
     return command instanceof TxnCommand.Add add
-        ? TxnAnswer.Partitions.all(add.partitions(), error)
-        : TxnAnswer.Given.refused(error);
+        ? TxnResponse.Partitions.all(add.partitions(), error)
+        : TxnResponse.ProducerResult.rejected(error);
   }
 
   /**
-   * Completes a transaction whose markers are written. A report about another transaction than the
-   * current one is late and is ignored.
+   * Completes a transaction whose markers are written. A report for any transaction other than the
+   * current one is stale and is ignored.
    */
   private void complete(TxnCommand.MarkersWritten written, TxnDecisionBuilder turn) {
     String id = written.transactionalId();
@@ -134,10 +135,10 @@ public final class TxnShard {
   }
 
   /**
-   * Aborts transactions that exceeded their timeout, answers requests that waited too long, and
-   * removes expired transactional ids.
+   * Aborts timed-out transactions, responds to requests that have waited too long, and removes
+   * expired transactional IDs.
    */
-  public Decision<TxnRecord, TxnAnswer, MarkerRequest> tick(Moment now) {
+  public Decision<TxnRecord, TxnResponse, MarkerRequest> tick(Moment now) {
     var turn = new TxnDecisionBuilder(table, now);
     for (String id : table.overdue(now.nowMs())) {
       Transaction ongoing = table.find(id).orElseThrow();
@@ -156,13 +157,13 @@ public final class TxnShard {
   }
 
   private void expire(TxnDecisionBuilder turn) {
-    for (TxnAnswer.Entry each : table.all()) {
-      boolean atRest =
+    for (TxnResponse.Entry each : table.all()) {
+      boolean idle =
           switch (each.transaction().state()) {
             case EMPTY, COMPLETE_COMMIT, COMPLETE_ABORT -> true;
             case ONGOING, PREPARE_COMMIT, PREPARE_ABORT -> false;
           };
-      if (atRest && each.transaction().updateMs() + settings.expirationMs() <= turn.wallMs()) {
+      if (idle && each.transaction().updateMs() + settings.expirationMs() <= turn.wallMs()) {
         turn.forget(each.transactionalId());
       }
     }

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The transactional ids of a shard, and the expiry times of their ongoing transactions. These are
- * counted by the monotonic clock, since a wall clock can be set. Only for a transaction that began
- * under another coordinator the wall clock tells how much time is left.
+ * The transactional IDs in a shard, and the deadlines of their ongoing transactions. Deadlines use
+ * the monotonic clock, because the wall clock can be adjusted. The wall clock is used only to
+ * compute the remaining time of a transaction that started under another coordinator.
  */
 final class TxnTable {
   private record Alarm(long atMs, String transactionalId) {}
@@ -36,7 +36,7 @@ final class TxnTable {
     return memory;
   }
 
-  /** The estimated heap of a transactional id; 0 if it does not exist. */
+  /** Returns the estimated heap usage of a transactional ID, or 0 if it does not exist. */
   long sizeBytes(String transactionalId) {
     return find(transactionalId).map(t -> TxnSize.of(transactionalId, t.partitions())).orElse(0L);
   }
@@ -49,14 +49,14 @@ final class TxnTable {
     return transactions.size();
   }
 
-  List<TxnAnswer.Entry> all() {
-    List<TxnAnswer.Entry> all = new ArrayList<>(transactions.size());
-    transactions.forEach((id, transaction) -> all.add(new TxnAnswer.Entry(id, transaction)));
+  List<TxnResponse.Entry> all() {
+    List<TxnResponse.Entry> all = new ArrayList<>(transactions.size());
+    transactions.forEach((id, transaction) -> all.add(new TxnResponse.Entry(id, transaction)));
     return all;
   }
 
   /**
-   * Applies a record. State changes only here: when the record is decided, and again in every
+   * Applies a record. State changes only here: once when the record is produced, and again on every
    * replay.
    */
   void apply(TxnRecord record) {
@@ -68,7 +68,7 @@ final class TxnTable {
     memory.add(sizeBytes(record.transactionalId()) - beforeBytes);
   }
 
-  /** As {@link #apply(TxnRecord)}, for a record that has just been decided. */
+  /** Like {@link #apply(TxnRecord)}, but for a newly produced record. */
   void apply(TxnRecord record, long nowMs) {
     apply(record);
     String id = record.transactionalId();
@@ -83,7 +83,7 @@ final class TxnTable {
     }
   }
 
-  /** Sets the timeouts of the ongoing transactions that a replay has found. */
+  /** Starts the timeouts of the ongoing transactions found during replay. */
   void startTimeouts(Moment now) {
     transactions.forEach((id, transaction) -> {
       if (isOngoing(transaction)) {
@@ -107,7 +107,7 @@ final class TxnTable {
     alarmsInOrder.add(alarm);
   }
 
-  /** The transactional ids whose transaction has exceeded its timeout. */
+  /** Returns the transactional IDs whose transaction has timed out. */
   List<String> overdue(long nowMs) {
     List<String> overdue = new ArrayList<>();
     for (Alarm alarm : alarmsInOrder) {

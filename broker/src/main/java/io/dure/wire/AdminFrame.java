@@ -1,5 +1,6 @@
 package io.dure.wire;
 
+import io.dure.base.ErrorText;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
 import io.dure.codec.MalformedData;
@@ -9,8 +10,8 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The frames of Dure's admin API on the client port. A request has Kafka's request header of
- * version 1 and an encoded admin request as its body. A response has the correlation id and a
+ * The frames of Dure's admin API on the client port. A request consists of Kafka's version 1
+ * request header and an encoded admin request. A response consists of the correlation ID and a
  * {@link Response}. ApiVersions does not list this API.
  */
 public final class AdminFrame {
@@ -19,15 +20,15 @@ public final class AdminFrame {
   /** The name of the API in logs. */
   public static final String NAME = "DureAdmin";
 
-  /** Small enough that a decoded request needs no memory accounting. */
+  /** The request size limit, small enough that a decoded request needs no memory accounting. */
   static final int MAX_REQUEST_BYTES = 64 << 10;
 
-  /** Requests evolve by their ids and tagged fields, so this is the version of the frame only. */
+  /** The version of the frame only. Requests evolve through their IDs and tagged fields. */
   private static final short VERSION = 0;
 
   /**
-   * @param errorCode one of Kafka's
-   * @param body the encoded response; empty if there is an error
+   * @param errorCode a Kafka error code
+   * @param body the encoded response; empty on error
    */
   public record Response(short errorCode, String message, ByteBuffer body) {
     public static Response of(ByteBuffer body) {
@@ -38,7 +39,7 @@ public final class AdminFrame {
       return new Response(error.code(), message, ByteBuffer.allocate(0));
     }
 
-    /** Returns the body, or throws the exception that Kafka's clients have for the error. */
+    /** Returns the body, or throws the Kafka client exception that corresponds to the error. */
     public ByteBuffer orThrow() {
       if (errorCode != WireError.NONE.code()) {
         throw Errors.forCode(errorCode).exception(message);
@@ -49,7 +50,7 @@ public final class AdminFrame {
 
   private AdminFrame() {}
 
-  /** Encodes a request without its length. */
+  /** Encodes a request without its length prefix. */
   public static ByteBuffer request(String clientId, ByteBuffer body) {
     var out = new FieldWriter().int16(API_KEY).int16(VERSION).int32(0);
     return out.nullableString(Optional.of(clientId)).raw(body).toBuffer();
@@ -61,15 +62,15 @@ public final class AdminFrame {
     short version = in.int16();
     int correlationId = in.int32();
     if (version != VERSION) {
-      return new RequestFrame.Refused("unsupported version " + version + " of " + NAME);
+      return new RequestFrame.Rejected("unsupported version " + version + " of " + NAME);
     }
     try {
       String clientId = in.nullableString().orElse("");
       return in.remaining() > MAX_REQUEST_BYTES
-          ? new RequestFrame.Refused("an admin request exceeds " + MAX_REQUEST_BYTES + " bytes")
+          ? new RequestFrame.Rejected("an admin request exceeds " + MAX_REQUEST_BYTES + " bytes")
           : new RequestFrame.Admin(correlationId, clientId, in.slice(in.remaining()));
     } catch (MalformedData e) {
-      return new RequestFrame.Refused("malformed " + NAME + " request: " + e);
+      return new RequestFrame.Rejected("malformed " + NAME + " request: " + ErrorText.of(e));
     }
   }
 

@@ -12,24 +12,25 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureK
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Builds the responses to ApiVersions. */
+/** Builds ApiVersions responses. */
 public final class ApiVersionsResponseBuilder {
   private static final short FIRST_VERSION_WITH_LEVEL_0 = 4;
 
   private ApiVersionsResponseBuilder() {}
 
   /**
-   * Announces the served part of {@link Apis} and the features.
+   * Builds a response that advertises the served subset of {@link Apis} and the features.
    *
    * @param supported the features that this node supports
-   * @param inForce the feature levels of the cluster; features with level 0 are off and left out
-   * @param featuresEpoch rises with every change of the levels; -1 if it is not known yet
-   * @param version the version of the response
+   * @param finalized the cluster's finalized feature levels; features at level 0 are disabled and
+   *     omitted
+   * @param featuresEpoch increases with every change to the levels; -1 if not yet known
+   * @param version the response version
    */
   public static ApiVersionsResponseData announcing(
       Set<ApiKeys> served,
       List<FeatureRange> supported,
-      Map<String, Integer> inForce,
+      Map<String, Integer> finalized,
       long featuresEpoch,
       short version) {
     var response =
@@ -38,7 +39,7 @@ public final class ApiVersionsResponseBuilder {
             .setApiKeys(announced(served))
             .setFinalizedFeaturesEpoch(featuresEpoch);
     for (FeatureRange levels : supported) {
-      // Older clients cannot read a range that begins with 0 (KAFKA-17492).
+      // Older clients cannot parse a range that starts at 0 (KAFKA-17492).
       if (version >= FIRST_VERSION_WITH_LEVEL_0 || levels.min() > 0) {
         response
             .supportedFeatures()
@@ -49,7 +50,7 @@ public final class ApiVersionsResponseBuilder {
                     .setMaxVersion((short) levels.max()));
       }
     }
-    inForce.forEach((feature, level) -> {
+    finalized.forEach((feature, level) -> {
       if (level > 0) {
         response
             .finalizedFeatures()
@@ -64,9 +65,9 @@ public final class ApiVersionsResponseBuilder {
   }
 
   /**
-   * The response to a request of an unknown version. It is always encoded in version 0, which every
-   * client can read, and contains the supported versions of ApiVersions, so that the client can ask
-   * again.
+   * Builds the response to a request with an unknown version. It is always encoded in version 0,
+   * which every client can parse, and contains the supported ApiVersions versions so that the
+   * client can retry.
    */
   public static ApiVersionsResponseData unsupportedVersion() {
     return new ApiVersionsResponseData()
@@ -75,8 +76,8 @@ public final class ApiVersionsResponseBuilder {
   }
 
   /**
-   * The response to a client that expected another cluster or node at this address (KIP-1242): it
-   * should bootstrap again.
+   * Builds the response to a client that expected a different cluster or node at this address,
+   * instructing it to rebootstrap (KIP-1242).
    */
   public static ApiVersionsResponseData rebootstrap() {
     return new ApiVersionsResponseData().setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code());

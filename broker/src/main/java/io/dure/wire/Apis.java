@@ -9,16 +9,15 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The APIs and versions that this broker implements. Everything else is refused. Those with a
- * handler are announced. The library may be able to parse further versions, which are not
- * implemented.
+ * The APIs and versions that this broker implements. All others are rejected, even if the library
+ * can parse them. APIs that have a handler are advertised.
  */
 public final class Apis {
   /**
-   * The versions of one API, both inclusive.
+   * An inclusive range of versions of one API.
    *
-   * @param announcedMin the lowest version announced to clients; lower than {@code min} if clients
-   *     would stop working with a higher one
+   * @param announcedMin the lowest version advertised to clients; lower than {@code min} if
+   *     advertising a higher version would break clients
    */
   public record Range(short announcedMin, short min, short max) {
     public boolean contains(short version) {
@@ -29,7 +28,7 @@ public final class Apis {
   private static final Map<ApiKeys, Range> TABLE =
       new EnumMap<>(
           Map.ofEntries(
-              // librdkafka disables itself if Produce is not announced from version 0
+              // librdkafka disables itself if Produce is not advertised from version 0
               // (KAFKA-18659).
               entry(ApiKeys.PRODUCE, new Range((short) 0, (short) 3, (short) 13)),
               entry(ApiKeys.FETCH, range(4, 18)),
@@ -49,7 +48,8 @@ public final class Apis {
               entry(ApiKeys.CREATE_TOPICS, range(2, 7)),
               entry(ApiKeys.DELETE_TOPICS, range(1, 6)),
               entry(ApiKeys.DELETE_RECORDS, range(0, 2)),
-              // 6 is unstable: announcing it makes clients use fields of two-phase commit.
+              // Version 6 is unstable: advertising it causes clients to use the two-phase commit
+              // fields.
               entry(ApiKeys.INIT_PRODUCER_ID, range(0, 5)),
               entry(ApiKeys.ADD_PARTITIONS_TO_TXN, range(0, 5)),
               entry(ApiKeys.ADD_OFFSETS_TO_TXN, range(0, 4)),
@@ -96,7 +96,7 @@ public final class Apis {
 
   private Apis() {}
 
-  /** The whole table, sorted by API key. */
+  /** Returns the full table, sorted by API key. */
   public static Map<ApiKeys, Range> table() {
     return Collections.unmodifiableMap(TABLE);
   }

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 
-/** The sender and the size of a client's request, as {@link Request} describes them. */
+/** The sender and size of a client request. See {@link Request} for the fields. */
 public sealed interface ClientCall permits Request, ClientCall.Admin {
   String clientId();
 
@@ -23,7 +23,7 @@ public sealed interface ClientCall permits Request, ClientCall.Admin {
 
   int sizeBytes();
 
-  /** A request of the admin API: see {@link AdminFrame}. */
+  /** An admin API request; see {@link AdminFrame}. */
   record Admin(
       ByteBuffer body,
       String clientId,

@@ -5,18 +5,21 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 
 /**
- * The program behind a connection, as its ApiVersions request names it (KIP-511).
+ * The client software of a connection, as reported in its ApiVersions request (KIP-511).
  *
  * @param name for example {@code apache-kafka-java}
  */
 public record ClientSoftware(String name, String version) {
-  /** Stands for clients that do not name their program, as those before ApiVersions 3. */
+  /**
+   * The placeholder for clients that do not report their software, such as those that predate
+   * ApiVersions v3.
+   */
   public static final ClientSoftware UNKNOWN = new ClientSoftware("unknown", "unknown");
 
   private static final Pattern ALLOWED =
       Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
-  /** The program that the request names; empty if a name is not valid. */
+  /** Returns the software reported in the request, or empty if its name or version is invalid. */
   public static Optional<ClientSoftware> of(ApiVersionsRequestData request) {
     boolean named =
         ALLOWED.matcher(request.clientSoftwareName()).matches()

@@ -1,15 +1,15 @@
 package io.dure.wire;
 
 /**
- * Events of a client's connection during and after a request, and its pauses. Owned by the event
- * loop of the connection; everything passed to it runs there.
+ * Exposes the events of a client connection during and after a request, and allows pausing it.
+ * Owned by the connection's event loop; all callbacks run on that loop.
  */
 public interface ConnectionSignals {
-  /** For requests without a connection of their own: it has no events. */
+  /** An instance that has no events, for requests that have no dedicated connection. */
   ConnectionSignals NONE =
       new ConnectionSignals() {
         @Override
-        public void whenEnded(String name, Runnable then) {}
+        public void whenClosed(String name, Runnable then) {}
 
         @Override
         public void whenAwaited(Runnable then) {}
@@ -20,32 +20,33 @@ public interface ConnectionSignals {
         }
 
         @Override
-        public void leave() {}
+        public void closeAfterResponses() {}
       };
 
   /**
-   * Runs {@code then} once when the connection is closed by either side, or at once if it already
-   * is. Replaces what was registered under the same name. A connection keeps only the last few
-   * names, so correctness must not depend on this call.
+   * Runs {@code then} once when either side closes the connection, or immediately if it is already
+   * closed. Replaces any callback registered under the same name. A connection keeps only the last
+   * few names, so correctness must not depend on this callback.
    */
-  void whenEnded(String name, Runnable then);
+  void whenClosed(String name, Runnable then);
 
   /**
-   * Runs {@code then} at most once, when the client gains nothing from a delayed answer: it has
-   * sent another request, which waits for this one, or has closed the connection.
+   * Runs {@code then} at most once, when delaying the response no longer benefits the client: it
+   * has sent another request that is blocked behind this one, or has closed the connection.
    */
   void whenAwaited(Runnable then);
 
   /**
-   * Takes no further request from the connection for this time. Requests that have been read,
-   * wholly or in part, are still served, so that they take no memory while they wait. Returns by
-   * how many milliseconds that lengthens a pause.
+   * Stops reading new requests from the connection for the given time. Requests that have been
+   * fully or partly read are still served, so that they do not hold memory while they wait. Returns
+   * the number of milliseconds by which the pause was extended.
    */
   long pause(long ms);
 
   /**
-   * Closes the connection when the answers that were given so far are sent. A client asks for the
-   * cluster's metadata where it is connected, and would otherwise ask this node for ever.
+   * Closes the connection once the responses completed so far have been sent. A client requests
+   * cluster metadata over its existing connections, and would otherwise keep querying this node
+   * indefinitely.
    */
-  void leave();
+  void closeAfterResponses();
 }

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The request by which a new node asks a member of a secure cluster for the cluster's certificate
- * authority, and its answer. It has an API key that Kafka does not use, and travels with TLS only.
- * Afterwards the node joins like any other, with a {@link PeerHello}.
+ * The request with which a new node obtains the cluster's CA from a member of a secure cluster, and
+ * its response. It uses an API key that Kafka does not use, and is sent only over TLS. Afterwards
+ * the node joins as usual, with a {@link PeerHello}.
  */
 public final class JoinRequest {
   public static final short API_KEY = 10_001;
@@ -14,15 +14,15 @@ public final class JoinRequest {
 
   private JoinRequest() {}
 
-  /** The answer to a join token. */
-  public sealed interface Answer {
+  /** The response to a join token. */
+  public sealed interface Response {
     /**
      * The token is valid.
      *
-     * @param authority the certificate and the private key of the authority, as PEM text
+     * @param caPem the CA's certificate and private key, in PEM format
      */
-    record Accepted(String authority) implements Answer {
-      /** Does not show the key. */
+    record Accepted(String caPem) implements Response {
+      /** Omits the private key. */
       @Override
       public String toString() {
         return "Accepted";
@@ -30,22 +30,22 @@ public final class JoinRequest {
     }
 
     /**
-     * The token is not valid.
+     * The token is invalid.
      *
-     * @param reason for the log of the member that was asked; the other side does not learn it
+     * @param reason the reason for the responding member's log; it is not sent to the joining node
      */
-    record Refused(String reason) implements Answer {}
+    record Rejected(String reason) implements Response {}
 
     /**
-     * The member cannot check the token now, and the new node tries again. The frame is empty,
-     * which makes earlier releases try again, too.
+     * The member cannot verify the token at the moment, and the new node retries. The frame is
+     * empty, which causes earlier releases to retry as well.
      *
-     * @param reason for the member's log
+     * @param reason the reason for the member's log
      */
-    record Undecided(String reason) implements Answer {}
+    record Undecided(String reason) implements Response {}
   }
 
-  /** The request as a whole frame, length included. */
+  /** Encodes the request as a complete frame, including the length prefix. */
   public static ByteBuffer requestFrame(String token) {
     byte[] text = token.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(12 + text.length)
@@ -57,24 +57,25 @@ public final class JoinRequest {
         .flip();
   }
 
-  /** Reads a request from its API key on. */
+  /** Reads a request, starting at its API key. */
   static RequestFrame read(ByteBuffer frame) {
     short version = frame.getShort(frame.position() + 2);
     if (version != VERSION) {
-      return new RequestFrame.Refused("a join request of another release, version " + version);
+      return new RequestFrame.Rejected(
+          "join request from a different release: unsupported version " + version);
     }
     ByteBuffer text = frame.slice(frame.position() + 8, frame.remaining() - 8);
     return new RequestFrame.Join(
         frame.getInt(frame.position() + 4), StandardCharsets.UTF_8.decode(text).toString());
   }
 
-  /** The answer as a whole frame, length included. */
-  public static ByteBuffer answerFrame(int correlationId, Answer answer) {
-    return switch (answer) {
-      case Answer.Accepted(String authority) ->
-          frame(correlationId, authority.getBytes(StandardCharsets.UTF_8));
-      case Answer.Refused _ -> frame(correlationId, new byte[0]);
-      case Answer.Undecided _ -> ByteBuffer.allocate(Integer.BYTES);
+  /** Encodes the response as a complete frame, including the length prefix. */
+  public static ByteBuffer responseFrame(int correlationId, Response response) {
+    return switch (response) {
+      case Response.Accepted(String caPem) ->
+          frame(correlationId, caPem.getBytes(StandardCharsets.UTF_8));
+      case Response.Rejected _ -> frame(correlationId, new byte[0]);
+      case Response.Undecided _ -> ByteBuffer.allocate(Integer.BYTES);
     };
   }
 
@@ -86,14 +87,14 @@ public final class JoinRequest {
         .flip();
   }
 
-  /** Reads an answer from a frame without its length. */
-  public static Answer readAnswer(ByteBuffer frame) {
+  /** Reads a response from a frame without its length prefix. */
+  public static Response readResponse(ByteBuffer frame) {
     if (!frame.hasRemaining()) {
-      return new Answer.Undecided("");
+      return new Response.Undecided("");
     }
-    frame.getInt(); // correlation id
+    frame.getInt(); // correlation ID
     return frame.hasRemaining()
-        ? new Answer.Accepted(StandardCharsets.UTF_8.decode(frame).toString())
-        : new Answer.Refused("");
+        ? new Response.Accepted(StandardCharsets.UTF_8.decode(frame).toString())
+        : new Response.Rejected("");
   }
 }

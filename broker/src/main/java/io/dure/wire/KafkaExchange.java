@@ -30,14 +30,14 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * Sends single requests on a blocking socket, for what Kafka's clients do not offer. Uses old
- * versions, which every broker serves.
+ * Sends individual requests over a blocking socket, for operations that Kafka's clients do not
+ * expose. Uses old API versions that every broker supports.
  */
 public record KafkaExchange(Socket socket, String clientId) {
   private static final int MAX_RESPONSE_BYTES = 100 << 20;
   private static final int CORRELATION_ID = 0;
 
-  /** The peer's response is not one of Kafka's protocol. */
+  /** Thrown if the peer's response does not conform to the Kafka protocol. */
   public static final class NotKafkaException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -47,16 +47,20 @@ public record KafkaExchange(Socket socket, String clientId) {
   }
 
   /**
-   * @param controller empty if the broker knows none
+   * @param controller empty if the broker does not know the controller
    */
   public record Metadata(String clusterId, List<Node> brokers, Optional<Integer> controller) {}
 
   /**
-   * @param mechanisms all that the port offers; none if it accepts no logins
+   * @param mechanisms all mechanisms that the port offers; empty if it does not support SASL
+   *     authentication
    */
   public record Handshake(boolean isAccepted, List<String> mechanisms) {}
 
-  /** Sends a request with correlation id 0, and returns the response after its correlation id. */
+  /**
+   * Sends a request with correlation ID 0, and returns the response bytes that follow the
+   * correlation ID.
+   */
   public ByteBuffer send(ByteBuffer request) throws IOException {
     ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + request.remaining());
     socket
@@ -65,16 +69,16 @@ public record KafkaExchange(Socket socket, String clientId) {
     var in = new DataInputStream(socket.getInputStream());
     int size = in.readInt() - Integer.BYTES;
     if (size < 0 || size > MAX_RESPONSE_BYTES || in.readInt() != CORRELATION_ID) {
-      throw new NotKafkaException("its response is not of the Kafka protocol");
+      throw new NotKafkaException("the response is not a Kafka protocol response");
     }
     byte[] response = in.readNBytes(size);
     if (response.length < size) {
-      throw new EOFException("the connection ended within a response");
+      throw new EOFException("the connection was closed before the full response was received");
     }
     return ByteBuffer.wrap(response);
   }
 
-  /** The version must be one without tagged fields. */
+  /** Sends a request and decodes the response. The version must not use tagged fields. */
   private <R extends ApiMessage> R send(int version, ApiMessage request, R response)
       throws IOException {
     ApiKeys api = ApiKeys.forId(request.apiKey());
@@ -84,11 +88,11 @@ public record KafkaExchange(Socket socket, String clientId) {
       response.read(new ByteBufferAccessor(bytes), (short) version);
       return response;
     } catch (RuntimeException e) {
-      throw new NotKafkaException("its " + api.name + " response is malformed");
+      throw new NotKafkaException("the " + api.name + " response is malformed");
     }
   }
 
-  /** Sends ApiVersions, the first request of every client, and awaits the response. */
+  /** Sends ApiVersions, the first request of every client, and waits for the response. */
   public void apiVersions() throws IOException {
     send(
         RequestFrame.encode(
@@ -99,7 +103,7 @@ public record KafkaExchange(Socket socket, String clientId) {
             new ApiVersionsRequestData()));
   }
 
-  /** Requests the brokers, and no topics. */
+  /** Requests metadata for the brokers only, without topics. */
   public Metadata metadata() throws IOException {
     MetadataResponseData response = send(2, new MetadataRequestData(), new MetadataResponseData());
     return new Metadata(
@@ -117,7 +121,7 @@ public record KafkaExchange(Socket socket, String clientId) {
     return new Handshake(response.errorCode() == 0, response.mechanisms());
   }
 
-  /** Returns the broker's next token. Throws {@link SaslException} if it rejects the login. */
+  /** Returns the broker's next token. Throws {@link SaslException} if authentication fails. */
   public byte[] saslAuthenticate(byte[] token) throws IOException {
     SaslAuthenticateResponseData response =
         send(
@@ -130,7 +134,7 @@ public record KafkaExchange(Socket socket, String clientId) {
     return response.authBytes();
   }
 
-  /** Produces one record without a key; returns the partition's error code. */
+  /** Produces one record without a key and returns the partition's error code. */
   public short produce(TopicPartition partition, byte[] value, short acks, int timeoutMs)
       throws IOException {
     var records =
@@ -150,7 +154,7 @@ public record KafkaExchange(Socket socket, String clientId) {
     return response.responses().iterator().next().partitionResponses().getFirst().errorCode();
   }
 
-  /** Fetches from offset 0 as a consumer; returns the partition's error code. */
+  /** Fetches from offset 0 as a consumer and returns the partition's error code. */
   public short fetch(TopicPartition partition) throws IOException {
     var first =
         new FetchRequestData.FetchPartition()

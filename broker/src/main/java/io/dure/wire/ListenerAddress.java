@@ -3,8 +3,8 @@ package io.dure.wire;
 import io.dure.base.Endpoint;
 
 /**
- * Where clients reach one listener of a node.
+ * The address at which clients reach one of a node's listeners.
  *
- * @param name the listener's name, the same on every node
+ * @param name the listener name, which is the same on every node
  */
 public record ListenerAddress(String name, Endpoint address) {}

@@ -5,18 +5,24 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * Reads a request and estimates the heap that it needs besides its frame. A field of one byte may
- * become several objects, and more in the response, so the frame's size says little. Records stay
- * in the frame and are not counted.
+ * Reads a request and estimates the heap that it needs in addition to its frame. A one-byte field
+ * can become several objects, and more in the response, so the frame size is a poor estimate.
+ * Records remain in the frame and are not counted.
  */
 final class MeteredReader extends ByteBufferAccessor {
-  /** A partition of a fetch has seven fields, and takes about 600 bytes until it is answered. */
+  /**
+   * The estimate per field. A fetch partition has seven fields and uses about 600 bytes until the
+   * response is sent.
+   */
   private static final int FIELD_BYTES = 100;
 
-  /** A resource of DescribeConfigs has four fields, and dozens of settings in the response. */
+  /**
+   * The estimate per DescribeConfigs field. A resource has four fields, but dozens of settings in
+   * the response.
+   */
   private static final int DESCRIBE_CONFIGS_FIELD_BYTES = 800;
 
-  /** The estimate has passed the limit. */
+  /** Thrown when the estimate exceeds the limit. */
   static final class LimitExceeded extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }

@@ -1,6 +1,6 @@
 package io.dure.wire;
 
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.NodeId;
@@ -13,24 +13,24 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * The handshake between two nodes: the first request on a peer connection, with an API key that
- * Kafka does not use, and the answer to it.
+ * The handshake between two nodes: the first request on a peer connection, which uses an API key
+ * that Kafka does not use, and its response.
  *
- * @param process a new random id for each run of the process
- * @param cluster the cluster id; empty until the node belongs to a cluster
+ * @param process a random ID that is generated each time the process starts
+ * @param cluster the cluster ID; empty until the node belongs to a cluster
  * @param endpoint the address at which other nodes reach this node
- * @param founders the founders' addresses as given at the node's start; empty if none were given
- * @param voters the voters of the metadata quorum; empty until the node knows them
- * @param features the features that the node's program supports
- * @param wallMs the node's clock when the handshake was sent; see {@link #at}
- * @param dataFolderHistory the processes that used the node's data folder. Nodes of earlier
- *     releases send neither this nor {@code missing}, and ignore both.
- * @param missing a process of the receiving node that its data folder has no record of
- * @param furtherListeners the node's listeners that are for clients alone. Nodes of earlier
- *     releases have none and ignore those of others.
- * @param configuredClusterId the node's setting {@code cluster.id}. Nodes of earlier releases do
- *     not send it and ignore it.
- * @param versions the versions of the peer protocol that the node supports
+ * @param founders the founders' addresses as given at startup; empty if none were given
+ * @param voters the voters of the metadata quorum; empty until the node has learned them
+ * @param features the features that the node's software supports
+ * @param wallMs the node's wall-clock time when the handshake was sent; see {@link #at}
+ * @param dataDirectoryHistory the processes that have used the node's data directory. Nodes of
+ *     earlier releases send neither this field nor {@code missing}, and ignore both.
+ * @param missing a process of the receiving node that is not recorded in that node's data directory
+ * @param furtherListeners the node's client-only listeners. Nodes of earlier releases have none and
+ *     ignore this field.
+ * @param configuredClusterId the node's {@code cluster.id} setting. Nodes of earlier releases do
+ *     not send this field and ignore it.
+ * @param versions the peer protocol versions that the node supports
  */
 public record PeerHello(
     NodeId node,
@@ -41,7 +41,7 @@ public record PeerHello(
     List<NodeId> voters,
     List<FeatureRange> features,
     long wallMs,
-    DataFolderHistory dataFolderHistory,
+    DataDirectoryHistory dataDirectoryHistory,
     Optional<UUID> missing,
     List<ListenerAddress> furtherListeners,
     Optional<String> configuredClusterId,
@@ -49,22 +49,23 @@ public record PeerHello(
   public static final short API_KEY = 10_000;
 
   /**
-   * The version in the header of the handshake. It stays as it is: the version of the messages that
-   * follow is negotiated by {@link Versions}.
+   * The version in the handshake header. It never changes; the version of the subsequent messages
+   * is negotiated through {@link Versions}.
    */
   public static final short HANDSHAKE_VERSION = 10;
 
-  /** A range of versions of the peer protocol; both ends are inclusive. */
+  /** An inclusive range of peer protocol versions. */
   public record Versions(int min, int max) {
     /**
-     * A new message or tagged field needs no new version. A change that an earlier node must not
-     * ignore does.
+     * The versions that this release supports. A new message or tagged field does not require a new
+     * version; a change that older nodes must not ignore does.
      */
     public static final Versions CURRENT = new Versions(11, 11);
 
-    /** The error for a node that has no version in common with this one. */
+    /** Returns the error message for a node that has no version in common with this one. */
     public String mismatch(Versions other) {
-      return "the nodes have no version of the peer protocol in common: one supports %s, the other %s; upgrade one release at a time, or restart all nodes with the same release"
+      return ("the brokers have no peer protocol version in common: one supports %s, the other %s;"
+              + " upgrade one release at a time, or restart all brokers with the same release")
           .formatted(this, other);
     }
 
@@ -74,11 +75,12 @@ public record PeerHello(
     }
   }
 
-  /** Limit of the founders, voters, features and processes in a handshake. */
+  /** The maximum number of founders, voters, features and processes in a handshake. */
   static final int MAX_MEMBERS = 1_000;
 
   /**
-   * The handshake of a node, as made once at its start; {@link #supporting} and others complete it.
+   * Creates a node's initial handshake at startup; {@link #withFeatures} and similar methods
+   * complete it.
    */
   public PeerHello(
       NodeId node,
@@ -96,7 +98,7 @@ public record PeerHello(
         voters,
         List.of(),
         0,
-        DataFolderHistory.NONE,
+        DataDirectoryHistory.NONE,
         Optional.empty(),
         List.of(),
         Optional.empty(),
@@ -111,32 +113,39 @@ public record PeerHello(
   }
 
   /**
-   * The other node has another protocol version. The message names both versions and the remedy.
+   * Thrown if the other node uses a different protocol version. The message contains both versions
+   * and the remedy.
    */
-  public static final class OtherVersion extends RuntimeException {
+  public static final class VersionMismatchException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    OtherVersion(String reason) {
+    VersionMismatchException(String reason) {
       super(reason);
     }
   }
 
-  /** The message for a node with protocol version {@code theirs}. */
-  public static String otherVersion(short theirs) {
-    return "nodes of different releases do not form one cluster: one speaks version %d of the peer protocol, the other version %d; run the same release on both"
+  /** Returns the error message for a node with protocol version {@code theirs}. */
+  public static String versionMismatchMessage(short theirs) {
+    return ("brokers of different releases cannot form a cluster: one uses peer protocol version"
+            + " %d, the other version %d; run the same release on both")
         .formatted(HANDSHAKE_VERSION, theirs);
   }
 
-  /** The answer to a handshake. */
-  public sealed interface Answer {
-    /** The node accepts. All further frames on this connection are messages between the nodes. */
-    record Welcome(PeerHello self) implements Answer {}
+  /** The response to a handshake. */
+  public sealed interface Response {
+    /**
+     * The node accepts the handshake. All subsequent frames on this connection are peer messages.
+     */
+    record Welcome(PeerHello self) implements Response {}
 
-    /** The node refuses. It also names itself, so that the error can name both nodes. */
-    record Refusal(String reason, PeerHello self) implements Answer {}
+    /**
+     * The node rejects the handshake. It also identifies itself, so that the error message can
+     * mention both nodes.
+     */
+    record Rejection(String reason, PeerHello self) implements Response {}
   }
 
-  /** This handshake with the cluster id and the voters, once the node knows them. */
+  /** Returns a copy with the cluster ID and the voters, once they are known. */
   public PeerHello with(Optional<UUID> knownCluster, List<NodeId> knownVoters) {
     return copy(to -> {
       to.cluster = knownCluster;
@@ -144,43 +153,43 @@ public record PeerHello(
     });
   }
 
-  /** This handshake with the features that the node's program supports. */
-  public PeerHello supporting(List<FeatureRange> supported) {
+  /** Returns a copy with the features that the node's software supports. */
+  public PeerHello withFeatures(List<FeatureRange> supported) {
     return copy(to -> to.features = supported);
   }
 
-  /** This handshake with the time at which it is sent. */
+  /** Returns a copy with the time at which the handshake is sent. */
   public PeerHello at(long nowWallMs) {
     return copy(to -> to.wallMs = nowWallMs);
   }
 
-  /** This handshake with the versions of the peer protocol that the sender supports. */
-  public PeerHello offering(Versions offered) {
+  /** Returns a copy with the peer protocol versions that the sender supports. */
+  public PeerHello withVersions(Versions offered) {
     return copy(to -> to.versions = offered);
   }
 
-  /** This handshake with the newest processes that used the node's data folder. */
-  public PeerHello remembering(DataFolderHistory remembered) {
+  /** Returns a copy with the most recent processes that used the node's data directory. */
+  public PeerHello withHistory(DataDirectoryHistory remembered) {
     List<UUID> all = remembered.processes();
     List<UUID> newest = all.subList(Math.max(0, all.size() - MAX_MEMBERS), all.size());
-    return copy(to -> to.history = new DataFolderHistory(newest, remembered.registeredAt()));
+    return copy(to -> to.history = new DataDirectoryHistory(newest, remembered.registeredAt()));
   }
 
   /**
-   * This handshake as the answer to a node whose data folder has no record of the process {@code
-   * unknown}.
+   * Returns a copy to send as the response to a node whose data directory has no record of the
+   * process {@code unknown}.
    */
   public PeerHello missing(Optional<UUID> unknown) {
     return copy(to -> to.missing = unknown);
   }
 
-  /** This handshake with the node's listeners that are for clients alone. */
-  public PeerHello listeningAt(List<ListenerAddress> further) {
+  /** Returns a copy with the node's client-only listeners. */
+  public PeerHello withListeners(List<ListenerAddress> further) {
     return copy(to -> to.listeners = further);
   }
 
-  /** This handshake with the node's setting {@code cluster.id}. */
-  public PeerHello configuredFor(Optional<String> clusterId) {
+  /** Returns a copy with the node's {@code cluster.id} setting. */
+  public PeerHello withConfiguredClusterId(Optional<String> clusterId) {
     return copy(to -> to.clusterId = clusterId);
   }
 
@@ -190,7 +199,7 @@ public record PeerHello(
     List<NodeId> voters = voters();
     List<FeatureRange> features = features();
     long wallMs = wallMs();
-    DataFolderHistory history = dataFolderHistory();
+    DataDirectoryHistory history = dataDirectoryHistory();
     Optional<UUID> missing = missing();
     List<ListenerAddress> listeners = furtherListeners();
     Optional<String> clusterId = configuredClusterId();
@@ -216,66 +225,67 @@ public record PeerHello(
         to.versions);
   }
 
-  /** The request as a whole frame, length included. */
+  /** Encodes the request as a complete frame, including the length prefix. */
   public ByteBuffer requestFrame() {
     return frame(
         out -> PeerHelloCodec.write(this, out.int16(API_KEY).int16(HANDSHAKE_VERSION).int32(0)));
   }
 
-  /** The answer as a whole frame, length included. */
-  public static ByteBuffer answerFrame(int correlationId, Answer answer) {
+  /** Encodes the response as a complete frame, including the length prefix. */
+  public static ByteBuffer responseFrame(int correlationId, Response response) {
     return frame(out -> {
       out.int32(correlationId);
-      switch (answer) {
-        case Answer.Welcome(PeerHello self) -> PeerHelloCodec.write(self, out.bool(false));
-        case Answer.Refusal(String reason, PeerHello self) ->
+      switch (response) {
+        case Response.Welcome(PeerHello self) -> PeerHelloCodec.write(self, out.bool(false));
+        case Response.Rejection(String reason, PeerHello self) ->
             PeerHelloCodec.write(self, out.bool(true).string(shortened(reason)));
       }
     });
   }
 
-  /** A reason may quote the other node's hello, and must fit a string. */
+  /** Truncates a reason to fit a string field, because it may quote the other node's hello. */
   private static String shortened(String reason) {
     return reason.substring(0, Math.min(reason.length(), Short.MAX_VALUE / 3));
   }
 
-  /** Whether what a connection begins with is a handshake of a node, of any release. */
+  /** Returns whether the first bytes of a connection are a peer handshake from any release. */
   public static boolean isRequest(ByteBuffer first) {
     return first.remaining() >= 6 && first.getShort(first.position() + 4) == API_KEY;
   }
 
   /**
-   * A refusal that does not tell who refuses, for a stranger. Nodes of all releases end with the
-   * reason, as they do for another protocol version.
+   * Encodes a rejection that does not identify this node, for an untrusted peer. Nodes of all
+   * releases exit with the reason, as they do on a protocol version mismatch.
    */
-  public static ByteBuffer refusalFrame(String reason) {
+  public static ByteBuffer rejectionFrame(String reason) {
     return frame(out -> out.int32(0).bool(true).string(reason).int16(0)); // no version
   }
 
   /**
-   * Reads an answer from a frame without its length. Throws an unchecked exception if it is
+   * Reads a response from a frame without its length prefix. Throws an unchecked exception if it is
    * malformed.
    */
-  public static Answer readAnswer(ByteBuffer frame) {
+  public static Response readResponse(ByteBuffer frame) {
     var in = new FieldReader(frame);
     in.skip(Integer.BYTES);
     if (!in.bool()) {
-      return new Answer.Welcome(read(in));
+      return new Response.Welcome(read(in));
     }
     String reason = in.string();
     if (in.int16() != HANDSHAKE_VERSION) {
-      throw new OtherVersion(reason);
+      throw new VersionMismatchException(reason);
     }
-    return new Answer.Refusal(reason, PeerHelloCodec.read(in));
+    return new Response.Rejection(reason, PeerHelloCodec.read(in));
   }
 
   /**
-   * Reads the fields. Throws an unchecked exception if they are malformed or of another version.
+   * Reads the fields. Throws an unchecked exception if they are malformed or have a different
+   * version.
    */
   static PeerHello read(FieldReader in) {
     short version = in.int16();
     if (version != HANDSHAKE_VERSION) {
-      throw new OtherVersion(otherVersion(version));
+      throw new VersionMismatchException(versionMismatchMessage(version));
     }
     return PeerHelloCodec.read(in);
   }

@@ -1,6 +1,6 @@
 package io.dure.wire;
 
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.NodeId;
@@ -18,11 +18,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The fields of a {@link PeerHello}. They are read before a version is negotiated, so their layout
- * is fixed for all releases. Earlier releases end sooner and ignore what follows their last field.
+ * Encodes and decodes the fields of a {@link PeerHello}. They are read before a version is
+ * negotiated, so their layout is fixed across releases. Earlier releases write fewer fields and
+ * ignore anything after their last field.
  */
 final class PeerHelloCodec {
-  /** The end of a hello. New fields are added here, with a tag. */
+  /** The last part of a hello. New fields are added here as tagged fields. */
   record Extension(Versions versions, @Tag(0) Optional<String> configuredClusterId) {}
 
   /** A node whose hello has no extension supports only the version in the header. */
@@ -40,8 +41,8 @@ final class PeerHelloCodec {
     list(out, hello.voters(), voter -> out.int32(voter.value()));
     list(out, hello.features(), it -> out.string(it.feature()).int32(it.min()).int32(it.max()));
     out.int64(hello.wallMs());
-    list(out, hello.dataFolderHistory().processes(), out::uuid);
-    optionalUuid(out.int64(hello.dataFolderHistory().registeredAt()), hello.missing());
+    list(out, hello.dataDirectoryHistory().processes(), out::uuid);
+    optionalUuid(out.int64(hello.dataDirectoryHistory().registeredAt()), hello.missing());
     list(out, hello.furtherListeners(), it -> endpoint(out.string(it.name()), it.address()));
     Schema.of(Extension.class)
         .write(new Extension(hello.versions(), hello.configuredClusterId()), out);
@@ -58,10 +59,10 @@ final class PeerHelloCodec {
     List<FeatureRange> features =
         list(in, () -> new FeatureRange(in.string(), in.int32(), in.int32()));
     long wallMs = in.int64();
-    DataFolderHistory history = DataFolderHistory.NONE;
+    DataDirectoryHistory history = DataDirectoryHistory.NONE;
     Optional<UUID> missing = Optional.empty();
     if (in.remaining() > 0) {
-      history = new DataFolderHistory(list(in, in::uuid), in.int64());
+      history = new DataDirectoryHistory(list(in, in::uuid), in.int64());
       missing = optionalUuid(in);
     }
     List<ListenerAddress> listeners =

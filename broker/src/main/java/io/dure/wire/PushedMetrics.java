@@ -1,5 +1,6 @@
 package io.dure.wire;
 
+import io.dure.base.ErrorText;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +20,11 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 
 /**
- * The metrics of a PushTelemetry request (KIP-714), decoded from OpenTelemetry's format. Only
- * numbers are read: histograms and summaries, which no known Kafka client sends, are skipped.
+ * The metrics in a PushTelemetry request (KIP-714), decoded from the OpenTelemetry format. Only
+ * numeric data points are read; histograms and summaries, which no known Kafka client sends, are
+ * skipped.
  *
- * @param labels attributes of the client as a whole: its group, its transactional id, its rack
+ * @param labels client-level attributes: the group, the transactional ID and the rack
  */
 public record PushedMetrics(Map<String, String> labels, List<Point> points) {
   public PushedMetrics {
@@ -46,21 +48,21 @@ public record PushedMetrics(Map<String, String> labels, List<Point> points) {
   public sealed interface Read {
     record Metrics(PushedMetrics pushed) implements Read {}
 
-    /** The decompressed bytes exceed the limit. */
+    /** The decompressed size exceeds the limit. */
     record TooLarge() implements Read {}
 
     record Malformed(String reason) implements Read {}
   }
 
   /**
-   * The codecs that clients may use, the best compression first. Snappy is not among them: its
-   * decoder allocates as much memory as the data claim to need, before any limit is checked.
+   * Returns the codecs that clients may use, best compression first. Snappy is excluded because its
+   * decoder allocates as much memory as the data claims to need before any limit is checked.
    */
   public static List<Byte> codecs() {
     return List.of(CompressionType.ZSTD.id, CompressionType.LZ4.id, CompressionType.GZIP.id);
   }
 
-  /** Whether a client may use the codec; uncompressed data are always allowed. */
+  /** Returns whether a client may use the codec. Uncompressed data is always allowed. */
   public static boolean isKnownCodec(byte codec) {
     return codec == CompressionType.NONE.id || codecs().contains(codec);
   }
@@ -68,8 +70,8 @@ public record PushedMetrics(Map<String, String> labels, List<Point> points) {
   /**
    * Decompresses and decodes the metrics.
    *
-   * @param codec a codec for which {@link #isKnownCodec} holds
-   * @param maxBytes limit of the decompressed size
+   * @param codec a codec for which {@link #isKnownCodec} is true
+   * @param maxBytes the maximum decompressed size
    */
   public static Read read(ByteBuffer bytes, byte codec, int maxBytes) {
     try {
@@ -80,10 +82,10 @@ public record PushedMetrics(Map<String, String> labels, List<Point> points) {
     } catch (TelemetryTooLargeException _) {
       return new Read.TooLarge();
     } catch (InvalidProtocolBufferException e) {
-      return new Read.Malformed("no OpenTelemetry metrics: " + e.getMessage());
+      return new Read.Malformed("invalid OpenTelemetry metrics: " + e.getMessage());
     } catch (RuntimeException e) {
-      // The codecs of the library report malformed data with various exceptions.
-      return new Read.Malformed("cannot be unpacked: " + e);
+      // The library's codecs report malformed data with a variety of exceptions.
+      return new Read.Malformed("failed to decompress the metrics: " + ErrorText.of(e));
     }
   }
 

@@ -7,18 +7,18 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * One decoded request, with what is known about its sender.
+ * A decoded request, with information about its sender.
  *
- * @param body an instance of the request class of {@code api}; its buffers (a producer's batches)
- *     belong to it and are never reused
- * @param clientId the client id that the client has sent; empty if none
+ * @param body an instance of the request class for {@code api}; it owns its buffers (a producer's
+ *     batches), which are never reused
+ * @param clientId the client ID that the client sent, or an empty string
  * @param remote the client's address
- * @param arrivedAt the address of this node that the client used
- * @param principal the sender in Kafka's notation; {@link #ANONYMOUS} without authentication
- * @param software the client's program, as it was named on this connection
- * @param signals events of the client's connection
+ * @param arrivedAt the address of this node to which the client connected
+ * @param principal the sender in Kafka's notation, or {@link #ANONYMOUS} if unauthenticated
+ * @param software the client software reported on this connection
+ * @param signals the events of the client's connection
  * @param loop the event loop that owns the connection
- * @param sizeBytes size of the whole frame
+ * @param sizeBytes the size of the whole frame
  */
 public record Request(
     ApiKeys api,
@@ -33,6 +33,6 @@ public record Request(
     Executor loop,
     int sizeBytes)
     implements ClientCall {
-  /** The principal of clients without authentication. */
+  /** The principal of unauthenticated clients. */
   public static final String ANONYMOUS = "User:ANONYMOUS";
 }

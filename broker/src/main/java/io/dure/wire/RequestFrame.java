@@ -1,5 +1,6 @@
 package io.dure.wire;
 
+import io.dure.base.ErrorText;
 import io.dure.codec.FieldReader;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -12,12 +13,13 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** The result of decoding one request frame, without its length. */
+/** The result of decoding a request frame without its length prefix. */
 public sealed interface RequestFrame {
   /**
-   * A request of a served API and version. The buffers of the body are slices of the frame.
+   * A request with a supported API and version. The body's buffers are slices of the frame.
    *
-   * @param heapBytes an estimate of what the request and its response need besides the frame
+   * @param heapBytes the estimated heap that the request and its response need in addition to the
+   *     frame
    */
   record Decoded(
       ApiKeys api,
@@ -28,34 +30,37 @@ public sealed interface RequestFrame {
       long heapBytes)
       implements RequestFrame {}
 
-  /** ApiVersions in an unknown version: the only request of an unknown version that is answered. */
+  /**
+   * An ApiVersions request with an unknown version. This is the only request that gets a response
+   * despite an unknown version.
+   */
   record FutureApiVersions(int correlationId) implements RequestFrame {}
 
-  /** The handshake of another node, which uses this connection for messages between nodes. */
+  /** A handshake from another node, which uses this connection for peer messages. */
   record Hello(int correlationId, PeerHello hello) implements RequestFrame {}
 
-  /** As {@link Hello}, from a node with another protocol version. */
-  record HelloOfOther(int correlationId, short version) implements RequestFrame {}
+  /** Like {@link Hello}, but from a node with a different protocol version. */
+  record IncompatibleHello(int correlationId, short version) implements RequestFrame {}
 
-  /** A new node asks for the cluster's certificate authority: see {@link JoinRequest}. */
+  /** A new node's request for the cluster's CA; see {@link JoinRequest}. */
   record Join(int correlationId, String token) implements RequestFrame {
-    /** Does not show the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
       return "Join(" + correlationId + ")";
     }
   }
 
-  /** A request of Dure's admin API: see {@link AdminFrame}. */
+  /** A request to Dure's admin API; see {@link AdminFrame}. */
   record Admin(int correlationId, String clientId, ByteBuffer body) implements RequestFrame {}
 
-  /** A malformed request or one that is not served; the reason is for the log. */
-  record Refused(String reason) implements RequestFrame {}
+  /** A malformed or unsupported request. The reason is for the log. */
+  record Rejected(String reason) implements RequestFrame {}
 
-  /** A request that would need more heap than allowed once it is decoded. */
+  /** A request that would exceed the heap limit once decoded. */
   record TooLarge(ApiKeys api) implements RequestFrame {}
 
-  /** Reads a frame of a trusted sender from position to limit. */
+  /** Reads a frame from a trusted sender, from its position to its limit. */
   static RequestFrame decode(ByteBuffer frame, Set<ApiKeys> served) {
     return decode(frame, served, Long.MAX_VALUE);
   }
@@ -67,7 +72,7 @@ public sealed interface RequestFrame {
    */
   static RequestFrame decode(ByteBuffer frame, Set<ApiKeys> served, long maxHeapBytes) {
     if (frame.remaining() < 8) {
-      return new Refused("truncated request: " + frame.remaining() + " bytes");
+      return new Rejected("truncated request: " + frame.remaining() + " bytes");
     }
     short key = frame.getShort(frame.position());
     short version = frame.getShort(frame.position() + 2);
@@ -81,12 +86,12 @@ public sealed interface RequestFrame {
       return AdminFrame.read(frame);
     }
     if (!ApiKeys.hasId(key) || !served.contains(ApiKeys.forId(key))) {
-      return new Refused("unknown or unserved API key " + key);
+      return new Rejected("unknown or unsupported API key " + key);
     }
     ApiKeys api = ApiKeys.forId(key);
     boolean known = Apis.range(api).map(range -> range.contains(version)).orElse(false);
     if (!known && api != ApiKeys.API_VERSIONS) {
-      return new Refused("unsupported version " + version + " of " + api.name);
+      return new Rejected("unsupported version " + version + " of " + api.name);
     }
     return known
         ? decode(frame, api, version, maxHeapBytes)
@@ -105,13 +110,13 @@ public sealed interface RequestFrame {
     } catch (MeteredReader.LimitExceeded e) {
       return new TooLarge(api);
     } catch (RuntimeException e) {
-      return new Refused("malformed " + api.name + " request: " + e);
+      return new Rejected("malformed " + api.name + " request: " + ErrorText.of(e));
     }
   }
 
   /**
-   * Whether the request is a fetch that may wait for records. False for a fetch that only ends its
-   * session, as consumers send when they are closed.
+   * Returns whether the request is a fetch that may wait for records. Returns false for a fetch
+   * that only closes its session, which consumers send when they are closed.
    */
   static boolean mayWait(ByteBuffer frame, long maxHeapBytes) {
     return frame.remaining() >= Short.BYTES
@@ -127,7 +132,7 @@ public sealed interface RequestFrame {
     int correlationId = frame.getInt(frame.position() + 4);
     short version = frame.getShort(frame.position() + 2);
     if (version != PeerHello.HANDSHAKE_VERSION) {
-      return new HelloOfOther(correlationId, version);
+      return new IncompatibleHello(correlationId, version);
     }
     try {
       return new Hello(
@@ -135,12 +140,13 @@ public sealed interface RequestFrame {
           PeerHello.read(
               new FieldReader(frame.slice(frame.position() + 8, frame.remaining() - 8))));
     } catch (RuntimeException e) {
-      return new Refused("malformed hello of a peer: " + e);
+      return new Rejected("malformed peer handshake: " + ErrorText.of(e));
     }
   }
 
   /**
-   * Encodes a request with its header but without its length, for forwarding it to another node.
+   * Encodes a request with its header but without its length prefix, for forwarding to another
+   * node.
    */
   static ByteBuffer encode(
       ApiKeys api, short version, int correlationId, String clientId, ApiMessage body) {

@@ -5,29 +5,30 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Receives the requests of all connections. The network calls it on the connection's event loop.
+ * Receives the requests from all connections. The network layer calls it on the connection's event
+ * loop.
  */
 public interface RequestSink {
   /**
-   * Starts one request and returns without blocking; blocking work runs on other threads. The
-   * answer may be given during the call or later.
+   * Starts handling a request and returns without blocking; blocking work runs on other threads.
+   * The response may be sent during the call or later.
    */
   void dispatch(Request request, Responder responder);
 
-  /** As {@link #dispatch}, for the admin API. */
+  /** Like {@link #dispatch}, but for the admin API. */
   default void dispatchAdmin(ClientCall.Admin request, Responder.Admin responder) {
-    responder.hangUp("no handler for " + AdminFrame.NAME);
+    responder.closeConnection("no handler for " + AdminFrame.NAME);
   }
 
   /**
-   * The APIs that have a handler. Only these are announced; a request for another one closes its
-   * connection.
+   * Returns the APIs that have a handler. Only these are advertised; a request for any other API
+   * closes the connection.
    */
   Set<ApiKeys> served();
 
   /**
-   * Counts a new connection of a client. Returns how many milliseconds its first request has to
-   * wait, because clients at this address connect more often than they may.
+   * Records a new client connection. Returns the number of milliseconds for which its first request
+   * is throttled because this address exceeds its connection rate quota.
    */
   default long connectionWaitMs(InetAddress from) {
     return 0;

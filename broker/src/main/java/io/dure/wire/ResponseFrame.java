@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.SendBuilder;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** An encoded response, length included. */
+/** An encoded response, including the length prefix. */
 public sealed interface ResponseFrame {
   /** The whole response, from position to limit. */
   record Bytes(ByteBuffer bytes) implements ResponseFrame {}
@@ -19,11 +19,12 @@ public sealed interface ResponseFrame {
   /**
    * A response with parts that are sent directly from files.
    *
-   * @param heapBytes an estimate for the other parts, and for the objects that describe all parts
+   * @param heapBytes the estimated heap usage of the other parts and of the objects that describe
+   *     all parts
    */
   record Mixed(Send send, long heapBytes) implements ResponseFrame {}
 
-  /** A response would need more heap than allowed. */
+  /** Thrown if a response would exceed the heap limit. */
   final class TooLarge extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
@@ -35,7 +36,7 @@ public sealed interface ResponseFrame {
   /**
    * Encodes a response.
    *
-   * @throws TooLarge if it has more than {@code maxHeapBytes} besides the parts in files
+   * @throws TooLarge if it exceeds {@code maxHeapBytes}, excluding the parts in files
    */
   static ResponseFrame encode(
       ApiKeys api, short version, int correlationId, ApiMessage body, long maxHeapBytes) {

@@ -1,9 +1,11 @@
 package io.dure.wire;
 
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** The error codes of the Kafka protocol, by Kafka's names. */
+/** The Kafka protocol error codes, with Kafka's names. */
 public enum WireError {
   UNKNOWN_SERVER_ERROR(-1),
   NONE(0),
@@ -162,7 +164,14 @@ public enum WireError {
     return code;
   }
 
-  /** The error with that code; UNKNOWN_SERVER_ERROR if the code is unknown. */
+  /** Returns the message of a response for display, or this error in words if it has none. */
+  public String describe(@Nullable String message) {
+    return message == null || message.isEmpty()
+        ? name().toLowerCase(Locale.ROOT).replace('_', ' ')
+        : message;
+  }
+
+  /** Returns the error with the given code, or UNKNOWN_SERVER_ERROR if the code is unknown. */
   public static WireError of(short code) {
     return BY_CODE.getOrDefault(code, UNKNOWN_SERVER_ERROR);
   }

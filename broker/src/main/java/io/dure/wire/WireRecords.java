@@ -16,27 +16,30 @@ import org.apache.kafka.common.record.internal.RecordsSend;
 import org.apache.kafka.common.record.internal.TransferableRecords;
 
 /**
- * Record batches in Kafka's messages, as bytes or regions of files, so that other packages do not
- * use Kafka's record classes.
+ * Accesses the record batches in Kafka's messages as bytes or file regions, so that other packages
+ * do not depend on Kafka's record classes.
  */
 public final class WireRecords {
   private WireRecords() {}
 
-  /** The batches that a producer sent, from position to limit; empty if the field was null. */
+  /**
+   * Returns the batches that a producer sent, from position to limit, or empty if the field was
+   * null.
+   */
   public static Optional<ByteBuffer> of(ProduceRequestData.PartitionProduceData data) {
     return data.records() instanceof MemoryRecords records
         ? Optional.of(records.buffer().duplicate())
         : Optional.empty();
   }
 
-  /** Puts batches into a produce request. */
+  /** Sets the batches of a produce request. */
   public static void put(ProduceRequestData.PartitionProduceData into, ByteBuffer batches) {
     into.setRecords(MemoryRecords.readableRecords(batches));
   }
 
   /**
-   * Puts bytes of a file into a fetch response; they go to the socket without a copy through the
-   * heap.
+   * Sets a file region as the records of a fetch response. The bytes are sent to the socket without
+   * being copied through the heap.
    */
   public static void put(
       FetchResponseData.PartitionData into, DiskFile file, long position, int sizeBytes) {
@@ -44,14 +47,17 @@ public final class WireRecords {
   }
 
   /**
-   * Puts no records into a fetch response: an empty field, which every client understands, not a
-   * null one.
+   * Sets the records of a fetch response to an empty field, which every client supports, rather
+   * than to null.
    */
   public static void putNone(FetchResponseData.PartitionData into) {
     into.setRecords(MemoryRecords.EMPTY);
   }
 
-  /** The batches in a fetch response, read from the file if necessary; for tests and tools. */
+  /**
+   * Returns the batches in a fetch response, reading them from the file if necessary. For tests and
+   * tools.
+   */
   public static ByteBuffer bytes(FetchResponseData.PartitionData from) {
     return switch (from.records()) {
       case MemoryRecords records -> records.buffer().duplicate();
@@ -71,7 +77,8 @@ public final class WireRecords {
     public int writeTo(TransferableChannel target, int written, int remaining) throws IOException {
       long sent = file.transferTo(position + written, remaining, new ChannelSink(target));
       if (sent == 0 && file.size() < position + sizeInBytes) {
-        throw new EOFException("%s ends before %d".formatted(file.name(), position + sizeInBytes));
+        throw new EOFException(
+            "%s ends before position %d".formatted(file.name(), position + sizeInBytes));
       }
       return (int) sent;
     }
@@ -83,7 +90,7 @@ public final class WireRecords {
     }
   }
 
-  /** A client's connection as the target of {@link DiskFile#transferTo}. */
+  /** Adapts a client connection as the target of {@link DiskFile#transferTo}. */
   private record ChannelSink(TransferableChannel channel) implements FileSink {
     @Override
     public long transferFrom(FileChannel source, long position, long count) throws IOException {

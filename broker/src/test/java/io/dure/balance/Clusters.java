@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Layouts for tests, and the results of carrying out plans for them. */
+/** Builds cluster layouts for tests and applies plans to them. */
 final class Clusters {
   private Clusters() {}
 
@@ -41,13 +41,16 @@ final class Clusters {
         0);
   }
 
-  /** Partitions as the controller places them: P0 on 1, 2, 3; P1 on 2, 3, 1; and so on. */
-  static List<Layout.Partition> dealt(
-      int topic, int partitions, int copies, int brokers, long bytes) {
+  /**
+   * Returns partitions assigned round-robin, as the controller does: P0 on 1, 2, 3; P1 on 2, 3, 1;
+   * and so on.
+   */
+  static List<Layout.Partition> roundRobin(
+      int topic, int partitions, int replicas, int brokers, long bytes) {
     List<Layout.Partition> all = new ArrayList<>();
     for (int i = 0; i < partitions; i++) {
-      Integer[] on = new Integer[copies];
-      for (int c = 0; c < copies; c++) {
+      Integer[] on = new Integer[replicas];
+      for (int c = 0; c < replicas; c++) {
         on[c] = 1 + (topic + i + c) % brokers;
       }
       all.add(partition(topic, i, bytes, on));
@@ -55,9 +58,9 @@ final class Clusters {
     return all;
   }
 
-  /** Partitions of random sizes on random brokers. */
+  /** Returns partitions of random sizes on random brokers. */
   static List<Layout.Partition> scattered(
-      Random random, int topics, int brokers, int copies, long maxBytes) {
+      Random random, int topics, int brokers, int replicas, long maxBytes) {
     List<Layout.Partition> all = new ArrayList<>();
     for (int topic = 0; topic < topics; topic++) {
       int partitions = 1 + random.nextInt(20);
@@ -65,7 +68,7 @@ final class Clusters {
         List<Integer> ids = new ArrayList<>(IntStream.rangeClosed(1, brokers).boxed().toList());
         java.util.Collections.shuffle(ids, random);
         long bytes = maxBytes == 0 ? 0 : (long) (random.nextDouble() * maxBytes);
-        all.add(partition(topic, i, bytes, ids.subList(0, copies).toArray(Integer[]::new)));
+        all.add(partition(topic, i, bytes, ids.subList(0, replicas).toArray(Integer[]::new)));
       }
     }
     return all;
@@ -87,7 +90,7 @@ final class Clusters {
     return new Layout(brokers, layout.partitions());
   }
 
-  /** The layout once the moves are done. */
+  /** Returns the layout after the moves have completed. */
   static Layout after(Layout layout, List<Move> moves) {
     Map<PartitionId, Move> byId =
         moves.stream().collect(Collectors.toMap(Move::partition, move -> move));
@@ -100,17 +103,26 @@ final class Clusters {
 
   private static Layout.Partition moved(Layout.Partition p, List<NodeId> to) {
     return new Layout.Partition(
-        p.topic(), p.id(), to, p.wantedCopies(), p.hold(), p.bytes(), p.bytesPerSecond());
+        p.topic(),
+        p.id(),
+        to,
+        p.targetReplicationFactor(),
+        p.hold(),
+        p.bytes(),
+        p.bytesPerSecond());
   }
 
-  /** Carries out a few moves at a time and plans anew each time. Fails if that does not end. */
-  static Steps carriedOut(Layout layout, int atOnce) {
+  /**
+   * Executes a few moves at a time and replans after each batch. Fails if the plans do not
+   * converge.
+   */
+  static Steps execute(Layout layout, int batchSize) {
     long bytes = 0;
     int moves = 0;
     int leadersChanged = 0;
     Layout now = layout;
     for (int i = 0; i < 100_000; i++) {
-      List<Move> next = Planner.plan(now, ImbalanceTolerance.DEFAULT, atOnce);
+      List<Move> next = Planner.plan(now, ImbalanceTolerance.DEFAULT, batchSize);
       if (next.isEmpty()) {
         return new Steps(now, moves, bytes, leadersChanged);
       }
@@ -123,16 +135,16 @@ final class Clusters {
                   .count();
       now = after(now, next);
     }
-    throw new AssertionError("it never ends");
+    throw new AssertionError("the plans do not converge");
   }
 
   record Steps(Layout layout, int moves, long bytes, int leadersChanged) {}
 
-  static long[] copies(Layout layout) {
+  static long[] replicas(Layout layout) {
     return count(layout, p -> p.replicas());
   }
 
-  static long[] leads(Layout layout) {
+  static long[] leaderCounts(Layout layout) {
     return count(layout, p -> p.replicas().subList(0, 1));
   }
 
@@ -147,14 +159,14 @@ final class Clusters {
     return counts;
   }
 
-  static long[] disks(Layout layout) {
-    long[] disks = new long[layout.brokers().size()];
+  static long[] diskUsage(Layout layout) {
+    long[] diskUsage = new long[layout.brokers().size()];
     for (Layout.Partition p : layout.partitions()) {
       for (NodeId node : p.replicas()) {
-        disks[indexOf(layout, node)] += p.bytes();
+        diskUsage[indexOf(layout, node)] += p.bytes();
       }
     }
-    return disks;
+    return diskUsage;
   }
 
   static int indexOf(Layout layout, NodeId node) {
@@ -166,7 +178,10 @@ final class Clusters {
     throw new AssertionError(node + " is unknown");
   }
 
-  /** The largest count of a broker that may get replicas, minus the smallest. */
+  /**
+   * Returns the difference between the largest and smallest count among the brokers that may
+   * receive replicas.
+   */
   static long spread(Layout layout, long[] counts) {
     var open =
         IntStream.range(0, counts.length)

@@ -1,8 +1,8 @@
 package io.dure.balance;
 
-import static io.dure.balance.Clusters.copies;
-import static io.dure.balance.Clusters.disks;
-import static io.dure.balance.Clusters.leads;
+import static io.dure.balance.Clusters.diskUsage;
+import static io.dure.balance.Clusters.leaderCounts;
+import static io.dure.balance.Clusters.replicas;
 import static io.dure.balance.Clusters.spread;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +23,7 @@ class PlannerPropertiesTest {
   private static final int SEEDS = Integer.getInteger("balance.seeds", Seeds.scaled(300));
   private static final int ALL = Integer.MAX_VALUE;
 
-  /** A balanced cluster after a random change. */
+  /** Returns a balanced cluster to which one random change has been applied. */
   private static Layout changed(Random random, boolean sizes) {
     int brokers = 3 + random.nextInt(10);
     int copies = 1 + random.nextInt(3);
@@ -50,9 +50,11 @@ class PlannerPropertiesTest {
     return layout;
   }
 
-  private static void isWell(Layout then, long seed) {
-    assertThat(spread(then, copies(then))).as("copies, seed %d", seed).isLessThanOrEqualTo(1);
-    assertThat(spread(then, leads(then))).as("leaders, seed %d", seed).isLessThanOrEqualTo(1);
+  private static void assertBalancedAndStable(Layout then, long seed) {
+    assertThat(spread(then, replicas(then))).as("replicas, seed %d", seed).isLessThanOrEqualTo(1);
+    assertThat(spread(then, leaderCounts(then)))
+        .as("leaders, seed %d", seed)
+        .isLessThanOrEqualTo(1);
     for (Layout.Partition p : then.partitions()) {
       assertThat(new HashSet<>(p.replicas())).as("seed %d", seed).hasSameSizeAs(p.replicas());
       for (var node : p.replicas()) {
@@ -67,17 +69,17 @@ class PlannerPropertiesTest {
   }
 
   @Test
-  void everyPlanMakesTheClusterEvenAndThenThereIsNothingToDo() {
+  void planIsDeterministicAndLeavesClusterBalanced() {
     for (long seed = 0; seed < SEEDS; seed++) {
       Layout layout = changed(new Random(seed), seed % 2 == 0);
       List<Move> plan = Planner.plan(layout, ImbalanceTolerance.DEFAULT, ALL);
       assertThat(Planner.plan(layout, ImbalanceTolerance.DEFAULT, ALL)).isEqualTo(plan);
-      isWell(Clusters.after(layout, plan), seed);
+      assertBalancedAndStable(Clusters.after(layout, plan), seed);
     }
   }
 
   @Test
-  void topicsAreEvenByThemselvesNearlyAlways() {
+  void individualTopicsAreAlmostAlwaysBalanced() {
     int uneven = 0;
     int unevenLeaders = 0;
     int topics = 0;
@@ -87,87 +89,92 @@ class PlannerPropertiesTest {
       for (String topic : Clusters.topics(then)) {
         Layout one = Clusters.only(then, topic);
         topics++;
-        uneven += spread(one, copies(one)) > 1 ? 1 : 0;
-        unevenLeaders += spread(one, leads(one)) > 1 ? 1 : 0;
+        uneven += spread(one, replicas(one)) > 1 ? 1 : 0;
+        unevenLeaders += spread(one, leaderCounts(one)) > 1 ? 1 : 0;
       }
     }
     System.out.printf(
-        "uneven by themselves: copies %d, leaders %d of %d topics%n",
+        "unbalanced topics: %d by replicas and %d by leaders, out of %d%n",
         uneven, unevenLeaders, topics);
     assertThat(uneven).isLessThanOrEqualTo(topics / 50);
     assertThat(unevenLeaders).isLessThanOrEqualTo(topics / 10);
   }
 
-  /** All replicas have the same size here, so the fewest bytes are the fewest replicas. */
+  /**
+   * All replicas have the same size here, so minimizing bytes minimizes the number of moved
+   * replicas.
+   */
   @Test
-  void noMoreIsMovedThanAFifthAboveTheLeastPossible() {
+  void movedBytesAreWithinTwentyPercentOfLowerBound() {
     long moved = 0;
     long least = 0;
     double worst = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Layout layout = alike(changed(new Random(seed), false));
-      long bound = LeastBytes.of(layout);
+      Layout layout = withEqualSizes(changed(new Random(seed), false));
+      long bound = MovedBytesLowerBound.of(layout);
       long bytes =
           Planner.plan(layout, ImbalanceTolerance.DEFAULT, ALL).stream()
               .mapToLong(Move::bytes)
               .sum();
-      long inSyncs = Clusters.carriedOut(layout, 1 + (int) (seed % 7)).bytes();
+      long incrementalBytes = Clusters.execute(layout, 1 + (int) (seed % 7)).bytes();
       moved += bytes;
       least += bound;
       worst = Math.max(worst, bound == 0 ? 0 : (double) bytes / bound);
-      // One replica per topic may have to move for the total counts to become even.
+      // One replica per topic may have to move to balance the total counts.
       long slack = 100L * (1 + Clusters.topics(layout).size() / 2);
       assertThat(bytes).as("seed %d", seed).isLessThanOrEqualTo(bound + bound / 5 + slack);
-      assertThat(inSyncs)
-          .as("in syncs, seed %d", seed)
+      assertThat(incrementalBytes)
+          .as("incremental, seed %d", seed)
           .isLessThanOrEqualTo(bound + bound / 5 + slack);
     }
-    System.out.printf("moved %d, at least %d, worst %.2f times%n", moved, least, worst);
+    System.out.printf("moved %d, lower bound %d, worst ratio %.2f%n", moved, least, worst);
     assertThat(moved).isLessThanOrEqualTo(least + least / 5);
   }
 
-  /** Clients notice changes of leaders, and hardly anything else of a move. */
+  /** Leader changes are almost the only part of a move that clients notice. */
   @Test
-  void fewLeadersChangeThatNeedNot() {
+  void leaderChangesStayCloseToLowerBound() {
     long changed = 0;
     long least = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Layout layout = alike(changed(new Random(seed), false));
-      Clusters.Steps steps = Clusters.carriedOut(layout, 1 + (int) (seed % 7));
+      Layout layout = withEqualSizes(changed(new Random(seed), false));
+      Clusters.Steps steps = Clusters.execute(layout, 1 + (int) (seed % 7));
       changed += steps.leadersChanged();
       least +=
           Math.max(
-              leastLeaders(layout),
+              minLeaderChanges(layout),
               Clusters.topics(layout).stream()
-                  .mapToLong(topic -> leastLeaders(Clusters.only(layout, topic)))
+                  .mapToLong(topic -> minLeaderChanges(Clusters.only(layout, topic)))
                   .sum());
     }
-    System.out.printf("leaders changed %d, at least %d%n", changed, least);
+    System.out.printf("leader changes %d, lower bound %d%n", changed, least);
     assertThat(changed).isLessThanOrEqualTo(least + least * 3 / 5);
   }
 
   @Test
-  void ofOneTopicNoLeaderChangesThatNeedNot() {
-    Layout layout = new Layout(Clusters.brokers(3), Clusters.dealt(0, 60, 3, 3, 0));
+  void singleTopicHasMinimalLeaderChanges() {
+    Layout layout = new Layout(Clusters.brokers(3), Clusters.roundRobin(0, 60, 3, 3, 0));
 
-    layout = carriedOutWithLeastLeaders(Clusters.plus(layout, Clusters.broker(4, BrokerDuty.OPEN)));
-    layout = carriedOutWithLeastLeaders(Clusters.plus(layout, Clusters.broker(5, BrokerDuty.OPEN)));
+    layout =
+        executeWithMinimalLeaderChanges(Clusters.plus(layout, Clusters.broker(4, BrokerDuty.OPEN)));
+    layout =
+        executeWithMinimalLeaderChanges(Clusters.plus(layout, Clusters.broker(5, BrokerDuty.OPEN)));
     layout = Clusters.with(layout, 4, BrokerDuty.DECOMMISSIONED);
-    carriedOutWithLeastLeaders(Clusters.with(layout, 5, BrokerDuty.DECOMMISSIONED));
+    executeWithMinimalLeaderChanges(Clusters.with(layout, 5, BrokerDuty.DECOMMISSIONED));
   }
 
-  private static Layout carriedOutWithLeastLeaders(Layout layout) {
-    Clusters.Steps steps = Clusters.carriedOut(layout, 5);
-    assertThat(steps.leadersChanged()).isEqualTo(leastLeaders(layout));
+  private static Layout executeWithMinimalLeaderChanges(Layout layout) {
+    Clusters.Steps steps = Clusters.execute(layout, 5);
+    assertThat(steps.leadersChanged()).isEqualTo(minLeaderChanges(layout));
     return steps.layout();
   }
 
   /**
-   * A lower limit of leader changes: a broker that leaves hands over all its leaders, the others
-   * what exceeds their share.
+   * Returns a lower bound on leader changes. A leaving broker transfers all its leaderships, and
+   * other brokers transfer those in excess of their share.
    */
-  private static long leastLeaders(Layout layout) {
-    long[] leads = leads(layout);
+  private static long minLeaderChanges(Layout layout) {
+    long[] leads = leaderCounts(layout);
     long open =
         layout.brokers().stream().filter(broker -> broker.brokerDuty() == BrokerDuty.OPEN).count();
     long share = (layout.partitions().size() + open - 1) / open;
@@ -179,12 +186,12 @@ class PlannerPropertiesTest {
         .sum();
   }
 
-  private static Layout alike(Layout layout) {
+  private static Layout withEqualSizes(Layout layout) {
     List<Layout.Partition> partitions = new ArrayList<>();
     for (Layout.Partition p : layout.partitions()) {
       partitions.add(
           new Layout.Partition(
-              p.topic(), p.id(), p.replicas(), p.wantedCopies(), p.hold(), 100, 0));
+              p.topic(), p.id(), p.replicas(), p.targetReplicationFactor(), p.hold(), 100, 0));
     }
     return new Layout(layout.brokers(), partitions);
   }
@@ -194,8 +201,8 @@ class PlannerPropertiesTest {
   private static final long MB = 1L << 20;
 
   /**
-   * A cluster where few partitions have most of the data and traffic, as is usual; every other one
-   * has racks. The counts were balanced before sizes and traffic were known.
+   * Returns a typical skewed cluster, in which a few partitions have most of the data and traffic.
+   * Half of the clusters have racks. The counts are balanced without regard to size and traffic.
    */
   private static Layout skewed(Random random) {
     int brokers = 3 + random.nextInt(8);
@@ -209,13 +216,13 @@ class PlannerPropertiesTest {
                 .toList();
     Layout layout = new Layout(all, scattered);
     layout = Clusters.after(layout, Planner.plan(layout, ImbalanceTolerance.DEFAULT, ALL));
-    return weighed(
+    return withLoads(
         layout,
         p -> (long) (MB * Math.pow(2, random.nextGaussian() * 2.5 + 9)),
         p -> (long) (MB * Math.pow(2, random.nextGaussian() * 2.5)));
   }
 
-  private static Layout weighed(
+  private static Layout withLoads(
       Layout layout,
       ToLongFunction<Layout.Partition> bytes,
       ToLongFunction<Layout.Partition> rates) {
@@ -227,7 +234,7 @@ class PlannerPropertiesTest {
                     p.topic(),
                     p.id(),
                     p.replicas(),
-                    p.wantedCopies(),
+                    p.targetReplicationFactor(),
                     p.hold(),
                     bytes.applyAsLong(p),
                     rates.applyAsLong(p)))
@@ -252,31 +259,32 @@ class PlannerPropertiesTest {
     return (int)
         Clusters.topics(layout).stream()
             .map(topic -> Clusters.only(layout, topic))
-            .filter(one -> spread(one, copies(one)) > 1)
+            .filter(one -> spread(one, replicas(one)) > 1)
             .count();
   }
 
-  private static long most(long[] loads) {
+  private static long max(long[] loads) {
     return LongStream.of(loads).max().orElseThrow();
   }
 
   /**
-   * Racks of different sizes may prevent even counts; sizes and traffic must not make them worse.
+   * Racks of different sizes may prevent even counts, but balancing by size and traffic must not
+   * make them worse.
    */
-  private static void isAsEven(Layout then, Layout before, long seed) {
-    assertThat(spread(then, copies(then)))
-        .as("copies, seed %d", seed)
-        .isLessThanOrEqualTo(Math.max(1, spread(before, copies(before))));
-    assertThat(spread(then, leads(then)))
+  private static void assertNoLessBalanced(Layout then, Layout before, long seed) {
+    assertThat(spread(then, replicas(then)))
+        .as("replicas, seed %d", seed)
+        .isLessThanOrEqualTo(Math.max(1, spread(before, replicas(before))));
+    assertThat(spread(then, leaderCounts(then)))
         .as("leaders, seed %d", seed)
-        .isLessThanOrEqualTo(Math.max(1, spread(before, leads(before))));
+        .isLessThanOrEqualTo(Math.max(1, spread(before, leaderCounts(before))));
     assertThat(Planner.plan(then, ImbalanceTolerance.DEFAULT, ALL))
         .as("stable, seed %d", seed)
         .isEmpty();
   }
 
   @Test
-  void heavyPartitionsAreSpreadAndNumbersStayEven() {
+  void largePartitionsAreSpreadAndCountsStayBalanced() {
     double before = 0;
     double after = 0;
     long moved = 0;
@@ -286,13 +294,15 @@ class PlannerPropertiesTest {
       List<Move> plan = Planner.plan(layout, ImbalanceTolerance.DEFAULT, ALL);
       Layout then = Clusters.after(layout, plan);
 
-      isAsEven(then, layout, seed);
+      assertNoLessBalanced(then, layout, seed);
       assertThat(sharedRacks(then)).as("racks, seed %d", seed).isEqualTo(sharedRacks(layout));
       assertThat(unevenTopics(then)).as("seed %d", seed).isLessThanOrEqualTo(unevenTopics(layout));
-      assertThat(most(disks(then))).as("seed %d", seed).isLessThanOrEqualTo(most(disks(layout)));
-      long sum = LongStream.of(disks(layout)).sum();
-      before += (double) most(disks(layout)) * layout.brokers().size() / sum / SEEDS;
-      after += (double) most(disks(then)) * layout.brokers().size() / sum / SEEDS;
+      assertThat(max(diskUsage(then)))
+          .as("seed %d", seed)
+          .isLessThanOrEqualTo(max(diskUsage(layout)));
+      long sum = LongStream.of(diskUsage(layout)).sum();
+      before += (double) max(diskUsage(layout)) * layout.brokers().size() / sum / SEEDS;
+      after += (double) max(diskUsage(then)) * layout.brokers().size() / sum / SEEDS;
       moved += plan.stream().mapToLong(Move::bytes).sum();
       all += sum;
     }
@@ -301,13 +311,11 @@ class PlannerPropertiesTest {
         before, after, (double) moved / all);
   }
 
-  /**
-   * Brokers begin the moves that they can; the rest is planned anew from the layout at that time.
-   */
+  /** Brokers start only some of the moves. The rest is replanned from the resulting layout. */
   @Test
-  void byWeightAPlanInPartsMovesAboutAsMuch() {
+  void incrementalLoadBalancingMovesSimilarVolume() {
     long once = 0;
-    long inParts = 0;
+    long incremental = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
       Layout layout = skewed(random);
@@ -317,32 +325,33 @@ class PlannerPropertiesTest {
               .sum();
       Layout before = layout;
       for (int i = 0; ; i++) {
-        assertThat(i).as("ends, seed %d", seed).isLessThan(1_000);
+        assertThat(i).as("converges, seed %d", seed).isLessThan(1_000);
         List<Move> plan = Planner.plan(layout, ImbalanceTolerance.DEFAULT, 100);
         if (plan.isEmpty()) {
           break;
         }
-        // Any moves, in any order, possibly only one half of an exchange.
+        // Pick arbitrary moves in any order, possibly only one half of a swap.
         List<Move> some = new ArrayList<>(plan);
         Collections.shuffle(some, random);
         some = some.subList(0, 1 + random.nextInt(Math.min(4, some.size())));
-        inParts += some.stream().mapToLong(Move::bytes).sum();
+        incremental += some.stream().mapToLong(Move::bytes).sum();
         layout = Clusters.after(layout, some);
       }
-      isAsEven(layout, before, seed);
+      assertNoLessBalanced(layout, before, seed);
     }
-    System.out.printf("moved %d MB at once, %d MB in parts%n", once / MB, inParts / MB);
-    assertThat(inParts).isLessThanOrEqualTo(once + once / 2);
+    System.out.printf(
+        "moved %d MB in one step, %d MB incrementally%n", once / MB, incremental / MB);
+    assertThat(incremental).isLessThanOrEqualTo(once + once / 2);
   }
 
   /**
-   * Sizes and traffic are never the same twice. Where they could not be balanced completely, a move
-   * may become worthwhile now and then. Such moves are few, and copy at most eight times what they
-   * gain.
+   * Sizes and traffic fluctuate. If the cluster could not be balanced completely, a move
+   * occasionally becomes worthwhile. Such moves are rare, and copy at most eight times as many
+   * bytes as they gain.
    */
   @Test
-  void noiseMovesNearlyNothing() {
-    int looks = 0;
+  void loadNoiseRarelyTriggersMoves() {
+    int checks = 0;
     int found = 0;
     double moved = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
@@ -351,30 +360,30 @@ class PlannerPropertiesTest {
       layout = Clusters.after(layout, Planner.plan(layout, ImbalanceTolerance.DEFAULT.half(), ALL));
       for (int i = 0; i < 20; i++) {
         Layout noisy =
-            weighed(
+            withLoads(
                 layout,
                 p -> (long) (p.bytes() * (0.95 + random.nextDouble() * 0.1)),
                 p -> (long) (p.bytesPerSecond() * (0.9 + random.nextDouble() * 0.2)));
-        looks++;
+        checks++;
         if (!Planner.plan(noisy, ImbalanceTolerance.DEFAULT, ALL).isEmpty()) {
           found++;
           List<Move> plan = Planner.plan(noisy, ImbalanceTolerance.DEFAULT.half(), ALL);
           long bytes = plan.stream().mapToLong(Move::bytes).sum();
-          moved += (double) bytes / LongStream.of(disks(noisy)).sum();
+          moved += (double) bytes / LongStream.of(diskUsage(noisy)).sum();
           layout = Clusters.after(layout, plan);
         }
       }
     }
     System.out.printf(
-        "%d of %d looks found something to move, %.5f of all bytes each time%n",
-        found, looks, moved / Math.max(1, found));
-    assertThat(moved / looks).isLessThan(0.001);
-    assertThat(found).isLessThan(looks / 20);
+        "%d of %d checks planned moves, averaging %.5f of all bytes%n",
+        found, checks, moved / Math.max(1, found));
+    assertThat(moved / checks).isLessThan(0.001);
+    assertThat(found).isLessThan(checks / 20);
   }
 
-  /** A broker that joins gets small replicas, as long as its disk usage stays close to the mean. */
+  /** A new broker receives small replicas, as long as its disk usage stays close to the mean. */
   @Test
-  void aNewBrokerIsFilledWithLightCopies() {
+  void newBrokerReceivesSmallReplicas() {
     long moved = 0;
     long share = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
@@ -382,47 +391,47 @@ class PlannerPropertiesTest {
       layout = Clusters.after(layout, Planner.plan(layout, ImbalanceTolerance.DEFAULT.half(), ALL));
       int brokers = layout.brokers().size();
       layout = Clusters.plus(layout, Clusters.broker(brokers + 1, BrokerDuty.OPEN));
-      List<Move> plan = Planner.plan(layout, ImbalanceTolerance.DEFAULT.still(), ALL);
+      List<Move> plan = Planner.plan(layout, ImbalanceTolerance.DEFAULT.withoutMoves(), ALL);
       Layout then = Clusters.after(layout, plan);
       moved += plan.stream().mapToLong(Move::bytes).sum();
-      share += LongStream.of(disks(layout)).sum() / (brokers + 1);
-      assertThat(spread(then, copies(then))).as("seed %d", seed).isLessThanOrEqualTo(1);
+      share += LongStream.of(diskUsage(layout)).sum() / (brokers + 1);
+      assertThat(spread(then, replicas(then))).as("seed %d", seed).isLessThanOrEqualTo(1);
     }
     System.out.printf("filled with %.2f of an even share%n", (double) moved / share);
     assertThat(moved).isLessThan(share / 100 * 85);
   }
 
-  /** The time that a plan takes is printed but not checked, as the machine may be busy. */
+  /** The planning time is printed but not checked, because the machine may be busy. */
   @Test
   @Tag("soak")
-  void hundredsOfBrokersAndAHundredThousandPartitionsArePlanned() {
-    Layout even = dealt(34 * 300, 300);
+  void plannerScalesTo300BrokersAnd100000Partitions() {
+    Layout even = balancedLayout(34 * 300, 300);
     Layout joined = Clusters.plus(even, Clusters.broker(301, BrokerDuty.OPEN));
     Layout lost = Clusters.with(even, 7, BrokerDuty.LOST);
 
-    assertThat(plan("nothing to do", even, ALL)).isEmpty();
+    assertThat(plan("balanced cluster", even, ALL)).isEmpty();
     assertThat(plan("a broker joins, ten moves", joined, 10)).hasSize(10);
-    isEven(Clusters.after(joined, plan("a broker joins, the whole plan", joined, ALL)));
-    isEven(Clusters.after(lost, plan("a broker is lost", lost, ALL)));
+    assertBalanced(Clusters.after(joined, plan("a broker joins, full plan", joined, ALL)));
+    assertBalanced(Clusters.after(lost, plan("a broker is lost", lost, ALL)));
     Random random = new Random(1);
     Layout skewed =
-        weighed(
+        withLoads(
             even,
             p -> (long) (MB * Math.pow(2, random.nextGaussian() * 3 + 9)),
             p -> (long) (MB * Math.pow(2, random.nextGaussian() * 3)));
-    plan("by weight, a hundred moves", skewed, 100);
-    isEven(Clusters.after(skewed, plan("by weight, all", skewed, ALL)));
+    plan("by load, 100 moves", skewed, 100);
+    assertBalanced(Clusters.after(skewed, plan("by load, full plan", skewed, ALL)));
     plan(
-        "by weight, a broker joins",
+        "by load, a broker joins",
         Clusters.plus(skewed, Clusters.broker(301, BrokerDuty.OPEN)),
         100);
   }
 
   /**
-   * Topics of ten partitions with three replicas each, every replica of a topic on another broker;
-   * as even as possible if {@code brokers} divides {@code topics}.
+   * Returns topics of ten partitions with three replicas each, with all replicas of a topic on
+   * different brokers. The layout is optimally balanced if {@code brokers} divides {@code topics}.
    */
-  private static Layout dealt(int topics, int brokers) {
+  private static Layout balancedLayout(int topics, int brokers) {
     List<Layout.Partition> all = new ArrayList<>();
     for (int topic = 0; topic < topics; topic++) {
       for (int i = 0; i < 10; i++) {
@@ -440,9 +449,9 @@ class PlannerPropertiesTest {
     return new Layout(Clusters.brokers(brokers), all);
   }
 
-  private static void isEven(Layout then) {
-    assertThat(spread(then, copies(then))).isLessThanOrEqualTo(1);
-    assertThat(spread(then, leads(then))).isLessThanOrEqualTo(1);
+  private static void assertBalanced(Layout then) {
+    assertThat(spread(then, replicas(then))).isLessThanOrEqualTo(1);
+    assertThat(spread(then, leaderCounts(then))).isLessThanOrEqualTo(1);
   }
 
   private static List<Move> plan(String what, Layout layout, int maxMoves) {

@@ -10,55 +10,55 @@ class AdaptiveTimeoutTest {
   private final AdaptiveTimeout adaptiveTimeout = new AdaptiveTimeout(USUAL_MS, 3);
 
   @Test
-  void aSingleTimeCountsForNothing() {
+  void firstTimeoutDoesNotIncreaseFactor() {
     assertThat(adaptiveTimeout.factor(0)).isEqualTo(1);
-    adaptiveTimeout.tried(10);
+    adaptiveTimeout.recordTimeout(10);
     assertThat(adaptiveTimeout.factor(10)).isEqualTo(1);
   }
 
   @Test
-  void eachFurtherTimeDoublesTheWaitUpToTheBound() {
+  void repeatedTimeoutsDoubleWaitUpToLimit() {
     for (int i = 0; i < 10; i++) {
-      adaptiveTimeout.tried(i);
+      adaptiveTimeout.recordTimeout(i);
     }
     assertThat(adaptiveTimeout.factor(10)).isEqualTo(8);
   }
 
   @Test
-  void whatIsLongAgoIsForgotten() {
-    adaptiveTimeout.tried(0);
-    adaptiveTimeout.tried(60_000);
+  void oldTimeoutsExpire() {
+    adaptiveTimeout.recordTimeout(0);
+    adaptiveTimeout.recordTimeout(60_000);
     assertThat(adaptiveTimeout.factor(60_000)).isEqualTo(2);
     assertThat(adaptiveTimeout.factor(120_001)).isEqualTo(1);
   }
 
   @Test
-  void withoutDoublingsItIsAlwaysTheSame() {
+  void timeoutIsConstantWithZeroDoublings() {
     AdaptiveTimeout none = new AdaptiveTimeout(USUAL_MS, 0);
-    none.tried(0);
-    none.tried(1);
+    none.recordTimeout(0);
+    none.recordTimeout(1);
     assertThat(none.factor(1)).isEqualTo(1);
   }
 
   @Test
-  void whoWasNearlyGivenUpIsWaitedForTwiceAsLongAsItTook() {
-    adaptiveTimeout.outlasted(300, 1_000);
-    assertThat(adaptiveTimeout.waitMs(1_000)).isEqualTo(600);
-    adaptiveTimeout.outlasted(301, 2_000);
-    assertThat(adaptiveTimeout.waitMs(2_000)).isEqualTo(1_200);
-    adaptiveTimeout.outlasted(1_100, 3_000);
-    adaptiveTimeout.outlasted(100, 4_000);
-    assertThat(adaptiveTimeout.waitMs(4_000)).isEqualTo(2_400);
-    adaptiveTimeout.outlasted(60_000, 5_000);
-    assertThat(adaptiveTimeout.waitMs(5_000)).as("bounded").isEqualTo(4_800);
+  void nearMissRaisesTimeoutToTwiceObservedDelay() {
+    adaptiveTimeout.recordNearMiss(300, 1_000);
+    assertThat(adaptiveTimeout.timeoutMs(1_000)).isEqualTo(600);
+    adaptiveTimeout.recordNearMiss(301, 2_000);
+    assertThat(adaptiveTimeout.timeoutMs(2_000)).isEqualTo(1_200);
+    adaptiveTimeout.recordNearMiss(1_100, 3_000);
+    adaptiveTimeout.recordNearMiss(100, 4_000);
+    assertThat(adaptiveTimeout.timeoutMs(4_000)).isEqualTo(2_400);
+    adaptiveTimeout.recordNearMiss(60_000, 5_000);
+    assertThat(adaptiveTimeout.timeoutMs(5_000)).as("bounded").isEqualTo(4_800);
   }
 
   @Test
-  void aNearMissIsForgottenSoon() {
-    adaptiveTimeout.outlasted(500, 0);
-    assertThat(adaptiveTimeout.waitMs(30_000)).isEqualTo(1_200);
-    assertThat(adaptiveTimeout.waitMs(30_001)).isEqualTo(600);
-    adaptiveTimeout.outlasted(100, 31_000);
-    assertThat(adaptiveTimeout.waitMs(31_000)).isEqualTo(600);
+  void nearMissExpiresAfterThirtySeconds() {
+    adaptiveTimeout.recordNearMiss(500, 0);
+    assertThat(adaptiveTimeout.timeoutMs(30_000)).isEqualTo(1_200);
+    assertThat(adaptiveTimeout.timeoutMs(30_001)).isEqualTo(600);
+    adaptiveTimeout.recordNearMiss(100, 31_000);
+    assertThat(adaptiveTimeout.timeoutMs(31_000)).isEqualTo(600);
   }
 }

@@ -9,7 +9,7 @@ class LatenciesTest {
   private final Latencies latencies = new Latencies();
 
   @Test
-  void aDurationFallsIntoTheFirstBucketThatReachesIt() {
+  void durationIsCountedInFirstMatchingBucket() {
     latencies.record(100_000);
     latencies.record(100_999);
     latencies.record(101_000);
@@ -23,7 +23,7 @@ class LatenciesTest {
   }
 
   @Test
-  void quantilesLieWithinTheBucketThatHoldsThem() {
+  void quantilesAreWithinBucketBounds() {
     assertThat(latencies.quantileMs(0.99)).isZero();
     for (int i = 0; i < 99; i++) {
       latencies.record(700_000);
@@ -36,7 +36,7 @@ class LatenciesTest {
   }
 
   @Test
-  void whatHappenedSinceIsTheDifferenceAndLeavesBothAlone() {
+  void sinceReturnsDifferenceWithoutModifyingOperands() {
     latencies.record(1_000_000);
     Latencies before = latencies.copy();
     latencies.record(3_000_000);

@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which regular expressions of clients are accepted. */
+/** Tests which client-supplied regular expressions are accepted. */
 class LinearPatternTest {
   private static Optional<String> fault(String regex) {
-    return LinearPattern.fault(regex, 10_000);
+    return LinearPattern.validationError(regex, 10_000);
   }
 
   @Test
@@ -48,7 +48,7 @@ class LinearPatternTest {
   }
 
   @Test
-  void noAcceptedPatternOverflowsTheStackOfABroker() throws Exception {
+  void acceptedPatternsDoNotOverflowStack() throws Exception {
     List<IntFunction<String>> shapes =
         List.of(
             n -> "a?".repeat(n),

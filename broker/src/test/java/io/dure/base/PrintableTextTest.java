@@ -26,7 +26,7 @@ class PrintableTextTest {
   }
 
   @Test
-  void escapingTwiceChangesNothing() {
+  void escapingIsIdempotent() {
     assertThat(PrintableText.escape(PrintableText.escape("a\nb"))).isEqualTo("a\\nb");
   }
 }

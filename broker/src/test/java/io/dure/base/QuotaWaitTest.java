@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The options of the command that changes the quota of a throttled client. */
+/** Tests the options of the suggested command for raising the quota of a throttled client. */
 class QuotaWaitTest {
   private static String options(String quota, double limit, Map<String, String> target) {
     return new QuotaWait("c", quota, limit, target, 1, 0).options(2);
   }
 
   @Test
-  void theCommandCanBeTypedAsItIs() {
+  void suggestedOptionsAreValidShellSyntax() {
     assertThat(options("consumer_byte_rate", 512_000, Map.of("user", "ann", "client-id", "")))
         .isEqualTo("--user ann --client-id '*' --consume 1000KB");
     assertThat(options("producer_byte_rate", 1_000_001, Map.of("client-id", "it's \u001b[1m")))

@@ -10,7 +10,7 @@ class SimilarNameTest {
       List.of("num.partitions", "log.retention.ms", "log.retention.minutes", "cluster");
 
   @Test
-  void slipsOfAllKindsAreFound() {
+  void typosAreMatchedToKnownName() {
     assertThat(SimilarName.of("num.partitons", KNOWN)).contains("num.partitions");
     assertThat(SimilarName.of("num.partittions", KNOWN)).contains("num.partitions");
     assertThat(SimilarName.of("log.retentoin.ms", KNOWN)).contains("log.retention.ms");
@@ -19,7 +19,7 @@ class SimilarNameTest {
   }
 
   @Test
-  void anotherNameIsNoSlip() {
+  void unrelatedNameIsNotMatched() {
     assertThat(SimilarName.of("log.retention.hours", KNOWN)).isEmpty();
     assertThat(SimilarName.of("port", KNOWN)).isEmpty();
     assertThat(SimilarName.of("", KNOWN)).isEmpty();

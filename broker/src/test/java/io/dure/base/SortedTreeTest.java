@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Compares {@link SortedTree} with the JDK's sorted map. */
 class SortedTreeTest {
   @Test
-  void behavesAsASortedMapAndOldVersionsStay() {
+  void behavesLikeSortedMapAndPreservesOldVersions() {
     for (long seed = 0; seed < Seeds.scaled(50); seed++) {
       Random random = new Random(seed);
       TreeMap<Integer, Integer> model = new TreeMap<>();
@@ -44,7 +44,7 @@ class SortedTreeTest {
   }
 
   @Test
-  void differenceIsWhatTheTwoDoNotShare() {
+  void diffReportsAddedChangedAndRemovedEntries() {
     for (long seed = 0; seed < 200; seed++) {
       Random random = new Random(seed);
       TreeMap<Integer, String> before = new TreeMap<>();
@@ -73,7 +73,7 @@ class SortedTreeTest {
   }
 
   @Test
-  void tenThousandAscendingKeysStayShallow() {
+  void ascendingInsertsKeepTreeBalanced() {
     SortedTree<Integer, Integer> tree = SortedTree.empty(Comparator.naturalOrder());
     for (int i = 0; i < 10_000; i++) {
       tree = tree.with(i, i);

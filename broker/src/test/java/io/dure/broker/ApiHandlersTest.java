@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
 import io.dure.base.MemoryBudget;
-import io.dure.broker.admin.AdminScene;
+import io.dure.broker.admin.AdminFixture;
 import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
@@ -23,7 +23,7 @@ class ApiHandlersTest {
   private final FakeCluster cluster = new FakeCluster();
 
   @Test
-  void everyApiOfTheTableHasAHandler() {
+  void everySupportedApiHasHandler() {
     ApiHandlers apis =
         ApiHandlers.of(
             new BrokerServices(
@@ -33,7 +33,7 @@ class ApiHandlersTest {
                   public void listen(String topic, LeadershipListener listener) {}
                 },
                 () -> {
-                  throw new AssertionError("nobody asks for the quorum");
+                  throw new AssertionError("unexpected request to the metadata quorum");
                 },
                 BrokerSettings.DEFAULT,
                 GroupSettings.DEFAULTS,
@@ -44,7 +44,7 @@ class ApiHandlersTest {
                 new FakeLoggers(),
                 (what, who) -> {},
                 Optional.empty(),
-                () -> AdminScene.STATUS,
+                () -> AdminFixture.STATUS,
                 Optional.empty(),
                 CertificateAuthorities.NONE,
                 TlsStores.NONE,

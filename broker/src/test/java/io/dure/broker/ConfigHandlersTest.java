@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The APIs that read and change settings. */
+/** Tests the APIs that describe and alter configurations. */
 class ConfigHandlersTest {
   private static final byte SET = 0;
 
@@ -51,7 +51,7 @@ class ConfigHandlersTest {
   private final FakeLoggers loggers = new FakeLoggers();
   private final List<Command> commands = new ArrayList<>();
 
-  private void controllerAnswers(CommandResult commandResult) {
+  private void stubController(CommandResult commandResult) {
     cluster.controllerRequests =
         new ControllerRequestHandler(
             (command, done) -> {
@@ -74,25 +74,25 @@ class ConfigHandlersTest {
   private IncrementalAlterConfigsResponseData alter(AlterConfigsResource... resources) {
     var request = new IncrementalAlterConfigsRequestData();
     List.of(resources).forEach(request.resources()::add);
-    return ask(
+    return send(
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
         new IncrementalAlterConfigsHandler(cluster, loggers),
         request,
         1);
   }
 
-  private <Q extends ApiMessage, R extends ApiMessage> R ask(
+  private <Q extends ApiMessage, R extends ApiMessage> R send(
       ApiKeys api, Handler<Q, R> handler, Q request, int version) {
     var reply = new FakeReply<R>(api, version);
     handler.handle(request, cluster.request(version), reply);
     cluster.loop.turn();
-    cluster.loop.pass(ControllerForwarder.SEE_WITHIN_MS + 10);
+    cluster.loop.advance(ControllerForwarder.VISIBILITY_TIMEOUT_MS + 10);
     return reply.get();
   }
 
   @Test
-  void eachResourceHasItsAnswerInTheOrderAsked() {
-    controllerAnswers(
+  void resultsFollowRequestOrder() {
+    stubController(
         new CommandResult.ConfigsAltered(
             List.of(
                 CommandResult.Result.DONE,
@@ -120,8 +120,8 @@ class ConfigHandlersTest {
   }
 
   @Test
-  void aResourceNamedTwiceIsRefusedBothTimes() {
-    controllerAnswers(new CommandResult.ConfigsAltered(List.of()));
+  void duplicateResourcesAreBothRejected() {
+    stubController(new CommandResult.ConfigsAltered(List.of()));
 
     var response =
         alter(
@@ -135,14 +135,14 @@ class ConfigHandlersTest {
   }
 
   @Test
-  void withoutAControllerEverythingIsRefusedSoThatTheClientTriesAgain() {
+  void alterWithoutControllerReturnsRetriableError() {
     assertThat(alter(resource(2, "a", config("retention.ms", SET, "5"))).responses())
         .hasSize(1)
         .allMatch(each -> each.errorCode() == WireError.REQUEST_TIMED_OUT.code());
   }
 
   @Test
-  void loggersAreSetHereAndOnlyWhenAllOfTheRequestIsGood() {
+  void logLevelsAreSetLocallyOnlyIfWholeRequestIsValid() {
     assertThat(
             alter(resource(8, "1", config("root", SET, "DEBUG"), config("nosuch", SET, "WARN")))
                 .responses()
@@ -178,7 +178,7 @@ class ConfigHandlersTest {
 
   private DescribeConfigsResult describe(int type, String name, boolean documentation) {
     DescribeConfigsResponseData response =
-        ask(
+        send(
             ApiKeys.DESCRIBE_CONFIGS,
             new DescribeConfigsHandler(
                 cluster,
@@ -205,11 +205,12 @@ class ConfigHandlersTest {
     "retention.ms, '5000 ', 5000",
     "min.cleanable.dirty.ratio, 1, 1.0"
   })
-  void aTopicsValueIsToldAsItIsUnderstood(String key, String typed, String told) {
+  void topicConfigValueIsReturnedNormalized(String key, String typed, String describedValue) {
     TopicId topic = cluster.topic("t", 1);
     cluster.write(new MetadataRecord.TopicConfigured(topic, key, Optional.of(typed)));
 
-    assertThat(told(describe(2, "t"), key)).startsWith(told + " 1 [" + key + "=" + told + "@1");
+    assertThat(describedValue(describe(2, "t"), key))
+        .startsWith(describedValue + " 1 [" + key + "=" + describedValue + "@1");
   }
 
   @ParameterizedTest
@@ -219,7 +220,7 @@ class ConfigHandlersTest {
         "follower.replication.throttled.rate",
         "replica.alter.log.dirs.io.max.bytes.per.second"
       })
-  void aThrottleIsToldWhereItIsSet(String throttle) {
+  void throttleIsDescribedOnlyIfSetOrDocumentationIsRequested(String throttle) {
     assertThat(describe(4, "1", false).configs()).noneMatch(each -> each.name().equals(throttle));
     assertThat(describe(4, "1", true).configs()).anyMatch(each -> each.name().equals(throttle));
 
@@ -227,10 +228,10 @@ class ConfigHandlersTest {
         new MetadataRecord.ConfigChanged(
             ConfigResource.broker(new NodeId(1)), throttle, Optional.of("7")));
 
-    assertThat(told(describe(4, "1", false), throttle)).startsWith("7 2 [");
+    assertThat(describedValue(describe(4, "1", false), throttle)).startsWith("7 2 [");
   }
 
-  private static String told(DescribeConfigsResult result, String key) {
+  private static String describedValue(DescribeConfigsResult result, String key) {
     var config =
         result.configs().stream().filter(c -> c.name().equals(key)).findFirst().orElseThrow();
     return config.value()
@@ -244,7 +245,7 @@ class ConfigHandlersTest {
   }
 
   @Test
-  void everyValueIsToldWithItsSourceAndWhatIsBeneath() {
+  void describeReturnsSourceAndSynonyms() {
     cluster.topic("t", 1);
     cluster.write(
         new MetadataRecord.ConfigChanged(
@@ -254,28 +255,29 @@ class ConfigHandlersTest {
         new MetadataRecord.ConfigChanged(
             ConfigResource.group("g"), "consumer.session.timeout.ms", Optional.of("50000")));
 
-    assertThat(told(describe(2, "t"), "max.message.bytes"))
+    assertThat(describedValue(describe(2, "t"), "max.message.bytes"))
         .isEqualTo(
             "2 2 [message.max.bytes=2@2, message.max.bytes=3@3, message.max.bytes=4@4,"
                 + " message.max.bytes=1048588@5]");
-    assertThat(told(describe(4, "1"), "message.max.bytes")).startsWith("2 2 [");
-    assertThat(told(describe(4, "1"), "num.partitions"))
+    assertThat(describedValue(describe(4, "1"), "message.max.bytes")).startsWith("2 2 [");
+    assertThat(describedValue(describe(4, "1"), "num.partitions"))
         .isEqualTo("3 5 read-only [num.partitions=3@5]");
     assertThat(describe(4, "").configs()).hasSize(1);
-    assertThat(told(describe(4, ""), "message.max.bytes")).isEqualTo("3 3 [message.max.bytes=3@3]");
-    assertThat(told(describe(32, "g"), "consumer.session.timeout.ms"))
+    assertThat(describedValue(describe(4, ""), "message.max.bytes"))
+        .isEqualTo("3 3 [message.max.bytes=3@3]");
+    assertThat(describedValue(describe(32, "g"), "consumer.session.timeout.ms"))
         .isEqualTo(
             "50000 8 [consumer.session.timeout.ms=50000@8,"
                 + " group.consumer.session.timeout.ms=45000@5]");
-    assertThat(told(describe(16, "m"), "interval.ms")).startsWith("300000 5");
-    assertThat(told(describe(8, "1"), "root")).isEqualTo("WARN 6 [root=WARN@6]");
+    assertThat(describedValue(describe(16, "m"), "interval.ms")).startsWith("300000 5");
+    assertThat(describedValue(describe(8, "1"), "root")).isEqualTo("WARN 6 [root=WARN@6]");
     assertThat(describe(8, "2").errorCode()).isEqualTo(WireError.INVALID_REQUEST.code());
     assertThat(describe(32, "").errorCode()).isEqualTo(WireError.INVALID_REQUEST.code());
   }
 
   @Test
-  void oldClientsReplaceAllOfAResource() {
-    controllerAnswers(new CommandResult.ConfigsAltered(List.of(CommandResult.Result.DONE)));
+  void legacyAlterConfigsReplacesAllOverrides() {
+    stubController(new CommandResult.ConfigsAltered(List.of(CommandResult.Result.DONE)));
     var resource =
         new AlterConfigsRequestData.AlterConfigsResource()
             .setResourceType((byte) 2)
@@ -287,7 +289,7 @@ class ConfigHandlersTest {
     request.resources().add(resource);
 
     var response =
-        ask(
+        send(
             ApiKeys.ALTER_CONFIGS,
             ForwardingHandler.of(new AlterConfigsApi(), cluster),
             request,
@@ -299,7 +301,7 @@ class ConfigHandlersTest {
   }
 
   @Test
-  void listsWhatHasSettings() {
+  void listConfigResourcesReturnsConfigurableResources() {
     cluster.topic("t", 1);
     cluster.write(
         new MetadataRecord.ConfigChanged(
@@ -309,17 +311,17 @@ class ConfigHandlersTest {
     var handler = new ListConfigResourcesHandler(cluster);
 
     assertThat(
-            ask(ApiKeys.LIST_CONFIG_RESOURCES, handler, new ListConfigResourcesRequestData(), 0)
+            send(ApiKeys.LIST_CONFIG_RESOURCES, handler, new ListConfigResourcesRequestData(), 0)
                 .configResources())
         .extracting(each -> each.resourceName())
         .containsExactly("m");
     assertThat(
-            ask(ApiKeys.LIST_CONFIG_RESOURCES, handler, new ListConfigResourcesRequestData(), 1)
+            send(ApiKeys.LIST_CONFIG_RESOURCES, handler, new ListConfigResourcesRequestData(), 1)
                 .configResources())
         .extracting(each -> each.resourceType() + each.resourceName())
         .containsExactly("2t", "41", "42", "43", "81", "82", "83", "16m");
     assertThat(
-            ask(
+            send(
                     ApiKeys.LIST_CONFIG_RESOURCES,
                     handler,
                     new ListConfigResourcesRequestData().setResourceTypes(List.of((byte) 77)),
@@ -329,8 +331,8 @@ class ConfigHandlersTest {
   }
 
   @Test
-  void refusedLevelsAreToldAtTheTopInEveryVersion() {
-    controllerAnswers(
+  void rejectedFeatureUpdateSetsTopLevelErrorInEveryVersion() {
+    stubController(
         new CommandResult.FeaturesUpdated(
             List.of(
                 new CommandResult.Result(WireError.INVALID_UPDATE_VERSION, Optional.of("no")))));
@@ -341,7 +343,7 @@ class ConfigHandlersTest {
     var handler = ForwardingHandler.of(new UpdateFeaturesApi(), cluster);
 
     for (int version = 0; version <= 2; version++) {
-      assertThat(ask(ApiKeys.UPDATE_FEATURES, handler, request, version).errorCode())
+      assertThat(send(ApiKeys.UPDATE_FEATURES, handler, request, version).errorCode())
           .isEqualTo(WireError.INVALID_UPDATE_VERSION.code());
     }
   }

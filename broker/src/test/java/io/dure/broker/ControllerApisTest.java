@@ -56,24 +56,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The APIs that are forwarded to the controller: the commands that it gets, and the responses to
- * the client.
+ * Tests the APIs that are forwarded to the controller: the commands it receives and the responses
+ * to the client.
  */
 class ControllerApisTest {
   private final FakeCluster cluster = new FakeCluster();
   private final List<Command> commands = new ArrayList<>();
 
-  private void controllerAnswers(Function<Command, CommandResult> decide) {
+  private void stubController(Function<Command, CommandResult> decide) {
     cluster.controllerRequests =
         new ControllerRequestHandler(
-            (command, answer) -> {
+            (command, response) -> {
               commands.add(command);
-              answer.accept(Optional.of(decide.apply(command)));
+              response.accept(Optional.of(decide.apply(command)));
             },
             new FakeRng());
   }
 
-  private <Q extends ApiMessage, R extends ApiMessage> FakeReply<R> ask(
+  private <Q extends ApiMessage, R extends ApiMessage> FakeReply<R> send(
       ApiKeys api, Handler<Q, R> handler, Q request, int version) {
     var reply = new FakeReply<R>(api, version);
     handler.handle(request, cluster.request(version), reply);
@@ -82,7 +82,7 @@ class ControllerApisTest {
   }
 
   private CreateTopicsResponseData create(CreateTopicsRequestData request, int version) {
-    return ask(
+    return send(
             ApiKeys.CREATE_TOPICS,
             ForwardingHandler.of(new CreateTopicsApi(new FakeRng()), cluster),
             request,
@@ -102,7 +102,7 @@ class ControllerApisTest {
     return new CreatableTopic().setName(name).setNumPartitions(2).setReplicationFactor((short) 3);
   }
 
-  private CommandResult makeAll(Command command) {
+  private CommandResult createAll(Command command) {
     List<TopicCreation> made = new ArrayList<>();
     for (Command.NewTopic topic : ((Command.CreateTopics) command).topics()) {
       TopicId id = cluster.topic(topic.name(), 2);
@@ -115,8 +115,8 @@ class ControllerApisTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4, 5, 6, 7})
-  void makesTopicsInEveryVersion(int version) {
-    controllerAnswers(this::makeAll);
+  void createsTopicsInEveryVersion(int version) {
+    stubController(this::createAll);
 
     CreatableTopicResult made = create(topics(topic("a")), version).topics().find("a");
 
@@ -133,8 +133,8 @@ class ControllerApisTest {
   }
 
   @Test
-  void settingsAndPlacementsReachTheController() {
-    controllerAnswers(this::makeAll);
+  void configsAndAssignmentsAreForwardedToController() {
+    stubController(this::createAll);
     var wanted = topic("a").setNumPartitions(-1).setReplicationFactor((short) -1);
     wanted.configs().add(new CreatableTopicConfig().setName("k").setValue(null));
     wanted
@@ -154,8 +154,8 @@ class ControllerApisTest {
   }
 
   @Test
-  void aTopicNamedTwiceIsRefusedAndTheOthersAreMade() {
-    controllerAnswers(this::makeAll);
+  void duplicateTopicIsRejectedAndOthersAreCreated() {
+    stubController(this::createAll);
 
     CreateTopicsResponseData response = create(topics(topic("a"), topic("b"), topic("a")), 7);
 
@@ -165,8 +165,8 @@ class ControllerApisTest {
   }
 
   @Test
-  void whatTheControllerRefusesIsToldWithItsReason() {
-    controllerAnswers(_ ->
+  void controllerErrorIsReturnedWithItsMessage() {
+    stubController(_ ->
         new CommandResult.TopicsCreated(
             List.of(
                 new TopicCreation(
@@ -177,22 +177,22 @@ class ControllerApisTest {
                     -1,
                     TopicSettings.of(Map.of())))));
 
-    CreatableTopicResult refused = create(topics(topic("a")), 7).topics().find("a");
+    CreatableTopicResult rejected = create(topics(topic("a")), 7).topics().find("a");
 
-    assertThat(refused.errorCode()).isEqualTo(WireError.TOPIC_ALREADY_EXISTS.code());
-    assertThat(refused.errorMessage()).isEqualTo("there is one");
+    assertThat(rejected.errorCode()).isEqualTo(WireError.TOPIC_ALREADY_EXISTS.code());
+    assertThat(rejected.errorMessage()).isEqualTo("there is one");
   }
 
   @Test
-  void withoutAControllerEveryTopicIsRefusedSoThatTheClientTriesAgain() {
+  void createWithoutControllerReturnsRetriableError() {
     assertThat(create(topics(topic("a"), topic("b")), 7).topics())
         .hasSize(2)
         .allMatch(t -> t.errorCode() == WireError.REQUEST_TIMED_OUT.code());
   }
 
   @Test
-  void answersOnlyWhenThisNodeSeesTheTopicButNotForEver() {
-    controllerAnswers(_ ->
+  void createResponseWaitsForLocalMetadataUntilTimeout() {
+    stubController(_ ->
         new CommandResult.TopicsCreated(
             List.of(
                 new TopicCreation(
@@ -204,27 +204,27 @@ class ControllerApisTest {
                     TopicSettings.of(Map.of())))));
 
     var reply =
-        ask(
+        send(
             ApiKeys.CREATE_TOPICS,
             ForwardingHandler.of(new CreateTopicsApi(new FakeRng()), cluster),
             topics(topic("a")),
             7);
 
     assertThat(reply.isOpen()).isTrue();
-    cluster.loop.pass(ControllerForwarder.SEE_WITHIN_MS + 10);
+    cluster.loop.advance(ControllerForwarder.VISIBILITY_TIMEOUT_MS + 10);
     assertThat(reply.get().topics().find("a").errorCode()).isZero();
   }
 
   @ParameterizedTest
   @ValueSource(bytes = {-1, 2, 7})
-  void anElectionOfAnUnknownTypeIsRefused(byte type) {
+  void unknownElectionTypeIsRejected(byte type) {
     var request = new ElectLeadersRequestData().setElectionType(type);
     request
         .topicPartitions()
         .add(new ElectLeadersRequestData.TopicPartitions().setTopic("t").setPartitions(List.of(0)));
     var handler = new ElectLeadersHandler(cluster, (_, _) -> {}, Runnable::run);
 
-    ElectLeadersResponseData response = ask(ApiKeys.ELECT_LEADERS, handler, request, 2).get();
+    ElectLeadersResponseData response = send(ApiKeys.ELECT_LEADERS, handler, request, 2).get();
 
     assertThat(response.errorCode()).isEqualTo(WireError.INVALID_REQUEST.code());
     assertThat(response.replicaElectionResults().getFirst().partitionResult().getFirst())
@@ -240,7 +240,7 @@ class ControllerApisTest {
   void deletesByNameAndById() {
     TopicId a = cluster.topic("a", 1);
     TopicId b = cluster.topic("b", 1);
-    controllerAnswers(_ -> {
+    stubController(_ -> {
       cluster.write(new MetadataRecord.TopicDeleted(a), new MetadataRecord.TopicDeleted(b));
       return new CommandResult.TopicsDeleted(
           List.of(
@@ -257,7 +257,11 @@ class ControllerApisTest {
                     new DeleteTopicState().setName(null)));
 
     DeleteTopicsResponseData response =
-        ask(ApiKeys.DELETE_TOPICS, ForwardingHandler.of(new DeleteTopicsApi(), cluster), request, 6)
+        send(
+                ApiKeys.DELETE_TOPICS,
+                ForwardingHandler.of(new DeleteTopicsApi(), cluster),
+                request,
+                6)
             .get();
 
     assertThat(((Command.DeleteTopics) commands.getFirst()).topics()).hasSize(2);
@@ -273,7 +277,7 @@ class ControllerApisTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5})
   void olderVersionsDeleteByNameOnly(int version) {
-    controllerAnswers(_ ->
+    stubController(_ ->
         new CommandResult.TopicsDeleted(
             List.of(
                 new CommandResult.TopicDeletion(
@@ -282,7 +286,7 @@ class ControllerApisTest {
                     new Result(WireError.UNKNOWN_TOPIC_OR_PARTITION, Optional.empty())))));
 
     DeleteTopicsResponseData response =
-        ask(
+        send(
                 ApiKeys.DELETE_TOPICS,
                 ForwardingHandler.of(new DeleteTopicsApi(), cluster),
                 new DeleteTopicsRequestData().setTopicNames(List.of("a")),
@@ -295,9 +299,9 @@ class ControllerApisTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
-  void aNodeThatMayNotDeleteTopicsSaysSoAndAsksNobody(int version) {
+  void deleteIsRejectedLocallyWhenTopicDeletionIsDisabled(int version) {
     var settings = new BrokerSettings(true, false, Map.of(), 55 << 20, false, 1_000, 16, 16);
-    controllerAnswers(_ -> new CommandResult.TopicsDeleted(List.of()));
+    stubController(_ -> new CommandResult.TopicsDeleted(List.of()));
     var request = new DeleteTopicsRequestData();
     if (version < 6) {
       request.setTopicNames(List.of("a"));
@@ -306,7 +310,7 @@ class ControllerApisTest {
     }
 
     DeleteTopicsResponseData response =
-        ask(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(cluster, settings), request, version)
+        send(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(cluster, settings), request, version)
             .get();
 
     assertThat(response.responses().find("a").errorCode())
@@ -317,8 +321,8 @@ class ControllerApisTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3})
-  void addsPartitionsAndAnswersForEachTopic(int version) {
-    controllerAnswers(_ ->
+  void createPartitionsReturnsResultPerTopic(int version) {
+    stubController(_ ->
         new CommandResult.PartitionsCreated(
             List.of(
                 new CommandResult.TopicGrowth(
@@ -327,7 +331,7 @@ class ControllerApisTest {
     request.topics().add(new CreatePartitionsTopic().setName("a").setCount(1).setAssignments(null));
 
     CreatePartitionsResponseData response =
-        ask(
+        send(
                 ApiKeys.CREATE_PARTITIONS,
                 ForwardingHandler.of(new CreatePartitionsApi(), cluster),
                 request,
@@ -340,7 +344,7 @@ class ControllerApisTest {
 
   private InitProducerIdResponseData init(
       InitProducerIdHandler handler, InitProducerIdRequestData request) {
-    return ask(ApiKeys.INIT_PRODUCER_ID, handler, request, 4).get();
+    return send(ApiKeys.INIT_PRODUCER_ID, handler, request, 4).get();
   }
 
   private InitProducerIdHandler initHandler() {
@@ -368,8 +372,8 @@ class ControllerApisTest {
   }
 
   @Test
-  void producerIdsComeFromBlocksAndNeverTwice() {
-    controllerAnswers(_ -> new CommandResult.ProducerIds(1_000L * commands.size(), 2));
+  void producerIdsAreAllocatedFromBlocksWithoutReuse() {
+    stubController(_ -> new CommandResult.ProducerIds(1_000L * commands.size(), 2));
     var handler = initHandler();
 
     List<Long> ids = new ArrayList<>();
@@ -381,7 +385,7 @@ class ControllerApisTest {
   }
 
   @Test
-  void aProducerThatGetsNoIdNowIsToldToTryAgain() {
+  void unavailableProducerIdReturnsRetriableError() {
     var handler = initHandler();
 
     assertThat(init(handler, new InitProducerIdRequestData().setTransactionalId(null)).errorCode())
@@ -389,7 +393,7 @@ class ControllerApisTest {
   }
 
   @Test
-  void transactionsNeedTheirCoordinatorAndNonsenseIsRefused() {
+  void initProducerIdRejectsWrongCoordinatorAndInvalidRequests() {
     var handler = initHandler();
 
     assertThat(init(handler, new InitProducerIdRequestData().setTransactionalId("tx")).errorCode())

@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** DeleteRecords is allowed or refused according to the topic's cleanup policy. */
+/** Tests that DeleteRecords is accepted or rejected according to the topic's cleanup policy. */
 class DeleteRecordsHandlerTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakePartitions partitions = new FakePartitions();
@@ -35,7 +35,8 @@ class DeleteRecordsHandlerTest {
     ", compact, POLICY_VIOLATION",
     ", delete, NONE"
   })
-  void onlyCompactionAloneForbidsIt(String own, String started, WireError answer) {
+  void deleteRecordsIsRejectedOnlyForCompactOnlyTopics(
+      String own, String started, WireError response) {
     TopicId topic = cluster.topic("t", 1);
     partitions.lead(new PartitionId(topic, 0), 5);
     if (own != null) {
@@ -56,6 +57,6 @@ class DeleteRecordsHandlerTest {
     cluster.loop.turn();
 
     assertThat(reply.get().topics().iterator().next().partitions().iterator().next().errorCode())
-        .isEqualTo(answer.code());
+        .isEqualTo(response.code());
   }
 }

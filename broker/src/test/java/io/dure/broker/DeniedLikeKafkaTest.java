@@ -1,8 +1,8 @@
 package io.dure.broker;
 
-import static io.dure.broker.RightsScene.GROUP;
-import static io.dure.broker.RightsScene.TOPIC;
-import static io.dure.broker.RightsScene.TRANSACTIONAL_ID;
+import static io.dure.broker.AuthorizationFixture.GROUP;
+import static io.dure.broker.AuthorizationFixture.TOPIC;
+import static io.dure.broker.AuthorizationFixture.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.broker.request.FakeAccess;
@@ -43,16 +43,16 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Requests that are refused as a whole get, in every version, the response that Kafka's own classes
- * make for the same error.
+ * Verifies that a request that is denied as a whole gets, in every version, the response that
+ * Kafka's own classes build for the same error.
  */
 class DeniedLikeKafkaTest {
   private interface Body {
-    ApiMessage of(int version, RightsScene scene);
+    ApiMessage of(int version, AuthorizationFixture fixture);
   }
 
   @TestFactory
-  Stream<DynamicTest> everyVersion() {
+  Stream<DynamicTest> deniedResponseMatchesKafkaInEveryVersion() {
     return Stream.of(
             denied(ApiKeys.JOIN_GROUP, Errors.GROUP_AUTHORIZATION_FAILED, (_, _) -> join()),
             denied(ApiKeys.SYNC_GROUP, Errors.GROUP_AUTHORIZATION_FAILED, (_, _) -> sync()),
@@ -67,7 +67,7 @@ class DeniedLikeKafkaTest {
             denied(
                 ApiKeys.CONSUMER_GROUP_HEARTBEAT,
                 Errors.GROUP_AUTHORIZATION_FAILED,
-                (_, _) -> GroupRights.beat()),
+                (_, _) -> GroupPermissions.consumerHeartbeat()),
             denied(
                 ApiKeys.OFFSET_COMMIT,
                 Errors.GROUP_AUTHORIZATION_FAILED,
@@ -79,7 +79,7 @@ class DeniedLikeKafkaTest {
             denied(
                 ApiKeys.OFFSET_DELETE,
                 Errors.GROUP_AUTHORIZATION_FAILED,
-                (_, _) -> GroupRights.delete()),
+                (_, _) -> GroupPermissions.delete()),
             denied(
                 ApiKeys.TXN_OFFSET_COMMIT,
                 Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
@@ -122,23 +122,24 @@ class DeniedLikeKafkaTest {
             DynamicTest.dynamicTest(
                 api.name + " " + version + ": " + error,
                 () -> {
-                  var scene = new RightsScene();
-                  ApiMessage request = body.of(version, scene);
-                  ApiMessage expected = ofKafka(api, (short) version, request, error);
+                  var fixture = new AuthorizationFixture();
+                  ApiMessage request = body.of(version, fixture);
+                  ApiMessage expected = kafkaErrorResponse(api, (short) version, request, error);
 
-                  ApiMessage answer = scene.ask(api, version, request, FakeAccess.of());
+                  ApiMessage response = fixture.call(api, version, request, FakeAccess.of());
 
-                  assertThat(received(api, (short) version, answer)).isEqualTo(expected);
+                  assertThat(received(api, (short) version, response)).isEqualTo(expected);
                 }));
   }
 
-  private static ApiMessage ofKafka(ApiKeys api, short version, ApiMessage request, Errors error) {
+  private static ApiMessage kafkaErrorResponse(
+      ApiKeys api, short version, ApiMessage request, Errors error) {
     var parsed =
         AbstractRequest.parseRequest(api, version, new ByteBufferAccessor(bytes(request, version)));
     return received(api, version, parsed.request.getErrorResponse(error.exception()).data());
   }
 
-  /** The message as a client reads it: without fields that its version lacks. */
+  /** Returns the message as a client reads it, without the fields that its version lacks. */
   private static ApiMessage received(ApiKeys api, short version, ApiMessage response) {
     ApiMessage read = api.messageType.newResponse();
     read.read(new ByteBufferAccessor(bytes(response, version)), version);
@@ -155,7 +156,7 @@ class DeniedLikeKafkaTest {
   // ---- requests
 
   private static ApiMessage join() {
-    return GroupRights.join().setMemberId("the-member");
+    return GroupPermissions.join().setMemberId("the-member");
   }
 
   private static ApiMessage sync() {
@@ -165,16 +166,17 @@ class DeniedLikeKafkaTest {
         .setProtocolName("range");
   }
 
-  private static ApiMessage commit(int version, RightsScene scene) {
+  private static ApiMessage commit(int version, AuthorizationFixture fixture) {
     var topic =
         new OffsetCommitRequestTopic().setPartitions(List.of(new OffsetCommitRequestPartition()));
     return new OffsetCommitRequestData()
         .setGroupId(GROUP)
         .setTopics(
-            List.of(version < 10 ? topic.setName(TOPIC) : topic.setTopicId(Ids.wire(scene.topic))));
+            List.of(
+                version < 10 ? topic.setName(TOPIC) : topic.setTopicId(Ids.wire(fixture.topic))));
   }
 
-  private static ApiMessage fetch(int version, RightsScene scene) {
+  private static ApiMessage fetch(int version, AuthorizationFixture fixture) {
     if (version < 8) {
       var topic = new OffsetFetchRequestTopic().setName(TOPIC).setPartitionIndexes(List.of(0));
       return new OffsetFetchRequestData().setGroupId(GROUP).setTopics(List.of(topic));
@@ -189,10 +191,10 @@ class DeniedLikeKafkaTest {
                         List.of(
                             version < 10
                                 ? topic.setName(TOPIC)
-                                : topic.setTopicId(Ids.wire(scene.topic))))));
+                                : topic.setTopicId(Ids.wire(fixture.topic))))));
   }
 
-  private static ApiMessage commitInTransaction(int version, RightsScene scene) {
+  private static ApiMessage commitInTransaction(int version, AuthorizationFixture fixture) {
     var topic =
         new TxnOffsetCommitRequestTopic()
             .setPartitions(List.of(new TxnOffsetCommitRequestPartition()));
@@ -200,7 +202,8 @@ class DeniedLikeKafkaTest {
         .setTransactionalId(TRANSACTIONAL_ID)
         .setGroupId(GROUP)
         .setTopics(
-            List.of(version < 6 ? topic.setName(TOPIC) : topic.setTopicId(Ids.wire(scene.topic))));
+            List.of(
+                version < 6 ? topic.setName(TOPIC) : topic.setTopicId(Ids.wire(fixture.topic))));
   }
 
   private static ApiMessage addAsBroker() {

@@ -49,12 +49,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Read-only APIs, such as DescribeCluster, DescribeConfigs, OffsetForLeaderEpoch and ApiVersions.
+ * Tests read-only APIs such as DescribeCluster, DescribeConfigs, OffsetForLeaderEpoch and
+ * ApiVersions.
  */
 class DescribeHandlersTest {
   private static final BrokerConfig PORT =
       new BrokerConfig("port", "9091", false, (byte) 3, "Where.");
-  private static final BrokerConfig BEATS =
+  private static final BrokerConfig HEARTBEAT_INTERVAL =
       new BrokerConfig("group.consumer.heartbeat.interval.ms", "6000", false, (byte) 3, "");
 
   private static final BrokerConfig PASSWORD =
@@ -62,7 +63,7 @@ class DescribeHandlersTest {
 
   private final FakeCluster cluster = new FakeCluster();
 
-  private <Q extends ApiMessage, R extends ApiMessage> R ask(
+  private <Q extends ApiMessage, R extends ApiMessage> R send(
       ApiKeys api, Handler<Q, R> handler, Q request, int version) {
     var reply = new FakeReply<R>(api, version);
     handler.handle(request, cluster.request(version), reply);
@@ -71,13 +72,13 @@ class DescribeHandlersTest {
   }
 
   private DescribeClusterResponseData cluster(DescribeClusterRequestData request, int version) {
-    return ask(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(cluster), request, version);
+    return send(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(cluster), request, version);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void describesTheClusterInEveryVersion(int version) {
-    cluster.die(3);
+  void describesClusterInEveryVersion(int version) {
+    cluster.fence(3);
 
     DescribeClusterResponseData response = cluster(new DescribeClusterRequestData(), version);
 
@@ -87,8 +88,8 @@ class DescribeHandlersTest {
   }
 
   @Test
-  void deadBrokersAreToldWhenAskedFor() {
-    cluster.die(3);
+  void fencedBrokersAreIncludedOnRequest() {
+    cluster.fence(3);
 
     DescribeClusterResponseData response =
         cluster(new DescribeClusterRequestData().setIncludeFencedBrokers(true), 2);
@@ -98,7 +99,7 @@ class DescribeHandlersTest {
   }
 
   @Test
-  void everyNodeTakesWhatIsMeantForControllers() {
+  void brokerAcceptsControllerEndpointType() {
     DescribeClusterResponseData response =
         cluster(new DescribeClusterRequestData().setEndpointType((byte) 2), 1);
 
@@ -108,18 +109,18 @@ class DescribeHandlersTest {
   }
 
   @Test
-  void otherKindsOfNodesThereAreNone() {
+  void unknownEndpointTypeIsRejected() {
     assertThat(cluster(new DescribeClusterRequestData().setEndpointType((byte) 9), 1).errorCode())
         .isEqualTo(WireError.UNSUPPORTED_ENDPOINT_TYPE.code());
   }
 
   private DescribeTopicPartitionsResponseData page(DescribeTopicPartitionsRequestData request) {
-    return ask(
+    return send(
         ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(cluster), request, 0);
   }
 
   @Test
-  void pagesOfPartitionsFollowEachOtherWithoutGapOrRepetition() {
+  void paginationHasNoGapsOrDuplicates() {
     cluster.topic("a", 3);
     cluster.topic("b", 1);
     cluster.topic("c", 2);
@@ -145,7 +146,7 @@ class DescribeHandlersTest {
   }
 
   @Test
-  void namedTopicsAreToldEvenIfTheyDoNotExist() {
+  void unknownAndInvalidTopicsAreReturnedWithErrors() {
     cluster.topic("a", 1);
 
     DescribeTopicPartitionsResponseData page =
@@ -165,7 +166,7 @@ class DescribeHandlersTest {
   }
 
   @Test
-  void whoCannotKnowWhatThereIsCallsNoTopicUnknown() {
+  void staleMetadataReturnsLeaderNotAvailableForUnknownTopic() {
     cluster.topic("a", 1);
     cluster.current = false;
 
@@ -190,19 +191,20 @@ class DescribeHandlersTest {
   private FakeReply<DescribeConfigsResponseData> startConfig(
       DescribeConfigsRequestData request, int version) {
     var reply = new FakeReply<DescribeConfigsResponseData>(ApiKeys.DESCRIBE_CONFIGS, version);
-    new DescribeConfigsHandler(cluster, Map.of(), List.of(PORT, BEATS, PASSWORD), new FakeLoggers())
+    new DescribeConfigsHandler(
+            cluster, Map.of(), List.of(PORT, HEARTBEAT_INTERVAL, PASSWORD), new FakeLoggers())
         .handle(request, cluster.request(version), reply);
     return reply;
   }
 
   private DescribeConfigsResult config(DescribeConfigsRequestData request, int version) {
     var reply = startConfig(request, version);
-    cluster.loop.pass(1_000);
+    cluster.loop.advance(1_000);
     return reply.get().results().getFirst();
   }
 
   @Test
-  void aPasswordIsNamedButNotTold() {
+  void passwordValueIsHidden() {
     String self = Integer.toString(cluster.self().value());
 
     DescribeConfigsResourceResult password = find(config(of(4, self), 4), "ssl.key.password");
@@ -213,13 +215,13 @@ class DescribeHandlersTest {
   }
 
   @Test
-  void aTopicThatWasJustMadeIsWaitedFor() {
+  void describeConfigsWaitsForNewlyCreatedTopic() {
     var reply = startConfig(of(ConfigTypes.TOPIC, "news"), 4);
-    cluster.loop.pass(50);
+    cluster.loop.advance(50);
     assertThat(reply.isOpen()).isTrue();
 
     cluster.topic("news", 1);
-    cluster.loop.pass(50);
+    cluster.loop.advance(50);
 
     assertThat(reply.get().results().getFirst().errorCode()).isZero();
   }
@@ -237,7 +239,7 @@ class DescribeHandlersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
-  void tellsEverySettingOfATopicWithItsSource(int version) {
+  void describesEveryTopicConfigWithSource(int version) {
     TopicId id = cluster.topic("t", 1);
     cluster.write(new MetadataRecord.TopicConfigured(id, "retention.ms", Optional.of("5")));
 
@@ -256,7 +258,7 @@ class DescribeHandlersTest {
   }
 
   @Test
-  void aGroupHasWhatItsBrokersWereStartedWith() {
+  void groupConfigFallsBackToStaticBrokerConfig() {
     DescribeConfigsResourceResult beats =
         find(config(of(32, "g"), 4), "consumer.heartbeat.interval.ms");
 
@@ -269,11 +271,11 @@ class DescribeHandlersTest {
     return result.configs().stream()
         .filter(c -> c.name().equals(name))
         .findFirst()
-        .orElseThrow(() -> new AssertionError("no " + name));
+        .orElseThrow(() -> new AssertionError("missing config " + name));
   }
 
   @Test
-  void tellsOnlyTheSettingsAskedFor() {
+  void describesOnlyRequestedKeys() {
     cluster.topic("t", 1);
     DescribeConfigsRequestData request = of(2, "t");
     request.resources().getFirst().setConfigurationKeys(List.of("segment.bytes"));
@@ -282,7 +284,7 @@ class DescribeHandlersTest {
   }
 
   @Test
-  void tellsTheSettingsOfThisNodeAndOfNoOther() {
+  void describesOnlyLocalBrokerConfig() {
     assertThat(find(config(of(4, "1"), 4), "port").readOnly()).isTrue();
     assertThat(config(of(4, ""), 4).configs()).isEmpty();
     assertThat(config(of(4, "2"), 4).errorCode()).isEqualTo(WireError.INVALID_REQUEST.code());
@@ -293,7 +295,7 @@ class DescribeHandlersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4})
-  void tellsWhereAnEpochEnds(int version) {
+  void offsetForLeaderEpochReturnsEpochEndOffset(int version) {
     TopicId id = cluster.topic("t", 2);
     var partitions = new FakePartitions();
     partitions.lead(new PartitionId(id, 0), 9);
@@ -310,7 +312,7 @@ class DescribeHandlersTest {
                         new OffsetForLeaderPartition().setPartition(2).setLeaderEpoch(5))));
 
     OffsetForLeaderEpochResponseData response =
-        ask(
+        send(
             ApiKeys.OFFSET_FOR_LEADER_EPOCH,
             new OffsetForLeaderEpochHandler(cluster, partitions),
             request,
@@ -337,7 +339,7 @@ class DescribeHandlersTest {
                 cluster,
                 new Authorization(Optional.empty(), cluster, new AccessLog(cluster::wallMs)),
                 cluster.quotas());
-    return ask(
+    return send(
         ApiKeys.API_VERSIONS,
         new ApiVersionsHandler(cluster, dispatcher.served()),
         request,
@@ -346,7 +348,7 @@ class DescribeHandlersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-  void announcesWhatHasAHandlerAndNothingElse(int version) {
+  void apiVersionsListsOnlyApisWithHandlers(int version) {
     var request =
         new ApiVersionsRequestData().setClientSoftwareName("c").setClientSoftwareVersion("1");
 
@@ -360,7 +362,7 @@ class DescribeHandlersTest {
   }
 
   @Test
-  void whoMeansAnotherClusterOrNodeIsSentBack() {
+  void mismatchedClusterOrNodeIdRequiresRebootstrap() {
     var request =
         new ApiVersionsRequestData().setClientSoftwareName("c").setClientSoftwareVersion("1");
     String here = Ids.wire(FakeCluster.CLUSTER_ID).toString();

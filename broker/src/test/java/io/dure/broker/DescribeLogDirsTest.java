@@ -21,26 +21,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** DescribeLogDirs returns the sizes of a node's replicas, and those that are out of use. */
+/**
+ * Tests that DescribeLogDirs returns the sizes of a broker's replicas and reports offline replicas.
+ */
 class DescribeLogDirsTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakePartitions partitions = new FakePartitions();
 
   @BeforeEach
-  void twoPartitionsOfOneTopicAndOneOfAnother() {
+  void setUp() {
     TopicId orders = cluster.topic("orders", 2);
     partitions.lead(new PartitionId(orders, 0), 5);
     partitions.lead(new PartitionId(orders, 1), 7);
     partitions.lead(new PartitionId(cluster.topic("bills", 1), 0), 1);
   }
 
-  private DescribeLogDirsResult ask(DescribeLogDirsRequestData request, int version) {
-    List<DescribeLogDirsResult> results = askAll(request, version);
+  private DescribeLogDirsResult describe(DescribeLogDirsRequestData request, int version) {
+    List<DescribeLogDirsResult> results = describeAll(request, version);
     assertThat(results).hasSize(1);
     return results.getFirst();
   }
 
-  private List<DescribeLogDirsResult> askAll(DescribeLogDirsRequestData request, int version) {
+  private List<DescribeLogDirsResult> describeAll(DescribeLogDirsRequestData request, int version) {
     var reply = new FakeReply<DescribeLogDirsResponseData>(ApiKeys.DESCRIBE_LOG_DIRS, version);
     new DescribeLogDirsHandler(cluster, partitions, new FakeVolume())
         .handle(request, cluster.request(version), reply);
@@ -50,30 +52,32 @@ class DescribeLogDirsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5})
-  void withoutAListAllIsToldWithItsSize(int version) {
-    DescribeLogDirsResult folder = ask(new DescribeLogDirsRequestData().setTopics(null), version);
+  void nullTopicListReturnsAllPartitionSizes(int version) {
+    DescribeLogDirsResult directory =
+        describe(new DescribeLogDirsRequestData().setTopics(null), version);
 
-    assertThat(folder.logDir()).isEqualTo("/data");
-    assertThat(folder.topics()).extracting(t -> t.name()).containsExactly("bills", "orders");
-    assertThat(folder.topics().getLast().partitions())
+    assertThat(directory.logDir()).isEqualTo("/data");
+    assertThat(directory.topics()).extracting(t -> t.name()).containsExactly("bills", "orders");
+    assertThat(directory.topics().getLast().partitions())
         .extracting(DescribeLogDirsPartition::partitionSize)
         .containsExactlyInAnyOrder(50L, 70L);
     if (version >= 4) {
-      assertThat(folder.totalBytes()).isEqualTo(1_000);
-      assertThat(folder.usableBytes()).isEqualTo(600);
+      assertThat(directory.totalBytes()).isEqualTo(1_000);
+      assertThat(directory.usableBytes()).isEqualTo(600);
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 5})
-  void onlyThePartitionsNamedAreTold(int version) {
+  void returnsOnlyRequestedPartitions(int version) {
     var topics = new DescribableLogDirTopicCollection();
     topics.add(new DescribableLogDirTopic().setTopic("orders").setPartitions(List.of(1, 9)));
     topics.add(new DescribableLogDirTopic().setTopic("nowhere").setPartitions(List.of(0)));
 
-    DescribeLogDirsResult folder = ask(new DescribeLogDirsRequestData().setTopics(topics), version);
+    DescribeLogDirsResult directory =
+        describe(new DescribeLogDirsRequestData().setTopics(topics), version);
 
-    assertThat(folder.topics())
+    assertThat(directory.topics())
         .singleElement()
         .satisfies(t -> {
           assertThat(t.name()).isEqualTo("orders");
@@ -85,15 +89,16 @@ class DescribeLogDirsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 5})
-  void anEmptyListAsksForNothing(int version) {
-    assertThat(ask(new DescribeLogDirsRequestData(), version).topics()).isEmpty();
+  void emptyTopicListReturnsNoPartitions(int version) {
+    assertThat(describe(new DescribeLogDirsRequestData(), version).topics()).isEmpty();
   }
 
   @Test
-  void aReplicaThatTheDiskFailedUnderIsAFolderOfItsOwnWithAnError() {
+  void failedReplicaIsReportedAsSeparateLogDirWithStorageError() {
     partitions.failed(new PartitionId(cluster.topic("lost", 1), 0), "lost-0");
 
-    List<DescribeLogDirsResult> all = askAll(new DescribeLogDirsRequestData().setTopics(null), 5);
+    List<DescribeLogDirsResult> all =
+        describeAll(new DescribeLogDirsRequestData().setTopics(null), 5);
 
     assertThat(all).hasSize(2);
     assertThat(all.getFirst().errorCode()).isZero();

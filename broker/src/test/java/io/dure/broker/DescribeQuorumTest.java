@@ -20,18 +20,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** DescribeQuorum on the leader of the metadata quorum and on other nodes. */
+/** Tests DescribeQuorum on the leader of the metadata quorum and on other nodes. */
 class DescribeQuorumTest {
   private final FakeCluster cluster = new FakeCluster();
   private final NodeId self = cluster.self();
   private final NodeId other = new NodeId(self.value() + 1);
 
   private MetadataStatus ledBy(Optional<NodeId> leader) {
-    return ledBy(leader, new MetadataStatus.Copy(18, 700, 600));
+    return ledBy(leader, new MetadataStatus.FollowerProgress(18, 700, 600));
   }
 
-  /** The leader's log ends at 19; the monotonic clock is at 1,000 ms. */
-  private MetadataStatus ledBy(Optional<NodeId> leader, MetadataStatus.Copy copy) {
+  /** Returns a status with log end offset 19. The monotonic clock is at 1,000 ms. */
+  private MetadataStatus ledBy(Optional<NodeId> leader, MetadataStatus.FollowerProgress copy) {
     return new MetadataStatus(
         leader,
         4,
@@ -55,7 +55,7 @@ class DescribeQuorumTest {
                             new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0)))));
   }
 
-  private DescribeQuorumResponseData ask(
+  private DescribeQuorumResponseData describe(
       MetadataStatus status, String topic, RequestContext context) {
     var reply =
         new FakeReply<DescribeQuorumResponseData>(ApiKeys.DESCRIBE_QUORUM, context.version());
@@ -66,9 +66,9 @@ class DescribeQuorumTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void theLeaderTellsHowFarEverybodyIs(int version) {
+  void leaderReportsLogEndOffsetOfEachVoter(int version) {
     DescribeQuorumResponseData response =
-        ask(ledBy(Optional.of(self)), "__cluster_metadata", cluster.request(version));
+        describe(ledBy(Optional.of(self)), "__cluster_metadata", cluster.request(version));
 
     var quorum = response.topics().getFirst().partitions().getFirst();
     assertThat(quorum.leaderId()).isEqualTo(self.value());
@@ -79,8 +79,8 @@ class DescribeQuorumTest {
         .containsExactly(19L, 18L);
   }
 
-  private ReplicaState follower(MetadataStatus.Copy copy) {
-    return ask(ledBy(Optional.of(self), copy), "__cluster_metadata", cluster.request(2))
+  private ReplicaState follower(MetadataStatus.FollowerProgress copy) {
+    return describe(ledBy(Optional.of(self), copy), "__cluster_metadata", cluster.request(2))
         .topics()
         .getFirst()
         .partitions()
@@ -90,28 +90,29 @@ class DescribeQuorumTest {
   }
 
   @Test
-  void aFollowerThatIsBehindWasHeardOfAndHadCaughtUpThen() {
-    ReplicaState state = follower(new MetadataStatus.Copy(18, 700, 600));
+  void laggingFollowerReportsLastFetchAndCaughtUpTimes() {
+    ReplicaState state = follower(new MetadataStatus.FollowerProgress(18, 700, 600));
 
     assertThat(state.lastFetchTimestamp()).isEqualTo(FakeCluster.WALL_MS - 300);
     assertThat(state.lastCaughtUpTimestamp()).isEqualTo(FakeCluster.WALL_MS - 400);
-    assertThat(follower(new MetadataStatus.Copy(3, 700, -1)).lastCaughtUpTimestamp()).isEqualTo(-1);
+    assertThat(follower(new MetadataStatus.FollowerProgress(3, 700, -1)).lastCaughtUpTimestamp())
+        .isEqualTo(-1);
   }
 
   @Test
-  void aFollowerThatHasAllHasCaughtUpNowUnlessItIsDead() {
-    var all = new MetadataStatus.Copy(19, 700, 700);
+  void caughtUpFollowerReportsCurrentTimeUnlessFenced() {
+    var all = new MetadataStatus.FollowerProgress(19, 700, 700);
     assertThat(follower(all).lastCaughtUpTimestamp()).isEqualTo(FakeCluster.WALL_MS);
 
-    cluster.die(other.value());
+    cluster.fence(other.value());
 
     assertThat(follower(all).lastCaughtUpTimestamp()).isEqualTo(FakeCluster.WALL_MS - 300);
   }
 
   @Test
-  void anotherTopicIsNone() {
+  void nonMetadataTopicIsUnknown() {
     var partition =
-        ask(ledBy(Optional.of(self)), "orders", cluster.request(2))
+        describe(ledBy(Optional.of(self)), "orders", cluster.request(2))
             .topics()
             .getFirst()
             .partitions()
@@ -121,23 +122,23 @@ class DescribeQuorumTest {
   }
 
   @Test
-  void whoDoesNotLeadAsksTheLeaderAndSaysWhenItIsSilent() {
+  void followerForwardsToLeaderAndReportsTimeout() {
     DescribeQuorumResponseData response =
-        ask(ledBy(Optional.of(other)), "__cluster_metadata", cluster.request(2));
+        describe(ledBy(Optional.of(other)), "__cluster_metadata", cluster.request(2));
 
-    assertThat(cluster.askedOfNodes).containsKey(other);
+    assertThat(cluster.sentToNodes).containsKey(other);
     assertThat(response.errorCode()).isEqualTo(WireError.REQUEST_TIMED_OUT.code());
-    assertThat(response.errorMessage()).contains("node " + other.value());
+    assertThat(response.errorMessage()).contains("broker " + other.value());
   }
 
   @Test
-  void whoIsAskedByANodeDoesNotAskOn() {
+  void forwardedRequestIsNotForwardedAgain() {
     var fromNode = RequestContext.ofNode((short) 2, cluster.loop);
 
     DescribeQuorumResponseData response =
-        ask(ledBy(Optional.of(other)), "__cluster_metadata", fromNode);
+        describe(ledBy(Optional.of(other)), "__cluster_metadata", fromNode);
 
-    assertThat(cluster.askedOfNodes).isEmpty();
+    assertThat(cluster.sentToNodes).isEmpty();
     assertThat(response.errorCode()).isEqualTo(WireError.REQUEST_TIMED_OUT.code());
   }
 }

@@ -3,7 +3,7 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
-import io.dure.broker.admin.AdminScene;
+import io.dure.broker.admin.AdminFixture;
 import io.dure.broker.request.Access;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.Authorization;
@@ -39,13 +39,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 
-/** What handlers learn of the rights of a request's sender, and when. */
+/**
+ * Tests which permissions handlers see for the sender of a request, and when requests wait for the
+ * ACLs.
+ */
 class DispatcherTest {
   private static final Authorizer AUTHORIZER = new Authorizer(Set.of("User:root"), false);
 
   private final FakeCluster cluster = new FakeCluster();
   private final List<Access> seen = new ArrayList<>();
-  private final List<String> ends = new ArrayList<>();
+  private final List<String> outcomes = new ArrayList<>();
   private AccessLog log = new AccessLog(cluster::wallMs);
 
   private Dispatcher dispatcher(Optional<Authorizer> authorizer) {
@@ -63,33 +66,33 @@ class DispatcherTest {
               seen.add(context.access());
               reply.send(new ProduceResponseData());
             })
-        .admin(new AdminScene().secureApi())
+        .admin(new AdminFixture().secureApi())
         .build(cluster, new Authorization(authorizer, cluster, log), cluster.quotas());
   }
 
-  private final class Ends implements Responder.Admin {
+  private final class RecordingResponder implements Responder.Admin {
     @Override
-    public void answer(AdminFrame.Response response) {
-      ends.add(WireError.of(response.errorCode()).name());
+    public void respond(AdminFrame.Response response) {
+      outcomes.add(WireError.of(response.errorCode()).name());
     }
 
     @Override
-    public void answer(ApiMessage response) {
-      ends.add("answered");
+    public void respond(ApiMessage response) {
+      outcomes.add("answered");
     }
 
     @Override
-    public void answerNothing() {
-      ends.add("nothing");
+    public void completeWithoutResponse() {
+      outcomes.add("nothing");
     }
 
     @Override
-    public void hangUp(String reason) {
-      ends.add("closed: " + reason);
+    public void closeConnection(String reason) {
+      outcomes.add("closed: " + reason);
     }
   }
 
-  private void ask(Dispatcher dispatcher, String principal, ApiKeys api, ApiMessage body) {
+  private void send(Dispatcher dispatcher, String principal, ApiKeys api, ApiMessage body) {
     dispatcher.dispatch(
         new Request(
             api,
@@ -103,12 +106,12 @@ class DispatcherTest {
             ConnectionSignals.NONE,
             cluster.loop,
             100),
-        new Ends());
+        new RecordingResponder());
     cluster.loop.turn();
   }
 
-  private void ask(Dispatcher dispatcher, String principal) {
-    ask(dispatcher, principal, ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterRequestData());
+  private void send(Dispatcher dispatcher, String principal) {
+    send(dispatcher, principal, ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterRequestData());
   }
 
   private void allow(String principal, String topic) {
@@ -123,7 +126,7 @@ class DispatcherTest {
   }
 
   @Test
-  void adminRequestWaitsForTheAclsAndItsDenialIsRecorded() {
+  void adminRequestWaitsForAclsAndDenialIsRecorded() {
     cluster.caughtUp = false;
     dispatcher(Optional.of(AUTHORIZER))
         .dispatchAdmin(
@@ -137,36 +140,36 @@ class DispatcherTest {
                 ConnectionSignals.NONE,
                 cluster.loop,
                 100),
-            new Ends());
-    cluster.loop.pass(100);
-    assertThat(ends).isEmpty();
+            new RecordingResponder());
+    cluster.loop.advance(100);
+    assertThat(outcomes).isEmpty();
 
     cluster.caughtUp = true;
-    cluster.loop.pass(100);
+    cluster.loop.advance(100);
 
-    assertThat(ends).containsExactly("CLUSTER_AUTHORIZATION_FAILED");
+    assertThat(outcomes).containsExactly("CLUSTER_AUTHORIZATION_FAILED");
     assertThat(log.denials())
         .extracting(it -> it.subject().operation())
         .containsExactly(AclOperation.ALTER);
   }
 
   @Test
-  void withoutAuthorizerEverythingIsAllowedAtOnce() {
+  void requestIsAllowedImmediatelyWithoutAuthorizer() {
     cluster.caughtUp = false;
 
-    ask(dispatcher(Optional.empty()), "User:ANONYMOUS");
+    send(dispatcher(Optional.empty()), "User:ANONYMOUS");
 
     assertThat(seen).containsExactly(Access.ALL);
   }
 
   @Test
-  void eachRequestHasTheRightsOfItsSenderInTheNewestImage() {
+  void requestIsAuthorizedAgainstLatestImage() {
     Dispatcher dispatcher = dispatcher(Optional.of(AUTHORIZER));
-    ask(dispatcher, "User:ann");
+    send(dispatcher, "User:ann");
     allow("User:ann", "orders");
-    ask(dispatcher, "User:ann");
-    ask(dispatcher, "User:bob");
-    ask(dispatcher, "User:root");
+    send(dispatcher, "User:ann");
+    send(dispatcher, "User:bob");
+    send(dispatcher, "User:root");
 
     assertThat(seen)
         .extracting(access -> access.allows(AclOperation.READ, ResourceType.TOPIC, "orders"))
@@ -176,62 +179,62 @@ class DispatcherTest {
   }
 
   @Test
-  void aRequestWaitsUntilThisNodeHasTheAccessLists() {
+  void requestWaitsUntilAclsAreLoaded() {
     Dispatcher dispatcher = dispatcher(Optional.of(AUTHORIZER));
     cluster.caughtUp = false;
 
-    ask(dispatcher, "User:ann");
-    cluster.loop.pass(1_000);
-    assertThat(ends).isEmpty();
+    send(dispatcher, "User:ann");
+    cluster.loop.advance(1_000);
+    assertThat(outcomes).isEmpty();
 
     allow("User:ann", "orders");
     cluster.caughtUp = true;
-    cluster.loop.pass(100);
-    assertThat(ends).containsExactly("answered");
+    cluster.loop.advance(100);
+    assertThat(outcomes).containsExactly("answered");
     assertThat(seen.getFirst().allows(AclOperation.READ, ResourceType.TOPIC, "orders")).isTrue();
   }
 
   @Test
-  void superUsersAndWhatNeedsNoRightDoNotWait() {
+  void superUsersAndUnrestrictedApisDoNotWaitForAcls() {
     Dispatcher dispatcher = dispatcher(Optional.of(AUTHORIZER));
     cluster.caughtUp = false;
 
-    ask(dispatcher, "User:root");
-    ask(dispatcher, "User:ann", ApiKeys.API_VERSIONS, new ApiVersionsRequestData());
+    send(dispatcher, "User:root");
+    send(dispatcher, "User:ann", ApiKeys.API_VERSIONS, new ApiVersionsRequestData());
 
-    assertThat(ends).containsExactly("answered", "answered");
+    assertThat(outcomes).containsExactly("answered", "answered");
   }
 
   @Test
-  void withoutTheAccessListsTheConnectionIsClosedInTheEnd() {
+  void connectionIsClosedIfAclsAreNotLoadedInTime() {
     Dispatcher dispatcher = dispatcher(Optional.of(AUTHORIZER));
     cluster.caughtUp = false;
 
-    ask(dispatcher, "User:ann", ApiKeys.PRODUCE, new ProduceRequestData());
-    assertThat(ends).singleElement().asString().contains("User:ann may do");
+    send(dispatcher, "User:ann", ApiKeys.PRODUCE, new ProduceRequestData());
+    assertThat(outcomes).singleElement().asString().contains("cannot authorize User:ann yet");
 
-    ask(dispatcher, "User:ann");
-    cluster.loop.pass(4_000);
-    assertThat(ends).hasSize(2).allMatch(end -> end.startsWith("closed"));
+    send(dispatcher, "User:ann");
+    cluster.loop.advance(4_000);
+    assertThat(outcomes).hasSize(2).allMatch(end -> end.startsWith("closed"));
     assertThat(seen).isEmpty();
     assertThat(cluster.loop.timers()).isZero();
   }
 
   @Test
-  void theLatestDenialsAreKeptWithWhatWouldAllowThem() {
+  void recentDenialsAreRecordedWithSuggestedAcl() {
     Dispatcher dispatcher = dispatcher(Optional.of(AUTHORIZER));
-    ask(dispatcher, "User:ann");
+    send(dispatcher, "User:ann");
     Access access = seen.getFirst();
 
     access.allows(AclOperation.READ, ResourceType.TOPIC, "orders");
     access.allows(AclOperation.READ, ResourceType.TOPIC, "orders");
-    access.shows(AclOperation.READ, ResourceType.TOPIC, "hidden");
+    access.allowsQuietly(AclOperation.READ, ResourceType.TOPIC, "hidden");
 
     DeniedOperation denial = log.denials().getFirst();
     assertThat(log.denials()).hasSize(1);
     assertThat(denial.times()).isEqualTo(2);
     cluster.write(new MetadataRecord.AclCreated(denial.remedy().orElseThrow()));
-    ask(dispatcher, "User:ann");
+    send(dispatcher, "User:ann");
     assertThat(seen.getLast().allows(AclOperation.READ, ResourceType.TOPIC, "orders")).isTrue();
   }
 }

@@ -42,18 +42,17 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * A cluster of brokers 1, 2 and 3 with the metadata that the test writes. The test runs as broker
- * 1.
+ * A cluster of brokers 1, 2 and 3 whose metadata is written by the test. The test runs as broker 1.
  */
 public final class FakeCluster implements Cluster {
   static final long WALL_MS = 1_700_000_000_000L;
   static final UUID CLUSTER_ID = new UUID(7, 7);
 
-  /** The size that every request is said to have. */
+  /** The size reported for every request, in bytes. */
   static final int REQUEST_BYTES = 100;
 
   public final FakeLoop loop = new FakeLoop();
-  public final List<ByteBuffer> asked = new ArrayList<>();
+  public final List<ByteBuffer> sentToController = new ArrayList<>();
   public Optional<NodeId> controller = Optional.of(new NodeId(2));
 
   /** Request handlers of the other nodes; a node without one is unreachable. */
@@ -61,13 +60,14 @@ public final class FakeCluster implements Cluster {
 
   private final Map<NodeId, RequestHandlers> typedHandlers = new HashMap<>();
 
-  public final Map<NodeId, List<ByteBuffer>> askedOfNodes = new HashMap<>();
+  public final Map<NodeId, List<ByteBuffer>> sentToNodes = new HashMap<>();
 
-  /** The active controller; by default there is none. */
+  /** The active controller's request handler. By default no controller is active. */
   public ControllerRequestHandler controllerRequests =
-      new ControllerRequestHandler((_, answer) -> answer.accept(Optional.empty()), new FakeRng());
+      new ControllerRequestHandler(
+          (_, response) -> response.accept(Optional.empty()), new FakeRng());
 
-  /** What the client of each request may do. */
+  /** The permissions of the client that sends each request. */
   public Access access = Access.ALL;
 
   public String principal = Request.ANONYMOUS;
@@ -120,26 +120,26 @@ public final class FakeCluster implements Cluster {
     return id;
   }
 
-  /** Sets a quota for everybody together who does not log in. */
+  /** Sets a quota that is shared by all unauthenticated clients. */
   public void limit(QuotaKind kind, double value) {
     var anonymous = Map.of(QuotaEntity.Kind.USER, Optional.of("ANONYMOUS"));
     write(
         new MetadataRecord.QuotaChanged(QuotaEntity.of(anonymous), kind.key(), Optional.of(value)));
   }
 
-  public void die(int node) {
+  public void fence(int node) {
     write(new MetadataRecord.BrokerFenced(new NodeId(node), new Incarnation(node)));
   }
 
-  /** Signals that the client has sent another request, which waits for the last one. */
+  /** Signals that the client has sent another request, which is queued behind the previous one. */
   Runnable sendAnother = () -> {};
 
-  /** Sum of the pauses of the clients' connections. */
+  /** The total time for which client connections were paused, in milliseconds. */
   long pausedMs;
 
   private final class Signals implements ConnectionSignals {
     @Override
-    public void whenEnded(String name, Runnable then) {}
+    public void whenClosed(String name, Runnable then) {}
 
     @Override
     public void whenAwaited(Runnable then) {
@@ -147,7 +147,7 @@ public final class FakeCluster implements Cluster {
     }
 
     @Override
-    public void leave() {}
+    public void closeAfterResponses() {}
 
     @Override
     public long pause(long ms) {
@@ -170,7 +170,7 @@ public final class FakeCluster implements Cluster {
     };
   }
 
-  /** The quotas in this cluster's metadata. */
+  /** Returns the quotas defined in this cluster's metadata. */
   public ClientQuotas quotas() {
     return quotas;
   }
@@ -237,13 +237,13 @@ public final class FakeCluster implements Cluster {
   }
 
   @Override
-  public Map<NodeId, Long> unheard() {
+  public Map<NodeId, Long> silentPeers() {
     return unheard;
   }
 
   @Override
   public boolean acknowledgesUnflushed(TopicImage topic) {
-    return TopicSettings.inForce(topic, image, self(), Map.of())
+    return TopicSettings.effective(topic, image, self(), Map.of())
         .acknowledgesUnflushed(topic.internal());
   }
 
@@ -269,7 +269,7 @@ public final class FakeCluster implements Cluster {
           Consumer<Optional<R>> done,
           Runnable lost) {
         if (request instanceof PeerRequest.Kafka kafka) {
-          askedOfNodes.computeIfAbsent(to, _ -> new ArrayList<>()).add(kafka.request().duplicate());
+          sentToNodes.computeIfAbsent(to, _ -> new ArrayList<>()).add(kafka.request().duplicate());
         }
         RequestHandlers handlers = handlersOf(to);
         nodes
@@ -282,7 +282,7 @@ public final class FakeCluster implements Cluster {
       public <R> void requestController(
           TypedRequest<R> request, long deadlineMs, Executor caller, Consumer<Optional<R>> done) {
         if (request instanceof PeerRequest.Kafka kafka) {
-          asked.add(kafka.request().duplicate());
+          sentToController.add(kafka.request().duplicate());
         }
         var handlers = new RequestHandlers();
         controllerRequests.registerWith(handlers);
@@ -291,7 +291,7 @@ public final class FakeCluster implements Cluster {
     };
   }
 
-  /** The handlers of a node's typed requests. */
+  /** Returns the handlers for a node's typed requests. */
   public RequestHandlers handlersOf(NodeId node) {
     return typedHandlers.computeIfAbsent(node, _ -> new RequestHandlers());
   }

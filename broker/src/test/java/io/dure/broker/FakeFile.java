@@ -4,7 +4,7 @@ import io.dure.base.DiskFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 
-/** A read-only file of zeros without end. */
+/** An infinite read-only file of zeros. */
 final class FakeFile implements DiskFile {
   @Override
   public String name() {
@@ -45,6 +45,6 @@ final class FakeFile implements DiskFile {
 
   @Override
   public void close() {
-    // there is nothing to close
+    // nothing to close
   }
 }

@@ -7,14 +7,15 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * An event loop whose clock only the test advances. The test's thread counts as the loop's thread.
+ * An event loop whose clock is advanced only by the test. The test thread acts as the loop thread.
  */
 public final class FakeLoop implements Loop {
-  private record Due(long atMs, long order, Runnable task) {}
+  private record ScheduledTask(long atMs, long order, Runnable task) {}
 
   private final Queue<Runnable> posted = new ArrayDeque<>();
-  private final PriorityQueue<Due> timers =
-      new PriorityQueue<>(Comparator.comparingLong(Due::atMs).thenComparingLong(Due::order));
+  private final PriorityQueue<ScheduledTask> timers =
+      new PriorityQueue<>(
+          Comparator.comparingLong(ScheduledTask::atMs).thenComparingLong(ScheduledTask::order));
   private long nowMs = 1_000;
   private long order;
 
@@ -39,12 +40,12 @@ public final class FakeLoop implements Loop {
 
   @Override
   public void schedule(long delayMs, Runnable task) {
-    timers.add(new Due(nowMs + delayMs, order++, task));
+    timers.add(new ScheduledTask(nowMs + delayMs, order++, task));
   }
 
   @Override
   public Runnable scheduleTimeout(long delayMs, Runnable task) {
-    var timer = new Due(nowMs + delayMs, order++, task);
+    var timer = new ScheduledTask(nowMs + delayMs, order++, task);
     timers.add(timer);
     return () -> timers.remove(timer);
   }
@@ -53,18 +54,18 @@ public final class FakeLoop implements Loop {
     return timers.size();
   }
 
-  /** Runs the posted tasks, including those that they post. */
+  /** Runs the posted tasks, including any tasks that they post. */
   public void turn() {
     while (!posted.isEmpty()) {
       posted.remove().run();
     }
   }
 
-  public void pass(long ms) {
+  public void advance(long ms) {
     long end = nowMs + ms;
     turn();
     while (!timers.isEmpty() && timers.peek().atMs() <= end) {
-      Due due = timers.remove();
+      ScheduledTask due = timers.remove();
       nowMs = Math.max(nowMs, due.atMs());
       due.task().run();
       turn();

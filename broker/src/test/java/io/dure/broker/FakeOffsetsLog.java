@@ -16,25 +16,25 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * An in-memory partition that this node leads. Appends are committed at once, or when the test
- * calls {@link #commit}, or refused.
+ * An in-memory partition led by this node. Appends are committed immediately, committed when the
+ * test calls {@link #commit}, or rejected.
  */
 final class FakeOffsetsLog implements LedPartition {
   private record Batch(long from, long end, ByteBuffer bytes) {}
 
-  private record Open(long end, AppendOutcome outcome, Consumer<AppendOutcome> done) {}
+  private record PendingAppend(long end, AppendOutcome outcome, Consumer<AppendOutcome> done) {}
 
   private final FakeLoop loop;
   private final List<Batch> batches = new ArrayList<>();
-  private final ArrayDeque<Open> open = new ArrayDeque<>();
+  private final ArrayDeque<PendingAppend> pending = new ArrayDeque<>();
   private long end;
   private long committed;
-  boolean commitsAtOnce = true;
+  boolean commitsImmediately = true;
 
-  /** True while no other node leads a later epoch. */
-  boolean newest = true;
+  /** True as long as no other node is the leader in a later epoch. */
+  boolean latestLeader = true;
 
-  Optional<WireError> refusing = Optional.empty();
+  Optional<WireError> rejecting = Optional.empty();
 
   FakeOffsetsLog(FakeLoop loop) {
     this.loop = loop;
@@ -42,16 +42,16 @@ final class FakeOffsetsLog implements LedPartition {
 
   void commit() {
     committed = end;
-    while (!open.isEmpty()) {
-      Open next = open.remove();
+    while (!pending.isEmpty()) {
+      PendingAppend next = pending.remove();
       next.done.accept(next.outcome);
     }
   }
 
-  /** Fails the open appends, whose records stay in the log. */
-  void failOpen(WireError error) {
-    while (!open.isEmpty()) {
-      open.remove().done.accept(new AppendOutcome.Refused(error, "", Optional.empty()));
+  /** Fails the pending appends. Their records remain in the log. */
+  void failPending(WireError error) {
+    while (!pending.isEmpty()) {
+      pending.remove().done.accept(new AppendOutcome.Rejected(error, "", Optional.empty()));
     }
   }
 
@@ -62,7 +62,7 @@ final class FakeOffsetsLog implements LedPartition {
 
   @Override
   public void checkLeadership(Consumer<Boolean> done) {
-    done.accept(newest);
+    done.accept(latestLeader);
   }
 
   @Override
@@ -86,8 +86,8 @@ final class FakeOffsetsLog implements LedPartition {
 
   @Override
   public void append(List<KeyValue> records, Consumer<AppendOutcome> done) {
-    if (refusing.isPresent()) {
-      done.accept(new AppendOutcome.Refused(refusing.get(), "", Optional.empty()));
+    if (rejecting.isPresent()) {
+      done.accept(new AppendOutcome.Rejected(rejecting.get(), "", Optional.empty()));
       return;
     }
     var builder = new BatchBuilder();
@@ -97,13 +97,13 @@ final class FakeOffsetsLog implements LedPartition {
 
   @Override
   public Preparation prepareTransactional(long producerId, short producerEpoch) {
-    return new Preparation.ToConfirm(new VerificationGuard(0, end));
+    return new Preparation.NeedsVerification(new VerificationGuard(0, end));
   }
 
   @Override
-  public Optional<AppendOutcome.Refused> transactionalRefusal(
+  public Optional<AppendOutcome.Rejected> transactionalRejection(
       long producerId, short producerEpoch, VerificationGuard guard) {
-    return refusing.map(error -> new AppendOutcome.Refused(error, "", Optional.empty()));
+    return rejecting.map(error -> new AppendOutcome.Rejected(error, "", Optional.empty()));
   }
 
   @Override
@@ -113,10 +113,10 @@ final class FakeOffsetsLog implements LedPartition {
       VerificationGuard guard,
       List<KeyValue> records,
       Consumer<AppendOutcome> done) {
-    Optional<AppendOutcome.Refused> refusal =
-        transactionalRefusal(producerId, producerEpoch, guard);
-    if (refusal.isPresent()) {
-      done.accept(refusal.get());
+    Optional<AppendOutcome.Rejected> rejection =
+        transactionalRejection(producerId, producerEpoch, guard);
+    if (rejection.isPresent()) {
+      done.accept(rejection.get());
       return;
     }
     var builder = new BatchBuilder();
@@ -124,14 +124,14 @@ final class FakeOffsetsLog implements LedPartition {
     add(builder.buildTransactional(producerId, producerEpoch, 0), records.size(), done);
   }
 
-  /** Adds a batch as it is, like one of a client that writes to the internal topic. */
+  /** Appends a batch unchanged, as if a client had written it to the internal topic. */
   void add(ByteBuffer bytes, int records, Consumer<AppendOutcome> done) {
     bytes.putLong(0, end);
     batches.add(new Batch(end, end + records, bytes));
     var outcome = new AppendOutcome.Committed(end, -1, 0);
     end += records;
-    open.add(new Open(end, outcome, done));
-    if (commitsAtOnce) {
+    pending.add(new PendingAppend(end, outcome, done));
+    if (commitsImmediately) {
       commit();
     }
   }

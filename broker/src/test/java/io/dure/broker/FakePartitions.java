@@ -22,9 +22,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Partitions of which node 1 leads those that the test adds. Each has a number of batches of ten
- * bytes with one record. All others are refused with node 2 as their leader. Replies come through
- * the caller's event loop.
+ * Fake partitions. Node 1 leads the partitions that the test adds, each of which consists of
+ * 10-byte batches with one record each. Requests for any other partition are rejected with node 2
+ * as the leader. Responses are delivered on the caller's event loop.
  */
 public class FakePartitions implements Partitions {
   static final int BATCH_BYTES = 10;
@@ -38,24 +38,25 @@ public class FakePartitions implements Partitions {
   final Set<Long> inTransaction = new HashSet<>();
 
   /**
-   * How many more attempts find the marker of the previous transaction still pending, by partition.
+   * The number of further attempts that will find the previous transaction's marker still pending,
+   * by partition.
    */
-  final Map<PartitionId, Integer> markersToCome = new HashMap<>();
+  final Map<PartitionId, Integer> pendingMarkerAttempts = new HashMap<>();
 
-  /** The last stable offset, by partition; the end of the log for other partitions. */
+  /** The last stable offset, by partition. It defaults to the log end offset. */
   final Map<PartitionId, Long> stable = new HashMap<>();
 
   List<AbortedTxn> aborted = List.of();
   List<ProducerState> producers = List.of();
   int openWatches;
 
-  /** Size of each batch that is read. */
+  /** The size of each batch that is read, in bytes. */
   int batchBytes = BATCH_BYTES;
 
   public Optional<WireError> failing = Optional.empty();
 
-  /** A follower to which consumers near it are redirected. */
-  Optional<NodeId> nearer = Optional.empty();
+  /** The follower to which consumers in the same rack are redirected. */
+  Optional<NodeId> preferredReplica = Optional.empty();
 
   private final List<Failure> failures = new ArrayList<>();
   private final FakeFile file = new FakeFile();
@@ -73,13 +74,13 @@ public class FakePartitions implements Partitions {
     wakeDue(partition);
   }
 
-  /** Completes transactions: the last stable offset becomes {@code end}. */
+  /** Completes transactions by setting the last stable offset to {@code end}. */
   public void stabilize(PartitionId partition, long end) {
     stable.put(partition, end);
     wakeDue(partition);
   }
 
-  private long seen(PartitionId partition, Isolation isolation) {
+  private long visibleEndOffset(PartitionId partition, Isolation isolation) {
     long end = ends.getOrDefault(partition, 0L);
     return isolation == Isolation.READ_COMMITTED ? stable.getOrDefault(partition, end) : end;
   }
@@ -87,13 +88,15 @@ public class FakePartitions implements Partitions {
   private void wakeDue(PartitionId partition) {
     List<FakeWatch> due =
         watches.stream()
-            .filter(w -> w.partition.equals(partition) && seen(partition, w.isolation) > w.offset)
+            .filter(w ->
+                w.partition.equals(partition)
+                    && visibleEndOffset(partition, w.isolation) > w.offset)
             .toList();
     watches.removeAll(due);
     due.forEach(w -> w.caller.execute(w.wake));
   }
 
-  private Optional<Leadership> elsewhere() {
+  private Optional<Leadership> otherLeader() {
     return Optional.of(new Leadership(new NodeId(2), 5));
   }
 
@@ -109,11 +112,11 @@ public class FakePartitions implements Partitions {
     if (!ends.containsKey(partition)) {
       caller.execute(() ->
           done.accept(
-              new AppendOutcome.Refused(
-                  WireError.NOT_LEADER_OR_FOLLOWER, "led elsewhere", elsewhere())));
+              new AppendOutcome.Rejected(
+                  WireError.NOT_LEADER_OR_FOLLOWER, "led elsewhere", otherLeader())));
     } else if (failing.isPresent()) {
       WireError error = failing.get();
-      caller.execute(() -> done.accept(new AppendOutcome.Refused(error, "", Optional.empty())));
+      caller.execute(() -> done.accept(new AppendOutcome.Rejected(error, "", Optional.empty())));
     } else {
       appended.add(partition);
       guards.add(guard);
@@ -133,25 +136,29 @@ public class FakePartitions implements Partitions {
   private ReadOutcome found(PartitionId partition, ReadRequest request) {
     Long end = ends.get(partition);
     if (end == null) {
-      return new ReadOutcome.Refused(WireError.NOT_LEADER_OR_FOLLOWER, elsewhere(), -1, -1);
+      return new ReadOutcome.Rejected(WireError.NOT_LEADER_OR_FOLLOWER, otherLeader(), -1, -1);
     }
-    if (nearer.filter(request.near()::contains).isPresent()) {
-      return new ReadOutcome.Nearer(nearer.get(), end, 0, end);
+    if (preferredReplica.filter(request.near()::contains).isPresent()) {
+      return new ReadOutcome.PreferredReplica(preferredReplica.get(), end, 0, end);
     }
     if (request.lastFetchedEpoch() > 5) {
       return new ReadOutcome.Diverged(new LogPosition(5, 1), end, 0, end);
     }
     if (request.offset() < 0 || request.offset() > end) {
-      return new ReadOutcome.Refused(WireError.OFFSET_OUT_OF_RANGE, Optional.empty(), 0, end);
+      return new ReadOutcome.Rejected(WireError.OFFSET_OUT_OF_RANGE, Optional.empty(), 0, end);
     }
-    long visible = Math.max(request.offset(), seen(partition, request.isolation()));
+    long visible = Math.max(request.offset(), visibleEndOffset(partition, request.isolation()));
     long batches =
         Math.min(visible - request.offset(), Math.max(1, request.maxBytes() / batchBytes));
     int bytes = (int) (batches * batchBytes);
     var slice = new LogSlice(file, 0, bytes, request.offset(), request.offset() + batches);
     boolean committed = request.isolation() == Isolation.READ_COMMITTED;
     return new ReadOutcome.Found(
-        slice, end, 0, seen(partition, Isolation.READ_COMMITTED), committed ? aborted : List.of());
+        slice,
+        end,
+        0,
+        visibleEndOffset(partition, Isolation.READ_COMMITTED),
+        committed ? aborted : List.of());
   }
 
   @Override
@@ -159,7 +166,7 @@ public class FakePartitions implements Partitions {
       PartitionId partition, long offset, Isolation isolation, Executor caller, Runnable wake) {
     var watch = new FakeWatch(partition, offset, isolation, caller, wake);
     openWatches++;
-    if (seen(partition, isolation) > offset) {
+    if (visibleEndOffset(partition, isolation) > offset) {
       caller.execute(wake);
     } else {
       watches.add(watch);
@@ -182,9 +189,9 @@ public class FakePartitions implements Partitions {
     caller.execute(() ->
         done.accept(
             end < 0
-                ? new DeleteOutcome.Refused(WireError.NOT_LEADER_OR_FOLLOWER, -1)
+                ? new DeleteOutcome.Rejected(WireError.NOT_LEADER_OR_FOLLOWER, -1)
                 : to > end
-                    ? new DeleteOutcome.Refused(WireError.OFFSET_OUT_OF_RANGE, 0)
+                    ? new DeleteOutcome.Rejected(WireError.OFFSET_OUT_OF_RANGE, 0)
                     : new DeleteOutcome.Deleted(to)));
   }
 
@@ -199,14 +206,14 @@ public class FakePartitions implements Partitions {
     Long end = ends.get(partition);
     if (end == null || failing.isPresent()) {
       WireError error = failing.orElse(WireError.NOT_LEADER_OR_FOLLOWER);
-      caller.execute(() -> done.accept(new LocateOutcome.Refused(error, elsewhere())));
+      caller.execute(() -> done.accept(new LocateOutcome.Rejected(error, otherLeader())));
       return;
     }
     LocateOutcome found =
         switch (what) {
           case Locate.Earliest _ -> new LocateOutcome.Found(0, -1, 0);
           case Locate.Latest(Isolation isolation) ->
-              new LocateOutcome.Found(seen(partition, isolation), -1, 5);
+              new LocateOutcome.Found(visibleEndOffset(partition, isolation), -1, 5);
           case Locate.MaxTimestamp _ -> new LocateOutcome.Found(end - 1, 1_000 + end - 1, 5);
           case Locate.AtTime(long at, Isolation _) ->
               at < 1_000 + end
@@ -225,19 +232,20 @@ public class FakePartitions implements Partitions {
       PartitionId partition, TxnWriter writer, Executor caller, Consumer<Preparation> done) {
     Preparation preparation =
         !ends.containsKey(partition)
-            ? new Preparation.Refused(
-                WireError.NOT_LEADER_OR_FOLLOWER, "led elsewhere", elsewhere())
-            : markersToCome.getOrDefault(partition, 0) > 0
-                ? markerToCome(partition)
+            ? new Preparation.Rejected(
+                WireError.NOT_LEADER_OR_FOLLOWER, "led elsewhere", otherLeader())
+            : pendingMarkerAttempts.getOrDefault(partition, 0) > 0
+                ? rejectForPendingMarker(partition)
                 : inTransaction.contains(writer.producerId())
                     ? new Preparation.Open()
-                    : new Preparation.ToConfirm(new VerificationGuard(5, ends.get(partition)));
+                    : new Preparation.NeedsVerification(
+                        new VerificationGuard(5, ends.get(partition)));
     caller.execute(() -> done.accept(preparation));
   }
 
-  private Preparation markerToCome(PartitionId partition) {
-    markersToCome.merge(partition, -1, Integer::sum);
-    return new Preparation.Refused(WireError.CONCURRENT_TRANSACTIONS, "", Optional.empty());
+  private Preparation rejectForPendingMarker(PartitionId partition) {
+    pendingMarkerAttempts.merge(partition, -1, Integer::sum);
+    return new Preparation.Rejected(WireError.CONCURRENT_TRANSACTIONS, "", Optional.empty());
   }
 
   @Override
@@ -252,7 +260,7 @@ public class FakePartitions implements Partitions {
     if (leaderEpoch >= 0 && leaderEpoch != 5) {
       caller.execute(() ->
           done.accept(
-              new AppendOutcome.Refused(WireError.FENCED_LEADER_EPOCH, "", Optional.empty())));
+              new AppendOutcome.Rejected(WireError.FENCED_LEADER_EPOCH, "", Optional.empty())));
       return;
     }
     append(partition, ByteBuffer.allocate(0), -1, deadlineMs, caller, done);
@@ -264,7 +272,7 @@ public class FakePartitions implements Partitions {
     ProducersOutcome outcome =
         ends.containsKey(partition)
             ? new ProducersOutcome.Found(producers)
-            : new ProducersOutcome.Refused(WireError.NOT_LEADER_OR_FOLLOWER);
+            : new ProducersOutcome.Rejected(WireError.NOT_LEADER_OR_FOLLOWER);
     caller.execute(() -> done.accept(outcome));
   }
 
@@ -274,28 +282,31 @@ public class FakePartitions implements Partitions {
     caller.execute(() -> done.accept(now));
   }
 
-  /** Reports a replica that is out of use after a disk failure. */
-  void failed(PartitionId partition, String folder) {
-    failures.add(new Failure(partition, folder, "Input/output error"));
+  /** Reports a replica as offline after a disk failure. */
+  void failed(PartitionId partition, String directory) {
+    failures.add(new Failure(partition, directory, "Input/output error"));
   }
 
   @Override
-  public void holding(PartitionId partition, Executor caller, Consumer<Optional<Holding>> done) {
-    Optional<Holding> holding =
+  public void describeLog(
+      PartitionId partition, Executor caller, Consumer<Optional<LogSummary>> done) {
+    Optional<LogSummary> holding =
         Optional.ofNullable(ends.get(partition))
-            .map(end -> new Holding(5, 4, 1, end, 10 * end, Optional.empty()));
+            .map(end -> new LogSummary(5, 4, 1, end, 10 * end, Optional.empty()));
     caller.execute(() -> done.accept(holding));
   }
 
   @Override
-  public void copies(Executor caller, Consumer<List<Copy>> done) {
-    List<Copy> copies =
-        ends.entrySet().stream().map(e -> new Copy(e.getKey(), 10 * e.getValue(), 0)).toList();
+  public void listReplicas(Executor caller, Consumer<List<LocalReplica>> done) {
+    List<LocalReplica> copies =
+        ends.entrySet().stream()
+            .map(e -> new LocalReplica(e.getKey(), 10 * e.getValue(), 0))
+            .toList();
     caller.execute(() -> done.accept(copies));
   }
 
   @Override
   public void listen(String topicName, LeadershipListener listener) {
-    throw new UnsupportedOperationException("no coordinator is tested here");
+    throw new UnsupportedOperationException("this fake does not support coordinators");
   }
 }

@@ -3,7 +3,7 @@ package io.dure.broker;
 import io.dure.base.Rng;
 import java.util.Random;
 
-/** Random numbers from a fixed seed. */
+/** A random number generator with a fixed seed. */
 public final class FakeRng implements Rng {
   private final Random random = new Random(42);
 

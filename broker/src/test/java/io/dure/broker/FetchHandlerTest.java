@@ -42,7 +42,7 @@ class FetchHandlerTest {
       new BrokerSettings(
           true, true, Map.of("message.max.bytes", "1000"), 100_000, false, 2, 50, 50);
 
-  /** Room for sessions with four partitions in all. */
+  /** Memory for fetch sessions with four partitions in total. */
   private final MemoryAccounts memory =
       new MemoryAccounts(MemoryBudget.ofHeap(1 << 30).with(FETCH_SESSIONS, 1_400));
 
@@ -51,7 +51,7 @@ class FetchHandlerTest {
   private TopicId topic = TopicId.ZERO;
 
   @BeforeEach
-  void aTopicOfThreePartitionsOfWhichTwoAreLedHere() {
+  void setUp() {
     topic = cluster.topic("t", 3);
     partitions.lead(new PartitionId(topic, 0), 5);
     partitions.lead(new PartitionId(topic, 2), 3);
@@ -64,13 +64,13 @@ class FetchHandlerTest {
     return reply;
   }
 
-  private FetchResponseData ask(FetchRequestData request, int version) {
+  private FetchResponseData send(FetchRequestData request, int version) {
     return start(request, version).get();
   }
 
   /**
-   * A request outside of any session for pairs of partition and offset, with the topic's name or id
-   * as the version requires.
+   * Builds a sessionless request from pairs of partition and offset, with the topic name or ID as
+   * the version requires.
    */
   private FetchRequestData fetch(int version, long... pairs) {
     var of = new FetchTopic();
@@ -108,8 +108,8 @@ class FetchHandlerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18})
-  void handsOutCommittedRecordsInEveryVersion(int version) {
-    FetchResponseData response = ask(fetch(version, 0, 1, 2, 0), version);
+  void returnsCommittedRecordsInEveryVersion(int version) {
+    FetchResponseData response = send(fetch(version, 0, 1, 2, 0), version);
 
     PartitionData first = partition(response, 0);
     assertThat(FetchResponse.recordsSize(first)).isEqualTo(40);
@@ -122,12 +122,12 @@ class FetchHandlerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 11, 12, 13, 15, 16, 18})
-  void aFollowerNamesTheLeaderWhereTheVersionHasRoomForIt(int version) {
-    FetchResponseData response = ask(fetch(version, 1, 0).setMaxWaitMs(0), version);
+  void followerReturnsCurrentLeaderIfVersionSupportsIt(int version) {
+    FetchResponseData response = send(fetch(version, 1, 0).setMaxWaitMs(0), version);
 
-    PartitionData refused = partition(response, 1);
-    assertThat(refused.errorCode()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER.code());
-    assertThat(refused.currentLeader().leaderId()).isEqualTo(version >= 12 ? 2 : -1);
+    PartitionData rejected = partition(response, 1);
+    assertThat(rejected.errorCode()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER.code());
+    assertThat(rejected.currentLeader().leaderId()).isEqualTo(version >= 12 ? 2 : -1);
     if (version >= 16) {
       assertThat(response.nodeEndpoints().find(2).port()).isEqualTo(9092);
     } else {
@@ -136,13 +136,13 @@ class FetchHandlerTest {
   }
 
   @Test
-  void aReaderThatIsNotToldTheLeadersAddressHasItsRefusalAfterAMoment() {
+  void notLeaderErrorIsDelayedForVersionsWithoutLeaderEndpoint() {
     assertThat(start(fetch(16, 1, 0), 16).isOpen()).isFalse();
     var reply = start(fetch(15, 1, 0), 15);
 
-    cluster.loop.pass(PendingFetch.REFUSAL_PAUSE_MS - 1);
+    cluster.loop.advance(PendingFetch.REJECTION_PAUSE_MS - 1);
     assertThat(reply.isOpen()).isTrue();
-    cluster.loop.pass(1);
+    cluster.loop.advance(1);
     cluster.loop.turn();
 
     assertThat(partition(reply.get(), 1).errorCode())
@@ -150,19 +150,19 @@ class FetchHandlerTest {
   }
 
   @Test
-  void whoBecomesLeaderMeanwhileDoesNotRefuse() {
+  void delayedFetchSucceedsIfBrokerBecomesLeader() {
     var reply = start(fetch(15, 1, 0), 15);
 
     partitions.lead(new PartitionId(topic, 1), 2);
-    cluster.loop.pass(PendingFetch.REFUSAL_PAUSE_MS);
+    cluster.loop.advance(PendingFetch.REJECTION_PAUSE_MS);
     cluster.loop.turn();
 
     assertThat(FetchResponse.recordsSize(partition(reply.get(), 1))).isEqualTo(20);
   }
 
   @Test
-  void recordsDoNotWaitForARefusalBesideThem() {
-    FetchResponseData response = ask(fetch(15, 0, 0, 1, 0), 15);
+  void recordsAreNotDelayedByErrorOnOtherPartition() {
+    FetchResponseData response = send(fetch(15, 0, 0, 1, 0), 15);
 
     assertThat(FetchResponse.recordsSize(partition(response, 0))).isEqualTo(50);
     assertThat(partition(response, 1).errorCode())
@@ -170,28 +170,28 @@ class FetchHandlerTest {
   }
 
   @Test
-  void aReaderThatSaysWhereItStandsIsSentToAFollowerThereWhereThatIsSwitchedOn() {
-    partitions.nearer = Optional.of(new NodeId(3));
+  void fetchWithRackIdReturnsPreferredReadReplicaWhenEnabled() {
+    partitions.preferredReplica = Optional.of(new NodeId(3));
     FetchRequestData near = fetch(12, 0, 0).setRackId("r3");
-    assertThat(partition(ask(near, 12), 0).preferredReadReplica()).isEqualTo(-1);
+    assertThat(partition(send(near, 12), 0).preferredReadReplica()).isEqualTo(-1);
 
     settings = new BrokerSettings(true, true, Map.of(), 100_000, true, 2, 50, 50);
     handler = new FetchHandler(cluster, partitions, settings, memory, new FakeRng());
 
-    PartitionData sent = partition(ask(near, 12), 0);
+    PartitionData sent = partition(send(near, 12), 0);
     assertThat(sent.preferredReadReplica()).isEqualTo(3);
     assertThat(sent.errorCode()).isZero();
     assertThat(FetchResponse.recordsSize(sent)).isZero();
     FetchRequestData elsewhere = fetch(12, 0, 0).setRackId("r4");
-    assertThat(partition(ask(elsewhere, 12), 0).preferredReadReplica()).isEqualTo(-1);
+    assertThat(partition(send(elsewhere, 12), 0).preferredReadReplica()).isEqualTo(-1);
   }
 
   @Test
-  void waitsForTheFirstRecordAndThenAnswersAtOnce() {
+  void delayedFetchCompletesOnFirstRecord() {
     var reply = start(fetch(12, 0, 5), 12);
     assertThat(reply.isOpen()).isTrue();
 
-    cluster.loop.pass(100);
+    cluster.loop.advance(100);
     partitions.commit(new PartitionId(topic, 0), 1);
     cluster.loop.turn();
 
@@ -200,19 +200,19 @@ class FetchHandlerTest {
   }
 
   @Test
-  void answersEmptyWhenTheTimeIsUp() {
+  void delayedFetchReturnsEmptyAfterMaxWait() {
     var reply = start(fetch(12, 0, 5), 12);
 
-    cluster.loop.pass(499);
+    cluster.loop.advance(499);
     assertThat(reply.isOpen()).isTrue();
-    cluster.loop.pass(1);
+    cluster.loop.advance(1);
 
     assertThat(FetchResponse.recordsSize(partition(reply.get(), 0))).isZero();
     assertThat(partitions.openWatches).isZero();
   }
 
   @Test
-  void waitsNoLongerThanUntilTheReaderHasMoreToAsk() {
+  void delayedFetchCompletesWhenClientSendsNextRequest() {
     FakeReply<FetchResponseData> reply = start(fetch(12, 0, 5), 12);
     assertThat(reply.isOpen()).isTrue();
 
@@ -223,7 +223,7 @@ class FetchHandlerTest {
   }
 
   @Test
-  void waitsUntilThereAreAsManyBytesAsWanted() {
+  void delayedFetchWaitsForMinBytes() {
     var reply = start(fetch(12, 0, 5, 2, 3).setMinBytes(25), 12);
 
     partitions.commit(new PartitionId(topic, 0), 1);
@@ -238,61 +238,61 @@ class FetchHandlerTest {
   }
 
   @Test
-  void doesNotWaitWhenTheClientWillNot() {
+  void zeroMaxWaitOrMinBytesCompletesImmediately() {
     assertThat(start(fetch(12, 0, 5).setMaxWaitMs(0), 12).isOpen()).isFalse();
     assertThat(start(fetch(12, 0, 5).setMinBytes(0), 12).isOpen()).isFalse();
   }
 
   @Test
-  void doesNotWaitWhenSomethingIsWrong() {
-    assertThat(partition(ask(fetch(12, 0, 99), 12), 0).errorCode())
+  void partitionErrorCompletesFetchImmediately() {
+    assertThat(partition(send(fetch(12, 0, 99), 12), 0).errorCode())
         .isEqualTo(WireError.OFFSET_OUT_OF_RANGE.code());
-    assertThat(partition(ask(fetch(12, 7, 0), 12), 7).errorCode())
+    assertThat(partition(send(fetch(12, 7, 0), 12), 7).errorCode())
         .isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
   }
 
   @Test
-  void anUnknownPartitionBesideQuietOnesDoesNotEndTheWait() {
+  void unknownPartitionAmongIdlePartitionsDoesNotCompleteFetch() {
     FetchRequestData request = fetch(12, 0, 5);
     request.topics().addAll(fetch(12, 7, 0).topics());
     var reply = start(request, 12);
 
-    cluster.loop.pass(499);
+    cluster.loop.advance(499);
     assertThat(reply.isOpen()).isTrue();
-    cluster.loop.pass(1);
+    cluster.loop.advance(1);
 
     assertThat(partition(reply.get(), 7).errorCode())
         .isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
   }
 
   @Test
-  void anEmptyBatchAloneIsNothingToAnswerAtOnce() {
+  void emptyBatchAloneDoesNotCompleteFetch() {
     partitions.batchBytes = 61;
     var reply = start(fetch(12, 0, 4), 12);
     assertThat(reply.isOpen()).isTrue();
 
-    cluster.loop.pass(500);
+    cluster.loop.advance(500);
 
     assertThat(FetchResponse.recordsSize(partition(reply.get(), 0))).isEqualTo(61);
   }
 
   @Test
-  void unknownTopicsAreToldByNameOrById() {
+  void unknownTopicNameOrIdReturnsMatchingError() {
     FetchRequestData byName = fetch(12, 0, 0);
     byName.topics().getFirst().setTopic("nobody");
     FetchRequestData byId = fetch(13, 0, 0);
     byId.topics().getFirst().setTopicId(new Uuid(9, 9));
 
-    assertThat(partition(ask(byName, 12), 0).errorCode())
+    assertThat(partition(send(byName, 12), 0).errorCode())
         .isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
-    assertThat(partition(ask(byId, 13), 0).errorCode())
+    assertThat(partition(send(byId, 13), 0).errorCode())
         .isEqualTo(WireError.UNKNOWN_TOPIC_ID.code());
   }
 
   @Test
-  void allPartitionsTogetherStayWithinTheLimitButTheFirstBatchComesWhole() {
-    FetchResponseData tight = ask(fetch(12, 0, 0, 2, 0).setMaxBytes(30), 12);
-    FetchResponseData tiny = ask(fetch(12, 0, 0, 2, 0).setMaxBytes(3), 12);
+  void responseRespectsMaxBytesExceptForFirstBatch() {
+    FetchResponseData tight = send(fetch(12, 0, 0, 2, 0).setMaxBytes(30), 12);
+    FetchResponseData tiny = send(fetch(12, 0, 0, 2, 0).setMaxBytes(3), 12);
 
     assertThat(FetchResponse.recordsSize(partition(tight, 0))).isEqualTo(30);
     assertThat(FetchResponse.recordsSize(partition(tight, 2))).isZero();
@@ -302,34 +302,34 @@ class FetchHandlerTest {
   }
 
   @Test
-  void aReaderWithRecordsThatWereNeverCommittedIsToldWhereItDiverged() {
+  void fetchFromDivergedLogReturnsDivergingEpoch() {
     FetchRequestData request = fetch(12, 0, 4);
     request.topics().getFirst().partitions().getFirst().setLastFetchedEpoch(9);
 
-    PartitionData answer = partition(ask(request, 12), 0);
+    PartitionData response = partition(send(request, 12), 0);
 
-    assertThat(answer.divergingEpoch().epoch()).isEqualTo(5);
-    assertThat(answer.divergingEpoch().endOffset()).isEqualTo(1);
-    assertThat(FetchResponse.recordsSize(answer)).isZero();
+    assertThat(response.divergingEpoch().epoch()).isEqualTo(5);
+    assertThat(response.divergingEpoch().endOffset()).isEqualTo(1);
+    assertThat(FetchResponse.recordsSize(response)).isZero();
   }
 
   @Test
-  void aReaderOfCommittedTransactionsIsToldThatNoneWasAborted() {
-    assertThat(partition(ask(fetch(12, 0, 0), 12), 0).abortedTransactions()).isNull();
+  void readCommittedFetchReturnsEmptyAbortedTransactions() {
+    assertThat(partition(send(fetch(12, 0, 0), 12), 0).abortedTransactions()).isNull();
     assertThat(
-            partition(ask(fetch(12, 0, 0).setIsolationLevel((byte) 1), 12), 0)
+            partition(send(fetch(12, 0, 0).setIsolationLevel((byte) 1), 12), 0)
                 .abortedTransactions())
         .isEmpty();
   }
 
   @Test
-  void whoClaimsToBeAReplicaIsRefused() {
+  void fetchWithReplicaIdIsRejected() {
     FetchRequestData old = fetch(12, 0, 0).setReplicaId(3);
     FetchRequestData young = fetch(15, 0, 0).setReplicaState(new ReplicaState().setReplicaId(3));
 
-    assertThat(partition(ask(old, 12), 0).errorCode())
+    assertThat(partition(send(old, 12), 0).errorCode())
         .isEqualTo(WireError.TOPIC_AUTHORIZATION_FAILED.code());
-    assertThat(partition(ask(young, 15), 0).errorCode())
+    assertThat(partition(send(young, 15), 0).errorCode())
         .isEqualTo(WireError.TOPIC_AUTHORIZATION_FAILED.code());
     assertThat(partitions.reads).isEmpty();
   }
@@ -339,155 +339,155 @@ class FetchHandlerTest {
   }
 
   @Test
-  void aSessionAnswersOnlyWhatChanged() {
-    FetchResponseData full = ask(session(fetch(12, 0, 5, 2, 3).setMaxWaitMs(0), 0, 0), 12);
+  void incrementalFetchReturnsOnlyChangedPartitions() {
+    FetchResponseData full = send(session(fetch(12, 0, 5, 2, 3).setMaxWaitMs(0), 0, 0), 12);
     int id = full.sessionId();
     assertThat(id).isPositive();
     assertThat(count(full)).isEqualTo(2);
 
-    FetchResponseData quiet = ask(session(fetch(12).setMaxWaitMs(0), id, 1), 12);
+    FetchResponseData quiet = send(session(fetch(12).setMaxWaitMs(0), id, 1), 12);
     assertThat(quiet.sessionId()).isEqualTo(id);
     assertThat(count(quiet)).isZero();
 
     partitions.commit(new PartitionId(topic, 2), 1);
-    FetchResponseData news = ask(session(fetch(12).setMaxWaitMs(0), id, 2), 12);
+    FetchResponseData news = send(session(fetch(12).setMaxWaitMs(0), id, 2), 12);
     assertThat(count(news)).isEqualTo(1);
     assertThat(FetchResponse.recordsSize(partition(news, 2))).isEqualTo(10);
   }
 
   @Test
-  void aSessionMayBeginWithoutPartitions() {
-    int id = ask(session(fetch(12), 0, 0), 12).sessionId();
+  void sessionCanBeCreatedWithoutPartitions() {
+    int id = send(session(fetch(12), 0, 0), 12).sessionId();
 
     assertThat(id).isPositive();
-    assertThat(count(ask(session(fetch(12, 0, 0), id, 1), 12))).isEqualTo(1);
+    assertThat(count(send(session(fetch(12, 0, 0), id, 1), 12))).isEqualTo(1);
   }
 
   @Test
-  void aSessionTakesUpNewOffsetsAndForgetsPartitions() {
-    int id = ask(session(fetch(12, 0, 0, 2, 0), 0, 0), 12).sessionId();
+  void incrementalFetchUpdatesOffsetsAndForgetsPartitions() {
+    int id = send(session(fetch(12, 0, 0, 2, 0), 0, 0), 12).sessionId();
     FetchRequestData next = session(fetch(12, 0, 4).setMaxWaitMs(0), id, 1);
     next.setForgottenTopicsData(
         List.of(new ForgottenTopic().setTopic("t").setPartitions(List.of(2))));
 
-    FetchResponseData response = ask(next, 12);
+    FetchResponseData response = send(next, 12);
 
     assertThat(count(response)).isEqualTo(1);
     assertThat(FetchResponse.recordsSize(partition(response, 0))).isEqualTo(10);
   }
 
   @Test
-  void aSessionServesPartitionsInTurnWhenNotAllFit() {
+  void sessionRotatesPartitionsWhenResponseIsFull() {
     FetchRequestData first = session(fetch(12, 0, 0, 2, 0).setMaxBytes(10), 0, 0);
-    FetchResponseData full = ask(first, 12);
+    FetchResponseData full = send(first, 12);
     assertThat(FetchResponse.recordsSize(partition(full, 0))).isEqualTo(10);
 
     FetchRequestData second = session(fetch(12).setMaxBytes(10), full.sessionId(), 1);
-    FetchResponseData next = ask(second, 12);
+    FetchResponseData next = send(second, 12);
 
     assertThat(FetchResponse.recordsSize(partition(next, 2))).isEqualTo(10);
   }
 
   @Test
-  void anErrorIsToldAgainInEveryAnswerAndItsEndToo() {
-    FetchResponseData full = ask(session(fetch(12, 0, 99), 0, 0), 12);
-    FetchResponseData again = ask(session(fetch(12).setMaxWaitMs(0), full.sessionId(), 1), 12);
+  void sessionRepeatsPartitionErrorAndReportsRecovery() {
+    FetchResponseData full = send(session(fetch(12, 0, 99), 0, 0), 12);
+    FetchResponseData again = send(session(fetch(12).setMaxWaitMs(0), full.sessionId(), 1), 12);
     assertThat(partition(again, 0).errorCode()).isEqualTo(WireError.OFFSET_OUT_OF_RANGE.code());
 
     FetchResponseData healed =
-        ask(session(fetch(12, 0, 5).setMaxWaitMs(0), full.sessionId(), 2), 12);
+        send(session(fetch(12, 0, 5).setMaxWaitMs(0), full.sessionId(), 2), 12);
 
     assertThat(partition(healed, 0).errorCode()).isZero();
     assertThat(partition(healed, 0).highWatermark()).isEqualTo(5);
   }
 
   @Test
-  void sessionsThatAreNotAsTheClientBelievesAreRefusedWithTheirError() {
-    int id = ask(session(fetch(12, 0, 0), 0, 0), 12).sessionId();
+  void invalidSessionIdEpochOrTopicIdUsageIsRejected() {
+    int id = send(session(fetch(12, 0, 0), 0, 0), 12).sessionId();
 
-    assertThat(ask(session(fetch(12), id + 1, 1), 12).errorCode())
+    assertThat(send(session(fetch(12), id + 1, 1), 12).errorCode())
         .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
-    assertThat(ask(session(fetch(12), id, 3), 12).errorCode())
+    assertThat(send(session(fetch(12), id, 3), 12).errorCode())
         .isEqualTo(WireError.INVALID_FETCH_SESSION_EPOCH.code());
-    assertThat(ask(session(fetch(13), id, 1), 13).errorCode())
+    assertThat(send(session(fetch(13), id, 1), 13).errorCode())
         .isEqualTo(WireError.FETCH_SESSION_TOPIC_ID_ERROR.code());
-    assertThat(ask(session(fetch(12).setMaxWaitMs(0), id, 1), 12).errorCode()).isZero();
+    assertThat(send(session(fetch(12).setMaxWaitMs(0), id, 1), 12).errorCode()).isZero();
   }
 
   @Test
-  void aSessionIsClosedByTheFinalEpochAndByAskingForANewOne() {
-    int first = ask(session(fetch(12, 0, 0), 0, 0), 12).sessionId();
-    FetchResponseData closing = ask(session(fetch(12), first, -1), 12);
+  void sessionIsClosedByFinalOrInitialEpoch() {
+    int first = send(session(fetch(12, 0, 0), 0, 0), 12).sessionId();
+    FetchResponseData closing = send(session(fetch(12), first, -1), 12);
     assertThat(closing.sessionId()).isZero();
-    assertThat(ask(session(fetch(12), first, 1), 12).errorCode())
+    assertThat(send(session(fetch(12), first, 1), 12).errorCode())
         .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
 
-    int second = ask(session(fetch(12, 0, 0), 0, 0), 12).sessionId();
-    int third = ask(session(fetch(12, 0, 0), second, 0), 12).sessionId();
+    int second = send(session(fetch(12, 0, 0), 0, 0), 12).sessionId();
+    int third = send(session(fetch(12, 0, 0), second, 0), 12).sessionId();
 
     assertThat(third).isPositive().isNotEqualTo(second);
-    assertThat(ask(session(fetch(12), second, 1), 12).errorCode())
+    assertThat(send(session(fetch(12), second, 1), 12).errorCode())
         .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
   }
 
   @Test
-  void sessionsAreBoundedAndOnlyAnIdleOneGivesWay() {
-    int first = ask(session(fetch(12, 0, 0), 0, 0), 12).sessionId();
-    int second = ask(session(fetch(12, 0, 0), 0, 0), 12).sessionId();
-    assertThat(ask(session(fetch(12, 0, 0), 0, 0), 12).sessionId()).isZero();
+  void fullSessionCacheEvictsOnlyIdleSessions() {
+    int first = send(session(fetch(12, 0, 0), 0, 0), 12).sessionId();
+    int second = send(session(fetch(12, 0, 0), 0, 0), 12).sessionId();
+    assertThat(send(session(fetch(12, 0, 0), 0, 0), 12).sessionId()).isZero();
 
-    cluster.loop.pass(FetchSessions.EVICTABLE_AFTER_MS);
-    ask(session(fetch(12).setMaxWaitMs(0), first, 1), 12);
-    cluster.loop.pass(1);
+    cluster.loop.advance(FetchSessions.EVICTABLE_AFTER_MS);
+    send(session(fetch(12).setMaxWaitMs(0), first, 1), 12);
+    cluster.loop.advance(1);
 
-    assertThat(ask(session(fetch(12, 0, 0), 0, 0), 12).sessionId()).isPositive();
-    assertThat(ask(session(fetch(12), second, 1), 12).errorCode())
+    assertThat(send(session(fetch(12, 0, 0), 0, 0), 12).sessionId()).isPositive();
+    assertThat(send(session(fetch(12), second, 1), 12).errorCode())
         .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
   }
 
   @Test
-  void fetchBeyondTheMemoryShareIsServedWithoutSessionUntilAnotherIsIdle() {
-    int first = ask(session(fetch(12, 0, 0, 1, 0, 2, 0), 0, 0), 12).sessionId();
+  void fetchOverMemoryLimitIsSessionlessUntilIdleSessionIsEvicted() {
+    int first = send(session(fetch(12, 0, 0, 1, 0, 2, 0), 0, 0), 12).sessionId();
 
-    FetchResponseData second = ask(session(fetch(12, 0, 0, 2, 0), 0, 0), 12);
+    FetchResponseData second = send(session(fetch(12, 0, 0, 2, 0), 0, 0), 12);
     assertThat(second.sessionId()).isZero();
     assertThat(second.responses().getFirst().partitions()).hasSize(2);
     assertThat(memory.rejections(FETCH_SESSIONS)).isOne();
 
-    cluster.loop.pass(FetchSessions.EVICTABLE_AFTER_MS + 1);
-    assertThat(ask(session(fetch(12, 0, 0, 2, 0), 0, 0), 12).sessionId()).isPositive();
+    cluster.loop.advance(FetchSessions.EVICTABLE_AFTER_MS + 1);
+    assertThat(send(session(fetch(12, 0, 0, 2, 0), 0, 0), 12).sessionId()).isPositive();
     assertThat(memory.evictions(FETCH_SESSIONS)).isOne();
-    assertThat(ask(session(fetch(12), first, 1), 12).errorCode())
+    assertThat(send(session(fetch(12), first, 1), 12).errorCode())
         .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
   }
 
   @Test
-  void sessionThatOutgrowsTheMemoryShareIsClosed() {
-    int id = ask(session(fetch(12, 0, 0, 1, 0, 2, 0), 0, 0), 12).sessionId();
+  void sessionExceedingMemoryLimitIsClosed() {
+    int id = send(session(fetch(12, 0, 0, 1, 0, 2, 0), 0, 0), 12).sessionId();
     assertThat(memory.used(FETCH_SESSIONS)).isPositive();
 
-    assertThat(ask(session(fetch(12, 3, 0, 4, 0, 5, 0), id, 1), 12).errorCode())
+    assertThat(send(session(fetch(12, 3, 0, 4, 0, 5, 0), id, 1), 12).errorCode())
         .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
     assertThat(memory.used(FETCH_SESSIONS)).isZero();
   }
 
   @Test
-  void aSessionOvertakenByItsOwnNextRequestSaysSo() {
-    int id = ask(session(fetch(12, 0, 5), 0, 0).setMaxWaitMs(0), 12).sessionId();
+  void supersededFetchReturnsInvalidSessionEpoch() {
+    int id = send(session(fetch(12, 0, 5), 0, 0).setMaxWaitMs(0), 12).sessionId();
     var waiting = start(session(fetch(12), id, 1), 12);
     start(session(fetch(12).setMaxWaitMs(0), id, 2), 12);
 
-    cluster.loop.pass(500);
+    cluster.loop.advance(500);
 
     assertThat(waiting.get().errorCode()).isEqualTo(WireError.INVALID_FETCH_SESSION_EPOCH.code());
   }
 
   @Test
-  void aRoundThatEndsEarlyLeavesNoTimerBehindHoweverLongItMightHaveWaited() {
+  void completedFetchCancelsItsTimer() {
     FakeReply<FetchResponseData> reply =
         start(fetch(12, 0, 5).setMaxWaitMs(Integer.MAX_VALUE).setMinBytes(1), 12);
     assertThat(reply.isOpen()).isTrue();
-    cluster.loop.pass(10_000);
+    cluster.loop.advance(10_000);
     assertThat(reply.isOpen()).isTrue();
 
     partitions.commit(new PartitionId(topic, 0), 8);
@@ -502,12 +502,12 @@ class FetchHandlerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 11, 12, 13, 18})
-  void readersOfCommittedTransactionsSeeWhatIsStableAndWhatOfItWasAborted(int version) {
+  void readCommittedFetchReturnsStableRecordsAndAbortedTransactions(int version) {
     partitions.stabilize(new PartitionId(topic, 0), 3);
     partitions.aborted = List.of(new AbortedTxn(8, 1, 2, 3));
 
-    PartitionData read = partition(ask(committedOnly(fetch(version, 0, 0)), version), 0);
-    PartitionData all = partition(ask(fetch(version, 0, 0), version), 0);
+    PartitionData read = partition(send(committedOnly(fetch(version, 0, 0)), version), 0);
+    PartitionData all = partition(send(fetch(version, 0, 0), version), 0);
 
     assertThat(FetchResponse.recordsSize(read)).isEqualTo(3 * FakePartitions.BATCH_BYTES);
     assertThat(read.lastStableOffset()).isEqualTo(3);
@@ -524,14 +524,16 @@ class FetchHandlerTest {
   }
 
   @Test
-  void aReaderOfCommittedTransactionsWaitsForThemToEnd() {
+  void readCommittedFetchWaitsForLastStableOffset() {
     partitions.stabilize(new PartitionId(topic, 0), 3);
     var reply = start(committedOnly(fetch(12, 0, 3)), 12);
     assertThat(reply.isOpen()).isTrue();
 
     partitions.commit(new PartitionId(topic, 0), 4);
     cluster.loop.turn();
-    assertThat(reply.isOpen()).as("committed, not stable").isTrue();
+    assertThat(reply.isOpen())
+        .as("response is pending while records are committed but not stable")
+        .isTrue();
     partitions.stabilize(new PartitionId(topic, 0), 9);
     cluster.loop.turn();
 

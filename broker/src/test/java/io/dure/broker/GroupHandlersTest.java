@@ -76,7 +76,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The group APIs in every announced version. */
+/** Tests the group APIs in every advertised version. */
 class GroupHandlersTest {
   private static final String GROUP = "g";
   private final FakeCluster cluster = new FakeCluster();
@@ -109,7 +109,7 @@ class GroupHandlersTest {
   }
 
   @BeforeEach
-  void leadThePartition() {
+  void setUp() {
     partition = new PartitionId(cluster.topic(InternalTopics.OFFSETS, 1), 0);
     read = cluster.topic("t", 2);
     groups.opened(partition, 5, new FakeOffsetsLog(loop));
@@ -123,14 +123,14 @@ class GroupHandlersTest {
     return reply;
   }
 
-  private <Q extends ApiMessage, R extends ApiMessage> R ask(
+  private <Q extends ApiMessage, R extends ApiMessage> R send(
       ApiKeys api, Handler<Q, R> handler, Q request, int version) {
     return start(api, handler, request, version).get();
   }
 
-  private void pass(long ms) {
+  private void advance(long ms) {
     for (long passed = 0; passed < ms; passed += 50) {
-      loop.pass(50);
+      loop.advance(50);
       groups.tick(partition, loop.nowMs());
       loop.turn();
     }
@@ -195,13 +195,13 @@ class GroupHandlersTest {
     return request;
   }
 
-  /** Joins as the only member of a group and gets its assignment. */
-  private JoinGroupResponseData settled() {
+  /** Joins a group as its only member and obtains the assignment. */
+  private JoinGroupResponseData joinAndSync() {
     var joining = start(ApiKeys.JOIN_GROUP, join, joinRequest(""), 3);
-    pass(350);
+    advance(350);
     JoinGroupResponseData joined = joining.get();
     assertThat(joined.errorCode()).isZero();
-    ask(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups), syncRequest(joined), 5);
+    send(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups), syncRequest(joined), 5);
     return joined;
   }
 
@@ -238,7 +238,7 @@ class GroupHandlersTest {
             .setMemberId(memberId)
             .setGenerationIdOrMemberEpoch(generation)
             .setTopics(List.of(topic));
-    return ask(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(cluster, groups), request, version);
+    return send(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(cluster, groups), request, version);
   }
 
   private static short error(OffsetCommitResponseData response) {
@@ -247,7 +247,7 @@ class GroupHandlersTest {
 
   @ParameterizedTest
   @MethodSource("find")
-  void theCoordinatorIsTheLeaderOfTheGroupsPartition(int version) {
+  void findCoordinatorReturnsLeaderOfOffsetsPartition(int version) {
     var request = new FindCoordinatorRequestData();
     if (version < 4) {
       request.setKey(GROUP);
@@ -255,7 +255,7 @@ class GroupHandlersTest {
       request.setCoordinatorKeys(List.of(GROUP, "other"));
     }
 
-    FindCoordinatorResponseData response = ask(ApiKeys.FIND_COORDINATOR, find, request, version);
+    FindCoordinatorResponseData response = send(ApiKeys.FIND_COORDINATOR, find, request, version);
 
     if (version < 4) {
       assertThat(response.errorCode()).isZero();
@@ -267,43 +267,43 @@ class GroupHandlersTest {
   }
 
   @Test
-  void coordinatorsOfOtherKindsAreRefusedInWords() {
+  void shareCoordinatorLookupIsRejectedWithMessage() {
     var request =
         new FindCoordinatorRequestData().setKeyType((byte) 2).setCoordinatorKeys(List.of("g"));
 
-    FindCoordinatorResponseData response = ask(ApiKeys.FIND_COORDINATOR, find, request, 6);
+    FindCoordinatorResponseData response = send(ApiKeys.FIND_COORDINATOR, find, request, 6);
 
-    var refused = response.coordinators().getFirst();
-    assertThat(refused.errorCode()).isEqualTo(WireError.INVALID_REQUEST.code());
-    assertThat(refused.errorMessage()).contains("share groups are not served");
+    var rejected = response.coordinators().getFirst();
+    assertThat(rejected.errorCode()).isEqualTo(WireError.INVALID_REQUEST.code());
+    assertThat(rejected.errorMessage()).contains("share groups are not supported");
   }
 
   @Test
-  void whileTheTopicIsNotThereTheClientIsToAskAgain() {
+  void missingOffsetsTopicReturnsCoordinatorNotAvailable() {
     var fresh = new FakeCluster();
     var handler =
         new FindCoordinatorHandler(
             fresh, new TopicCreation(fresh, BrokerSettings.DEFAULT, new FakeRng()));
     var reply = new FakeReply<FindCoordinatorResponseData>(ApiKeys.FIND_COORDINATOR, 3);
     handler.handle(new FindCoordinatorRequestData().setKey(GROUP), fresh.request(3), reply);
-    fresh.loop.pass(2_000);
+    fresh.loop.advance(2_000);
 
-    assertThat(fresh.asked).isNotEmpty();
+    assertThat(fresh.sentToController).isNotEmpty();
     assertThat(reply.get().errorCode()).isEqualTo(WireError.COORDINATOR_NOT_AVAILABLE.code());
   }
 
   @ParameterizedTest
   @MethodSource("join")
-  void aMemberJoinsInEveryVersion(int version) {
+  void memberJoinsInEveryVersion(int version) {
     String memberId = "";
     if (version >= 4) {
-      JoinGroupResponseData told = ask(ApiKeys.JOIN_GROUP, join, joinRequest(""), version);
+      JoinGroupResponseData told = send(ApiKeys.JOIN_GROUP, join, joinRequest(""), version);
       assertThat(told.errorCode()).isEqualTo(WireError.MEMBER_ID_REQUIRED.code());
       memberId = told.memberId();
     }
     var joining = start(ApiKeys.JOIN_GROUP, join, joinRequest(memberId), version);
     assertThat(joining.isOpen()).isTrue();
-    pass(350);
+    advance(350);
 
     JoinGroupResponseData joined = joining.get();
     assertThat(joined.errorCode()).isZero();
@@ -314,45 +314,46 @@ class GroupHandlersTest {
 
   @ParameterizedTest
   @MethodSource("join")
-  void aRefusedJoinCanBeToldInEveryVersion(int version) {
+  void joinWithUnknownMemberIdIsRejectedInEveryVersion(int version) {
     var request = joinRequest("stranger");
 
-    assertThat(ask(ApiKeys.JOIN_GROUP, join, request, version).errorCode())
+    assertThat(send(ApiKeys.JOIN_GROUP, join, request, version).errorCode())
         .isEqualTo(WireError.UNKNOWN_MEMBER_ID.code());
   }
 
   @ParameterizedTest
   @MethodSource("sync")
-  void aMemberGetsItsAssignmentInEveryVersion(int version) {
-    JoinGroupResponseData joined = settled();
+  void syncGroupReturnsAssignmentInEveryVersion(int version) {
+    JoinGroupResponseData joined = joinAndSync();
 
     SyncGroupResponseData synced =
-        ask(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups), syncRequest(joined), version);
+        send(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups), syncRequest(joined), version);
 
     assertThat(synced.errorCode()).isZero();
     assertThat(synced.assignment()).containsExactly(7);
     var stranger = syncRequest(joined).setMemberId("stranger");
-    assertThat(ask(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups), stranger, version).errorCode())
+    assertThat(
+            send(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups), stranger, version).errorCode())
         .isEqualTo(WireError.UNKNOWN_MEMBER_ID.code());
   }
 
   @ParameterizedTest
   @MethodSource("heartbeat")
-  void heartbeatsAreHeardInEveryVersion(int version) {
+  void heartbeatSucceedsInEveryVersion(int version) {
     var request =
         new HeartbeatRequestData()
             .setGroupId(GROUP)
-            .setMemberId(settled().memberId())
+            .setMemberId(joinAndSync().memberId())
             .setGenerationId(1);
 
-    assertThat(ask(ApiKeys.HEARTBEAT, new HeartbeatHandler(groups), request, version).errorCode())
+    assertThat(send(ApiKeys.HEARTBEAT, new HeartbeatHandler(groups), request, version).errorCode())
         .isZero();
   }
 
   @ParameterizedTest
   @MethodSource("leave")
   void membersLeaveInEveryVersion(int version) {
-    String id = settled().memberId();
+    String id = joinAndSync().memberId();
     var request = new LeaveGroupRequestData().setGroupId(GROUP);
     if (version < 3) {
       request.setMemberId(id);
@@ -363,7 +364,7 @@ class GroupHandlersTest {
     }
 
     LeaveGroupResponseData left =
-        ask(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups), request, version);
+        send(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups), request, version);
 
     assertThat(left.errorCode()).isZero();
     if (version >= 3) {
@@ -371,7 +372,8 @@ class GroupHandlersTest {
       assertThat(left.members().get(1).errorCode()).isEqualTo(WireError.UNKNOWN_MEMBER_ID.code());
     } else {
       assertThat(
-              ask(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups), request, version).errorCode())
+              send(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups), request, version)
+                  .errorCode())
           .isEqualTo(WireError.UNKNOWN_MEMBER_ID.code());
     }
   }
@@ -387,7 +389,7 @@ class GroupHandlersTest {
 
   @ParameterizedTest
   @MethodSource("fetch")
-  void offsetsAreFoundAgainInEveryVersion(int version) {
+  void committedOffsetsAreFetchedInEveryVersion(int version) {
     commit(10, "", -1, 1);
 
     OffsetFetchResponseData response = fetchBoth(version);
@@ -419,7 +421,7 @@ class GroupHandlersTest {
     } else {
       request.setGroups(List.of(fetchGroup(GROUP, version), fetchGroup("other", version)));
     }
-    return ask(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(cluster, groups), request, version);
+    return send(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(cluster, groups), request, version);
   }
 
   private OffsetFetchRequestGroup fetchGroup(String group, int version) {
@@ -435,9 +437,9 @@ class GroupHandlersTest {
 
   @ParameterizedTest
   @MethodSource("fetch")
-  void allOffsetsOfAGroupAreToldInEveryVersion(int version) {
+  void allGroupOffsetsAreFetchedInEveryVersion(int version) {
     if (version == 1) {
-      return; // this version cannot ask for all offsets
+      return; // this version cannot request all offsets
     }
     commit(10, "", -1, 1);
     var request = new OffsetFetchRequestData();
@@ -448,7 +450,7 @@ class GroupHandlersTest {
     }
 
     OffsetFetchResponseData response =
-        ask(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(cluster, groups), request, version);
+        send(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(cluster, groups), request, version);
 
     if (version < 8) {
       assertThat(response.topics().getFirst().partitions()).hasSize(1);
@@ -461,7 +463,7 @@ class GroupHandlersTest {
 
   @ParameterizedTest
   @MethodSource("fetch")
-  void aCoordinatorThatMovedAwayIsToldInEveryVersion(int version) {
+  void resignedCoordinatorReturnsNotCoordinatorInEveryVersion(int version) {
     groups.resigned(partition, 5);
 
     OffsetFetchResponseData response = fetchBoth(version);
@@ -477,7 +479,7 @@ class GroupHandlersTest {
   }
 
   @Test
-  void topicIdsThatNobodyKnowsAreToldSo() {
+  void unknownTopicIdIsRejectedInCommitAndFetch() {
     read = TopicId.METADATA;
 
     assertThat(error(commit(10, "", -1, 0))).isEqualTo(WireError.UNKNOWN_TOPIC_ID.code());
@@ -498,7 +500,8 @@ class GroupHandlersTest {
     }
     var request = new OffsetDeleteRequestData().setGroupId(GROUP).setTopics(topics);
 
-    var response = ask(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(cluster, groups), request, 0);
+    var response =
+        send(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(cluster, groups), request, 0);
 
     assertThat(response.topics().find("t").partitions().find(1).errorCode()).isZero();
     assertThat(response.topics().find("no-such").partitions().find(1).errorCode())
@@ -508,14 +511,14 @@ class GroupHandlersTest {
   @ParameterizedTest
   @MethodSource("describe")
   void groupsAreDescribedInEveryVersion(int version) {
-    settled();
+    joinAndSync();
     var request =
         new DescribeGroupsRequestData()
             .setGroups(List.of(GROUP, "none"))
             .setIncludeAuthorizedOperations(version >= 3);
 
     List<DescribedGroup> described =
-        ask(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups), request, version).groups();
+        send(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups), request, version).groups();
 
     assertThat(described.get(0).groupState()).isEqualTo("Stable");
     assertThat(described.get(0).members().getFirst().clientHost()).isEqualTo("/127.0.0.1");
@@ -528,10 +531,10 @@ class GroupHandlersTest {
   @ParameterizedTest
   @MethodSource("list")
   void groupsAreListedInEveryVersion(int version) {
-    settled();
+    joinAndSync();
 
     ListGroupsResponseData response =
-        ask(
+        send(
             ApiKeys.LIST_GROUPS,
             new ListGroupsHandler(groups),
             new ListGroupsRequestData(),
@@ -543,11 +546,11 @@ class GroupHandlersTest {
 
   @Test
   void groupsAreListedByStateAndType() {
-    settled();
+    joinAndSync();
     var handler = new ListGroupsHandler(groups);
 
     assertThat(
-            ask(
+            send(
                     ApiKeys.LIST_GROUPS,
                     handler,
                     new ListGroupsRequestData().setStatesFilter(List.of("Stable")),
@@ -555,7 +558,7 @@ class GroupHandlersTest {
                 .groups())
         .hasSize(1);
     assertThat(
-            ask(
+            send(
                     ApiKeys.LIST_GROUPS,
                     handler,
                     new ListGroupsRequestData().setStatesFilter(List.of("Empty")),
@@ -563,7 +566,7 @@ class GroupHandlersTest {
                 .groups())
         .isEmpty();
     assertThat(
-            ask(
+            send(
                     ApiKeys.LIST_GROUPS,
                     handler,
                     new ListGroupsRequestData().setTypesFilter(List.of("Classic")),
@@ -571,7 +574,7 @@ class GroupHandlersTest {
                 .groups())
         .hasSize(1);
     assertThat(
-            ask(
+            send(
                     ApiKeys.LIST_GROUPS,
                     handler,
                     new ListGroupsRequestData().setTypesFilter(List.of("share")),
@@ -587,24 +590,24 @@ class GroupHandlersTest {
     var request = new DeleteGroupsRequestData().setGroupsNames(List.of(GROUP, "none"));
 
     var results =
-        ask(ApiKeys.DELETE_GROUPS, new DeleteGroupsHandler(groups), request, version).results();
+        send(ApiKeys.DELETE_GROUPS, new DeleteGroupsHandler(groups), request, version).results();
 
     assertThat(results.find(GROUP).errorCode()).isZero();
     assertThat(results.find("none").errorCode()).isEqualTo(WireError.GROUP_ID_NOT_FOUND.code());
   }
 
   @Test
-  void withoutItsFeatureThereAreNoConsumerGroups() {
+  void consumerGroupApisAreUnsupportedWhenFeatureIsDisabled() {
     cluster.write(new MetadataRecord.FeatureLevelSet(Feature.GROUP_VERSION.featureName(), 0));
 
     ConsumerGroupHeartbeatResponseData heard =
-        ask(
+        send(
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
             new ConsumerGroupHeartbeatHandler(cluster, groups, new FakeRng()),
             new ConsumerGroupHeartbeatRequestData().setGroupId(GROUP),
             1);
     ConsumerGroupDescribeResponseData described =
-        ask(
+        send(
             ApiKeys.CONSUMER_GROUP_DESCRIBE,
             new ConsumerGroupDescribeHandler(cluster, groups),
             new ConsumerGroupDescribeRequestData().setGroupIds(List.of(GROUP)),
@@ -616,7 +619,7 @@ class GroupHandlersTest {
         .hasSize(1);
   }
 
-  private ConsumerGroupHeartbeatResponseData beat(
+  private ConsumerGroupHeartbeatResponseData consumerHeartbeat(
       String member, int epoch, Optional<List<Integer>> owned) {
     var request =
         new ConsumerGroupHeartbeatRequestData()
@@ -634,22 +637,24 @@ class GroupHandlersTest {
                         .setTopicId(Ids.wire(read))
                         .setPartitions(partitions))));
     var handler = new ConsumerGroupHeartbeatHandler(cluster, groups, new FakeRng());
-    return ask(ApiKeys.CONSUMER_GROUP_HEARTBEAT, handler, request, 1);
+    return send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, handler, request, 1);
   }
 
-  /** As in Apache Kafka since KAFKA-20431: the member still reads from these partitions. */
+  /**
+   * As in Apache Kafka since KAFKA-20431, because the member still consumes from these partitions.
+   */
   @Test
-  void whatAConsumerIsToGiveUpIsToldAsItsOwnUntilItHas() {
-    int epoch = beat("a", 0, Optional.of(List.of())).memberEpoch();
-    beat("a", epoch, Optional.of(List.of(0, 1)));
-    beat("b", 0, Optional.of(List.of()));
-    pass(100);
-    assertThat(beat("a", epoch, Optional.empty()).assignment().topicPartitions())
+  void describeIncludesPartitionsPendingRevocation() {
+    int epoch = consumerHeartbeat("a", 0, Optional.of(List.of())).memberEpoch();
+    consumerHeartbeat("a", epoch, Optional.of(List.of(0, 1)));
+    consumerHeartbeat("b", 0, Optional.of(List.of()));
+    advance(100);
+    assertThat(consumerHeartbeat("a", epoch, Optional.empty()).assignment().topicPartitions())
         .singleElement()
         .satisfies(keeps -> assertThat(keeps.partitions()).hasSize(1));
 
     var member =
-        ask(
+        send(
                 ApiKeys.CONSUMER_GROUP_DESCRIBE,
                 new ConsumerGroupDescribeHandler(cluster, groups),
                 new ConsumerGroupDescribeRequestData().setGroupIds(List.of(GROUP)),

@@ -12,9 +12,9 @@ import io.dure.broker.group.HeartbeatHandler;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.InternalTopics;
 import io.dure.codec.Blob;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupCommand.OffsetToCommit;
+import io.dure.group.GroupResponse;
 import io.dure.group.GroupSettings;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
@@ -39,7 +39,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A group coordinator replies only with committed state, and replays its log after a failed append.
+ * Verifies that a group coordinator responds only with committed state and replays its log after a
+ * failed append.
  */
 class GroupHostingTest {
   private static final String GROUP = "g";
@@ -73,16 +74,16 @@ class GroupHostingTest {
         });
   }
 
-  private <A extends GroupAnswer> List<CoordinatorReply<A>> ask(GroupCommand<A> command) {
-    List<CoordinatorReply<A>> answers = new ArrayList<>();
-    groups.submit(GROUP, command, loop, answers::add);
+  private <A extends GroupResponse> List<CoordinatorReply<A>> submit(GroupCommand<A> command) {
+    List<CoordinatorReply<A>> responses = new ArrayList<>();
+    groups.submit(GROUP, command, loop, responses::add);
     loop.turn();
-    return answers;
+    return responses;
   }
 
-  private List<CoordinatorReply<GroupAnswer.Committed>> commit(long offset) {
+  private List<CoordinatorReply<GroupResponse.Committed>> commit(long offset) {
     var key = new OffsetKey("t", TopicId.ZERO, 0);
-    return ask(
+    return submit(
         new GroupCommand.CommitOffsets(
             GROUP,
             MemberRef.dynamic(""),
@@ -94,70 +95,70 @@ class GroupHostingTest {
 
   private Optional<Long> fetched() {
     var coordinatorReply =
-        ask(new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.ANYONE)).getFirst();
+        submit(new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.NON_MEMBER)).getFirst();
     assertThat(coordinatorReply).isInstanceOf(CoordinatorReply.Answered.class);
-    return ((CoordinatorReply.Answered<GroupAnswer.Fetched>) coordinatorReply)
-        .answer().offsets().stream().map(o -> o.offset().orElseThrow().offset()).findFirst();
+    return ((CoordinatorReply.Answered<GroupResponse.Fetched>) coordinatorReply)
+        .response().offsets().stream().map(o -> o.offset().orElseThrow().offset()).findFirst();
   }
 
   private static void assertUnavailable(
-      List<? extends CoordinatorReply<?>> answers, WireError error) {
-    assertThat(answers).hasSize(1);
-    assertThat(answers.getFirst())
+      List<? extends CoordinatorReply<?>> responses, WireError error) {
+    assertThat(responses).hasSize(1);
+    assertThat(responses.getFirst())
         .isInstanceOfSatisfying(
             CoordinatorReply.Unavailable.class, u -> assertThat(u.error()).isEqualTo(error));
   }
 
-  private void pass(long ms) {
+  private void advance(long ms) {
     for (long passed = 0; passed < ms; passed += 50) {
-      loop.pass(50);
+      loop.advance(50);
       groups.tick(partition, loop.nowMs());
       loop.turn();
     }
   }
 
   @Test
-  void aNodeThatDoesNotLeadThePartitionSaysSo() {
+  void nonLeaderReturnsNotCoordinator() {
     assertUnavailable(commit(1), WireError.NOT_COORDINATOR);
   }
 
   @Test
-  void aCoordinatorThatMayBeReplacedTellsNoOldOffset() {
+  void possiblyReplacedCoordinatorDoesNotReturnStaleOffsets() {
     groups.opened(partition, 5, log);
     commit(7);
 
-    log.newest = false;
+    log.latestLeader = false;
     assertUnavailable(
-        ask(new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.ANYONE)),
+        submit(new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.NON_MEMBER)),
         WireError.NOT_COORDINATOR);
 
-    log.newest = true;
+    log.latestLeader = true;
     assertThat(fetched()).contains(7L);
   }
 
   @Test
-  void replacedCoordinatorDoesNotRejectMemberThatItDoesNotKnow() {
+  void replacedCoordinatorDoesNotRejectUnknownMember() {
     groups.opened(partition, 5, log);
     loop.turn();
     var heartbeat = new GroupCommand.Heartbeat(GROUP, MemberRef.dynamic("member"), 3);
 
-    log.newest = false;
-    assertUnavailable(ask(heartbeat), WireError.NOT_COORDINATOR);
+    log.latestLeader = false;
+    assertUnavailable(submit(heartbeat), WireError.NOT_COORDINATOR);
 
-    log.newest = true;
-    assertThat(ask(heartbeat))
+    log.latestLeader = true;
+    assertThat(submit(heartbeat))
         .containsExactly(
             new CoordinatorReply.Answered<>(
-                new GroupAnswer.HeartbeatAccepted(WireError.UNKNOWN_MEMBER_ID)));
+                new GroupResponse.HeartbeatAccepted(WireError.UNKNOWN_MEMBER_ID)));
   }
 
   @Test
-  void anAnswerWaitsUntilWhatItRestsOnIsCommitted() {
+  void responseWaitsUntilPrecedingRecordsAreCommitted() {
     groups.opened(partition, 5, log);
-    log.commitsAtOnce = false;
+    log.commitsImmediately = false;
 
     var committing = commit(7);
-    var fetching = ask(new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.ANYONE));
+    var fetching = submit(new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.NON_MEMBER));
     assertThat(committing).isEmpty();
     assertThat(fetching).isEmpty();
     log.commit();
@@ -168,7 +169,7 @@ class GroupHostingTest {
   }
 
   @Test
-  void aNewCoordinatorReplaysTheLogPieceByPiece() {
+  void newCoordinatorReplaysLogIncrementally() {
     groups.opened(partition, 5, log);
     for (int i = 0; i < 5; i++) {
       commit(i);
@@ -177,9 +178,9 @@ class GroupHostingTest {
     assertUnavailable(commit(9), WireError.NOT_COORDINATOR);
 
     groups.opened(partition, 6, log);
-    var early = new ArrayList<CoordinatorReply<GroupAnswer.Fetched>>();
+    var early = new ArrayList<CoordinatorReply<GroupResponse.Fetched>>();
     groups.submit(
-        0, new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.ANYONE), loop, early::add);
+        0, new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.NON_MEMBER), loop, early::add);
     loop.turn();
     assertUnavailable(early, WireError.COORDINATOR_LOAD_IN_PROGRESS);
     assertThat(fetched()).contains(4L);
@@ -187,7 +188,7 @@ class GroupHostingTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("io.dure.log.format.HostileBatches#all")
-  void aCoordinatorPassesOverRecordsThatCannotBeUnpacked(String what, ByteBuffer hostile) {
+  void coordinatorSkipsMalformedBatches(String what, ByteBuffer hostile) {
     groups.opened(partition, 5, log);
     commit(7);
     log.add(hostile, BatchFormat.count(hostile, 0), _ -> {});
@@ -199,9 +200,9 @@ class GroupHostingTest {
     assertThat(fetched()).as(what).contains(7L);
   }
 
-  /** Some clients end their session upon any error. */
+  /** Some clients end their session on any error. */
   @Test
-  void aHeartbeatIsGoodWhileTheCoordinatorStillReadsItsLog() {
+  void heartbeatSucceedsWhileCoordinatorIsLoading() {
     groups.opened(partition, 5, log);
     for (int i = 0; i < 5; i++) {
       commit(i);
@@ -218,41 +219,41 @@ class GroupHostingTest {
   }
 
   @Test
-  void aRefusedAppendIsToldAndLeavesNothingBehind() {
+  void rejectedAppendReturnsErrorAndIsRolledBack() {
     groups.opened(partition, 5, log);
     commit(1);
-    log.refusing = Optional.of(WireError.NOT_ENOUGH_REPLICAS);
+    log.rejecting = Optional.of(WireError.NOT_ENOUGH_REPLICAS);
     assertUnavailable(commit(2), WireError.COORDINATOR_NOT_AVAILABLE);
-    log.refusing = Optional.empty();
+    log.rejecting = Optional.empty();
     assertUnavailable(commit(2), WireError.COORDINATOR_NOT_AVAILABLE);
-    pass(500);
+    advance(500);
 
     assertThat(fetched()).contains(1L);
   }
 
   @Test
-  void whatBecameOfADoubtfulAppendIsReadFromTheLogOnceItIsKnown() {
+  void appendWithUnknownOutcomeIsResolvedByReplayingLog() {
     groups.opened(partition, 5, log);
     commit(1);
-    log.commitsAtOnce = false;
+    log.commitsImmediately = false;
     var doubtful = commit(2);
-    log.failOpen(WireError.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+    log.failPending(WireError.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
     loop.turn();
     assertUnavailable(doubtful, WireError.COORDINATOR_NOT_AVAILABLE);
-    pass(1_000);
+    advance(1_000);
     assertUnavailable(commit(3), WireError.COORDINATOR_NOT_AVAILABLE);
 
     log.commit();
-    log.commitsAtOnce = true;
-    pass(500);
+    log.commitsImmediately = true;
+    advance(500);
     assertThat(fetched()).contains(2L);
   }
 
   @Test
-  void whoWaitsForOthersIsToldWhenTheCoordinatorMoves() {
+  void pendingJoinFailsWhenCoordinatorResigns() {
     groups.opened(partition, 5, log);
     var joining =
-        ask(
+        submit(
             new GroupCommand.Join(
                 GROUP,
                 MemberRef.dynamic(""),
@@ -273,7 +274,7 @@ class GroupHostingTest {
   }
 
   @Test
-  void ofManyRecordsEachBatchIsOfModestSizeAndTheAnswerWaitsForTheLast() {
+  void largeCommitCompletesAfterLastBatchIsCommitted() {
     groups.opened(partition, 5, log);
     List<OffsetToCommit> many = new ArrayList<>();
     for (int i = 0; i < 20_000; i++) {
@@ -281,19 +282,19 @@ class GroupHostingTest {
           new OffsetToCommit(
               new OffsetKey("a-topic-with-a-long-name", TopicId.ZERO, i), i, -1, ""));
     }
-    log.commitsAtOnce = false;
-    var answer =
-        ask(new GroupCommand.CommitOffsets(GROUP, MemberRef.dynamic(""), -1, -1, true, many));
+    log.commitsImmediately = false;
+    var response =
+        submit(new GroupCommand.CommitOffsets(GROUP, MemberRef.dynamic(""), -1, -1, true, many));
     assertThat(log.endOffset()).isEqualTo(20_000);
-    assertThat(answer).isEmpty();
+    assertThat(response).isEmpty();
     log.commit();
     loop.turn();
 
-    assertThat(answer).hasSize(1);
+    assertThat(response).hasSize(1);
   }
 
   @Test
-  void groupsAreSpreadByKafkasHash() {
+  void groupsArePartitionedByKafkaHash() {
     var many = new FakeCluster();
     many.topic(InternalTopics.OFFSETS, 50);
     var spread =
@@ -306,62 +307,64 @@ class GroupHostingTest {
     assertThat(spread.coordinatorOf("").orElseThrow().index()).isEqualTo(0);
     assertThat(spread.coordinatorOf("my-group").orElseThrow().index())
         .isEqualTo(Math.abs("my-group".hashCode()) % 50);
-    // A text whose hash is Integer.MIN_VALUE, of which Math.abs is negative.
+    // The hash code of this string is Integer.MIN_VALUE, for which Math.abs is negative.
     assertThat("polygenelubricants".hashCode()).isEqualTo(Integer.MIN_VALUE);
     assertThat(spread.coordinatorOf("polygenelubricants").orElseThrow().index()).isZero();
   }
 
   @Test
-  void offsetsOfADeletedTopicGoAtOnce() {
+  void offsetsOfDeletedTopicAreRemovedImmediately() {
     groups.opened(partition, 5, log);
     commit(7);
-    pass(100);
+    advance(100);
     assertThat(fetched()).contains(7L);
     cluster.write(new MetadataRecord.TopicDeleted(read));
-    pass(100);
+    advance(100);
 
     assertThat(fetched()).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {-8, 8})
-  void offsetsOutliveAWallClockThatIsWrongForAWhile(int days) {
+  void offsetsSurviveTemporaryClockSkew(int days) {
     groups.opened(partition, 5, log);
     commit(7);
     wallAheadMs = Duration.ofDays(days).toMillis();
-    pass(700_000);
+    advance(700_000);
     assertThat(fetched()).contains(7L);
 
     commit(8);
     wallAheadMs = 0;
-    pass(700_000);
+    advance(700_000);
     assertThat(fetched()).contains(8L);
   }
 
-  /** Whoever committed them did not know yet, or did so in a transaction. */
+  /**
+   * The consumer did not know about the deletion yet, or committed the offsets in a transaction.
+   */
   @Test
-  void offsetsThatAreCommittedAfterTheirTopicWasDeletedGoSomeTimeLater() {
+  void offsetsCommittedAfterTopicDeletionAreEventuallyRemoved() {
     groups.opened(partition, 5, log);
     cluster.write(new MetadataRecord.TopicDeleted(read));
-    pass(31_000);
+    advance(31_000);
     commit(7);
-    pass(100);
+    advance(100);
     assertThat(fetched()).contains(7L);
-    pass(31_000);
+    advance(31_000);
 
     assertThat(fetched()).isEmpty();
   }
 
   @Test
-  void offsetsOfATopicThatWasDeletedWhileNobodyLedGoSomeTimeLater() {
+  void offsetsOfTopicDeletedWithoutCoordinatorAreEventuallyRemoved() {
     groups.opened(partition, 5, log);
     commit(7);
     groups.resigned(partition, 5);
     cluster.write(new MetadataRecord.TopicDeleted(read));
     groups.opened(partition, 6, log);
-    pass(100);
+    advance(100);
     assertThat(fetched()).contains(7L);
-    pass(31_000);
+    advance(31_000);
 
     assertThat(fetched()).isEmpty();
   }

@@ -16,12 +16,12 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
-/** The reassignments that ListPartitionReassignments returns. */
+/** Tests which reassignments ListPartitionReassignments returns. */
 class ListPartitionReassignmentsHandlerTest {
   private final FakeCluster cluster = new FakeCluster();
   private final TopicId topic = cluster.topic("orders", 3);
 
-  private PartitionId wish(int index, int... replicas) {
+  private PartitionId setTarget(int index, int... replicas) {
     var partition = new PartitionId(topic, index);
     List<NodeId> nodes = new ArrayList<>();
     for (int node : replicas) {
@@ -44,16 +44,16 @@ class ListPartitionReassignmentsHandlerTest {
   }
 
   @Test
-  void theBalancersWishForAnotherOrderIsNot() {
-    wish(0, 2, 1, 3); // it was 1, 2, 3
-    wish(1, 2, 3);
+  void replicaReorderByBalancerIsNotListed() {
+    setTarget(0, 2, 1, 3); // the previous order was 1, 2, 3
+    setTarget(1, 2, 3);
 
     assertThat(listed()).containsExactly(1);
   }
 
   @Test
-  void somebodysWishForAnotherOrderIs() {
-    cluster.write(new MetadataRecord.PlacedByHand(wish(0, 2, 1, 3), true));
+  void manualReplicaReorderIsListed() {
+    cluster.write(new MetadataRecord.ManuallyAssigned(setTarget(0, 2, 1, 3), true));
 
     assertThat(listed()).containsExactly(0);
   }

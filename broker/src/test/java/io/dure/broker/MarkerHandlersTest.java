@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** WriteTxnMarkers, and DescribeProducers, which finds hanging transactions. */
+/** Tests WriteTxnMarkers, and DescribeProducers, which is used to find hanging transactions. */
 class MarkerHandlersTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakePartitions partitions = new FakePartitions();
 
   @BeforeEach
-  void aTopicOfWhichTheFirstPartitionIsLedHere() {
+  void setUp() {
     TopicId topic = cluster.topic("t", 2);
     partitions.lead(new PartitionId(topic, 0), 5);
   }
@@ -62,7 +62,7 @@ class MarkerHandlersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void eachPartitionIsToldForItself(int version) {
+  void errorsAreReportedPerPartition(int version) {
     var response = write(version, marker(7, "t", 0, 1, 9), marker(8, "nobody", 0));
 
     assertThat(response.markers()).hasSize(2);
@@ -79,14 +79,14 @@ class MarkerHandlersTest {
   }
 
   @Test
-  void theTransactionVersionComesWithVersionTwo() {
+  void versionTwoCarriesTransactionVersion() {
     write(2, marker(7, "t", 0).setTransactionVersion((byte) 2));
 
     assertThat(partitions.markers).containsExactly(new TxnMarker(7, (short) 3, 8, true, (short) 2));
   }
 
   @Test
-  void aMarkerForAnotherLeadershipIsRefused() {
+  void markerWithStaleLeaderEpochIsRejected() {
     WritableTxnMarker late = marker(7, "t", 0);
     MarkerLeaderEpochs.put(late.topics().getFirst(), List.of(4));
     WritableTxnMarker inTime = marker(8, "t", 0);
@@ -102,7 +102,7 @@ class MarkerHandlersTest {
   }
 
   @Test
-  void severalMarkersOfOneProducerComeInOneAnswer() {
+  void markerResultsAreGroupedByProducer() {
     assertThat(write(2, marker(7, "t", 0), marker(7, "nobody", 0)).markers())
         .singleElement()
         .satisfies(of -> assertThat(of.topics()).hasSize(2));

@@ -38,7 +38,7 @@ class ProduceHandlerTest {
   private TopicId topic = TopicId.ZERO;
 
   @BeforeEach
-  void aTopicOfThreePartitionsOfWhichTheFirstIsLedHere() {
+  void setUp() {
     topic = cluster.topic("t", 3);
     partitions.lead(new PartitionId(topic, 0), 7);
   }
@@ -56,7 +56,7 @@ class ProduceHandlerTest {
     return reply;
   }
 
-  private PartitionProduceResponse ask(ProduceRequestData request, int version) {
+  private PartitionProduceResponse send(ProduceRequestData request, int version) {
     ProduceResponseData response = start(request, version).get();
     return response.responses().iterator().next().partitionResponses().getFirst();
   }
@@ -80,18 +80,18 @@ class ProduceHandlerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13})
-  void appendsAndTellsTheOffsetInEveryVersion(int version) {
-    PartitionProduceResponse answer = ask(produce(version, 0, batch()), version);
+  void appendReturnsBaseOffsetInEveryVersion(int version) {
+    PartitionProduceResponse response = send(produce(version, 0, batch()), version);
 
-    assertThat(answer.errorCode()).isZero();
-    assertThat(answer.baseOffset()).isEqualTo(7);
-    assertThat(answer.logAppendTimeMs()).isEqualTo(-1);
-    assertThat(answer.logStartOffset()).isZero();
+    assertThat(response.errorCode()).isZero();
+    assertThat(response.baseOffset()).isEqualTo(7);
+    assertThat(response.logAppendTimeMs()).isEqualTo(-1);
+    assertThat(response.logStartOffset()).isZero();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {3, 9, 10, 13})
-  void aFollowerAppendsNothingAndNamesTheLeader(int version) {
+  void followerRejectsAppendAndReturnsCurrentLeader(int version) {
     ProduceResponseData response = start(produce(version, 1, batch()), version).get();
 
     PartitionProduceResponse answer =
@@ -105,19 +105,19 @@ class ProduceHandlerTest {
   }
 
   @Test
-  void acknowledgementsThatNobodyKnowsAreRefused() {
-    assertThat(ask(produce(9, 0, batch()).setAcks((short) 2), 9).errorCode())
+  void invalidAcksIsRejected() {
+    assertThat(send(produce(9, 0, batch()).setAcks((short) 2), 9).errorCode())
         .isEqualTo(WireError.INVALID_REQUIRED_ACKS.code());
     assertThat(partitions.appended).isEmpty();
   }
 
   @Test
-  void oneAcknowledgementIsAsGoodAsAll() {
-    assertThat(ask(produce(9, 0, batch()).setAcks((short) 1), 9).errorCode()).isZero();
+  void acksOneIsAccepted() {
+    assertThat(send(produce(9, 0, batch()).setAcks((short) 1), 9).errorCode()).isZero();
   }
 
   @Test
-  void withoutAcknowledgementThereIsNoAnswer() {
+  void acksZeroSendsNoResponse() {
     var reply = start(produce(9, 0, batch()).setAcks((short) 0), 9);
 
     assertThat(reply.isSilent()).isTrue();
@@ -125,14 +125,14 @@ class ProduceHandlerTest {
   }
 
   @Test
-  void aFailureWithoutAcknowledgementClosesTheConnection() {
+  void failureWithAcksZeroClosesConnection() {
     var reply = start(produce(9, 1, batch()).setAcks((short) 0), 9);
 
-    assertThat(reply.hungUp()).hasValueSatisfying(why -> assertThat(why).contains("t-1"));
+    assertThat(reply.closeReason()).hasValueSatisfying(why -> assertThat(why).contains("t-1"));
   }
 
   @Test
-  void unknownTopicsAndPartitionsAreTold() {
+  void unknownTopicOrPartitionIsRejected() {
     ProduceRequestData byName = produce(12, 0, batch());
     byName.topicData().clear();
     byName
@@ -145,18 +145,18 @@ class ProduceHandlerTest {
     ProduceRequestData byId = produce(13, 0, batch());
     byId.topicData().iterator().next().setTopicId(new Uuid(9, 9));
 
-    assertThat(ask(byName, 12).errorCode()).isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
-    assertThat(ask(byId, 13).errorCode()).isEqualTo(WireError.UNKNOWN_TOPIC_ID.code());
-    assertThat(ask(produce(12, 3, batch()), 12).errorCode())
+    assertThat(send(byName, 12).errorCode()).isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
+    assertThat(send(byId, 13).errorCode()).isEqualTo(WireError.UNKNOWN_TOPIC_ID.code());
+    assertThat(send(produce(12, 3, batch()), 12).errorCode())
         .isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
   }
 
   @Test
-  void onlyAdministratorsWriteToInternalTopics() {
+  void onlyAdminClientIdCanWriteToInternalTopics() {
     topic = cluster.topic(InternalTopics.OFFSETS, 1);
     partitions.lead(new PartitionId(topic, 0), 7);
 
-    assertThat(ask(produce(13, 0, batch()), 13).errorCode())
+    assertThat(send(produce(13, 0, batch()), 13).errorCode())
         .isEqualTo(WireError.INVALID_TOPIC_EXCEPTION.code());
     assertThat(partitions.appended).isEmpty();
 
@@ -165,72 +165,72 @@ class ProduceHandlerTest {
   }
 
   @Test
-  void aBatchLargerThanItsTopicAllowsIsRefused() {
+  void batchOverMaxMessageBytesIsRejected() {
     cluster.write(
         new MetadataRecord.TopicConfigured(topic, "max.message.bytes", Optional.of("20")));
 
-    PartitionProduceResponse answer = ask(produce(9, 0, batch()), 9);
+    PartitionProduceResponse response = send(produce(9, 0, batch()), 9);
 
-    assertThat(answer.errorCode()).isEqualTo(WireError.MESSAGE_TOO_LARGE.code());
-    assertThat(answer.errorMessage()).contains("max.message.bytes");
+    assertThat(response.errorCode()).isEqualTo(WireError.MESSAGE_TOO_LARGE.code());
+    assertThat(response.errorMessage()).contains("max.message.bytes");
     assertThat(partitions.appended).isEmpty();
   }
 
   @Test
-  void recordsInAShapeThatTheVersionDoesNotHaveAreRefused() {
-    assertThat(ask(produce(9, 0, null), 9).errorCode()).isEqualTo(WireError.INVALID_RECORD.code());
-    assertThat(ask(produce(9, 0, MemoryRecords.EMPTY), 9).errorCode())
+  void recordFormatUnsupportedByVersionIsRejected() {
+    assertThat(send(produce(9, 0, null), 9).errorCode()).isEqualTo(WireError.INVALID_RECORD.code());
+    assertThat(send(produce(9, 0, MemoryRecords.EMPTY), 9).errorCode())
         .isEqualTo(WireError.INVALID_RECORD.code());
     MemoryRecords old =
         MemoryRecords.withRecords(
             RecordBatch.MAGIC_VALUE_V1, Compression.NONE, new SimpleRecord("v".getBytes()));
-    assertThat(ask(produce(9, 0, old), 9).errorCode()).isEqualTo(WireError.INVALID_RECORD.code());
+    assertThat(send(produce(9, 0, old), 9).errorCode()).isEqualTo(WireError.INVALID_RECORD.code());
     MemoryRecords zstd =
         MemoryRecords.withRecords(Compression.zstd().build(), new SimpleRecord("v".getBytes()));
-    assertThat(ask(produce(6, 0, zstd), 6).errorCode())
+    assertThat(send(produce(6, 0, zstd), 6).errorCode())
         .isEqualTo(WireError.UNSUPPORTED_COMPRESSION_TYPE.code());
-    assertThat(ask(produce(7, 0, zstd), 7).errorCode()).isZero();
+    assertThat(send(produce(7, 0, zstd), 7).errorCode()).isZero();
   }
 
   @Test
-  void aBatchThatWasDamagedOnTheWayIsRefused() {
+  void corruptOrTruncatedBatchIsRejected() {
     MemoryRecords damaged = batch();
     damaged.buffer().put(damaged.sizeInBytes() - 1, (byte) 99);
     MemoryRecords cut = MemoryRecords.readableRecords(batch().buffer().slice(0, 65));
 
-    assertThat(ask(produce(9, 0, damaged), 9).errorCode())
+    assertThat(send(produce(9, 0, damaged), 9).errorCode())
         .isEqualTo(WireError.CORRUPT_MESSAGE.code());
-    assertThat(ask(produce(9, 0, cut), 9).errorCode()).isEqualTo(WireError.INVALID_RECORD.code());
+    assertThat(send(produce(9, 0, cut), 9).errorCode()).isEqualTo(WireError.INVALID_RECORD.code());
   }
 
   @Test
-  void aTimeTooFarAheadIsRefusedUnlessTheLogSetsTheTime() {
+  void futureTimestampIsRejectedUnlessLogAppendTimeIsUsed() {
     long ahead = FakeCluster.WALL_MS + 3_600_001;
     MemoryRecords future =
         MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(ahead, "v".getBytes()));
-    assertThat(ask(produce(9, 0, future), 9).errorCode())
+    assertThat(send(produce(9, 0, future), 9).errorCode())
         .isEqualTo(WireError.INVALID_TIMESTAMP.code());
     String after = "message.timestamp.after.max.ms";
     cluster.write(new MetadataRecord.TopicConfigured(topic, after, Optional.of("3600001")));
-    assertThat(ask(produce(9, 0, future), 9).errorCode()).isZero();
+    assertThat(send(produce(9, 0, future), 9).errorCode()).isZero();
     cluster.write(new MetadataRecord.TopicConfigured(topic, after, Optional.empty()));
 
     cluster.write(
         new MetadataRecord.TopicConfigured(
             topic, "message.timestamp.type", Optional.of("LogAppendTime")));
-    assertThat(ask(produce(9, 0, future), 9).errorCode()).isZero();
+    assertThat(send(produce(9, 0, future), 9).errorCode()).isZero();
   }
 
   @Test
-  void whatTheReplicasRefuseIsTold() {
+  void replicationErrorIsReturnedToProducer() {
     partitions.failing = Optional.of(WireError.NOT_ENOUGH_REPLICAS);
 
-    assertThat(ask(produce(9, 0, batch()), 9).errorCode())
+    assertThat(send(produce(9, 0, batch()), 9).errorCode())
         .isEqualTo(WireError.NOT_ENOUGH_REPLICAS.code());
   }
 
   @Test
-  void anEmptyRequestIsAnsweredEmpty() {
+  void emptyRequestReturnsEmptyResponse() {
     assertThat(start(new ProduceRequestData().setAcks((short) -1), 9).get().responses()).isEmpty();
   }
 }

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients are told that go beyond their quotas. */
+/** Tests the responses to clients that exceed their quotas. */
 class QuotaHandlersTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakePartitions partitions = new FakePartitions();
@@ -57,7 +57,7 @@ class QuotaHandlersTest {
           new MemoryAccounts(MemoryBudget.ofHeap(1 << 30)),
           new FakeRng());
 
-  private <Q extends ApiMessage, R extends ApiMessage> R ask(
+  private <Q extends ApiMessage, R extends ApiMessage> R send(
       ApiKeys api, Handler<Q, R> handler, Q request, int version) {
     var reply = new FakeReply<R>(api, version);
     handler.handle(request, cluster.request(version), reply);
@@ -68,16 +68,16 @@ class QuotaHandlersTest {
   // ---- records
 
   @Test
-  void aProducerIsToldToWait() {
+  void producerOverQuotaIsThrottled() {
     var handler =
         new ProduceHandler(
             cluster, partitions, BrokerSettings.DEFAULT, TransactionVerifier.closed());
     cluster.limit(QuotaKind.PRODUCE, 10);
 
     ProduceResponseData first =
-        ask(ApiKeys.PRODUCE, handler, new ProduceRequestData().setAcks((short) -1), 9);
+        send(ApiKeys.PRODUCE, handler, new ProduceRequestData().setAcks((short) -1), 9);
     ProduceResponseData second =
-        ask(ApiKeys.PRODUCE, handler, new ProduceRequestData().setAcks((short) -1), 9);
+        send(ApiKeys.PRODUCE, handler, new ProduceRequestData().setAcks((short) -1), 9);
 
     assertThat(first.throttleTimeMs()).isZero();
     assertThat(second.throttleTimeMs()).isEqualTo(9_000);
@@ -92,7 +92,7 @@ class QuotaHandlersTest {
                 .setPartition(0)
                 .setFetchOffset(offset)
                 .setPartitionMaxBytes(10_000));
-    return ask(
+    return send(
         ApiKeys.FETCH,
         fetches,
         new FetchRequestData()
@@ -105,7 +105,7 @@ class QuotaHandlersTest {
   }
 
   @Test
-  void aConsumerGetsNoRecordsUntilItHasWaitedAndKeepsItsSession() {
+  void throttledConsumerGetsNoRecordsAndKeepsSession() {
     TopicId topic = cluster.topic("t", 1);
     partitions.lead(new PartitionId(topic, 0), 5);
     cluster.limit(QuotaKind.FETCH, 0.5);
@@ -120,15 +120,15 @@ class QuotaHandlersTest {
     assertThat(tooEarly.errorCode()).isZero();
     assertThat(tooEarly.throttleTimeMs()).isEqualTo(9_000);
 
-    cluster.loop.pass(9_000);
+    cluster.loop.advance(9_000);
     FetchResponseData later = fetch(topic, session, 2, 0);
     assertThat(later.errorCode()).isZero();
     assertThat(later.responses()).hasSize(1);
   }
 
-  /** The client begins anew then, as it does with Kafka. */
+  /** The client then starts a new session, as it does with Kafka. */
   @Test
-  void aConsumerThatHasToWaitAtOnceHasNoSessionYet() {
+  void throttledInitialFetchCreatesNoSession() {
     TopicId topic = cluster.topic("t", 1);
     partitions.lead(new PartitionId(topic, 0), 5);
     cluster.limit(QuotaKind.FETCH, 0.5);
@@ -155,7 +155,7 @@ class QuotaHandlersTest {
                   .setReplicationFactor((short) 1));
     }
     var api = ForwardingHandler.of(new CreateTopicsApi(new FakeRng()), cluster);
-    return ask(ApiKeys.CREATE_TOPICS, api, request, version);
+    return send(ApiKeys.CREATE_TOPICS, api, request, version);
   }
 
   private static WireError error(CreateTopicsResponseData response, String topic) {
@@ -163,7 +163,7 @@ class QuotaHandlersTest {
   }
 
   @Test
-  void topicsBeyondTheQuotaAreRefused() {
+  void createTopicsOverQuotaIsRejected() {
     RealController.attach(cluster);
     cluster.limit(QuotaKind.PARTITIONS, 2);
     create(7, true, "dry");
@@ -178,12 +178,12 @@ class QuotaHandlersTest {
     assertThat(cluster.image().topic("b")).isEmpty();
     assertThat(cluster.pausedMs).isEqualTo(4_000);
 
-    cluster.loop.pass(4_000);
+    cluster.loop.advance(4_000);
     assertThat(error(create(7, false, "b"), "b")).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void olderClientsGetTheirTopicsAndWait() {
+  void olderCreateTopicsVersionIsThrottledButNotRejected() {
     RealController.attach(cluster);
     cluster.limit(QuotaKind.PARTITIONS, 2);
 
@@ -194,7 +194,7 @@ class QuotaHandlersTest {
   }
 
   @Test
-  void onlyWhatIsCreatedCounts() {
+  void failedCreationDoesNotCountTowardQuota() {
     RealController.attach(cluster);
     cluster.limit(QuotaKind.PARTITIONS, 2);
 
@@ -204,7 +204,7 @@ class QuotaHandlersTest {
   }
 
   @Test
-  void topicsCreatedOnDemandCount() {
+  void autoCreatedTopicsCountTowardQuota() {
     RealController.attach(cluster);
     cluster.limit(QuotaKind.PARTITIONS, 2);
     create(7, false, "a");
@@ -219,7 +219,7 @@ class QuotaHandlersTest {
   }
 
   @Test
-  void furtherPartitionsBeyondTheQuotaAreRefused() {
+  void createPartitionsOverQuotaIsRejected() {
     cluster.topic("a", 10);
     cluster.topic("b", 10);
     RealController.attach(cluster);
@@ -233,7 +233,7 @@ class QuotaHandlersTest {
         .add(new CreatePartitionsTopic().setName("b").setCount(11).setAssignments(null));
 
     CreatePartitionsResponseData response =
-        ask(
+        send(
             ApiKeys.CREATE_PARTITIONS,
             ForwardingHandler.of(new CreatePartitionsApi(), cluster),
             request,
@@ -247,7 +247,7 @@ class QuotaHandlersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 5, 6})
-  void deletedPartitionsCount(int version) {
+  void deletedPartitionsCountTowardQuota(int version) {
     TopicId first = cluster.topic("a", 30);
     cluster.topic("b", 1);
     RealController.attach(cluster);
@@ -261,7 +261,7 @@ class QuotaHandlersTest {
     }
 
     DeleteTopicsResponseData response =
-        ask(
+        send(
             ApiKeys.DELETE_TOPICS,
             ForwardingHandler.of(new DeleteTopicsApi(), cluster),
             request,

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The controller of a {@link FakeCluster}: the real core, whose records are committed at once. */
+/**
+ * The controller of a {@link FakeCluster}. It runs the real controller core and commits its records
+ * immediately.
+ */
 public final class RealController {
   private final FakeCluster cluster;
   private final Controller controller;
@@ -30,12 +33,12 @@ public final class RealController {
     var controller = new RealController(cluster);
     cluster.controllerRequests =
         new ControllerRequestHandler(
-            (command, answer) -> answer.accept(Optional.of(controller.decide(command))),
+            (command, response) -> response.accept(Optional.of(controller.decide(command))),
             new FakeRng());
   }
 
   private CommandResult decide(Command command) {
-    step(new ControllerEvent.Commanded(0, command));
+    step(new ControllerEvent.CommandReceived(0, command));
     return replies.getLast();
   }
 

@@ -22,23 +22,27 @@ import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartiti
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.junit.jupiter.api.Test;
 
-/** The verifier asks the coordinator's node and returns its error for each partition. */
+/**
+ * Verifies that the verifier queries the transaction coordinator and returns its error for each
+ * partition.
+ */
 class RemoteTransactionVerifierTest {
   private static final NamedPartition A0 = new NamedPartition("a", 0);
   private static final NamedPartition A1 = new NamedPartition("a", 1);
   private static final NamedPartition B0 = new NamedPartition("b", 0);
 
   private final FakeCluster cluster = new FakeCluster();
-  private final RemoteTransactionVerifier gate = new RemoteTransactionVerifier(cluster);
-  private final List<AddPartitionsToTxnRequestData> asked = new ArrayList<>();
-  private final Map<NamedPartition, WireError> answers = new HashMap<>();
+  private final RemoteTransactionVerifier verifier = new RemoteTransactionVerifier(cluster);
+  private final List<AddPartitionsToTxnRequestData> requests = new ArrayList<>();
+  private final Map<NamedPartition, WireError> errors = new HashMap<>();
 
-  private void answer(ByteBuffer request, Consumer<Optional<ByteBuffer>> answer) {
+  private void respond(ByteBuffer request, Consumer<Optional<ByteBuffer>> respond) {
     var body =
-        (AddPartitionsToTxnRequestData) ForwardedRequestCodec.asked(request.duplicate()).body();
-    asked.add(body);
+        (AddPartitionsToTxnRequestData)
+            ForwardedRequestCodec.decodeRequest(request.duplicate()).body();
+    requests.add(body);
     var result = new AddPartitionsToTxnResult().setTransactionalId("pay");
-    answers.forEach((part, error) -> {
+    errors.forEach((part, error) -> {
       var topic = result.topicResults().find(part.topic());
       if (topic == null) {
         topic = new AddPartitionsToTxnTopicResult().setName(part.topic());
@@ -53,46 +57,46 @@ class RemoteTransactionVerifierTest {
     });
     var response = new AddPartitionsToTxnResponseData();
     response.resultsByTransaction().add(result);
-    answer.accept(Optional.of(ForwardedRequestCodec.response(response, (short) 5)));
+    respond.accept(Optional.of(ForwardedRequestCodec.response(response, (short) 5)));
   }
 
   private Map<NamedPartition, WireError> confirm(boolean add) {
     List<Map<NamedPartition, WireError>> got = new ArrayList<>();
-    gate.confirm("pay", 7, (short) 3, List.of(A0, A1, B0), add, 5_000, cluster.loop, got::add);
+    verifier.confirm("pay", 7, (short) 3, List.of(A0, A1, B0), add, 5_000, cluster.loop, got::add);
     cluster.loop.turn();
     assertThat(got).hasSize(1);
     return got.getFirst();
   }
 
   @Test
-  void withoutACoordinatorNothingIsConfirmed() {
+  void verificationFailsWithoutCoordinator() {
     assertThat(confirm(true))
         .containsOnlyKeys(A0, A1, B0)
         .allSatisfy((_, error) -> assertThat(error).isEqualTo(WireError.COORDINATOR_NOT_AVAILABLE));
   }
 
   @Test
-  void eachPartitionGetsWhatTheCoordinatorSaysOfIt() {
+  void coordinatorErrorsAreReturnedPerPartition() {
     cluster.topic(InternalTopics.TRANSACTIONS, 1);
-    cluster.nodes.put(new NodeId(1), this::answer);
-    answers.putAll(
+    cluster.nodes.put(new NodeId(1), this::respond);
+    errors.putAll(
         Map.of(A0, WireError.NONE, A1, WireError.CONCURRENT_TRANSACTIONS, B0, WireError.NONE));
 
-    assertThat(confirm(false)).isEqualTo(answers);
+    assertThat(confirm(false)).isEqualTo(errors);
 
-    var transaction = asked.getFirst().transactions().find("pay");
+    var transaction = requests.getFirst().transactions().find("pay");
     assertThat(transaction.verifyOnly()).isTrue();
     assertThat(transaction.producerId()).isEqualTo(7);
     assertThat(transaction.topics().find("a").partitions()).containsExactly(0, 1);
     confirm(true);
-    assertThat(asked.getLast().transactions().find("pay").verifyOnly()).isFalse();
+    assertThat(requests.getLast().transactions().find("pay").verifyOnly()).isFalse();
   }
 
   @Test
-  void whatTheAnswerLeavesOutIsNotConfirmed() {
+  void partitionsMissingFromResponseAreNotVerified() {
     cluster.topic(InternalTopics.TRANSACTIONS, 1);
-    cluster.nodes.put(new NodeId(1), this::answer);
-    answers.put(A0, WireError.NONE);
+    cluster.nodes.put(new NodeId(1), this::respond);
+    errors.put(A0, WireError.NONE);
 
     assertThat(confirm(true))
         .containsEntry(A0, WireError.NONE)
@@ -101,7 +105,7 @@ class RemoteTransactionVerifierTest {
   }
 
   @Test
-  void aCoordinatorThatDoesNotAnswerConfirmsNothing() {
+  void verificationFailsIfCoordinatorDoesNotRespond() {
     cluster.topic(InternalTopics.TRANSACTIONS, 1);
 
     assertThat(confirm(true).values()).containsOnly(WireError.COORDINATOR_NOT_AVAILABLE);

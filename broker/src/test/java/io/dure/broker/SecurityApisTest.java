@@ -44,8 +44,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Access lists, passwords and quotas from the request to the metadata and back. The texts of errors
- * are those of Apache Kafka 4.3.1.
+ * Tests ACLs, SCRAM credentials and quotas from the request to the metadata and back. The error
+ * messages match those of Apache Kafka 4.3.1.
  */
 class SecurityApisTest {
   private static final byte ANY = 1;
@@ -57,11 +57,11 @@ class SecurityApisTest {
   private static final byte READ = 3;
   private static final byte ALLOW = 3;
 
-  private final RightsScene scene = new RightsScene();
+  private final AuthorizationFixture fixture = new AuthorizationFixture();
 
   @BeforeEach
   void start() {
-    RealController.attach(scene.cluster);
+    RealController.attach(fixture.cluster);
   }
 
   private static AclCreation acl(String name, byte pattern, String principal) {
@@ -77,13 +77,14 @@ class SecurityApisTest {
 
   private List<AclCreationResult> create(AclCreation... acls) {
     CreateAclsResponseData response =
-        scene.ask(ApiKeys.CREATE_ACLS, 3, new CreateAclsRequestData().setCreations(List.of(acls)));
+        fixture.call(
+            ApiKeys.CREATE_ACLS, 3, new CreateAclsRequestData().setCreations(List.of(acls)));
     return response.results();
   }
 
   private List<String> names(byte pattern, String name) {
     DescribeAclsResponseData response =
-        scene.ask(
+        fixture.call(
             ApiKeys.DESCRIBE_ACLS,
             3,
             new DescribeAclsRequestData()
@@ -116,7 +117,7 @@ class SecurityApisTest {
   }
 
   @Test
-  void anAclThatCannotBeIsRefusedAndTheOthersAreCreated() {
+  void invalidAclsAreRejectedAndOthersAreCreated() {
     List<AclCreationResult> results =
         create(
             acl("a", LITERAL, "User:ann"),
@@ -159,14 +160,14 @@ class SecurityApisTest {
   }
 
   @Test
-  void deletedAclsAreTold() {
+  void deleteAclsReturnsMatchingAcls() {
     create(
         acl("orders", LITERAL, "User:ann"),
         acl("ord", PREFIXED, "User:ann"),
         acl("other", LITERAL, "User:bob"));
 
     DeleteAclsResponseData response =
-        scene.ask(
+        fixture.call(
             ApiKeys.DELETE_ACLS,
             3,
             new DeleteAclsRequestData()
@@ -187,10 +188,10 @@ class SecurityApisTest {
     assertThat(names(ANY, null)).containsExactly("other");
   }
 
-  /** If that broker were the controller, it would not even answer. */
+  /** If the old broker were the controller, it would not respond at all. */
   @Test
-  void aBrokerOfAnEarlierReleaseIsNamedAtOnce() {
-    scene.cluster.write(
+  void createAclsFailsImmediatelyIfBrokerRunsOlderRelease() {
+    fixture.cluster.write(
         new MetadataRecord.BrokerRegistered(
             new NodeId(9),
             new UUID(9, 9),
@@ -202,12 +203,12 @@ class SecurityApisTest {
 
     assertThat(results.getFirst().errorCode()).isEqualTo(WireError.UNSUPPORTED_VERSION.code());
     assertThat(results.getFirst().errorMessage()).contains("Broker 9 at old:9092");
-    assertThat(scene.cluster.asked).isEmpty();
+    assertThat(fixture.cluster.sentToController).isEmpty();
   }
 
   private AlterUserScramCredentialsResponseData alter(
       AlterUserScramCredentialsRequestData request) {
-    return scene.ask(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, request);
+    return fixture.call(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, request);
   }
 
   private static ScramCredentialUpsertion password(String user, int mechanism, byte[] salted) {
@@ -220,7 +221,7 @@ class SecurityApisTest {
   }
 
   private DescribeUserScramCredentialsResponseData describe(String... users) {
-    return scene.ask(
+    return fixture.call(
         ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
         0,
         new DescribeUserScramCredentialsRequestData()
@@ -232,7 +233,7 @@ class SecurityApisTest {
   }
 
   @Test
-  void onlyKeysWithWhichNobodyCanLogInAreStored() throws Exception {
+  void onlyDerivedScramKeysAreStored() throws Exception {
     byte[] salted = new byte[32];
     Arrays.fill(salted, (byte) 7);
     for (ScramMechanism mechanism : ScramMechanism.values()) {
@@ -241,7 +242,7 @@ class SecurityApisTest {
               .setUpsertions(List.of(password("ann", mechanism.code(), salted))));
     }
 
-    CredentialsImage stored = scene.cluster.image().credentials();
+    CredentialsImage stored = fixture.cluster.image().credentials();
     for (ScramMechanism mechanism : ScramMechanism.values()) {
       var formatter =
           new ScramFormatter(
@@ -317,7 +318,7 @@ class SecurityApisTest {
 
   private List<String> alter(AlterClientQuotasRequestData.EntryData... entries) {
     AlterClientQuotasResponseData response =
-        scene.ask(
+        fixture.call(
             ApiKeys.ALTER_CLIENT_QUOTAS,
             1,
             new AlterClientQuotasRequestData().setEntries(List.of(entries)));
@@ -346,7 +347,7 @@ class SecurityApisTest {
             "null",
             "null",
             "null",
-            "host.example is not a valid IP address; names of hosts are not looked up.",
+            "host.example is not a valid IP address; host names are not resolved.",
             "Unhandled client quota entity type: colour",
             "Empty user not supported",
             "Invalid configuration key nosuch",
@@ -356,7 +357,7 @@ class SecurityApisTest {
             "Proposed value for connection_creation_rate is too large for a INT.",
             "Ignoring duplicate entity ClientQuotaEntity(entries={user=e})",
             "Ignoring duplicate entity ClientQuotaEntity(entries={user=f})");
-    assertThat(scene.cluster.image().quotas().all()).hasSize(3);
+    assertThat(fixture.cluster.image().quotas().all()).hasSize(3);
 
     assertThat(quotas(component("user", 2, null))).hasSize(2);
     assertThat(quotas(component("user", 1, null))).hasSize(1);
@@ -374,7 +375,7 @@ class SecurityApisTest {
 
   private List<DescribeClientQuotasResponseData.EntryData> quotas(ComponentData... components) {
     DescribeClientQuotasResponseData response =
-        scene.ask(
+        fixture.call(
             ApiKeys.DESCRIBE_CLIENT_QUOTAS,
             1,
             new DescribeClientQuotasRequestData().setComponents(List.of(components)),

@@ -35,17 +35,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Transactional batches are appended only after the coordinator has confirmed their transaction.
+ * Verifies that transactional batches are appended only after the coordinator has verified their
+ * transaction.
  */
 class TransactionalProduceTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakePartitions partitions = new FakePartitions();
-  private final FakeGate gate = new FakeGate();
+  private final FakeVerifier verifier = new FakeVerifier();
   private TopicId topic = TopicId.ZERO;
 
-  /** A transaction coordinator that replies when the test says so. */
-  private static final class FakeGate implements TransactionVerifier {
-    record Asked(
+  /** A transaction verifier whose responses are controlled by the test. */
+  private static final class FakeVerifier implements TransactionVerifier {
+    record VerificationRequest(
         String id,
         long producer,
         short epoch,
@@ -53,8 +54,8 @@ class TransactionalProduceTest {
         boolean add,
         Consumer<Map<NamedPartition, WireError>> done) {}
 
-    final List<Asked> asked = new ArrayList<>();
-    Optional<WireError> answersAtOnce = Optional.of(WireError.NONE);
+    final List<VerificationRequest> requested = new ArrayList<>();
+    Optional<WireError> immediateResult = Optional.of(WireError.NONE);
 
     @Override
     public void confirm(
@@ -66,19 +67,20 @@ class TransactionalProduceTest {
         long deadlineMs,
         Loop caller,
         Consumer<Map<NamedPartition, WireError>> done) {
-      asked.add(new Asked(transactionalId, producerId, producerEpoch, parts, add, done));
-      answersAtOnce.ifPresent(error -> answer(asked.size() - 1, error));
+      requested.add(
+          new VerificationRequest(transactionalId, producerId, producerEpoch, parts, add, done));
+      immediateResult.ifPresent(error -> answer(requested.size() - 1, error));
     }
 
     void answer(int index, WireError error) {
       Map<NamedPartition, WireError> errors = new HashMap<>();
-      asked.get(index).parts().forEach(part -> errors.put(part, error));
-      asked.get(index).done().accept(errors);
+      requested.get(index).parts().forEach(part -> errors.put(part, error));
+      requested.get(index).done().accept(errors);
     }
   }
 
   @BeforeEach
-  void aTopicOfWhichTwoPartitionsAreLedHere() {
+  void setUp() {
     topic = cluster.topic("t", 6);
     partitions.lead(new PartitionId(topic, 0), 7);
     partitions.lead(new PartitionId(topic, 3), 2);
@@ -108,58 +110,58 @@ class TransactionalProduceTest {
 
   private FakeReply<ProduceResponseData> start(ProduceRequestData request, int version) {
     var reply = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, version);
-    new ProduceHandler(cluster, partitions, BrokerSettings.DEFAULT, gate)
+    new ProduceHandler(cluster, partitions, BrokerSettings.DEFAULT, verifier)
         .handle(request, cluster.request(version), reply);
     cluster.loop.turn();
     return reply;
   }
 
-  private List<PartitionProduceResponse> ask(ProduceRequestData request, int version) {
+  private List<PartitionProduceResponse> send(ProduceRequestData request, int version) {
     FakeReply<ProduceResponseData> reply = start(request, version);
     for (int ms = 0; ms < 200 && reply.isOpen(); ms += 5) {
-      cluster.loop.pass(5); // the handler waits briefly for the end of the previous transaction
+      cluster.loop.advance(5); // the handler waits briefly for the end of the previous transaction
     }
     return reply.get().responses().iterator().next().partitionResponses();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13})
-  void theCoordinatorIsAskedOnceForAllAndFromVersion12OnToAdd(int version) {
-    var answers = ask(produce(version, in(0, batch(9)), in(3, batch(9))), version);
+  void partitionsAreVerifiedInOneRequestAndAddedFromVersion12(int version) {
+    var responses = send(produce(version, in(0, batch(9)), in(3, batch(9))), version);
 
-    assertThat(answers).allMatch(a -> a.errorCode() == 0);
-    assertThat(answers).extracting(PartitionProduceResponse::baseOffset).containsExactly(7L, 2L);
-    assertThat(gate.asked)
+    assertThat(responses).allMatch(a -> a.errorCode() == 0);
+    assertThat(responses).extracting(PartitionProduceResponse::baseOffset).containsExactly(7L, 2L);
+    assertThat(verifier.requested)
         .singleElement()
-        .satisfies(asked -> {
-          assertThat(asked.id()).isEqualTo("tx");
-          assertThat(asked.producer()).isEqualTo(9);
-          assertThat(asked.epoch()).isEqualTo((short) 4);
-          assertThat(asked.parts())
+        .satisfies(requested -> {
+          assertThat(requested.id()).isEqualTo("tx");
+          assertThat(requested.producer()).isEqualTo(9);
+          assertThat(requested.epoch()).isEqualTo((short) 4);
+          assertThat(requested.parts())
               .containsExactly(new NamedPartition("t", 0), new NamedPartition("t", 3));
-          assertThat(asked.add()).isEqualTo(version >= 12);
+          assertThat(requested.add()).isEqualTo(version >= 12);
         });
     assertThat(partitions.guards)
         .containsExactly(new VerificationGuard(5, 7), new VerificationGuard(5, 2));
   }
 
   @Test
-  void aTransactionThatIsOpenHereNeedsNobodysWord() {
+  void ongoingTransactionSkipsVerification() {
     partitions.inTransaction.add(9L);
 
-    assertThat(ask(produce(9, in(0, batch(9))), 9)).allMatch(a -> a.errorCode() == 0);
-    assertThat(gate.asked).isEmpty();
+    assertThat(send(produce(9, in(0, batch(9))), 9)).allMatch(a -> a.errorCode() == 0);
+    assertThat(verifier.requested).isEmpty();
     assertThat(partitions.guards).containsExactly(VerificationGuard.NONE);
   }
 
   @Test
-  void nothingIsAppendedBeforeTheCoordinatorAnswers() {
-    gate.answersAtOnce = Optional.empty();
+  void appendWaitsForVerification() {
+    verifier.immediateResult = Optional.empty();
     var reply = start(produce(12, in(0, batch(9))), 12);
     assertThat(partitions.appended).isEmpty();
     assertThat(reply.isOpen()).isTrue();
 
-    gate.answer(0, WireError.NONE);
+    verifier.answer(0, WireError.NONE);
     cluster.loop.turn();
 
     assertThat(partitions.appended).hasSize(1);
@@ -181,93 +183,95 @@ class TransactionalProduceTest {
     "9, INVALID_TXN_STATE, INVALID_TXN_STATE",
     "9, INVALID_PRODUCER_ID_MAPPING, INVALID_PRODUCER_ID_MAPPING"
   })
-  void aNoIsToldAsTheVersionUnderstandsIt(int version, WireError said, WireError told) {
-    gate.answersAtOnce = Optional.of(said);
+  void verificationErrorIsMappedForRequestVersion(
+      int version, WireError coordinatorError, WireError expected) {
+    verifier.immediateResult = Optional.of(coordinatorError);
 
-    assertThat(ask(produce(version, in(0, batch(9))), version))
+    assertThat(send(produce(version, in(0, batch(9))), version))
         .singleElement()
-        .satisfies(a -> assertThat(a.errorCode()).isEqualTo(told.code()));
+        .satisfies(a -> assertThat(a.errorCode()).isEqualTo(expected.code()));
     assertThat(partitions.appended).isEmpty();
   }
 
   @Test
-  void theMarkerOfTheTransactionBeforeIsWaitedForBeforeTheCoordinatorIsAsked() {
-    partitions.markersToCome.put(new PartitionId(topic, 0), 3);
+  void verificationWaitsForPreviousTransactionMarker() {
+    partitions.pendingMarkerAttempts.put(new PartitionId(topic, 0), 3);
 
-    var answers = ask(produce(12, in(0, batch(9)), in(3, batch(9))), 12);
+    var responses = send(produce(12, in(0, batch(9)), in(3, batch(9))), 12);
 
-    assertThat(answers).allMatch(a -> a.errorCode() == 0);
-    assertThat(gate.asked).hasSize(2);
-    assertThat(gate.asked.get(0).parts()).containsExactly(new NamedPartition("t", 3));
-    assertThat(gate.asked.get(1).parts()).containsExactly(new NamedPartition("t", 0));
+    assertThat(responses).allMatch(a -> a.errorCode() == 0);
+    assertThat(verifier.requested).hasSize(2);
+    assertThat(verifier.requested.get(0).parts()).containsExactly(new NamedPartition("t", 3));
+    assertThat(verifier.requested.get(1).parts()).containsExactly(new NamedPartition("t", 0));
   }
 
   @ParameterizedTest
   @CsvSource({"11, NOT_ENOUGH_REPLICAS", "12, CONCURRENT_TRANSACTIONS"})
-  void whenThatMarkerDoesNotComeTheClientIsToComeAgain(int version, WireError told) {
-    partitions.markersToCome.put(new PartitionId(topic, 0), 1_000);
+  void pendingMarkerTimeoutReturnsRetriableError(int version, WireError expected) {
+    partitions.pendingMarkerAttempts.put(new PartitionId(topic, 0), 1_000);
 
-    assertThat(ask(produce(version, in(0, batch(9))), version))
+    assertThat(send(produce(version, in(0, batch(9))), version))
         .singleElement()
-        .satisfies(a -> assertThat(a.errorCode()).isEqualTo(told.code()));
-    assertThat(gate.asked).isEmpty();
+        .satisfies(a -> assertThat(a.errorCode()).isEqualTo(expected.code()));
+    assertThat(verifier.requested).isEmpty();
   }
 
   @Test
-  void whatIsNotLedHereIsNotAskedFor() {
-    var answers = ask(produce(12, in(0, batch(9)), in(1, batch(9))), 12);
+  void partitionWithOtherLeaderIsNotVerified() {
+    var responses = send(produce(12, in(0, batch(9)), in(1, batch(9))), 12);
 
-    assertThat(answers.get(0).errorCode()).isZero();
-    assertThat(answers.get(1).errorCode()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER.code());
-    assertThat(gate.asked.getFirst().parts()).containsExactly(new NamedPartition("t", 0));
+    assertThat(responses.get(0).errorCode()).isZero();
+    assertThat(responses.get(1).errorCode()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER.code());
+    assertThat(verifier.requested.getFirst().parts()).containsExactly(new NamedPartition("t", 0));
   }
 
   @Test
-  void batchesOfTwoProducersAreNoTransaction() {
-    assertThat(ask(produce(9, in(0, batch(9)), in(3, batch(10))), 9))
+  void batchesWithDifferentProducerIdsAreRejected() {
+    assertThat(send(produce(9, in(0, batch(9)), in(3, batch(10))), 9))
         .allMatch(a -> a.errorCode() == WireError.INVALID_PRODUCER_ID_MAPPING.code());
     assertThat(partitions.appended).isEmpty();
-    assertThat(gate.asked).isEmpty();
+    assertThat(verifier.requested).isEmpty();
   }
 
   @Test
-  void aTransactionWithoutANameIsRefused() {
-    assertThat(ask(produce(9, in(0, batch(9))).setTransactionalId(null), 9))
+  void transactionalBatchWithoutTransactionalIdIsRejected() {
+    assertThat(send(produce(9, in(0, batch(9))).setTransactionalId(null), 9))
         .allMatch(a -> a.errorCode() == WireError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
     assertThat(partitions.appended).isEmpty();
   }
 
   @Test
-  void aBatchOutsideOfTheTransactionIsAppendedAsAnyOther() {
+  void nonTransactionalBatchSkipsVerification() {
     MemoryRecords plain =
         MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("v".getBytes()));
 
-    assertThat(ask(produce(9, in(0, plain)), 9)).allMatch(a -> a.errorCode() == 0);
-    assertThat(gate.asked).isEmpty();
+    assertThat(send(produce(9, in(0, plain)), 9)).allMatch(a -> a.errorCode() == 0);
+    assertThat(verifier.requested).isEmpty();
   }
 
   /**
-   * Otherwise the later batch would be refused as out of sequence, which is fatal for the producer.
+   * Otherwise the later batch would be rejected as out of sequence, which is fatal for the
+   * producer.
    */
   @Test
-  void aLaterBatchDoesNotOvertakeOneThatIsBeingConfirmed() {
-    gate.answersAtOnce = Optional.empty();
-    var handler = new ProduceHandler(cluster, partitions, BrokerSettings.DEFAULT, gate);
+  void laterBatchDoesNotOvertakeBatchUnderVerification() {
+    verifier.immediateResult = Optional.empty();
+    var handler = new ProduceHandler(cluster, partitions, BrokerSettings.DEFAULT, verifier);
     var first = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, 12);
     var second = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, 12);
     handler.handle(produce(12, in(0, batch(9))), cluster.request(12), first);
     handler.handle(produce(12, in(0, batch(9))), cluster.request(12), second);
     cluster.loop.turn();
-    assertThat(gate.asked).as("of the first only").hasSize(1);
+    assertThat(verifier.requested).as("only the first batch is being verified").hasSize(1);
 
-    gate.answer(0, WireError.CONCURRENT_TRANSACTIONS);
-    cluster.loop.pass(5);
-    assertThat(gate.asked).as("of the first again").hasSize(2);
+    verifier.answer(0, WireError.CONCURRENT_TRANSACTIONS);
+    cluster.loop.advance(5);
+    assertThat(verifier.requested).as("verification of the first batch is retried").hasSize(2);
     assertThat(partitions.guards).isEmpty();
 
-    gate.answer(1, WireError.NONE);
+    verifier.answer(1, WireError.NONE);
     cluster.loop.turn();
-    assertThat(partitions.guards).as("the first is appended").hasSize(1);
-    assertThat(gate.asked).as("of the second at last").hasSize(3);
+    assertThat(partitions.guards).as("the first batch is appended").hasSize(1);
+    assertThat(verifier.requested).as("the second batch is being verified").hasSize(3);
   }
 }

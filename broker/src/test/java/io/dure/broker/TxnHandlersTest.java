@@ -20,8 +20,8 @@ import io.dure.broker.txn.TxnShards;
 import io.dure.coordinator.ProducerRef;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.NamedPartition;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -50,7 +50,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * AddOffsetsToTxn, DescribeTransactions and ListTransactions with a real transaction coordinator.
+ * Tests AddOffsetsToTxn, DescribeTransactions and ListTransactions with a real transaction
+ * coordinator.
  */
 class TxnHandlersTest {
   private static final long PRODUCER = 7;
@@ -80,7 +81,7 @@ class TxnHandlersTest {
   }
 
   @BeforeEach
-  void coordinateHere() {
+  void setUp() {
     var partition = new PartitionId(cluster.topic(InternalTopics.TRANSACTIONS, 1), 0);
     transactions.opened(partition, 5, new FakeOffsetsLog(loop));
     loop.turn();
@@ -94,8 +95,9 @@ class TxnHandlersTest {
         loop,
         coordinatorReply -> {
           if (coordinatorReply
-              instanceof CoordinatorReply.Answered<TxnAnswer>(TxnAnswer.Given answer)) {
-            given.add(answer.producer());
+              instanceof
+              CoordinatorReply.Answered<TxnResponse>(TxnResponse.ProducerResult response)) {
+            given.add(response.producer());
           }
         });
     loop.turn();
@@ -111,7 +113,7 @@ class TxnHandlersTest {
     loop.turn();
   }
 
-  private <Q extends ApiMessage, R extends ApiMessage> R ask(
+  private <Q extends ApiMessage, R extends ApiMessage> R send(
       ApiKeys api, Handler<Q, R> handler, Q request, int version) {
     var reply = new FakeReply<R>(api, version);
     handler.handle(request, cluster.request(version), reply);
@@ -128,7 +130,7 @@ class TxnHandlersTest {
             transactions,
             new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng()));
     AddOffsetsToTxnResponseData response =
-        ask(
+        send(
             ApiKeys.ADD_OFFSETS_TO_TXN,
             handler,
             new AddOffsetsToTxnRequestData()
@@ -141,7 +143,7 @@ class TxnHandlersTest {
   }
 
   @Test
-  void theGroupsPartitionBecomesPartOfTheTransaction() {
+  void addOffsetsAddsOffsetsPartitionToTransaction() {
     cluster.topic(InternalTopics.OFFSETS, 1);
     ProducerRef producer = begin("pay", PRODUCER);
 
@@ -153,7 +155,7 @@ class TxnHandlersTest {
   }
 
   @Test
-  void aZombieAddsNothingAndIsToldByItsVersion() {
+  void fencedProducerGetsVersionSpecificErrorOnAddOffsets() {
     cluster.topic(InternalTopics.OFFSETS, 1);
     ProducerRef old = begin("pay", PRODUCER);
     begin("pay", PRODUCER);
@@ -164,7 +166,7 @@ class TxnHandlersTest {
   }
 
   @Test
-  void withoutATransactionalIdNothingIsAdded() {
+  void addOffsetsWithEmptyTransactionalIdIsRejected() {
     cluster.topic(InternalTopics.OFFSETS, 1);
 
     assertThat(addOffsets("", new ProducerRef(PRODUCER, (short) 0), 3))
@@ -175,7 +177,7 @@ class TxnHandlersTest {
 
   private TransactionState describe(String... ids) {
     DescribeTransactionsResponseData response =
-        ask(
+        send(
             ApiKeys.DESCRIBE_TRANSACTIONS,
             new DescribeTransactionsHandler(transactions),
             new DescribeTransactionsRequestData().setTransactionalIds(List.of(ids)),
@@ -184,7 +186,7 @@ class TxnHandlersTest {
   }
 
   @Test
-  void aTransactionIsDescribedWithItsPartitionsInOrder() {
+  void describeReturnsPartitionsInOrder() {
     ProducerRef producer = begin("pay", PRODUCER);
     write(
         "pay",
@@ -206,7 +208,7 @@ class TxnHandlersTest {
   }
 
   @Test
-  void idsThatAreNoneAreToldOneByOne() {
+  void describeReturnsErrorPerInvalidOrUnknownId() {
     begin("pay", PRODUCER);
 
     assertThat(describe("", "pay").errorCode()).isEqualTo(WireError.INVALID_REQUEST.code());
@@ -218,7 +220,7 @@ class TxnHandlersTest {
   // ---- ListTransactions
 
   private ListTransactionsResponseData list(ListTransactionsRequestData request, int version) {
-    return ask(
+    return send(
         ApiKeys.LIST_TRANSACTIONS,
         new ListTransactionsHandler(transactions, cluster),
         request,
@@ -233,7 +235,7 @@ class TxnHandlersTest {
   }
 
   @Test
-  void everyFilterHasToBePassed() {
+  void listAppliesAllFilters() {
     write("pay-1", begin("pay-1", 1), new NamedPartition("t", 0));
     begin("pay-2", 2);
     write("ship-1", begin("ship-1", 3), new NamedPartition("t", 0));
@@ -252,25 +254,25 @@ class TxnHandlersTest {
   }
 
   @Test
-  void aStateThatIsNoneIsNamedAndFiltersAll() {
+  void unknownStateFilterIsReportedAndMatchesNothing() {
     begin("pay", PRODUCER);
 
-    ListTransactionsResponseData answer =
+    ListTransactionsResponseData response =
         list(new ListTransactionsRequestData().setStateFilters(List.of("Sleeping")), 2);
 
-    assertThat(answer.unknownStateFilters()).containsExactly("Sleeping");
-    assertThat(answer.transactionStates()).isEmpty();
+    assertThat(response.unknownStateFilters()).containsExactly("Sleeping");
+    assertThat(response.transactionStates()).isEmpty();
   }
 
   @Test
-  void aPatternThatIsNoneIsRefused() {
+  void invalidPatternIsRejected() {
     assertThat(
             list(new ListTransactionsRequestData().setTransactionalIdPattern("("), 2).errorCode())
         .isEqualTo(WireError.INVALID_REGULAR_EXPRESSION.code());
   }
 
   @Test
-  void aClientAddsNoPartitionOfAnInternalTopicToItsTransaction() {
+  void clientCannotAddInternalTopicToTransaction() {
     cluster.topic("__consumer_offsets", 1);
     cluster.topic("t", 1);
     var topics = new AddPartitionsToTxnTopicCollection();
@@ -278,8 +280,8 @@ class TxnHandlersTest {
       topics.add(new AddPartitionsToTxnTopic().setName(name).setPartitions(List.of(0)));
     }
 
-    AddPartitionsToTxnResponseData answer =
-        ask(
+    AddPartitionsToTxnResponseData response =
+        send(
             ApiKeys.ADD_PARTITIONS_TO_TXN,
             new AddPartitionsToTxnHandler(cluster, transactions),
             new AddPartitionsToTxnRequestData()
@@ -287,19 +289,17 @@ class TxnHandlersTest {
                 .setV3AndBelowTopics(topics),
             3);
 
-    assertThat(answer.resultsByTopicV3AndBelow())
+    assertThat(response.resultsByTopicV3AndBelow())
         .flatExtracting(AddPartitionsToTxnTopicResult::resultsByPartition)
         .extracting(AddPartitionsToTxnPartitionResult::partitionErrorCode)
         .containsExactlyInAnyOrder(
             WireError.TOPIC_AUTHORIZATION_FAILED.code(), WireError.OPERATION_NOT_ATTEMPTED.code());
   }
 
-  /**
-   * Kafka's collections take seconds for so many partitions if they are added in ascending order.
-   */
+  /** Kafka's collections take seconds to add this many partitions in ascending order. */
   @Test
   @Timeout(10)
-  void addPartitionsAnswersForTensOfThousands() {
+  void addPartitionsHandlesTensOfThousandsOfPartitions() {
     int count = 40_000;
     var topics = new AddPartitionsToTxnTopicCollection();
     topics.add(
@@ -308,8 +308,8 @@ class TxnHandlersTest {
             .setPartitions(IntStream.range(0, count).boxed().toList()));
     topics.add(new AddPartitionsToTxnTopic().setName("none"));
 
-    AddPartitionsToTxnResponseData answer =
-        ask(
+    AddPartitionsToTxnResponseData response =
+        send(
             ApiKeys.ADD_PARTITIONS_TO_TXN,
             new AddPartitionsToTxnHandler(cluster, transactions),
             new AddPartitionsToTxnRequestData()
@@ -317,7 +317,7 @@ class TxnHandlersTest {
                 .setV3AndBelowTopics(topics),
             3);
 
-    var results = answer.resultsByTopicV3AndBelow();
+    var results = response.resultsByTopicV3AndBelow();
     assertThat(results.find("none").resultsByPartition()).isEmpty();
     assertThat(results.find("nosuch").resultsByPartition())
         .hasSize(count)

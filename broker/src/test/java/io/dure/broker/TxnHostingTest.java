@@ -18,8 +18,8 @@ import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.NamedPartition;
 import io.dure.txn.Transaction;
 import io.dure.txn.TransactionState;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A transaction coordinator that starts over from its log while markers are on their way. */
+/** Tests a transaction coordinator that reloads its log while markers are in flight. */
 class TxnHostingTest {
   private static final String ID = "pay";
   private static final NamedPartition PART = new NamedPartition("t", 0);
@@ -58,7 +58,7 @@ class TxnHostingTest {
           new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
           clock());
 
-  /** Of the requests for markers that were sent, what to call when they are written. */
+  /** One callback per marker request sent. Running a callback completes its request. */
   private final List<Runnable> markers = new ArrayList<>();
 
   private long wallAheadMs;
@@ -79,16 +79,18 @@ class TxnHostingTest {
   }
 
   @BeforeEach
-  void coordinateHere() {
+  void setUp() {
     cluster.topic("t", 1);
     cluster.nodes.put(
-        new NodeId(1), (request, answer) -> markers.add(() -> written(request, answer)));
+        new NodeId(1), (request, done) -> markers.add(() -> completeMarkers(request, done)));
     transactions.opened(partition, 5, log);
     loop.turn();
   }
 
-  private void written(ByteBuffer request, Consumer<Optional<ByteBuffer>> answer) {
-    var body = (WriteTxnMarkersRequestData) ForwardedRequestCodec.asked(request.duplicate()).body();
+  private void completeMarkers(ByteBuffer request, Consumer<Optional<ByteBuffer>> done) {
+    var body =
+        (WriteTxnMarkersRequestData)
+            ForwardedRequestCodec.decodeRequest(request.duplicate()).body();
     var topic = new WritableTxnMarkerTopicResult().setName(PART.topic());
     topic.partitions().add(new WritableTxnMarkerPartitionResult().setPartitionIndex(0));
     var result =
@@ -96,76 +98,80 @@ class TxnHostingTest {
     result.topics().add(topic);
     var response = new WriteTxnMarkersResponseData();
     response.markers().add(result);
-    answer.accept(
+    done.accept(
         Optional.of(ForwardedRequestCodec.response(response, WriteTxnMarkersMapper.VERSION)));
     loop.turn();
   }
 
-  private CoordinatorReply<TxnAnswer> ask(TxnCommand command) {
-    List<CoordinatorReply<TxnAnswer>> replies = new ArrayList<>();
+  private CoordinatorReply<TxnResponse> submit(TxnCommand command) {
+    List<CoordinatorReply<TxnResponse>> replies = new ArrayList<>();
     transactions.submit(ID, command, loop, replies::add);
     loop.turn();
     return replies.getFirst();
   }
 
-  private TxnAnswer answer(TxnCommand command) {
-    return ((CoordinatorReply.Answered<TxnAnswer>) ask(command)).answer();
+  private TxnResponse resultOf(TxnCommand command) {
+    return ((CoordinatorReply.Answered<TxnResponse>) submit(command)).response();
   }
 
   private TransactionState state() {
-    return ((TxnAnswer.Described) answer(new TxnCommand.Describe(ID)))
+    return ((TxnResponse.Described) resultOf(new TxnCommand.Describe(ID)))
         .transaction()
         .map(Transaction::state)
         .orElseThrow();
   }
 
-  /** As by a client before transaction version 2: all its transactions have one epoch. */
+  /**
+   * Commits like a client before transaction version 2, which uses the same epoch for all its
+   * transactions.
+   */
   private void commitTransaction(ProducerRef producer) {
-    answer(new TxnCommand.Add(ID, producer, Set.of(PART), (short) 0));
-    answer(new TxnCommand.End(ID, producer, true, false, OptionalLong.empty()));
+    resultOf(new TxnCommand.Add(ID, producer, Set.of(PART), (short) 0));
+    resultOf(new TxnCommand.End(ID, producer, true, false, OptionalLong.empty()));
     assertThat(state()).isEqualTo(TransactionState.PREPARE_COMMIT);
   }
 
-  private void pass(long ms) {
+  private void advance(long ms) {
     for (long passed = 0; passed < ms; passed += 50) {
-      loop.pass(50);
+      loop.advance(50);
       transactions.tick(partition, loop.nowMs());
       loop.turn();
     }
   }
 
-  private void startOver() {
-    log.refusing = Optional.of(WireError.NOT_ENOUGH_REPLICAS);
-    ask(new TxnCommand.Init("other", 60_000, Optional.empty(), OptionalLong.of(8)));
-    log.refusing = Optional.empty();
-    pass(1_000);
+  private void forceReload() {
+    log.rejecting = Optional.of(WireError.NOT_ENOUGH_REPLICAS);
+    submit(new TxnCommand.Init("other", 60_000, Optional.empty(), OptionalLong.of(8)));
+    log.rejecting = Optional.empty();
+    advance(1_000);
   }
 
-  private ProducerRef introduce() {
+  private ProducerRef initProducer() {
     var init = new TxnCommand.Init(ID, 60_000, Optional.empty(), OptionalLong.of(7));
-    return ((TxnAnswer.Given) answer(init)).producer();
+    return ((TxnResponse.ProducerResult) resultOf(init)).producer();
   }
 
   @Test
   void replacedCoordinatorDoesNotFenceProducerWithNewerEpoch() {
-    ProducerRef known = introduce();
+    ProducerRef known = initProducer();
     var newer = new ProducerRef(known.id(), (short) (known.epoch() + 1));
     var add = new TxnCommand.Add(ID, newer, Set.of(PART), (short) 0);
 
-    log.newest = false;
-    assertThat(ask(add)).isEqualTo(new CoordinatorReply.Unavailable<>(WireError.NOT_COORDINATOR));
+    log.latestLeader = false;
+    assertThat(submit(add))
+        .isEqualTo(new CoordinatorReply.Unavailable<>(WireError.NOT_COORDINATOR));
 
-    log.newest = true;
-    assertThat(((TxnAnswer.Partitions) answer(add)).errors())
+    log.latestLeader = true;
+    assertThat(((TxnResponse.Partitions) resultOf(add)).errors())
         .containsValue(WireError.PRODUCER_FENCED);
   }
 
   @Test
-  void markersOfTheTransactionBeforeDoNotCompleteTheNextOne() {
-    ProducerRef producer = introduce();
+  void markersOfPreviousTransactionDoNotCompleteNextTransaction() {
+    ProducerRef producer = initProducer();
     commitTransaction(producer);
-    startOver();
-    assertThat(markers).as("all are ordered again").hasSize(2);
+    forceReload();
+    assertThat(markers).as("the markers are sent again after the reload").hasSize(2);
     markers.getLast().run();
     assertThat(state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
 
@@ -179,23 +185,23 @@ class TxnHostingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-8, 8})
-  void aTransactionHasItsTimeWhateverTheWallClockShows(int days) {
-    ProducerRef producer = introduce();
-    answer(new TxnCommand.Add(ID, producer, Set.of(PART), (short) 2));
-    pass(30_000);
+  void transactionTimeoutIgnoresWallClockJumps(int days) {
+    ProducerRef producer = initProducer();
+    resultOf(new TxnCommand.Add(ID, producer, Set.of(PART), (short) 2));
+    advance(30_000);
     wallAheadMs = Duration.ofDays(days).toMillis();
-    pass(29_900);
+    advance(29_900);
     assertThat(state()).isEqualTo(TransactionState.ONGOING);
 
-    pass(200);
+    advance(200);
     assertThat(state()).isEqualTo(TransactionState.PREPARE_ABORT);
   }
 
   @Test
-  void anIdleIdOutlivesAWallClockThatIsWrongForAWhile() {
-    introduce();
+  void idleTransactionalIdSurvivesTemporaryClockSkew() {
+    initProducer();
     wallAheadMs = Duration.ofDays(8).toMillis();
-    pass(Duration.ofMinutes(59).toMillis());
+    advance(Duration.ofMinutes(59).toMillis());
 
     assertThat(state()).isEqualTo(TransactionState.EMPTY);
   }

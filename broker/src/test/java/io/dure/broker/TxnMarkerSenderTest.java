@@ -27,27 +27,33 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Markers are sent until all are written; only then is the coordinator notified. */
+/**
+ * Verifies that markers are retried until all are written, and that the coordinator is notified
+ * only then.
+ */
 class TxnMarkerSenderTest {
   private static final ProducerRef PRODUCER = new ProducerRef(7, (short) 3);
 
   private final FakeCluster cluster = new FakeCluster();
-  private final List<TxnCommand> told = new ArrayList<>();
+  private final List<TxnCommand> notifications = new ArrayList<>();
   private final Map<Integer, WireError> errors = new HashMap<>();
   private final List<WritableTxnMarker> written = new ArrayList<>();
-  private final TxnMarkerSender courier = new TxnMarkerSender(cluster, 9, cluster.loop, told::add);
+  private final TxnMarkerSender sender =
+      new TxnMarkerSender(cluster, 9, cluster.loop, notifications::add);
 
   /** Creates a topic whose partition n is led by node 1 + n. */
   @BeforeEach
-  void makeATopic() {
+  void setUp() {
     cluster.topic("t", 3);
     for (int node = 1; node <= 3; node++) {
-      cluster.nodes.put(new NodeId(node), this::answer);
+      cluster.nodes.put(new NodeId(node), this::respond);
     }
   }
 
-  private void answer(ByteBuffer request, Consumer<Optional<ByteBuffer>> answer) {
-    var body = (WriteTxnMarkersRequestData) ForwardedRequestCodec.asked(request.duplicate()).body();
+  private void respond(ByteBuffer request, Consumer<Optional<ByteBuffer>> respond) {
+    var body =
+        (WriteTxnMarkersRequestData)
+            ForwardedRequestCodec.decodeRequest(request.duplicate()).body();
     var response = new WriteTxnMarkersResponseData();
     for (WritableTxnMarker marker : body.markers()) {
       written.add(marker);
@@ -68,11 +74,11 @@ class TxnMarkerSenderTest {
             }
           });
     }
-    answer.accept(
+    respond.accept(
         Optional.of(ForwardedRequestCodec.response(response, WriteTxnMarkersMapper.VERSION)));
   }
 
-  private static MarkerRequest order(Integer... partitions) {
+  private static MarkerRequest markerRequest(Integer... partitions) {
     return new MarkerRequest(
         "pay",
         PRODUCER,
@@ -85,30 +91,30 @@ class TxnMarkerSenderTest {
     return new TxnCommand.MarkersWritten("pay", PRODUCER);
   }
 
-  private void pass(long ms) {
+  private void advance(long ms) {
     for (long passed = 0; passed < ms; passed += 100) {
-      cluster.loop.pass(100);
-      courier.tick();
+      cluster.loop.advance(100);
+      sender.tick();
       cluster.loop.turn();
     }
   }
 
   @Test
-  void theCoordinatorIsToldOnceWhenAllAreWritten() {
-    courier.carry(List.of(order(0, 1, 2)));
+  void coordinatorIsNotifiedOnceAfterAllMarkersAreWritten() {
+    sender.enqueue(List.of(markerRequest(0, 1, 2)));
     cluster.loop.turn();
 
-    assertThat(told).containsExactly(done());
+    assertThat(notifications).containsExactly(done());
     assertThat(written).hasSize(3).allMatch(marker -> marker.coordinatorEpoch() == 9);
     assertThat(written).allMatch(WritableTxnMarker::transactionResult);
-    pass(5_000);
-    assertThat(told).hasSize(1);
+    advance(5_000);
+    assertThat(notifications).hasSize(1);
     assertThat(written).hasSize(3);
   }
 
   @Test
-  void whatGoesToOneNodeGoesInOneRequest() {
-    cluster.topic("u", 1); // node 1 leads it, like partition 0 of t
+  void markersForSameBrokerAreBatched() {
+    cluster.topic("u", 1); // led by node 1, like partition 0 of t
     var both =
         new MarkerRequest(
             "pay",
@@ -117,66 +123,66 @@ class TxnMarkerSenderTest {
             (short) 2,
             List.of(new NamedPartition("t", 0), new NamedPartition("u", 0)));
 
-    courier.carry(List.of(both));
+    sender.enqueue(List.of(both));
     cluster.loop.turn();
 
-    assertThat(cluster.askedOfNodes.get(new NodeId(1))).hasSize(1);
+    assertThat(cluster.sentToNodes.get(new NodeId(1))).hasSize(1);
     assertThat(written.getFirst().topics()).hasSize(2);
-    assertThat(told).containsExactly(done());
+    assertThat(notifications).containsExactly(done());
   }
 
   @Test
-  void aLeaderThatRefusesIsAskedAgainAndTheOthersAreNot() {
+  void onlyFailedPartitionsAreRetried() {
     errors.put(1, WireError.NOT_LEADER_OR_FOLLOWER);
-    courier.carry(List.of(order(0, 1)));
-    pass(2_000);
-    assertThat(told).isEmpty();
+    sender.enqueue(List.of(markerRequest(0, 1)));
+    advance(2_000);
+    assertThat(notifications).isEmpty();
 
     errors.clear();
-    pass(2_000);
+    advance(2_000);
 
-    assertThat(told).containsExactly(done());
-    assertThat(cluster.askedOfNodes.get(new NodeId(1))).hasSize(1);
-    assertThat(cluster.askedOfNodes.get(new NodeId(2))).hasSizeGreaterThan(1);
+    assertThat(notifications).containsExactly(done());
+    assertThat(cluster.sentToNodes.get(new NodeId(1))).hasSize(1);
+    assertThat(cluster.sentToNodes.get(new NodeId(2))).hasSizeGreaterThan(1);
   }
 
   @Test
-  void aNodeThatDoesNotAnswerIsAskedAgain() {
+  void unresponsiveBrokerIsRetried() {
     cluster.nodes.remove(new NodeId(2));
-    courier.carry(List.of(order(1)));
-    pass(3_000);
-    assertThat(told).isEmpty();
+    sender.enqueue(List.of(markerRequest(1)));
+    advance(3_000);
+    assertThat(notifications).isEmpty();
 
-    cluster.nodes.put(new NodeId(2), this::answer);
-    pass(2_000);
+    cluster.nodes.put(new NodeId(2), this::respond);
+    advance(2_000);
 
-    assertThat(told).containsExactly(done());
+    assertThat(notifications).containsExactly(done());
   }
 
   @Test
-  void pausesBetweenAttemptsGrow() {
+  void retryBackoffIncreases() {
     cluster.nodes.remove(new NodeId(2));
-    courier.carry(List.of(order(1)));
+    sender.enqueue(List.of(markerRequest(1)));
 
-    pass(20_000);
+    advance(20_000);
 
-    assertThat(cluster.askedOfNodes.get(new NodeId(2))).hasSizeBetween(15, 30);
+    assertThat(cluster.sentToNodes.get(new NodeId(2))).hasSizeBetween(15, 30);
   }
 
   @Test
-  void aPartitionThatIsNotThereNeedsNoMarker() {
-    courier.carry(List.of(order(0, 77)));
+  void unknownPartitionIsSkipped() {
+    sender.enqueue(List.of(markerRequest(0, 77)));
     cluster.loop.turn();
 
-    assertThat(told).containsExactly(done());
+    assertThat(notifications).containsExactly(done());
   }
 
   @Test
-  void aLaterEpochOfTheProducerMeansThatSomebodyEndedItByHand() {
+  void invalidProducerEpochIsTreatedAsManuallyCompleted() {
     errors.put(0, WireError.INVALID_PRODUCER_EPOCH);
-    courier.carry(List.of(order(0)));
+    sender.enqueue(List.of(markerRequest(0)));
     cluster.loop.turn();
 
-    assertThat(told).containsExactly(done());
+    assertThat(notifications).containsExactly(done());
   }
 }

@@ -42,20 +42,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * TxnOffsetCommit in each version: the verifier confirms the transaction, the offsets are pending,
- * and the marker commits or drops them.
+ * Tests TxnOffsetCommit in every version. The verifier confirms the transaction, the offsets become
+ * pending, and the marker commits or discards them.
  */
 class TxnOffsetCommitHandlerTest {
   private static final String GROUP = "g";
   private static final long PRODUCER = 7;
 
   /** A request to the verifier. */
-  private record Question(String transactionalId, List<NamedPartition> partitions, boolean add) {}
+  private record VerificationRequest(
+      String transactionalId, List<NamedPartition> partitions, boolean add) {}
 
   /** A verifier that returns the same result for every partition. */
-  private static final class FakeGate implements TransactionVerifier {
-    final List<Question> asked = new ArrayList<>();
-    WireError answer = WireError.NONE;
+  private static final class FakeVerifier implements TransactionVerifier {
+    final List<VerificationRequest> requests = new ArrayList<>();
+    WireError response = WireError.NONE;
 
     @Override
     public void confirm(
@@ -67,10 +68,10 @@ class TxnOffsetCommitHandlerTest {
         long deadlineMs,
         Loop caller,
         Consumer<Map<NamedPartition, WireError>> done) {
-      asked.add(new Question(transactionalId, partitions, add));
-      var answers = new HashMap<NamedPartition, WireError>();
-      partitions.forEach(p -> answers.put(p, answer));
-      caller.run(() -> done.accept(answers));
+      requests.add(new VerificationRequest(transactionalId, partitions, add));
+      var responses = new HashMap<NamedPartition, WireError>();
+      partitions.forEach(p -> responses.put(p, response));
+      caller.run(() -> done.accept(responses));
     }
   }
 
@@ -82,8 +83,9 @@ class TxnOffsetCommitHandlerTest {
           GroupSettings.DEFAULTS,
           new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
           clock());
-  private final FakeGate gate = new FakeGate();
-  private final TxnOffsetCommitHandler commit = new TxnOffsetCommitHandler(cluster, groups, gate);
+  private final FakeVerifier verifier = new FakeVerifier();
+  private final TxnOffsetCommitHandler commit =
+      new TxnOffsetCommitHandler(cluster, groups, verifier);
   private final OffsetFetchHandler fetch = new OffsetFetchHandler(cluster, groups);
   private final FakeOffsetsLog log = new FakeOffsetsLog(loop);
   private TopicId read = TopicId.ZERO;
@@ -104,7 +106,7 @@ class TxnOffsetCommitHandlerTest {
   }
 
   @BeforeEach
-  void leadThePartition() {
+  void setUp() {
     partition = new PartitionId(cluster.topic(InternalTopics.OFFSETS, 1), 0);
     read = cluster.topic("t", 2);
     groups.opened(partition, 5, log);
@@ -169,7 +171,7 @@ class TxnOffsetCommitHandlerTest {
    * A duplicate marker of the previous transaction is committed while the next transaction is open.
    */
   @Test
-  void aMarkerThatStandsBeforeTheTransactionDoesNotEndIt() {
+  void markerAtEarlierOffsetDoesNotCompleteTransaction() {
     long before = log.endOffset();
     answer(5, request(5, 0, 42));
 
@@ -182,7 +184,7 @@ class TxnOffsetCommitHandlerTest {
 
   @ParameterizedTest
   @MethodSource("versions")
-  void theOffsetCountsFromTheMarkerOn(int version) {
+  void offsetIsVisibleOnlyAfterCommitMarker(int version) {
     assertThat(answer(version, request(version, 0, 42))).isEqualTo(WireError.NONE);
     assertThat(fetched(false).committedOffset()).isEqualTo(-1);
     assertThat(fetched(true).errorCode()).isEqualTo(WireError.UNSTABLE_OFFSET_COMMIT.code());
@@ -194,18 +196,18 @@ class TxnOffsetCommitHandlerTest {
 
   @ParameterizedTest
   @MethodSource("versions")
-  void theGroupsPartitionIsConfirmedOrMadePartOfTheTransaction(int version) {
+  void offsetsPartitionIsVerifiedOrAddedToTransaction(int version) {
     answer(version, request(version, 0, 42));
 
-    assertThat(gate.asked)
+    assertThat(verifier.requests)
         .containsExactly(
-            new Question(
+            new VerificationRequest(
                 "x", List.of(new NamedPartition(InternalTopics.OFFSETS, 0)), version >= 5));
   }
 
   @ParameterizedTest
   @MethodSource("versions")
-  void whatTheGateSaysIsPutInTheClientsWords(int version) {
+  void verificationErrorIsMappedForRequestVersion(int version) {
     WireError tryAgain =
         version >= 2 ? WireError.COORDINATOR_LOAD_IN_PROGRESS : WireError.COORDINATOR_NOT_AVAILABLE;
     Map<WireError, WireError> told =
@@ -221,7 +223,7 @@ class TxnOffsetCommitHandlerTest {
             WireError.PRODUCER_FENCED,
             WireError.INVALID_PRODUCER_EPOCH);
     told.forEach((says, expected) -> {
-      gate.answer = says;
+      verifier.response = says;
       assertThat(answer(version, request(version, 0, 42))).isEqualTo(expected);
     });
     assertThat(log.endOffset()).isZero();
@@ -229,7 +231,7 @@ class TxnOffsetCommitHandlerTest {
 
   @ParameterizedTest
   @MethodSource("versions")
-  void nobodyIsAskedForWhatDoesNotExist(int version) {
+  void unknownPartitionOrInvalidGroupSkipsVerification(int version) {
     TxnOffsetCommitRequestData unknown = request(version, 0, 42);
     unknown.topics().getFirst().setName(version >= 6 ? "" : "nothing");
     unknown.topics().getFirst().setTopicId(Ids.wire(TopicId.ZERO));
@@ -241,11 +243,11 @@ class TxnOffsetCommitHandlerTest {
         .isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION);
     assertThat(answer(version, request(version, 0, 42).setGroupId("")))
         .isEqualTo(WireError.INVALID_GROUP_ID);
-    assertThat(gate.asked).isEmpty();
+    assertThat(verifier.requests).isEmpty();
   }
 
   @Test
-  void anAbortedTransactionLeavesNothing() {
+  void abortDiscardsPendingOffsets() {
     answer(5, request(5, 0, 42));
     end(false);
 
@@ -254,17 +256,17 @@ class TxnOffsetCommitHandlerTest {
   }
 
   @Test
-  void aZombieIsTurnedAwayAndNobodyElseNotices() {
-    log.refusing = Optional.of(WireError.INVALID_PRODUCER_EPOCH);
+  void fencedProducerIsRejectedWithoutAffectingCoordinator() {
+    log.rejecting = Optional.of(WireError.INVALID_PRODUCER_EPOCH);
     assertThat(answer(5, request(5, 0, 42))).isEqualTo(WireError.INVALID_PRODUCER_EPOCH);
-    log.refusing = Optional.empty();
+    log.rejecting = Optional.empty();
 
     assertThat(fetched(true).errorCode()).isZero();
     assertThat(answer(5, request(5, 0, 43))).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void aMemberThatIsUnknownIsToldInItsVersionsWords() {
+  void unknownMemberGetsVersionSpecificError() {
     for (int version = 3; version <= 6; version++) {
       TxnOffsetCommitRequestData request =
           request(version, 0, 42).setMemberId("m").setGenerationIdOrMemberEpoch(4);
@@ -274,7 +276,7 @@ class TxnOffsetCommitHandlerTest {
   }
 
   @Test
-  void aNewCoordinatorKnowsWhatIsPendingAndWhatHasEnded() {
+  void newCoordinatorRestoresPendingOffsets() {
     answer(5, request(5, 0, 42));
     groups.resigned(partition, 5);
     groups.opened(partition, 6, log);

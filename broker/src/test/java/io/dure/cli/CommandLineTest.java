@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
-/** Tests the messages of commands that fail. */
+/** Tests the error messages of failing commands. */
 class CommandLineTest {
   private final StringWriter errors = new StringWriter();
 
@@ -21,20 +21,20 @@ class CommandLineTest {
   }
 
   @Test
-  void aClusterThatIsNotThereIsToldAtOnceWithWhatToDo() throws Exception {
-    int nobodyHere;
+  void unreachableClusterIsReportedWithHint() throws Exception {
+    int closedPort;
     try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      nobodyHere = probe.getLocalPort();
+      closedPort = probe.getLocalPort();
     }
 
-    int status = run("status", "-b", "127.0.0.1:" + nobodyHere);
+    int status = run("status", "-b", "127.0.0.1:" + closedPort);
 
     assertThat(status).isEqualTo(1);
-    assertThat(errors.toString()).contains("no broker answers", "./dure up", "-b HOST:PORT");
+    assertThat(errors.toString()).contains("no broker is reachable", "./dure up", "-b HOST:PORT");
   }
 
   @Test
-  void aWebServerIsToldFromABrokerAtOnce() throws Exception {
+  void httpPortIsReportedAsNotKafka() throws Exception {
     HttpServer console = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     console.createContext("/", exchange -> exchange.sendResponseHeaders(200, -1));
     console.start();
@@ -44,36 +44,36 @@ class CommandLineTest {
     } finally {
       console.stop(0);
     }
-    assertThat(errors.toString()).contains("is no broker", "console", "--listen");
+    assertThat(errors.toString()).contains("is not a Kafka port", "console", "--listen");
   }
 
   @Test
-  void whatTheLocaleCouldNotReadIsNotWritten() {
+  void undecodableArgumentIsRejected() {
     assertThat(run("produce", "orders", "-m", "\ufffd\ufffd\ufffd")).isEqualTo(2);
-    assertThat(errors.toString()).contains("cannot be read", "LC_ALL=C.UTF-8");
+    assertThat(errors.toString()).contains("invalid in the current locale", "LC_ALL=C.UTF-8");
   }
 
   @Test
-  void anAddressWithoutPortIsRefusedWithItsForm() {
+  void addressWithoutPortIsRejected() {
     assertThat(run("topic", "list", "-b", "somewhere")).isEqualTo(1);
-    assertThat(errors.toString()).contains("-b takes HOST:PORT, not somewhere");
+    assertThat(errors.toString()).contains("-b expects HOST:PORT, but got somewhere");
   }
 
   @Test
-  void unknownKindOfSettingsIsRejectedWithoutAStackTrace() {
+  void unknownResourceTypeIsRejectedWithoutStackTrace() {
     assertThat(run("config", "describe", "queue", "orders")).isEqualTo(1);
     assertThat(errors.toString()).startsWith("error: ").hasLineCount(1);
   }
 
   @Test
-  void wrongUsageHasAStatusOfItsOwn() {
+  void usageErrorExitsWithStatusTwo() {
     assertThat(run("topic", "create")).isEqualTo(2);
     assertThat(run("nonsense")).isEqualTo(2);
     assertThat(errors.toString()).contains("NAME", "nonsense");
   }
 
   @Test
-  void aCommandIsTheSameWhetherTheParserKnowsTheOthersOrNot() {
+  void subcommandHelpIsIdenticalWhenLoadedAlone() {
     CommandLine all = DureCommand.line();
 
     assertThat(all.getSubcommands()).hasSizeGreaterThan(12);
@@ -88,7 +88,7 @@ class CommandLineTest {
   }
 
   @Test
-  void theShellIsToldEveryCommand() {
+  void completionScriptIncludesSubcommandsAndOptions() {
     assertThat(CompletionCommand.script(DureCommand.line()))
         .contains("complete -F _complete_dure", "decommission", "--dry-run");
   }

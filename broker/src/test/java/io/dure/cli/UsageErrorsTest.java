@@ -35,7 +35,7 @@ class UsageErrorsTest {
   }
 
   @Test
-  void mistypedWordsAreCorrected() {
+  void mistypedWordsGetSuggestions() {
     assertThat(errorsOf("topic", "craete")).contains("Did you mean: topic create?");
     assertThat(errorsOf("group", "desc")).contains("Did you mean: group describe?");
     assertThat(errorsOf("topics")).contains("Did you mean: dure topic?");

@@ -19,9 +19,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * The formats in {@code released-schemas.txt} may be extended, but not changed. A line has the path
- * to a record by ids, positions and tags, and the types of its untagged fields; so names are free.
- * {@code -Ddocs.rewrite=true} adds the current formats to the file, which is done for a release.
+ * Verifies that the formats in {@code released-schemas.txt} are only extended, never changed. Each
+ * line contains the path to a record, made of IDs, positions and tags, and the types of its
+ * untagged fields, so records and fields can be renamed. For a release, run with {@code
+ * -Ddocs.rewrite=true} to add the current formats to the file.
  */
 class ReleasedSchemasTest {
   private static final Path RELEASED = Path.of("src/test/resources/released-schemas.txt");
@@ -43,7 +44,7 @@ class ReleasedSchemasTest {
     }
   }
 
-  /** Also fails for a declaration that cannot be encoded. */
+  /** Describes a type. Fails if the type cannot be encoded. */
   private String describe(String path, Type type) {
     FieldTypes.of(type);
     if (type instanceof ParameterizedType generic) {

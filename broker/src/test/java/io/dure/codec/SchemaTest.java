@@ -69,7 +69,7 @@ class SchemaTest {
   }
 
   @Test
-  void earlierReaderSkipsTaggedFields() {
+  void olderReaderSkipsUnknownTaggedFields() {
     var extended = new Extended(1, "a", 5, Optional.of(new Released(2, "b")));
     assertThat(convert(new NestedExtended(List.of(extended, extended), 9), Nested.class))
         .isEqualTo(new Nested(List.of(new Released(1, "a"), new Released(1, "a")), 9));
@@ -77,13 +77,13 @@ class SchemaTest {
   }
 
   @Test
-  void laterReaderFillsInAbsentTaggedFields() {
+  void newerReaderUsesDefaultsForAbsentTaggedFields() {
     assertThat(convert(new Released(1, "a"), Extended.class))
         .isEqualTo(new Extended(1, "a", 0, Optional.empty()));
   }
 
   @Test
-  void unknownIdIsDistinguishedFromDamage() {
+  void unknownIdIsDistinguishedFromCorruption() {
     assertThatThrownBy(() -> Schema.of(Shape.class).decode(ByteBuffer.wrap(new byte[] {2, 0})))
         .isInstanceOf(MalformedData.UnknownType.class);
     assertThatThrownBy(() -> Schema.of(Shape.class).decode(ByteBuffer.wrap(new byte[] {1, 0})))
@@ -99,7 +99,7 @@ class SchemaTest {
   }
 
   @Test
-  void countAboveTheInputIsRejectedBeforeAnythingIsAllocated() {
+  void countExceedingInputSizeIsRejectedBeforeAllocation() {
     ByteBuffer bytes = new FieldWriter().varint(Integer.MAX_VALUE).toBuffer();
     assertThatThrownBy(() -> Schema.of(Nested.class).decode(bytes))
         .isInstanceOf(MalformedData.class);

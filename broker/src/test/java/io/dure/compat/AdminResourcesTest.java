@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.balance.Reason;
 import io.dure.base.NodeId;
-import io.dure.broker.admin.AdminScene;
+import io.dure.broker.admin.AdminFixture;
 import io.dure.broker.admin.EarlierAdminRequests;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.FakeReply;
@@ -32,22 +32,22 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
-/** The admin requests of the previous release, in both directions. */
+/** Tests the admin requests of the previous release, both as a client and as a server. */
 class AdminResourcesTest {
   private static final NodeId SELF = NodeId.of(1);
   private static final short VERSION = 3;
 
-  private final AdminScene scene = new AdminScene();
+  private final AdminFixture fixture = new AdminFixture();
 
   private DescribeConfigsResponseData serve(DescribeConfigsRequestData request) {
     var reply = new FakeReply<DescribeConfigsResponseData>(ApiKeys.DESCRIBE_CONFIGS, VERSION);
     EarlierAdminRequests.load()
         .intercept(
             (_, _, next) -> next.send(new DescribeConfigsResponseData()),
-            scene.secureApi(),
-            scene.cluster)
-        .handle(request, scene.cluster.request(VERSION), reply);
-    scene.cluster.loop.turn();
+            fixture.secureApi(),
+            fixture.cluster)
+        .handle(request, fixture.cluster.request(VERSION), reply);
+    fixture.cluster.loop.turn();
     return reply.get();
   }
 
@@ -68,16 +68,17 @@ class AdminResourcesTest {
         .toList();
   }
 
-  private <R> R inOldForm(AdminRequest<R> request) {
+  private <R> R sendInLegacyFormat(AdminRequest<R> request) {
     EarlierAdminApi.Translation<R> old = new AdminResourceClient().translate(request, "");
-    var body = (DescribeConfigsRequestData) ForwardedRequestCodec.asked(old.request()).body();
+    var body =
+        (DescribeConfigsRequestData) ForwardedRequestCodec.decodeRequest(old.request()).body();
     return old.response().apply(ForwardedRequestCodec.response(serve(body), VERSION));
   }
 
   private <R> R typed(AdminRequest<R> request) {
     List<R> responses = new ArrayList<>();
-    scene.secureApi().handle(request, scene.cluster.request(0), responses::add, _ -> {});
-    scene.cluster.loop.turn();
+    fixture.secureApi().handle(request, fixture.cluster.request(0), responses::add, _ -> {});
+    fixture.cluster.loop.turn();
     return responses.getFirst();
   }
 
@@ -112,9 +113,9 @@ class AdminResourcesTest {
             "00000 my-topic-1=1,3 -> 1,2");
     var move = describe("balance.plan").getFirst().configs().getFirst();
     assertThat(move.documentation())
-        .isEqualTo("of my-topic broker 2 has 60 copies and broker 3 has 0");
+        .isEqualTo("uneven replica counts for my-topic: broker 2 has 60 and broker 3 has 0");
     assertThat(move.synonyms().getFirst().value())
-        .isEqualTo("my-topic의 복제본이 브로커 2에 60개, 브로커 3에 0개 있습니다");
+        .isEqualTo("my-topic의 복제본 수 불균형: 브로커 2에 60개, 브로커 3에 0개");
   }
 
   @Test
@@ -122,7 +123,7 @@ class AdminResourcesTest {
     assertThat(settings("join.token.45")).containsExactly("token=secret");
     assertThat(settings("authorities.drop.a.b"))
         .containsExactly("node.1=new old", "certificates=PEM");
-    assertThat(scene.executed).containsExactly("45 0 User:ann at 127.0.0.1", "DROPa.b");
+    assertThat(fixture.executed).containsExactly("45 0 User:ann at 127.0.0.1", "DROPa.b");
   }
 
   @Test
@@ -134,7 +135,7 @@ class AdminResourcesTest {
   }
 
   @Test
-  void oldFormReturnsTheSameResponseAsTheTypedRequest() {
+  void legacyFormatReturnsSameResponseAsTypedRequest() {
     for (AdminRequest<?> request :
         List.of(
             new AdminRequest.DescribeNode(SELF),
@@ -150,28 +151,32 @@ class AdminResourcesTest {
             new AdminRequest.AddAuthority(),
             new AdminRequest.UseAuthority("1a2b"),
             new AdminRequest.DropAuthority("3c4d"))) {
-      scene.executed.clear();
+      fixture.executed.clear();
       Object expected = typed(request);
-      List<String> executed = List.copyOf(scene.executed);
-      scene.executed.clear();
+      if (expected instanceof BalanceReport report) {
+        expected = withReasonsAsText(report);
+      }
+      List<String> executed = List.copyOf(fixture.executed);
+      fixture.executed.clear();
 
-      assertThat((Object) inOldForm(request)).isEqualTo(expected);
-      assertThat(scene.executed).isEqualTo(executed);
+      assertThat((Object) sendInLegacyFormat(request)).isEqualTo(expected);
+      assertThat(fixture.executed).isEqualTo(executed);
     }
   }
 
   @Test
-  void oldFormNeedsTheSamePermission() {
-    scene.cluster.access = FakeAccess.of();
+  void legacyFormatRequiresSamePermission() {
+    fixture.cluster.access = FakeAccess.of();
 
-    assertThatThrownBy(() -> inOldForm(new AdminRequest.AddAuthority()))
+    assertThatThrownBy(() -> sendInLegacyFormat(new AdminRequest.AddAuthority()))
         .isInstanceOf(ClusterAuthorizationException.class);
-    assertThat(scene.executed).isEmpty();
+    assertThat(fixture.executed).isEmpty();
   }
 
   @Test
-  void limitOfUsesIsNeverDropped() {
-    assertThatThrownBy(() -> inOldForm(new AdminRequest.CreateJoinToken(45, Optional.of(1))))
+  void tokenWithMaxUsesIsRejectedInLegacyFormat() {
+    assertThatThrownBy(
+            () -> sendInLegacyFormat(new AdminRequest.CreateJoinToken(45, Optional.of(1))))
         .isInstanceOf(UnsupportedVersionException.class);
   }
 
@@ -184,28 +189,76 @@ class AdminResourcesTest {
 
     assertThat(RequestCodec.decode(in.request())).isEqualTo(request);
     assertThat(in.response().apply(response.duplicate()).flatMap(out.response()))
-        .contains(response);
+        .contains(RequestCodec.encodeResponse(request, withReasonsAsText(typed(request))));
+  }
+
+  /**
+   * Returns the report as it is read from the legacy format. Only the previous release's reason
+   * texts are mapped back to codes; the current texts are passed through unchanged.
+   */
+  private static BalanceReport withReasonsAsText(BalanceReport report) {
+    return new BalanceReport(
+        report.enabled(),
+        report.brokers(),
+        report.loads(),
+        report.plan().stream().map(AdminResourcesTest::withReasonsAsText).toList(),
+        report.moving().stream().map(AdminResourcesTest::withReasonsAsText).toList());
+  }
+
+  private static BalanceReport.Move withReasonsAsText(BalanceReport.Move move) {
+    List<BalanceReport.Reason> reasons =
+        move.reasons().stream()
+            .map(it -> MoveTexts.ENGLISH.of(it.code(), it.values()))
+            .map(text -> new BalanceReport.Reason(text, List.of()))
+            .toList();
+    return new BalanceReport.Move(move.topic(), move.partition(), move.from(), move.to(), reasons);
   }
 
   @Test
-  void everyReasonHasTextsAndIsReadBack() {
+  void everyPreviousReleaseReasonIsParsedAndHasTexts() {
     List<String> values = List.of("1", "2", "3", "4", "5");
     for (Reason.Code code : Reason.Code.values()) {
-      BalanceReport.Reason read = ReasonText.read(MoveTexts.ENGLISH.of(code.name(), values));
+      BalanceReport.Reason read = ReasonText.read(previousReleaseText(code));
 
       assertThat(read.code()).isEqualTo(code.name());
+      assertThat(MoveTexts.ENGLISH.of(read.code(), read.values()))
+          .isEqualTo(MoveTexts.ENGLISH.of(code.name(), values))
+          .doesNotStartWith(code.name());
       assertThat(MoveTexts.KOREAN.of(read.code(), read.values()))
           .isEqualTo(MoveTexts.KOREAN.of(code.name(), values))
           .containsPattern("[가-힣]");
     }
   }
 
+  /**
+   * Returns the text that the previous release sends for a reason with the values 1, 2, 3, 4, 5.
+   */
+  private static String previousReleaseText(Reason.Code code) {
+    return switch (code) {
+      case LOST -> "broker 1 is dead: its copies are made on others";
+      case DECOMMISSIONED -> "broker 1 is to be emptied: its copies are made on others";
+      case DECOMMISSIONED_WITHOUT_TARGET ->
+          "broker 1 is to be emptied: no other broker is left for its copy";
+      case COPIES_MISSING -> "1 of the 2 copies that are wanted are there";
+      case RACK -> "two copies are in rack 1 while another rack has none";
+      case TOPIC_UNEVEN -> "of 1 broker 2 has 3 copies and broker 4 has 5";
+      case TOPIC_EXCHANGE ->
+          "in exchange for a copy of another topic, of which broker 1 has too many";
+      case COPIES_UNEVEN -> "broker 1 has 2 copies and broker 3 has 4";
+      case DISK_UNEVEN -> "broker 1 holds 2 MB and broker 3 holds 4 MB";
+      case LEADERS_UNEVEN -> "broker 1 leads 2 partitions and broker 3 leads 4";
+      case TOPIC_LEADERS_UNEVEN -> "of 1 broker 2 leads 3 partitions and broker 4 leads 5";
+      case TRAFFIC_UNEVEN ->
+          "the leaders on broker 1 take in 2 kB/s and those on broker 3 take in 4 kB/s";
+    };
+  }
+
   @Test
-  void vitalsAreReadBack() {
+  void vitalsRoundTrip() {
     var status =
         new NodeStatus(
-            AdminScene.STATUS.unheard(),
-            AdminScene.STATUS.waits(),
+            AdminFixture.STATUS.unheard(),
+            AdminFixture.STATUS.waits(),
             List.of(),
             List.of(),
             Optional.of(1_800_000_000_123L),

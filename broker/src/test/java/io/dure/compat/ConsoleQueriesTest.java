@@ -25,7 +25,7 @@ import io.dure.rpc.Denial;
 import io.dure.rpc.PartitionPage;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Found;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import io.dure.rpc.RequestCodec;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The queries and responses in this class are in the formats of release e4e672d3. */
+/** Tests console queries and responses in the formats of release e4e672d3. */
 class ConsoleQueriesTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 4);
 
@@ -69,7 +69,7 @@ class ConsoleQueriesTest {
   }
 
   @Test
-  void missingRecordIsGone() {
+  void missingRecordIsEncodedAsGone() {
     var request = new OneRecord(ORDERS, 5, 6);
     String query = "record?topic=orders&partition=4&offset=5&skip=6";
 
@@ -78,12 +78,12 @@ class ConsoleQueriesTest {
   }
 
   @Test
-  void pageOfRecordsIsLinesOfPartsAndRecords() {
+  void recordPageIsEncodedAsPartAndRecordLines() {
     List<Part> parts =
         List.of(
             Part.all(0),
-            new Part(1, Optional.of(new Stretch(2, 9)), 77),
-            new Part(2, Optional.of(new Stretch(5, Part.OPEN)), -1));
+            new Part(1, Optional.of(new Range(2, 9)), 77),
+            new Part(2, Optional.of(new Range(5, Part.OPEN)), -1));
     List<Found> found = List.of(new Found(8, 88, "{\"key\":\"a b\"}"), new Found(7, 87, "{}"));
 
     assertExchange(
@@ -91,8 +91,8 @@ class ConsoleQueriesTest {
         "records?topic=orders&from=latest&limit=50&find=a%26b&at=0,1:2:9:77,2:5::-1",
         new Records.Response(
             List.of(
-                new PartitionPage(0, new Ends(1, 9), 8, new Stretch(1, 7), 87, true, found),
-                new PartitionPage(1, new Ends(0, 3), 0, new Stretch(3, 3), -1, false, List.of()))),
+                new PartitionPage(0, new Ends(1, 9), 8, new Range(1, 7), 87, true, found),
+                new PartitionPage(1, new Ends(0, 3), 0, new Range(3, 3), -1, false, List.of()))),
         """
         part 0 1 9 8 1 7 87 true
         found 8 88 {"key":"a b"}
@@ -147,7 +147,7 @@ class ConsoleQueriesTest {
   }
 
   @Test
-  void emptyOrMalformedTextIsNoResponse() {
+  void emptyOrMalformedTextYieldsNoResponse() {
     assertThat(response(new MetricsHistory(0), "")).isEmpty();
     assertThat(response(new Sizes(List.of(ORDERS)), "orders 4 1,5\n")).isEmpty();
     assertThat(response(new Backlogs(Map.of(ORDERS, 1L)), "orders 4\n")).isEmpty();
@@ -157,7 +157,7 @@ class ConsoleQueriesTest {
   }
 
   @Test
-  void requestThatThePreviousReleaseLacksIsAnEmptyQuery() {
+  void requestUnknownToPreviousReleaseBecomesEmptyQuery() {
     assertThat(Protocol10Requests.outgoing(RequestCodec.encode(new Link())).request())
         .isEqualTo(oldRequest(""));
     assertThat(response(new Link(), "")).isEmpty();

@@ -42,7 +42,7 @@ class Protocol10Test {
   private static final ByteBuffer BYTES = ByteBuffer.wrap(new byte[] {0, 3, 9});
   private static final String P_HEX = "0000000000000001" + "0000000000000002" + "00000003";
 
-  /** The encoder of release e4e672d3 wrote one line of this file for each of the messages. */
+  /** Contains one line per message, written by the encoder of release e4e672d3. */
   private static final Path RECORDED = Path.of("src/test/resources/peer-messages-e4e672d3.txt");
 
   private static final List<PeerMessage> MESSAGES =
@@ -56,8 +56,8 @@ class Protocol10Test {
               new ReplicaMessage.Append(
                   4, new BatchSpan(BYTES, 5, 7, List.of(new EpochHistory.Entry(4, 5))), 6)),
           new PeerMessage.Replication(P, new ReplicaMessage.CommitAdvanced(5, 6)),
-          new PeerMessage.Replication(P, new ReplicaMessage.Acknowledged(5, 7)),
-          new PeerMessage.Replication(P, new ReplicaMessage.Acked(6, true, 8)),
+          new PeerMessage.Replication(P, new ReplicaMessage.LeaderRecordedEnd(5, 7)),
+          new PeerMessage.Replication(P, new ReplicaMessage.FollowerAck(6, true, 8)),
           new PeerMessage.Replication(P, new ReplicaMessage.ResetLog(7, 9, BYTES)),
           new PeerMessage.Quorum(new QuorumMessage.VoteRequest(8, true, 7, 10, 6)),
           new PeerMessage.Quorum(
@@ -91,7 +91,7 @@ class Protocol10Test {
   private final Protocol10 server = new Protocol10();
 
   @Test
-  void messagesHaveTheBytesOfThePreviousRelease() throws IOException {
+  void messageEncodingMatchesPreviousRelease() throws IOException {
     List<String> recorded = Files.readAllLines(RECORDED);
 
     assertThat(MESSAGES.stream().map(message -> hex(encode(client, message)))).isEqualTo(recorded);
@@ -100,7 +100,7 @@ class Protocol10Test {
   }
 
   @Test
-  void flagsOfARegistrationAreSentAsEntriesAfterItsFeatures() {
+  void registrationFlagsAreEncodedAsTrailingFeatureEntries() {
     var feature = new FeatureRange("f", 0, 2);
     var entries =
         List.of(
@@ -138,7 +138,7 @@ class Protocol10Test {
   }
 
   @Test
-  void requestsAndResponsesHaveTheFormsOfThePreviousRelease() {
+  void requestAndResponseEncodingMatchesPreviousRelease() {
     assertExchange(
         new PeerRequest.Kafka(BYTES), "000309", new PeerRequest.Kafka.Response(BYTES), "000309");
     assertExchange(
@@ -156,7 +156,7 @@ class Protocol10Test {
   }
 
   @Test
-  void requestThatThePreviousReleaseLacksIsSentAsAnEmptyQuery() {
+  void requestUnknownToPreviousReleaseIsSentAsEmptyQuery() {
     var request = RequestCodec.encode(new PeerRequest.CleanedEnd(P));
 
     assertThat(hex(encode(client, new PeerMessage.BrokerRequest(1, 2, request))))
@@ -165,7 +165,7 @@ class Protocol10Test {
 
   @Test
   void clusterFailsOverWithThisProtocol() {
-    var cluster = new SimCluster(3, 3, 1).speaking(Protocol10::new).startAll();
+    var cluster = new SimCluster(3, 3, 1).withProtocol(Protocol10::new).startAll();
     var simClient = new SimClient(cluster);
     simClient.awaitServing();
     var partition = new PartitionId(simClient.createTopic("t", 1, 3), 0);

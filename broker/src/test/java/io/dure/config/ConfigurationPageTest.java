@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/configuration.md} must match the declarations of the settings. */
+/** Verifies that {@code docs/configuration.md} matches the setting declarations. */
 class ConfigurationPageTest {
   private static final Path PAGE = Path.of("../docs/configuration.md");
 
@@ -19,70 +19,81 @@ class ConfigurationPageTest {
       """
       # Settings
 
-      Generated from the declarations in the package `config` by `ConfigurationPageTest`.
+      This page is generated from the declarations in the `config` package by `ConfigurationPageTest`.
 
-      Give broker settings with `./dure start -c key=value`, or in a file with `--config`; see also
-      [Files written for Kafka](#files-written-for-kafka). A name that is given with `-c` and closely resembles a setting's name is
-      rejected. Settings for TLS and SASL may be given for one listener: `listener.name.NAME.KEY`.
+      Specify broker settings with `./dure start -c key=value`, or in a properties file with `--config` (see
+      [Kafka configuration files](#kafka-configuration-files)). To catch typos, the broker rejects an unknown `-c` setting whose name
+      closely resembles a known one. To apply a TLS or SASL setting to a single listener, use the form `listener.name.NAME.KEY`.
 
-      | update | meaning |
+      The update mode of a broker setting determines how it can be changed:
+
+      | Update mode | Meaning |
       |---|---|
-      | restart | read at startup |
-      | per broker | can also be changed with `kafka-configs --entity-type brokers`, for one broker or (`--entity-default`) all |
-      | cluster-wide | can also be changed with `kafka-configs`, but only for all brokers |
-      | runtime only | has no effect if it is given at startup |
+      | restart | The setting is read at startup. A change requires a restart. |
+      | per broker | The setting can also be changed at runtime with `kafka-configs --entity-type brokers`, for one broker or, with `--entity-default`, for all brokers. |
+      | cluster-wide | The setting can also be changed at runtime with `kafka-configs`, but only for all brokers. |
+      | runtime only | The setting has no effect if it is specified at startup. |
       """;
   private static final String TOPICS =
       """
-      A topic without a value of its own uses the broker synonym: the value set at runtime for this broker, else the one set for all
-      brokers, else the one given at startup, else the default. At runtime, brokers accept `min.insync.replicas` and `durability` only
-      cluster-wide. At startup, they also accept `log.retention.minutes`, `log.retention.hours` and `log.roll.hours`.
+      If a topic does not override a setting, the value of the broker synonym applies. The order of precedence is:
+
+      1. The value set at runtime for this broker.
+      2. The value set at runtime for all brokers.
+      3. The value specified at startup.
+      4. The default.
+
+      At runtime, the broker defaults for `min.insync.replicas` and `durability` can only be changed cluster-wide. At startup, brokers
+      also accept `log.retention.minutes`, `log.retention.hours` and `log.roll.hours`.
 
       """;
   private static final String KAFKA_FILES =
       """
 
-      ## Files written for Kafka
+      ## Kafka configuration files
 
-      `--config` reads Kafka's `server.properties`. A setting that decides identity, membership, the data directory, an address or a
-      secret is applied or rejected. Any other setting without effect is reported once at the start, unless it has Kafka's default.
+      `--config` accepts Kafka's `server.properties`. Settings that determine the broker's identity, cluster membership, data directory,
+      addresses or secrets are either applied or rejected. Any other setting that has no effect is reported once at startup, unless it
+      is set to Kafka's default.
 
-      | setting | effect |
+      | Setting | Behavior |
       |---|---|
-      | `broker.id` | `node.id`. The two must not differ |
-      | `log.dir` | `log.dirs`, if that is not set |
-      | `metadata.log.dir`, `cordoned.log.dirs`, several `log.dirs` | rejected, as a node has one data directory; `metadata.log.dir` may name that one |
-      | `host.name`, `port` | the listener, if `listeners` is not set |
-      | `advertised.host.name`, `advertised.port` | the advertised address, if `advertised.listeners` is not set |
-      | `advertised.listeners` | an empty host is the machine's name; `0.0.0.0` is rejected |
-      | no `listeners` | 127.0.0.1:9092, where Kafka listens on all interfaces; a warning if the advertised address does not lead there |
-      | `controller.quorum.voters`, `process.roles` | the voters found one cluster, and the other nodes join it; `cluster` and `join` take precedence |
-      | `zookeeper.connect` | a single broker starts. With a replication factor above 1 and neither `cluster` nor `join`, it is rejected |
-      | `config.providers` | Kafka's providers for variables, files and directories, with their parameters. A reference without a value is rejected |
-      | `java.security.auth.login.config`, also as a system property | a JAAS file, whose section `LISTENER.KafkaServer` or `KafkaServer` has the users of mechanisms without `sasl.jaas.config` |
-      | a size, count or interval outside the allowed range | the nearest allowed value, with a warning. Ids and numbers of partitions and replicas are rejected instead |
-      | security settings that would have no effect | rejected: `ssl.…` without a TLS listener, `sasl.…` without a SASL listener, `super.users` without an authorizer, policies |
+      | `broker.id` | An alias for `node.id`. If both are set, they must be equal. |
+      | `log.dir` | Used if `log.dirs` is not set. |
+      | `metadata.log.dir`, `cordoned.log.dirs`, multiple `log.dirs` | Rejected, because a broker has one data directory. `metadata.log.dir` is accepted if it refers to that directory. |
+      | `host.name`, `port` | Define the listener if `listeners` is not set. |
+      | `advertised.host.name`, `advertised.port` | Define the advertised address if `advertised.listeners` is not set. |
+      | `advertised.listeners` | An empty host is replaced by the machine's host name. `0.0.0.0` is rejected. |
+      | `listeners` is not set | The broker listens on 127.0.0.1:9092, whereas Kafka listens on all interfaces. A warning is logged if the advertised address does not reach this listener. |
+      | `controller.quorum.voters`, `process.roles` | The voters form a cluster, and the other brokers join it. `cluster` and `join` take precedence. |
+      | `zookeeper.connect` | The broker starts as a single-broker cluster. The setting is rejected if a replication factor above 1 is configured and neither `cluster` nor `join` is set. |
+      | `config.providers` | Kafka's environment variable, file and directory providers are supported, including their parameters. A reference that cannot be resolved is rejected. |
+      | `java.security.auth.login.config`, also as a system property | The path of a JAAS file. Its `LISTENER.KafkaServer` or `KafkaServer` section defines the users for mechanisms that have no `sasl.jaas.config`. |
+      | A size, count or interval outside the valid range | The nearest valid value is used, and a warning is logged. Invalid IDs, partition counts and replication factors are rejected instead. |
+      | Security settings that would have no effect | Rejected. This applies to `ssl.…` without a TLS listener, `sasl.…` without a SASL listener, `super.users` without an authorizer, and policies. |
 
-      Files for brokers and for `--command-config` have the same format: Java properties in UTF-8, with comments in any encoding.
-      Values are trimmed, and config providers work in both.
+      Broker configuration files and `--command-config` files use the same format: Java properties in UTF-8. Comments may use any
+      encoding. Values are trimmed, and config providers are supported in both kinds of file.
 
-      Earlier releases ignored `broker.id`, `log.dir` and a container's mounted `server.properties`. A single broker whose data
-      directory belongs to node 1 keeps that id in spite of `broker.id`, with a warning; a member of a cluster is rejected until
-      `broker.id` matches its directory. If the configured directory has no data and the default one has, the start is rejected: move
-      the data, or choose one of the two with `--data`.
+      Earlier releases ignored `broker.id`, `log.dir` and a `server.properties` file mounted into a container. This affects upgrades:
+
+      - A single broker whose data directory belongs to broker 1 keeps that ID regardless of `broker.id`, and logs a warning.
+      - A member of a multi-broker cluster does not start until `broker.id` matches its data directory.
+      - If the configured directory contains no data but the default directory does, the broker does not start. Move the data, or
+        select one of the two directories with `--data`.
       """;
 
   @Test
-  void thePageMatchesTheDeclarations() throws IOException {
+  void pageMatchesDeclarations() throws IOException {
     String page = page();
     if (Boolean.getBoolean("docs.rewrite")) {
       Files.writeString(PAGE, page);
     }
-    assertThat(Files.readString(PAGE)).as("./dev docs writes it anew").isEqualTo(page);
+    assertThat(Files.readString(PAGE)).as("run ./dev docs to regenerate the page").isEqualTo(page);
   }
 
   @Test
-  void theNumberOfSettingsStaysSmall() {
+  void numberOfStartupSettingsIsBounded() {
     List<Setting<?>> exempt = new ArrayList<>(TlsKeys.KEYS.settings());
     exempt.remove(TlsKeys.ALLOW_PLAINTEXT);
     exempt.addAll(SaslKeys.KEYS.settings());
@@ -94,7 +105,7 @@ class ConfigurationPageTest {
         SecurityKeys.ALLOW_EVERYONE,
         NetworkKeys.QUOTA_SAMPLES,
         NetworkKeys.QUOTA_SAMPLE_SECONDS);
-    // These two stand for variables of Kafka's images.
+    // These two correspond to environment variables of Kafka's container images.
     Collections.addAll(exempt, NodeKeys.CREATE_TOPICS, NodeKeys.CREATE_USERS);
     assertThat(Settings.STARTUP)
         .filteredOn(setting -> !exempt.contains(setting))
@@ -106,8 +117,9 @@ class ConfigurationPageTest {
     for (Section section : Settings.SECTIONS) {
       Scope scope = section.settings().getLast().scope();
       page.append("\n## %s\n\n%s".formatted(section.title(), introduction(scope)));
-      String column = scope == Scope.NODE || scope == Scope.BROKER ? "update" : "broker synonym";
-      page.append("| key | default | allowed | %s | description |\n".formatted(column));
+      String column =
+          scope == Scope.NODE || scope == Scope.BROKER ? "Update mode" : "Broker synonym";
+      page.append("| Setting | Default | Valid values | %s | Description |\n".formatted(column));
       page.append("|---|---|---|---|---|\n");
       for (Setting<?> setting : section.settings()) {
         if (!setting.is(Trait.INTERNAL) && !Settings.TOPIC_DEFAULTS.contains(setting)) {
@@ -129,16 +141,18 @@ class ConfigurationPageTest {
     return switch (scope) {
       case NODE, BROKER -> "";
       case TOPIC -> TOPICS;
-      case GROUP -> "Set with `kafka-configs --entity-type groups`.\n\n";
+      case GROUP ->
+          "Use `kafka-configs --entity-type groups` to override these settings for a consumer"
+              + " group.\n\n";
       case CLIENT_METRICS ->
-          "Set with `kafka-configs --entity-type client-metrics`. The console shows what clients"
-              + " push.\n\n";
+          "Use `kafka-configs --entity-type client-metrics` to configure a subscription. The"
+              + " console shows the metrics that clients push.\n\n";
     };
   }
 
   private static String defaultValue(Setting<?> setting) {
     if (setting.equals(NetworkKeys.LOOPS)) {
-      return "half the processors";
+      return "half the number of processors";
     }
     String value = setting.defaultValue();
     if (value.equals(Long.toString(Long.MAX_VALUE))) {
@@ -162,7 +176,7 @@ class ConfigurationPageTest {
           setting
               .synonym()
               .map(Setting::key)
-              .map(key -> key.equals(setting.key()) ? "same key" : "`" + key + "`")
+              .map(key -> key.equals(setting.key()) ? "same name" : "`" + key + "`")
               .orElse("");
     };
   }

@@ -28,11 +28,11 @@ class SettingsTest {
   }
 
   @Test
-  void startupAndRuntimeRejectTheSameValueInTheirOwnWords() {
+  void startupAndRuntimeRejectSameValueWithDifferentMessages() {
     assertThat(example.rejection("0"))
         .contains("Invalid value 0 for configuration example.ms: Value must be at least 1");
     assertThatThrownBy(() -> example.read("0"))
-        .hasMessage("example.ms=0 is refused: out of range; allowed: 1 to 9");
+        .hasMessage("example.ms=0 is invalid: out of range; allowed: 1 to 9");
   }
 
   @Test
@@ -51,7 +51,8 @@ class SettingsTest {
     "max.connections, 0",
     "log.cleaner.backoff.ms, 0"
   })
-  void brokerSettingHasOneRange(String key, String value) throws ConfigException {
+  void brokerSettingHasSameRangeAtStartupAndRuntime(String key, String value)
+      throws ConfigException {
     Setting<?> setting = Settings.find(Scope.BROKER, key).orElseThrow();
 
     assertThat(setting.rejection(value)).isEmpty();

@@ -27,157 +27,169 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every announced version of every API is implemented, and all others are refused. */
+/**
+ * Verifies that every advertised version of every API is implemented and that all other versions
+ * are rejected.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EveryVersionTest {
   @SuppressWarnings("NullAway.Init")
-  private Examined broker;
+  private BrokerUnderTest broker;
 
   @SuppressWarnings("NullAway.Init")
-  private Scene scene;
+  private ConformanceFixture fixture;
 
   @BeforeAll
-  void startABroker(@TempDir Path folder) {
-    broker = Examined.broker(folder);
-    scene = new Scene(broker.address(), "ev" + Long.toString(System.nanoTime(), 36) + "-");
+  void startBroker(@TempDir Path directory) {
+    broker = BrokerUnderTest.broker(directory);
+    fixture =
+        new ConformanceFixture(broker.address(), "ev" + Long.toString(System.nanoTime(), 36) + "-");
   }
 
   @AfterAll
-  void stopIt() {
-    scene.close();
+  void stopBroker() {
+    fixture.close();
     broker.close();
   }
 
   @Test
-  void whatIsAnnouncedIsWhatTheTableSays() {
-    if (!broker.isOurs()) {
+  void advertisedVersionsMatchApiTable() {
+    if (!broker.isForked()) {
       return;
     }
-    assertThat(scene.announced().keySet()).isEqualTo(Apis.table().keySet());
+    assertThat(fixture.advertised().keySet()).isEqualTo(Apis.table().keySet());
     Apis.table()
         .forEach((api, range) -> {
-          assertThat(scene.announced().get(api).minVersion())
+          assertThat(fixture.advertised().get(api).minVersion())
               .as(api.name)
               .isEqualTo(range.announcedMin());
-          assertThat(scene.announced().get(api).maxVersion()).as(api.name).isEqualTo(range.max());
+          assertThat(fixture.advertised().get(api).maxVersion())
+              .as(api.name)
+              .isEqualTo(range.max());
         });
   }
 
-  /** If this fails, there is a new API: add requests for it to the family where it belongs. */
+  /**
+   * This test fails when an API is added. Add test requests for the API to the class for its
+   * family.
+   */
   @Test
-  void everyApiHasASpecimen() {
-    assertThat(Specimens.all().keySet()).containsAll(Apis.table().keySet());
+  void everyApiHasTestRequests() {
+    assertThat(RequestCases.all().keySet()).containsAll(Apis.table().keySet());
   }
 
   @TestFactory
-  Stream<DynamicNode> everyAnnouncedVersionIsImplemented() {
-    return Specimens.all().entrySet().stream()
-        .filter(api -> scene.serves(api.getKey()))
+  Stream<DynamicNode> everyAdvertisedVersionIsImplemented() {
+    return RequestCases.all().entrySet().stream()
+        .filter(api -> fixture.supports(api.getKey()))
         .map(api ->
             DynamicContainer.dynamicContainer(
                 api.getKey().name, versionsOf(api.getKey(), api.getValue()).stream()));
   }
 
-  private List<DynamicTest> versionsOf(ApiKeys api, List<Specimen> specimens) {
+  private List<DynamicTest> versionsOf(ApiKeys api, List<RequestCase> requestCases) {
     var tests = new ArrayList<DynamicTest>();
-    for (short version = least(api); version <= scene.latest(api); version++) {
-      for (Specimen specimen : specimens) {
-        if (!specimen.needs().stream().allMatch(scene::serves)) {
+    for (short version = oldestVersion(api); version <= fixture.latest(api); version++) {
+      for (RequestCase requestCase : requestCases) {
+        if (!requestCase.needs().stream().allMatch(fixture::supports)) {
           continue;
         }
         short asked = version;
         tests.add(
             DynamicTest.dynamicTest(
-                "%s %d: %s".formatted(api.name, version, specimen.name()),
-                () -> examine(api, asked, specimen)));
+                "%s %d: %s".formatted(api.name, version, requestCase.name()),
+                () -> verifyResponse(api, asked, requestCase)));
       }
     }
     return tests;
   }
 
-  /** The lowest version to test. Produce is announced from 0 but served from 3 (KAFKA-18659). */
-  private short least(ApiKeys api) {
-    short announced = scene.announced().get(api).minVersion();
+  /**
+   * Returns the lowest version to test. Produce is advertised from version 0 but supported from
+   * version 3 (KAFKA-18659).
+   */
+  private short oldestVersion(ApiKeys api) {
+    short announced = fixture.advertised().get(api).minVersion();
     return (short) Math.max(announced, api.oldestVersion());
   }
 
-  private void examine(ApiKeys api, short version, Specimen specimen) {
-    ApiMessage body = specimen.body().of(version, scene);
-    Optional<Wire.Answer> answer = scene.settled(api, version, body);
-    String what = "%s %d, %s".formatted(api.name, version, specimen.name());
-    assertThat(answer).as(what + ": the connection was closed").isPresent();
+  private void verifyResponse(ApiKeys api, short version, RequestCase requestCase) {
+    ApiMessage body = requestCase.body().of(version, fixture);
+    Optional<RawConnection.Response> response = fixture.sendWithRetries(api, version, body);
+    String what = "%s %d, %s".formatted(api.name, version, requestCase.name());
+    assertThat(response).as(what + ": the connection was closed").isPresent();
 
     Set<Errors> errors = new TreeSet<>();
-    answer.get().fields().errors().forEach(code -> errors.add(Errors.forCode(code)));
+    response.get().fields().errors().forEach(code -> errors.add(Errors.forCode(code)));
     errors.remove(Errors.NONE);
     assertThat(errors)
-        .as(what + " answered " + answer.get().message())
-        .isEqualTo(new TreeSet<>(specimen.refusals().apply(version)));
-    specimen.check().accept(version, answer.get().message());
+        .as(what + " returned " + response.get().message())
+        .isEqualTo(new TreeSet<>(requestCase.expectedErrors().apply(version)));
+    requestCase.check().accept(version, response.get().message());
   }
 
-  // ---- versions and APIs that are not announced
+  // ---- versions and APIs that are not advertised
 
   @Test
-  void apiVersionsOfTheFutureIsAnsweredInItsFirstVersion() {
+  void unsupportedApiVersionsRequestGetsVersionZeroResponse() {
     ByteBuffer flexible =
         ByteBuffer.allocate(11).put(header(ApiKeys.API_VERSIONS.id, (short) 99, 77));
-    scene.wire().sendFrame(flexible.rewind());
+    fixture.wire().sendFrame(flexible.rewind());
 
-    ByteBuffer answer = scene.wire().receive().orElseThrow();
+    ByteBuffer response = fixture.wire().receive().orElseThrow();
 
-    assertThat(answer.getInt()).as("correlation id").isEqualTo(77);
-    var fields = Fields.of(ApiKeys.API_VERSIONS.messageType.responseSchemas()[0], answer);
+    assertThat(response.getInt()).as("correlation ID").isEqualTo(77);
+    var fields = Fields.of(ApiKeys.API_VERSIONS.messageType.responseSchemas()[0], response);
     assertThat(fields.errors()).containsExactly(Errors.UNSUPPORTED_VERSION.code());
-    answer.position(4);
+    response.position(4);
     var told =
         new ApiVersionsResponseData(
-            new org.apache.kafka.common.protocol.ByteBufferAccessor(answer), (short) 0);
+            new org.apache.kafka.common.protocol.ByteBufferAccessor(response), (short) 0);
     ApiVersion own = told.apiKeys().find(ApiKeys.API_VERSIONS.id);
     assertThat(own.maxVersion())
-        .isEqualTo(scene.announced().get(ApiKeys.API_VERSIONS).maxVersion());
+        .isEqualTo(fixture.advertised().get(ApiKeys.API_VERSIONS).maxVersion());
   }
 
   @TestFactory
-  Stream<DynamicTest> versionsThatAreNotAnnouncedEndTheConnection() {
-    Set<ApiKeys> served = EnumSet.copyOf(scene.announced().keySet());
+  Stream<DynamicTest> unadvertisedVersionClosesConnection() {
+    Set<ApiKeys> served = EnumSet.copyOf(fixture.advertised().keySet());
     served.remove(ApiKeys.API_VERSIONS);
     return served.stream()
         .flatMap(api -> {
-          short above = (short) (scene.announced().get(api).maxVersion() + 1);
-          short below = (short) (least(api) - 1);
+          short above = (short) (fixture.advertised().get(api).maxVersion() + 1);
+          short below = (short) (oldestVersion(api) - 1);
           return Stream.of(above, below, Short.MAX_VALUE, (short) -1)
               .distinct()
               .map(version ->
                   DynamicTest.dynamicTest(
                       api.name + " " + version,
-                      () -> endsTheConnection(header(api.id, version, 1))));
+                      () -> assertClosesConnection(header(api.id, version, 1))));
         });
   }
 
   @Test
-  void anUnknownApiEndsTheConnection() {
-    endsTheConnection(header((short) 9_999, (short) 0, 1));
-    endsTheConnection(header((short) -1, (short) 0, 1));
-    endsTheConnection(header(ApiKeys.VOTE.id, (short) 0, 1));
+  void unknownApiKeyClosesConnection() {
+    assertClosesConnection(header((short) 9_999, (short) 0, 1));
+    assertClosesConnection(header((short) -1, (short) 0, 1));
+    assertClosesConnection(header(ApiKeys.VOTE.id, (short) 0, 1));
   }
 
   @Test
-  void whatIsNoRequestEndsTheConnection() {
-    endsTheConnection(ByteBuffer.allocate(0));
-    endsTheConnection(ByteBuffer.allocate(3));
-    endsTheConnection(header(ApiKeys.METADATA.id, (short) 9, 1));
-    endsTheConnection(ByteBuffer.wrap("GET / HTTP/1.1\r\n\r\n".getBytes()));
+  void malformedRequestClosesConnection() {
+    assertClosesConnection(ByteBuffer.allocate(0));
+    assertClosesConnection(ByteBuffer.allocate(3));
+    assertClosesConnection(header(ApiKeys.METADATA.id, (short) 9, 1));
+    assertClosesConnection(ByteBuffer.wrap("GET / HTTP/1.1\r\n\r\n".getBytes()));
   }
 
-  private void endsTheConnection(ByteBuffer frame) {
-    try (var wire = new Wire(broker.address())) {
+  private void assertClosesConnection(ByteBuffer frame) {
+    try (var wire = new RawConnection(broker.address())) {
       wire.sendFrame(frame);
       assertThat(wire.receive()).isEmpty();
     }
   }
 
-  /** The first 8 bytes of a request header and a null client id. */
+  /** Returns the first 8 bytes of a request header, followed by a null client ID. */
   private static ByteBuffer header(short api, short version, int correlationId) {
     return ByteBuffer.allocate(10)
         .putShort(api)

@@ -15,12 +15,12 @@ import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a message as they were sent, in their order and with their protocol names: a tree
- * of structures, lists and plain values. A tagged field is present only if it was sent.
+ * The fields of a message as they were sent, in wire order and with their protocol names. They form
+ * a tree of structures, lists and primitive values. A tagged field is present only if it was sent.
  */
 public record Fields(List<Named> named) {
   /**
-   * @param value Fields, a List, or a plain value; null if null was sent
+   * @param value a {@code Fields}, a {@code List} or a primitive value; null if null was sent
    */
   public record Named(String name, @Nullable Object value) {}
 
@@ -67,7 +67,7 @@ public record Fields(List<Named> named) {
   }
 
   /**
-   * Passes each plain value with its field name to {@code each}; values in lists have the name of
+   * Passes each primitive value and its field name to {@code each}. List elements use the name of
    * the list.
    */
   void walk(BiConsumer<String, @Nullable Object> each) {
@@ -83,7 +83,7 @@ public record Fields(List<Named> named) {
     }
   }
 
-  /** The distinct error codes in the message. */
+  /** Returns the distinct error codes in the message. */
   public TreeSet<Short> errors() {
     var errors = new TreeSet<Short>();
     walk((name, value) -> {

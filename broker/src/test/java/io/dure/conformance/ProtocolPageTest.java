@@ -3,7 +3,7 @@ package io.dure.conformance;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.broker.RightsTable;
+import io.dure.broker.PermissionsTable;
 import io.dure.wire.Apis;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,63 +15,105 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/protocol.md} lists what is served; {@code ./dev docs} writes it. */
+/**
+ * Verifies that {@code docs/protocol.md} lists the supported APIs. {@code ./dev docs} regenerates
+ * the page.
+ */
 class ProtocolPageTest {
   private static final Path PAGE = Path.of("../docs", "protocol.md");
 
-  /** Remarks on single APIs. */
-  private static final Map<ApiKeys, String> REMARKS =
+  /** Notes on individual APIs. */
+  private static final Map<ApiKeys, String> NOTES =
       Map.ofEntries(
           entry(
               ApiKeys.PRODUCE,
-              "0 to 2 are announced and refused: librdkafka turns itself off otherwise"
-                  + " (KAFKA-18659). acks=1 waits like acks=all"),
-          entry(ApiKeys.FETCH, "for clients; replicas are fed by the nodes' own streams"),
-          entry(ApiKeys.API_VERSIONS, "an unknown version is answered in version 0"),
+              "Versions 0 to 2 are advertised but rejected, because librdkafka disables"
+                  + " itself if they are not advertised (KAFKA-18659). `acks=1` behaves like"
+                  + " `acks=all`."),
           entry(
-              ApiKeys.INIT_PRODUCER_ID, "6 (two-phase commit) is unstable in Kafka and not served"),
+              ApiKeys.FETCH,
+              "For clients only. Replication uses separate streams between brokers."),
+          entry(
+              ApiKeys.API_VERSIONS,
+              "A request with an unsupported version receives a version 0 response."),
+          entry(
+              ApiKeys.INIT_PRODUCER_ID,
+              "Version 6 (two-phase commit) is unstable in Kafka and is not supported."),
           entry(
               ApiKeys.ADD_PARTITIONS_TO_TXN,
-              "4 and newer are of broker to broker in Kafka; clients send 3 and older"),
+              "Clients send versions 0 to 3. As in Kafka, versions 4 and later are used"
+                  + " between brokers."),
           entry(
               ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS,
-              "always announced, so that client instance ids are there"),
-          entry(ApiKeys.PUSH_TELEMETRY, "the last values of each client are kept in memory"),
-          entry(ApiKeys.SASL_HANDSHAKE, "ILLEGAL_SASL_STATE, as Kafka over open listeners"),
-          entry(ApiKeys.SASL_AUTHENTICATE, "ILLEGAL_SASL_STATE, as Kafka over open listeners"),
-          entry(ApiKeys.DESCRIBE_ACLS, "SECURITY_DISABLED without an authorizer, as Kafka"),
-          entry(ApiKeys.CREATE_ACLS, "SECURITY_DISABLED without an authorizer, as Kafka"),
-          entry(ApiKeys.DELETE_ACLS, "SECURITY_DISABLED without an authorizer, as Kafka"),
-          entry(ApiKeys.CREATE_DELEGATION_TOKEN, "refused, as Kafka without a key for tokens"),
-          entry(ApiKeys.RENEW_DELEGATION_TOKEN, "refused, as Kafka without a key for tokens"),
-          entry(ApiKeys.EXPIRE_DELEGATION_TOKEN, "refused, as Kafka without a key for tokens"),
-          entry(ApiKeys.DESCRIBE_DELEGATION_TOKEN, "refused, as Kafka without a key for tokens"),
-          entry(ApiKeys.ALTER_REPLICA_LOG_DIRS, "a node has one data folder"),
+              "Always advertised, so that clients can obtain a client instance ID."),
+          entry(ApiKeys.PUSH_TELEMETRY, "The latest values from each client are kept in memory."),
+          entry(
+              ApiKeys.SASL_HANDSHAKE,
+              "Selects the mechanism on a SASL listener: SCRAM-SHA-256, SCRAM-SHA-512, PLAIN or"
+                  + " OAUTHBEARER, subject to `sasl.enabled.mechanisms`. Returns ILLEGAL_SASL_STATE on"
+                  + " other listeners, as in Kafka."),
+          entry(
+              ApiKeys.SASL_AUTHENTICATE,
+              "Carries the SASL exchange after the handshake. Returns ILLEGAL_SASL_STATE on other"
+                  + " listeners or if no authentication is in progress, as in Kafka."),
+          entry(
+              ApiKeys.DESCRIBE_ACLS,
+              "Returns SECURITY_DISABLED if no authorizer is configured, as in Kafka."),
+          entry(
+              ApiKeys.CREATE_ACLS,
+              "Returns SECURITY_DISABLED if no authorizer is configured, as in Kafka."),
+          entry(
+              ApiKeys.DELETE_ACLS,
+              "Returns SECURITY_DISABLED if no authorizer is configured, as in Kafka."),
+          entry(
+              ApiKeys.CREATE_DELEGATION_TOKEN,
+              "Always rejected. Delegation tokens are not supported."),
+          entry(
+              ApiKeys.RENEW_DELEGATION_TOKEN,
+              "Always rejected. Delegation tokens are not supported."),
+          entry(
+              ApiKeys.EXPIRE_DELEGATION_TOKEN,
+              "Always rejected. Delegation tokens are not supported."),
+          entry(
+              ApiKeys.DESCRIBE_DELEGATION_TOKEN,
+              "Always rejected. Delegation tokens are not supported."),
+          entry(ApiKeys.ALTER_REPLICA_LOG_DIRS, "A broker has only one data directory."),
           entry(
               ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-              "settings without effect are refused where Kafka stores them"),
-          entry(ApiKeys.WRITE_TXN_MARKERS, "for kafka-transactions --abort"),
-          entry(ApiKeys.JOIN_GROUP, "classic groups"),
-          entry(ApiKeys.CONSUMER_GROUP_HEARTBEAT, "groups of KIP-848"));
+              "Settings that would have no effect are rejected, whereas Kafka stores them."),
+          entry(
+              ApiKeys.WRITE_TXN_MARKERS,
+              "Used by `kafka-transactions` to abort a hanging transaction."),
+          entry(ApiKeys.JOIN_GROUP, "Classic group protocol."),
+          entry(ApiKeys.CONSUMER_GROUP_HEARTBEAT, "Consumer group protocol (KIP-848)."));
 
   @Test
-  void thePageIsCurrent() throws IOException {
+  void pageIsUpToDate() throws IOException {
     String page = page();
     if (Boolean.getBoolean("docs.rewrite")) {
       Files.writeString(PAGE, page);
     }
-    assertThat(Files.readString(PAGE)).as("./dev docs writes it anew").isEqualTo(page);
+    assertThat(Files.readString(PAGE))
+        .as("docs/protocol.md (run ./dev docs to regenerate it)")
+        .isEqualTo(page);
   }
 
   private static String page() {
     List<String> lines = new ArrayList<>();
-    lines.add("# The protocol, API by API");
-    lines.add("");
     lines.add(
-        "Written by `./dev docs` from `wire/Apis`. Each version named here is asked for by"
-            + " `EveryVersionTest`.");
-    lines.add("");
-    lines.add("| key | API | versions | Kafka's library knows | remark |");
+        """
+        # Protocol support
+
+        This page lists the Kafka APIs that Dure supports and the permissions that they require.
+        It is generated by `./dev docs` from `wire/Apis`.
+
+        ## Supported APIs
+
+        `EveryVersionTest` sends requests in every version that Dure supports. The "Kafka versions" column shows
+        the versions defined by the Apache Kafka client library that Dure is built with.
+
+        | Key | API | Versions | Kafka versions | Notes |\
+        """);
     lines.add("|---|---|---|---|---|");
     Apis.table()
         .forEach((api, range) ->
@@ -82,9 +124,11 @@ class ProtocolPageTest {
                         api.name,
                         versions(range.min(), range.max()),
                         versions(api.oldestVersion(), api.latestVersion()),
-                        REMARKS.getOrDefault(api, ""))));
+                        NOTES.getOrDefault(api, ""))));
     lines.add("");
-    lines.add("Not served, though clients or tools may send it:");
+    lines.add("## Unsupported APIs");
+    lines.add("");
+    lines.add("Dure does not support the following APIs, which clients or tools may use:");
     lines.add("");
     Arrays.stream(ApiKeys.values())
         .filter(
@@ -92,17 +136,38 @@ class ProtocolPageTest {
         .filter(api -> !Apis.table().containsKey(api))
         .forEach(api -> lines.add("- %s (%d)".formatted(api.name, api.id)));
     lines.add("");
-    lines.add("## Rights");
+    lines.add(
+        """
+        ## Permissions
+
+        If an authorizer is configured, each request requires the permissions below, as in Apache Kafka. READ, WRITE,
+        DELETE and ALTER imply DESCRIBE, and ALTER_CONFIGS implies DESCRIBE_CONFIGS. `PermissionsTableTest` tests each row
+        with and without the listed permissions.
+
+        | API | Request | Required permissions | Result if denied |\
+        """);
+    lines.add("|---|---|---|---|");
+    lines.addAll(PermissionsTable.rows());
     lines.add("");
     lines.add(
-        "What a client must be allowed where an authorizer is configured, as in Apache Kafka."
-            + " READ, WRITE, DELETE and ALTER include DESCRIBE, and ALTER_CONFIGS includes"
-            + " DESCRIBE_CONFIGS. `RightsTableTest` tries each row with and without its rights.");
-    lines.add("");
-    lines.add("| API | request | needs | without |");
-    lines.add("|---|---|---|---|");
-    lines.addAll(RightsTable.rows());
-    lines.add("");
+        """
+        ## Permissions for Dure's admin API
+
+        The `dure` command uses an additional API (key 10002) for operations that Kafka does not have. ApiVersions does
+        not advertise this API. A request without the required permission fails with CLUSTER_AUTHORIZATION_FAILED.
+
+        | Operation | Required permission |
+        |---|---|
+        | Describe the state of a broker, its replicas or the balancer | DESCRIBE on the cluster |
+        | List the topics that are acknowledged without fsync | DESCRIBE on the cluster |
+        | Describe the trusted CAs (`./dure ca show`) | DESCRIBE on the cluster |
+        | Create, list or revoke join tokens (`./dure token`) | ALTER on the cluster |
+        | Add, use or drop a CA (`./dure ca`) | ALTER on the cluster |
+
+        Join tokens and CA changes are available only in a cluster created with `--secure`. They also require an
+        authenticated user: an anonymous client is denied even if it has the ALTER permission. `AdminApiTest` tests
+        these rules.
+        """);
     return String.join("\n", lines);
   }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The console of a cluster with users and access lists, over HTTP. */
+/** Tests the console of a cluster with users and ACLs over HTTP. */
 class ConsoleLoginTest {
   private final FakeNode node = new FakeNode();
   private final FakeAccounts accounts = new FakeAccounts();
@@ -51,7 +51,7 @@ class ConsoleLoginTest {
     }
   }
 
-  /** May read one of two topics, and nothing else. */
+  /** Adds a user whose only permission is to read one of two topics. */
   @BeforeEach
   void addReader() {
     node.brokers(1);
@@ -90,31 +90,33 @@ class ConsoleLoginTest {
     return new String[] {"Authorization", "Basic " + Base64.getEncoder().encodeToString(text)};
   }
 
-  /** Logs in, and returns the header that a browser sends from then on. */
+  /**
+   * Logs in and returns the session cookie header that a browser would send with later requests.
+   */
   private String[] session(String user, String password) throws Exception {
-    HttpResponse<String> answer =
+    HttpResponse<String> response =
         post("/api/login", "user=%s&password=%s".formatted(user, password));
-    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-    String cookie = answer.headers().firstValue("Set-Cookie").orElseThrow();
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    String cookie = response.headers().firstValue("Set-Cookie").orElseThrow();
     assertThat(cookie).contains("; HttpOnly", "; SameSite=Strict").doesNotContain("Secure");
     return new String[] {"Cookie", "other=1; " + cookie.substring(0, cookie.indexOf(';'))};
   }
 
   @Test
-  void withoutALoginOnlyTheEmptyPagesAndTheStateAreServed() throws Exception {
+  void onlyStaticPagesAndHealthAreServedWithoutLogin() throws Exception {
     assertThat(get("/").statusCode()).isEqualTo(200);
     assertThat(get("/app.js").statusCode()).isEqualTo(200);
     for (String path : List.of("/api/pulse", "/api/topics", "/api/nothing", "/metrics")) {
-      HttpResponse<String> answer = get(path);
-      assertThat(answer.statusCode()).as(path).isEqualTo(401);
-      assertThat(answer.headers().firstValue("WWW-Authenticate")).as(path).isPresent();
-      assertThat(answer.body()).doesNotContain("shown");
+      HttpResponse<String> response = get(path);
+      assertThat(response.statusCode()).as(path).isEqualTo(401);
+      assertThat(response.headers().firstValue("WWW-Authenticate")).as(path).isPresent();
+      assertThat(response.body()).doesNotContain("shown");
     }
-    // The browser would show a window of its own over the page's form.
+    // With this header, the browser would show its own login dialog on top of the page's form.
     assertThat(get("/api/pulse", OriginCheck.OUR_HEADER, "1").headers().map())
         .doesNotContainKey("www-authenticate");
     assertThat(post("/api/topics", "topic=new").statusCode()).isEqualTo(401);
-    assertThat(node.done).isEmpty();
+    assertThat(node.operations).isEmpty();
 
     node.waitsFor = List.of("no leader is known");
     assertThat(get("/health/ready").statusCode()).isEqualTo(503);
@@ -122,7 +124,7 @@ class ConsoleLoginTest {
   }
 
   @Test
-  void aSessionLastsFromLoginToLogout() throws Exception {
+  void sessionLastsFromLoginToLogout() throws Exception {
     String[] session = session("ann", "secret");
     assertThat(get("/api/pulse", session).body()).contains("\"user\":\"ann\"", "\"session\":true");
 
@@ -132,7 +134,7 @@ class ConsoleLoginTest {
   }
 
   @Test
-  void aDeletedUserIsOutAtOnce() throws Exception {
+  void deletedUserLosesSessionImmediately() throws Exception {
     String[] session = session("ann", "secret");
     assertThat(get("/api/pulse", session).statusCode()).isEqualTo(200);
     accounts.passwords.remove("ann");
@@ -140,18 +142,18 @@ class ConsoleLoginTest {
   }
 
   @Test
-  void wrongPasswordsAreSlowedDown() throws Exception {
+  void failedLoginsAreThrottled() throws Exception {
     for (int i = 0; i < 5; i++) {
       assertThat(post("/api/login", "user=ann&password=x").statusCode()).isEqualTo(401);
     }
-    HttpResponse<String> answer = get("/api/pulse", basic("ann", "secret"));
-    assertThat(answer.statusCode()).isEqualTo(429);
-    assertThat(answer.headers().firstValue("Retry-After")).contains("1");
+    HttpResponse<String> response = get("/api/pulse", basic("ann", "secret"));
+    assertThat(response.statusCode()).isEqualTo(429);
+    assertThat(response.headers().firstValue("Retry-After")).contains("1");
     assertThat(get("/api/pulse", basic("root", "r:oot")).statusCode()).isEqualTo(200);
   }
 
   @Test
-  void aLoginAndAChangeComeFromOurOwnPagesOnly() throws Exception {
+  void crossOriginLoginsAndWritesAreRejected() throws Exception {
     String[] session = session("root", "r:oot");
     var login = URI.create("http://" + at + "/api/login");
     assertThat(
@@ -168,13 +170,13 @@ class ConsoleLoginTest {
             post("/api/topics", "topic=a", session[0], session[1], "Origin", "http://evil.example")
                 .statusCode())
         .isEqualTo(403);
-    assertThat(node.done).isEmpty();
+    assertThat(node.operations).isEmpty();
     assertThat(post("/api/topics", "topic=a", session).statusCode()).isEqualTo(200);
-    assertThat(node.done).hasSize(1);
+    assertThat(node.operations).hasSize(1);
   }
 
   @Test
-  void topicsThatAVisitorMayNotDescribeDoNotExistForHim() throws Exception {
+  void topicsWithoutDescribePermissionAreHidden() throws Exception {
     node.committed =
         List.of(
             new ClusterClient.Committed("shown", 0, 9),
@@ -197,28 +199,28 @@ class ConsoleLoginTest {
             "topic?topic=shown",
             "records?topic=shown",
             "rights?topic=shown")) {
-      HttpResponse<String> answer = get("/api/" + path, basic("ann", "secret"));
-      assertThat(answer.statusCode()).as(path + answer.body()).isEqualTo(200);
-      assertThat(answer.body()).as(path).doesNotContain("hidden");
+      HttpResponse<String> response = get("/api/" + path, basic("ann", "secret"));
+      assertThat(response.statusCode()).as(path + response.body()).isEqualTo(200);
+      assertThat(response.body()).as(path).doesNotContain("hidden");
     }
     assertThat(get("/api/pulse", basic("ann", "secret")).body())
         .contains("\"topics\":2", "\"partitions\":2", "shown-too");
     assertThat(get("/api/group?group=billing", basic("ann", "secret")).body()).contains("shown");
     for (String path : List.of("topic", "records", "record", "messages", "rights")) {
       for (String topic : List.of("hidden", "nowhere")) {
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
             get(
                 "/api/%s?topic=%s&partition=0&offset=0".formatted(path, topic),
                 basic("ann", "secret"));
-        assertThat(answer.statusCode()).as(path).isIn(404, 409);
-        assertThat(answer.body()).as(path).contains("there is no topic " + topic);
+        assertThat(response.statusCode()).as(path).isIn(404, 409);
+        assertThat(response.body()).as(path).contains("topic " + topic + " does not exist");
       }
     }
     assertThat(get("/api/topics", basic("root", "r:oot")).body()).contains("hidden");
   }
 
   @Test
-  void whatIsDeniedNamesTheRightAndTheCommand() throws Exception {
+  void denialIncludesPermissionAndAclCommand() throws Exception {
     HttpResponse<String> written =
         post("/api/messages", "topic=shown&value=1", basic("ann", "secret"));
     assertThat(written.statusCode()).isEqualTo(403);
@@ -236,18 +238,18 @@ class ConsoleLoginTest {
             "/api/clients",
             "/api/denials",
             "/metrics")) {
-      HttpResponse<String> answer = get(path, basic("ann", "secret"));
-      assertThat(answer.statusCode()).as(path).isEqualTo(403);
-      assertThat(answer.body()).as(path).contains("./dure acl add ann describe cluster");
+      HttpResponse<String> response = get(path, basic("ann", "secret"));
+      assertThat(response.statusCode()).as(path).isEqualTo(403);
+      assertThat(response.body()).as(path).contains("./dure acl add ann describe cluster");
     }
-    assertThat(node.done).isEmpty();
+    assertThat(node.operations).isEmpty();
     assertThat(accounts.denied)
         .hasSize(9)
         .contains("User:ann WRITE TOPIC shown", "User:ann CREATE TOPIC new");
   }
 
   @Test
-  void pagesLearnWhatToOfferAndNothingIsLoggedAsDenied() throws Exception {
+  void permissionQueriesAreNotLoggedAsDenials() throws Exception {
     assertThat(get("/api/pulse", basic("ann", "secret")).body())
         .contains("\"may\":{\"cluster\":false,\"create\":false,\"denials\":false}");
     assertThat(get("/api/pulse", basic("root", "r:oot")).body())
@@ -261,7 +263,7 @@ class ConsoleLoginTest {
   }
 
   @Test
-  void metricsMayStayOpen() throws Exception {
+  void metricsCanBeServedWithoutLogin() throws Exception {
     assertThat(get("/metrics", basic("root", "r:oot")).body()).contains("dure_ready");
     console.close();
     console = new Console(node, node, node);
@@ -271,7 +273,7 @@ class ConsoleLoginTest {
   }
 
   @Test
-  void aNodeThatDoesNotKnowTheAccessListsSaysSo() throws Exception {
+  void requestsReturn503UntilAclsAreLoaded() throws Exception {
     String[] session = session("ann", "secret");
     accounts.hasCaughtUp = false;
     assertThat(get("/api/topics", session).statusCode()).isEqualTo(503);
@@ -280,7 +282,7 @@ class ConsoleLoginTest {
   }
 
   @Test
-  void whoMayDescribeTheClusterSeesWhatWasDeniedToWhom() throws Exception {
+  void userWithClusterDescribeSeesDenials() throws Exception {
     node.denials =
         List.of(
             new Denial(

@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the pages over HTTP, as browsers and other programs see them. */
+/** Tests the console over HTTP, as browsers and other programs use it. */
 class ConsolePagesTest {
   private final FakeNode node = new FakeNode();
   private final HttpClient client = HttpClient.newHttpClient();
@@ -62,23 +62,26 @@ class ConsolePagesTest {
   }
 
   /**
-   * The other broker does not report its links, like one of an earlier release, so nothing is said
-   * about what it receives.
+   * The other broker does not report its links, as in an earlier release, so no finding is made
+   * about its inbound traffic.
    */
   @Test
-  void aBrokenLinkIsAmongTheFindingsInBothLanguages() throws Exception {
+  void brokenLinkIsReportedInBothLanguages() throws Exception {
     int self = node.self().value();
     int other = self + 1;
     for (int id : List.of(self, other)) {
-      // The doctor connects to these addresses, at which the console itself listens.
+      // The doctor connects to these addresses, so they are set to the console's own address.
       node.apply(
           new BrokerRegistered(
               new NodeId(id), new UUID(0, id), new Incarnation(id), at, Optional.empty()));
     }
-    node.unheard = Map.of(other, 9_000L);
+    node.silentPeersMs = Map.of(other, 9_000L);
 
     assertThat(get("/api/findings").body())
-        .contains("\"code\":\"LINK_ONE_WAY\"", "broker " + other + " sends", "닿지 않습니다(9초째)")
+        .contains(
+            "\"code\":\"LINK_ONE_WAY\"",
+            "Broker " + other + " has been unable to reach",
+            "9초째 연결되지 않습니다")
         .doesNotContain("LINK_BROKEN");
   }
 
@@ -98,7 +101,8 @@ class ConsolePagesTest {
   }
 
   /**
-   * Returns the status of a request with any Host header, which the JDK's client does not allow.
+   * Returns the status of a request with an arbitrary Host header, which the JDK's client does not
+   * allow.
    */
   private String raw(String path, String host) throws IOException {
     try (var socket = new Socket(at.host(), at.port())) {
@@ -108,13 +112,13 @@ class ConsolePagesTest {
               "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
                   .formatted(path, host)
                   .getBytes(StandardCharsets.US_ASCII));
-      String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return answer.split(" ", 3)[1];
+      String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return response.split(" ", 3)[1];
     }
   }
 
   @Test
-  void aNodeIsReadyWhenItWaitsForNothing() throws Exception {
+  void readinessProbeFailsWhileBrokerIsWaiting() throws Exception {
     assertThat(get("/health/live").statusCode()).isEqualTo(200);
     assertThat(get("/health/ready").statusCode()).isEqualTo(200);
 
@@ -127,7 +131,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void aNameThatIsPointedHereFromElsewhereGetsNothing() throws Exception {
+  void unknownHostHeaderIsRejected() throws Exception {
     assertThat(raw("/api/pulse", "evil.example")).isEqualTo("421");
     assertThat(raw("/", "evil.example:" + at.port())).isEqualTo("421");
     assertThat(raw("/api/pulse", "127.0.0.1.evil.example")).isEqualTo("421");
@@ -137,13 +141,13 @@ class ConsolePagesTest {
   }
 
   @Test
-  void programsMayAskForNumbersUnderAnyName() throws Exception {
+  void metricsAndHealthAcceptAnyHostHeader() throws Exception {
     assertThat(raw("/metrics", "dure-0.dure.svc:9080")).isEqualTo("200");
     assertThat(raw("/health/ready", "dure-0.dure.svc:9080")).isEqualTo("200");
   }
 
   @Test
-  void changesComeFromOurOwnPagesOnly() throws Exception {
+  void crossOriginWritesAreRejected() throws Exception {
     node.brokers(1);
     String ours = "http://" + at;
 
@@ -158,16 +162,16 @@ class ConsolePagesTest {
                     "http://evil.example")
                 .statusCode())
         .isEqualTo(403);
-    assertThat(node.done).isEmpty();
+    assertThat(node.operations).isEmpty();
     assertThat(
             post("/api/topics", "topic=a", OriginCheck.OUR_HEADER, "1", "Origin", ours)
                 .statusCode())
         .isEqualTo(200);
-    assertThat(node.done).containsExactly("create a -1 -1 {}");
+    assertThat(node.operations).containsExactly("create a -1 -1 {}");
   }
 
   @Test
-  void clientsAreThoseOfEveryNodeThatAnswers() throws Exception {
+  void clientsAreListedForEveryResponsiveBroker() throws Exception {
     node.brokers(2);
 
     assertThat(get("/api/clients").body())
@@ -181,9 +185,9 @@ class ConsolePagesTest {
   }
 
   @Test
-  void consolesOfOtherBrokersAreListedUnlessOnAnotherMachinesLoopback() throws Exception {
+  void otherConsolesAreListedUnlessBoundToRemoteLoopback() throws Exception {
     node.brokers(2);
-    node.answering = Set.of(new NodeId(2), new NodeId(3));
+    node.responsiveNodes = Set.of(new NodeId(2), new NodeId(3));
     node.apply(
         new BrokerRegistered(
             new NodeId(3),
@@ -212,21 +216,21 @@ class ConsolePagesTest {
   }
 
   @Test
-  void aConsoleThatOnlyShowsChangesNothing() throws Exception {
+  void readOnlyConsoleRejectsWrites() throws Exception {
     console.close();
     console = new Console(node, node, node);
     at = open(Write.NEVER);
 
-    HttpResponse<String> answer = post("/api/topics", "topic=a", OriginCheck.OUR_HEADER, "1");
+    HttpResponse<String> response = post("/api/topics", "topic=a", OriginCheck.OUR_HEADER, "1");
 
-    assertThat(answer.statusCode()).isEqualTo(403);
-    assertThat(answer.body()).contains("console.write=true");
+    assertThat(response.statusCode()).isEqualTo(403);
+    assertThat(response.body()).contains("console.write=true");
     assertThat(get("/api/pulse").body()).contains("\"write\":false");
-    assertThat(node.done).isEmpty();
+    assertThat(node.operations).isEmpty();
   }
 
   @Test
-  void pagesForbidEverythingForeign() throws Exception {
+  void pagesForbidExternalContentAndPathTraversal() throws Exception {
     HttpResponse<String> page = get("/");
 
     assertThat(page.statusCode()).isEqualTo(200);
@@ -241,7 +245,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void aBodyBeyondTheBoundIsRefused() throws Exception {
+  void oversizedBodyIsRejected() throws Exception {
     assertThat(
             post("/api/messages", "value=" + "x".repeat(2 << 20), OriginCheck.OUR_HEADER, "1")
                 .statusCode())
@@ -277,7 +281,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void theDashboardAndTheAlertRulesAskForNumbersThatAreThere() throws Exception {
+  void dashboardAndAlertRulesUseExistingMetrics() throws Exception {
     node.brokers(3);
     node.topic("orders", 6, 3);
     String page = get("/metrics").body();
@@ -297,7 +301,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void thePulseTellsWhoIsThereAndWhatHappened() throws Exception {
+  void pulseReportsBrokersAndEvents() throws Exception {
     console.onImage(node.brokers(3));
     console.onImage(node.topic("orders", 3, 3));
     console.onImage(node.fence(2));
@@ -313,7 +317,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void aMapOfManyPartitionsIsToldInSumsAPageAtATime() throws Exception {
+  void largePartitionMapIsSummarizedAndPaginated() throws Exception {
     node.brokers(3);
     node.topic("orders", 6, 3);
     assertThat(get("/api/map").body())
@@ -337,7 +341,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void messagesAreReadAtTheLeaderAndWrittenWhenAllowed() throws Exception {
+  void recordsAreReadFromLeaderAndWrittenWhenAllowed() throws Exception {
     node.brokers(1);
     node.topic("orders", 2, 1);
 
@@ -357,7 +361,7 @@ class ConsolePagesTest {
             post("/api/messages", "topic=orders&key=k&value=%ED%95%9C", OriginCheck.OUR_HEADER, "1")
                 .body())
         .isEqualTo("{\"partition\":0,\"offset\":7}");
-    assertThat(node.done).containsExactly("write orders k 한");
+    assertThat(node.operations).containsExactly("write orders k 한");
   }
 
   @Test
@@ -383,7 +387,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void requestBeyondQuotaIsRejectedWithTheWait() throws Exception {
+  void requestOverQuotaIsRejectedWithRetryAfter() throws Exception {
     node.brokers(1);
     node.topic("orders", 2, 1);
     for (UserQuotas.Kind kind : UserQuotas.Kind.values()) {
@@ -406,12 +410,12 @@ class ConsolePagesTest {
           assertThat(response.statusCode()).isEqualTo(429);
           assertThat(response.headers().firstValue("Retry-After")).contains("3");
         });
-    assertThat(node.done).isEmpty();
+    assertThat(node.operations).isEmpty();
     assertThat(get("/api/topics").statusCode()).isEqualTo(200);
   }
 
   @Test
-  void aTopicIsDeletedOnlyWhenItsNameIsRepeated() throws Exception {
+  void topicDeletionRequiresConfirmation() throws Exception {
     node.brokers(1);
     node.topic("orders", 1, 1);
 
@@ -419,16 +423,16 @@ class ConsolePagesTest {
             post("/api/topic/delete", "topic=orders&confirm=order", OriginCheck.OUR_HEADER, "1")
                 .statusCode())
         .isEqualTo(400);
-    assertThat(node.done).isEmpty();
+    assertThat(node.operations).isEmpty();
     assertThat(
             post("/api/topic/delete", "topic=orders&confirm=orders", OriginCheck.OUR_HEADER, "1")
                 .statusCode())
         .isEqualTo(200);
-    assertThat(node.done).containsExactly("delete orders");
+    assertThat(node.operations).containsExactly("delete orders");
   }
 
   @Test
-  void aGroupsLagIsToldInRecordsAndSeconds() throws Exception {
+  void groupLagIsReportedInRecordsAndSeconds() throws Exception {
     node.brokers(1);
     node.topic("orders", 1, 1);
 
@@ -441,7 +445,7 @@ class ConsolePagesTest {
   @Test
   void groupWithoutCommitsHasItsAssignedPartitionsListed() throws Exception {
     node.brokers(1);
-    node.topic("orders", 3, 1); // the member also claims partition 4
+    node.topic("orders", 3, 1); // The member also claims partition 4.
     node.committed = List.of();
 
     assertThat(get("/api/groups").body()).contains("\"commits\":0,\"unmeasured\":3,\"topics\":1");
@@ -451,9 +455,9 @@ class ConsolePagesTest {
   }
 
   @Test
-  void partitionsOfUnknownLagAreCounted() throws Exception {
+  void partitionsWithUnknownLagAreCounted() throws Exception {
     node.brokers(2);
-    node.topic("orders", 3, 2); // broker 2 leads partition 1, and does not respond
+    node.topic("orders", 3, 2); // Broker 2 leads partition 1 and does not respond.
     node.committed = List.of(committed(0, false), committed(1, false));
 
     assertThat(get("/api/groups").body())
@@ -461,7 +465,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void ofManyPartitionsOfAGroupThoseWithTheMostUnreadComeFirst() throws Exception {
+  void groupPartitionsAreSortedByLag() throws Exception {
     node.brokers(1);
     node.topic("orders", 250, 1);
     node.committed = IntStream.range(0, 250).mapToObj(p -> committed(p, p == 170)).toList();
@@ -474,12 +478,12 @@ class ConsolePagesTest {
     assertThat(get("/api/group?group=billing&from=200").body()).contains("\"partition\":249,");
   }
 
-  private static ClusterClient.Committed committed(int partition, boolean late) {
-    return new ClusterClient.Committed("orders", partition, late ? 40 : 90);
+  private static ClusterClient.Committed committed(int partition, boolean lagging) {
+    return new ClusterClient.Committed("orders", partition, lagging ? 40 : 90);
   }
 
   @Test
-  void aTopicsPartitionsAreToldAPageAtATime() throws Exception {
+  void topicPartitionsArePaginated() throws Exception {
     node.brokers(3);
     node.topic("orders", 250, 3);
 
@@ -492,7 +496,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void movesAreToldWithTheirProgressAndThePlanWithItsReasons() throws Exception {
+  void movesIncludeProgressAndPlanIncludesReasons() throws Exception {
     node.brokers(4);
     node.topic("orders", 1, 3);
     node.apply(
@@ -507,7 +511,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void ofALongPlanTheFirstMovesAreToldAndHowManyThereAre() throws Exception {
+  void longPlanIsTruncatedAndReportsTotal() throws Exception {
     node.brokers(4);
     node.topic("orders", 1, 3);
     node.plannedMoves = 7_500;
@@ -519,7 +523,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void anAddressAskedForIsTakenOrRefusedAndTheUsualOneGivesWay() throws Exception {
+  void busyExplicitPortFailsAndBusyDefaultPortFallsBack() throws Exception {
     try (var second = new Console(node, node, node)) {
       var same = new ConsoleSettings(at, 0, Write.LOCAL, List.of());
       assertThatThrownBy(() -> second.open(same)).isInstanceOf(IOException.class);

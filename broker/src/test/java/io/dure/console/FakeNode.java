@@ -32,7 +32,7 @@ import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.Denial;
 import io.dure.rpc.NodeStatus;
 import io.dure.rpc.PartitionPage.Ends;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import io.dure.rpc.RequestCodec;
 import io.dure.rpc.TypedRequest;
 import java.nio.charset.StandardCharsets;
@@ -48,30 +48,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** A node for the console's tests, with a hand-made image and fixed answers. */
+/** A fake node for console tests, with a manually built image and fixed responses. */
 public final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   static final NodeId SELF = new NodeId(1);
 
   public volatile ClusterImage image = ClusterImage.EMPTY;
-  public volatile Map<Integer, Long> unheard = Map.of();
+  public volatile Map<Integer, Long> silentPeersMs = Map.of();
   public volatile List<String> waitsFor = List.of();
   public volatile long wallMs = 1_000_000;
   public volatile Optional<Long> certificateEndsMs = Optional.empty();
-  public final List<String> done = new CopyOnWriteArrayList<>();
+  public final List<String> operations = new CopyOnWriteArrayList<>();
   public volatile List<Committed> committed = List.of(new Committed("orders", 0, 90));
   public final FakeQuotas quotas = new FakeQuotas();
   public volatile int plannedMoves = 1;
   public volatile List<Denial> denials = List.of();
 
   /**
-   * Records by partition and offset. Other partitions have the offsets 0 to 99 and cannot be read.
+   * Records by partition and offset. Other partitions report offsets 0 to 99 and cannot be read.
    */
   public final Map<PartitionId, TreeMap<Long, Entry>> stored = new ConcurrentHashMap<>();
 
-  /** Other nodes that answer questions. */
-  public volatile Set<NodeId> answering = Set.of();
+  /** The other nodes that respond to requests. */
+  public volatile Set<NodeId> responsiveNodes = Set.of();
 
-  /** The console of the other nodes, if they do not share this node's state. */
+  /** The console of the other nodes, or empty if they share this node's state. */
   public volatile Optional<Console> otherConsole = Optional.empty();
 
   private final ConsoleRpcHandler consoleRpcHandler =
@@ -119,8 +119,8 @@ public final class FakeNode implements NodeView, ClusterClient, LocalRecordReade
   }
 
   /**
-   * Creates a topic. Each partition is led by its first replica, all replicas are in sync, and they
-   * are spread over the brokers.
+   * Creates a topic whose replicas are spread over the brokers and all in sync. The first replica
+   * of each partition is its leader.
    */
   public ClusterImage topic(String name, int partitions, int brokers) {
     List<MetadataRecord> records = new ArrayList<>();
@@ -172,7 +172,7 @@ public final class FakeNode implements NodeView, ClusterClient, LocalRecordReade
 
   @Override
   public boolean acknowledgesUnflushed(TopicImage topic) {
-    return TopicSettings.inForce(topic, image, SELF, Map.of())
+    return TopicSettings.effective(topic, image, SELF, Map.of())
         .acknowledgesUnflushed(topic.internal());
   }
 
@@ -182,7 +182,7 @@ public final class FakeNode implements NodeView, ClusterClient, LocalRecordReade
   }
 
   @Override
-  public NodeMetrics reading() {
+  public NodeMetrics metrics() {
     var latencies = new Latencies();
     latencies.record(3_000_000);
     return new NodeMetrics(
@@ -204,7 +204,7 @@ public final class FakeNode implements NodeView, ClusterClient, LocalRecordReade
   }
 
   @Override
-  public List<Copy> copies() {
+  public List<LocalReplica> replicas() {
     return List.of();
   }
 
@@ -248,11 +248,11 @@ public final class FakeNode implements NodeView, ClusterClient, LocalRecordReade
     return new Disk("/data", 1_000, 600, false);
   }
 
-  /** Requests and responses are encoded and decoded, as between nodes. */
+  /** Encodes and decodes each request and response, as happens between nodes. */
   @Override
-  @SuppressWarnings("unchecked") // decoding returns the type that was encoded
+  @SuppressWarnings("unchecked") // Decoding returns the type that was encoded.
   public <R> Optional<R> request(NodeId node, TypedRequest<R> request) {
-    if (!node.equals(SELF) && !answering.contains(node)) {
+    if (!node.equals(SELF) && !responsiveNodes.contains(node)) {
       return Optional.empty();
     }
     if (request instanceof DescribeNode) {
@@ -268,7 +268,7 @@ public final class FakeNode implements NodeView, ClusterClient, LocalRecordReade
 
   private NodeStatus status() {
     return new NodeStatus(
-        unheard,
+        silentPeersMs,
         List.of(),
         List.of(),
         memory().stream().map(NodeStatus.Share::of).toList(),
@@ -280,7 +280,7 @@ public final class FakeNode implements NodeView, ClusterClient, LocalRecordReade
   }
 
   @Override
-  public Optional<Long> certificateEndsMs() {
+  public Optional<Long> certificateExpiryMs() {
     return certificateEndsMs;
   }
 
@@ -319,25 +319,25 @@ public final class FakeNode implements NodeView, ClusterClient, LocalRecordReade
     return Optional.of(
         new Plan(
             "on",
-            List.of(new Carried(1, 5L << 30, 1 << 20)),
+            List.of(new BrokerLoad(1, 5L << 30, 1 << 20)),
             Collections.nCopies(plannedMoves, move)));
   }
 
   @Override
   public int createTopic(String name, int partitions, int replicas, Map<String, String> settings) {
-    done.add("create " + name + " " + partitions + " " + replicas + " " + settings);
+    operations.add("create " + name + " " + partitions + " " + replicas + " " + settings);
     return partitions < 0 ? 6 : partitions;
   }
 
   @Override
   public void deleteTopic(String name) {
-    done.add("delete " + name);
+    operations.add("delete " + name);
   }
 
   @Override
   public Written write(
       String topic, Optional<Integer> partition, Optional<byte[]> key, Optional<byte[]> value) {
-    done.add("write " + topic + " " + text(key) + " " + text(value));
+    operations.add("write " + topic + " " + text(key) + " " + text(value));
     return new Written(partition.orElse(0), 7);
   }
 
@@ -375,20 +375,20 @@ public final class FakeNode implements NodeView, ClusterClient, LocalRecordReade
             });
   }
 
-  /** Reads batches of ten offsets, as a log reads whole batches. */
+  /** Reads batches of ten offsets, because a real log also reads whole batches. */
   @Override
-  public Look look(
-      PartitionId partition, Stretch stretch, boolean fromEnd, int most, Consumer<Entry> reader) {
+  public ReadResult readLocal(
+      PartitionId partition, Range range, boolean fromEnd, int most, Consumer<Entry> reader) {
     TreeMap<Long, Entry> records = stored.get(partition);
     if (records == null) {
-      return new Look.NotLed();
+      return new ReadResult.NotLeader();
     }
-    Stretch seen =
+    Range seen =
         fromEnd
-            ? new Stretch(Math.max(stretch.from(), (stretch.to() - 1) / 10 * 10), stretch.to())
-            : new Stretch(stretch.from(), Math.min(stretch.to(), stretch.from() / 10 * 10 + 10));
+            ? new Range(Math.max(range.from(), (range.to() - 1) / 10 * 10), range.to())
+            : new Range(range.from(), Math.min(range.to(), range.from() / 10 * 10 + 10));
     records.subMap(seen.from(), seen.to()).values().forEach(reader);
-    return new Look.Seen(seen, 1_000, true);
+    return new ReadResult.Success(seen, 1_000, true);
   }
 
   @Override

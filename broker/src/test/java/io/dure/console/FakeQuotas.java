@@ -4,11 +4,11 @@ import io.dure.console.node.UserQuotas;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Quotas with waits that a test sets, and a sum of what was counted. */
+/** Fake quotas with configurable throttle times that sum up the recorded usage. */
 public final class FakeQuotas implements UserQuotas {
   final Map<Kind, Long> waitsMs = new ConcurrentHashMap<>();
 
-  /** By KIND PRINCIPAL. */
+  /** The recorded usage, keyed by "KIND PRINCIPAL". */
   final Map<String, Long> counted = new ConcurrentHashMap<>();
 
   @Override

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A controller of 100,000 partitions on ten brokers. */
+/** Tests the controller with 100,000 partitions on ten brokers. */
 class ManyPartitionsTest {
   private static final int TOPICS = 100;
   private static final int PARTITIONS = 1_000;
@@ -25,21 +25,21 @@ class ManyPartitionsTest {
   }
 
   @Test
-  void theControllerRestsWithTheBrokersAndReplacesADeadBrokerWithOneMessageToEachOther() {
+  void controllerStaysIdleAndFailsOverWithOneFencePerBroker() {
     for (int topic = 0; topic < TOPICS; topic++) {
       cluster.create("t" + topic, PARTITIONS, 3);
     }
     assertThat(partitions()).hasSize(TOPICS * PARTITIONS);
     int written = cluster.log.size();
-    cluster.pass(60_000, IntStream.rangeClosed(1, BROKERS).toArray());
+    cluster.advanceTime(60_000, IntStream.rangeClosed(1, BROKERS).toArray());
     // The balancer may move a few replicas.
     assertThat(cluster.log.size() - written).isLessThan(10);
     cluster.fences.clear();
     cluster.batchSizes.clear();
 
-    cluster.gone(DEAD.value());
+    cluster.disconnect(DEAD.value());
     assertThat(cluster.fences).hasSizeLessThan(BROKERS);
-    cluster.answerAllFences();
+    cluster.respondToAllFences();
 
     assertThat(partitions())
         .allMatch(
@@ -48,18 +48,18 @@ class ManyPartitionsTest {
   }
 
   @Test
-  void aNewControllerLooksAtTheOtherPartitionsOnlyAfterALargeFailover() {
+  void newControllerDefersOtherPartitionsUntilAfterLargeFailover() {
     cluster.create("t", 10 * PARTITIONS, 3);
     int[] others = IntStream.rangeClosed(1, BROKERS).filter(each -> each != DEAD.value()).toArray();
     cluster.takeOver(3);
-    cluster.gone(DEAD.value());
-    cluster.answerAllFences();
+    cluster.disconnect(DEAD.value());
+    cluster.respondToAllFences();
     cluster.fences.clear();
 
-    cluster.pass(500, others);
+    cluster.advanceTime(500, others);
     assertThat(cluster.fences).isEmpty();
 
-    cluster.pass(1_000, others);
+    cluster.advanceTime(1_000, others);
     assertThat(cluster.fences).isNotEmpty();
   }
 }

@@ -67,14 +67,15 @@ class MetadataMemoryTest {
 
   private void fill() {
     limit(MemoryBudget.ofHeap(1L << 30).with(MemoryShare.METADATA, LIMIT));
-    cluster.ask(credential("ann"));
+    cluster.execute(credential("ann"));
     IntStream.range(0, 100).forEach(i -> cluster.create("t" + i, 3, 3));
-    IntStream.range(0, 100).forEach(i -> cluster.ask(acls(i, 1)));
+    IntStream.range(0, 100).forEach(i -> cluster.execute(acls(i, 1)));
   }
 
   private void assertRejected(Command command) {
     int end = cluster.log.size();
-    assertThat(cluster.ask(command).toString()).contains("POLICY_VIOLATION", "larger heap");
+    assertThat(cluster.execute(command).toString())
+        .contains("POLICY_VIOLATION", "increase the heap size");
     assertThat(cluster.log).hasSize(end);
   }
 
@@ -98,28 +99,29 @@ class MetadataMemoryTest {
   }
 
   @Test
-  void upkeepContinuesWhenFullAndDeletionMakesRoom() {
+  void maintenanceContinuesWhenFullAndDeletionFreesMemory() {
     fill();
     limit(cluster.budget.with(MemoryShare.METADATA, LIMIT / 2));
 
     assertThat(cluster.create("__consumer_offsets", 16, 3).result().isDone()).isTrue();
-    assertThat(cluster.ask(credential("ann"))).isInstanceOf(CommandResult.CredentialsAltered.class);
-    cluster.ask(config(ConfigResource.ALL_BROKERS, BalanceKeys.DRAINED.key(), "2"));
+    assertThat(cluster.execute(credential("ann")))
+        .isInstanceOf(CommandResult.CredentialsAltered.class);
+    cluster.execute(config(ConfigResource.ALL_BROKERS, BalanceKeys.DRAINED.key(), "2"));
     assertThat(cluster.image.isDrained(new NodeId(2))).isTrue();
-    cluster.gone(3);
-    cluster.answerAllFences();
+    cluster.disconnect(3);
+    cluster.respondToAllFences();
     assertThat(cluster.topic("t0").partitions())
         .allMatch(p -> p.leader().filter(leader -> leader.value() != 3).isPresent());
 
     for (int i = 0; i < 40; i++) {
       var topic = new Command.TopicRef.ById(cluster.topic("t" + i).id());
-      cluster.ask(new Command.DeleteTopics(List.of(topic)));
+      cluster.execute(new Command.DeleteTopics(List.of(topic)));
     }
     assertThat(cluster.create("new", 1, 1).result().isDone()).isTrue();
   }
 
   @Test
-  void heapOf256MbHolds10000PartitionsAndNotTenTimesAsMany() {
+  void heapOf256MbAccepts20000PartitionsAndRejects30000() {
     limit(MemoryBudget.ofHeap(247L << 20));
 
     assertThat(cluster.create("a", 10_000, 3).result().isDone()).isTrue();
@@ -132,8 +134,8 @@ class MetadataMemoryTest {
     limit(MemoryBudget.ofHeap(247L << 20));
 
     cluster.create("a", 10_000, 3);
-    cluster.ask(acls(0, 10_000));
-    cluster.ask(acls(10_000, 10_000));
+    cluster.execute(acls(0, 10_000));
+    cluster.execute(acls(10_000, 10_000));
 
     assertThat(cluster.image.acls().size()).isEqualTo(20_000);
     assertRejected(acls(20_000, 10_000));

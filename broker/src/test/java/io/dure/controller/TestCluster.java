@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A controller, the metadata log, in which everything is committed at once, and the brokers as the
- * controller sees them.
+ * A controller with a metadata log that commits every record immediately, and the controller's view
+ * of the brokers.
  */
 public final class TestCluster {
   public static final UUID CLUSTER_ID = new UUID(7, 7);
@@ -36,14 +36,14 @@ public final class TestCluster {
   public final List<MetadataRecord> log = new ArrayList<>();
   public final List<ControllerEffect.SendFence> fences = new ArrayList<>();
   public final List<ControllerEffect> waitReports = new ArrayList<>();
-  public final List<ControllerEffect.RegistrationRefused> refusals = new ArrayList<>();
+  public final List<ControllerEffect.RegistrationRejected> rejections = new ArrayList<>();
   public final List<Integer> batchSizes = new ArrayList<>();
-  final Map<Long, CommandResult> answers = new LinkedHashMap<>();
+  final Map<Long, CommandResult> responses = new LinkedHashMap<>();
   public final Map<NodeId, UUID> processes = new LinkedHashMap<>();
   public ClusterImage image = ClusterImage.EMPTY;
   public Controller controller;
 
-  /** The budget of controllers that are activated from now on. */
+  /** The memory budget for controllers that are activated later. */
   MemoryBudget budget = MemoryBudget.ofHeap(Long.MAX_VALUE);
 
   public int controllerEpoch;
@@ -59,7 +59,10 @@ public final class TestCluster {
     takeOver(1);
   }
 
-  /** Brokers 1 to {@code brokers}, all registered; the controller runs on broker 1. */
+  /**
+   * Creates a cluster with brokers 1 to {@code brokers}, all registered. The controller runs on
+   * broker 1.
+   */
   public static TestCluster of(int brokers) {
     return of(brokers, ControllerSettings.DEFAULTS);
   }
@@ -72,7 +75,7 @@ public final class TestCluster {
     return cluster;
   }
 
-  /** A cluster whose founders have not registered yet. */
+  /** Creates a cluster whose initial voters have not registered yet. */
   public static TestCluster ofFounders(Integer... nodes) {
     return new TestCluster(Set.copyOf(nodes(nodes)), ControllerSettings.DEFAULTS);
   }
@@ -85,7 +88,7 @@ public final class TestCluster {
     step(new ControllerEvent.Activated(controllerEpoch, image, voters, CLUSTER_ID, nowMs));
   }
 
-  /** Adds a setting to the log and activates a new controller, which finds it there. */
+  /** Appends a configuration record to the log and activates a new controller, which loads it. */
   public void configure(MetadataRecord record) {
     log.add(record);
     image = image.apply(List.of(record), log.size());
@@ -104,9 +107,9 @@ public final class TestCluster {
           batchSizes.add(append.records().size());
           image = image.apply(append.records(), log.size());
         }
-        case ControllerEffect.Reply reply -> answers.put(reply.id(), reply.commandResult());
+        case ControllerEffect.Reply reply -> responses.put(reply.id(), reply.commandResult());
         case ControllerEffect.SendFence fence -> fences.add(fence);
-        case ControllerEffect.RegistrationRefused refused -> refusals.add(refused);
+        case ControllerEffect.RegistrationRejected rejected -> rejections.add(rejected);
         case ControllerEffect.WaitsForReplicas _, ControllerEffect.WaitExpired _ ->
             waitReports.add(effect);
       }
@@ -136,47 +139,49 @@ public final class TestCluster {
             false));
   }
 
-  /** The features of an earlier release, which does not know {@code feature}. */
-  public static List<FeatureRange> allBut(String feature) {
+  /** Returns the features of an earlier release that does not support {@code feature}. */
+  public static List<FeatureRange> featuresWithout(String feature) {
     return Feature.supported().stream().filter(each -> !each.feature().equals(feature)).toList();
   }
 
-  public void heard(int... nodes) {
+  public void heartbeat(int... nodes) {
     for (int node : nodes) {
-      step(new ControllerEvent.BrokerHeard(node(node), processes.get(node(node)), nowMs));
+      step(new ControllerEvent.BrokerContacted(node(node), processes.get(node(node)), nowMs));
     }
   }
 
-  public void gone(int node) {
+  public void disconnect(int node) {
     step(new ControllerEvent.BrokerGone(node(node)));
   }
 
   /**
-   * Advances the time in steps of 50 ms, while the brokers in {@code heard} keep sending messages.
+   * Advances the time in steps of 50 ms, while the brokers in {@code live} keep sending heartbeats.
    */
-  public void pass(long ms, int... heard) {
+  public void advanceTime(long ms, int... live) {
     for (long until = nowMs + ms; nowMs < until; ) {
       nowMs += 50;
-      heard(heard);
+      heartbeat(live);
       step(new ControllerEvent.Tick(nowMs));
     }
   }
 
-  public CommandResult ask(Command command) {
+  public CommandResult execute(Command command) {
     long id = ++commands;
-    step(new ControllerEvent.Commanded(id, command));
-    return Optional.ofNullable(answers.get(id)).orElseThrow(() -> new AssertionError("no answer"));
+    step(new ControllerEvent.CommandReceived(id, command));
+    return Optional.ofNullable(responses.get(id))
+        .orElseThrow(() -> new AssertionError("no response"));
   }
 
   public CommandResult.TopicCreation create(Command.NewTopic topic) {
     CommandResult.TopicsCreated created =
-        (CommandResult.TopicsCreated) ask(new Command.CreateTopics(List.of(topic), false));
+        (CommandResult.TopicsCreated) execute(new Command.CreateTopics(List.of(topic), false));
     return created.topics().getFirst();
   }
 
-  public CommandResult.TopicCreation create(String name, int partitions, int copies) {
+  public CommandResult.TopicCreation create(String name, int partitions, int replicationFactor) {
     return create(
-        new Command.NewTopic(freshId(), name, partitions, copies, List.of(), Map.of(), false));
+        new Command.NewTopic(
+            freshId(), name, partitions, replicationFactor, List.of(), Map.of(), false));
   }
 
   public TopicId freshId() {
@@ -196,13 +201,14 @@ public final class TestCluster {
   }
 
   /**
-   * The epoch that the broker was last asked to fence for the partition; empty if it was not asked.
+   * Returns the epoch of the last fence request sent to the broker for the partition, or empty if
+   * none was sent.
    */
   public Optional<Integer> fenceSentTo(int node, PartitionId partition) {
     Optional<Integer> epoch = Optional.empty();
     for (ControllerEffect.SendFence fence : fences) {
       if (fence.to().equals(node(node))) {
-        for (ControllerEffect.FenceOf of : fence.fences()) {
+        for (ControllerEffect.PartitionFence of : fence.fences()) {
           if (of.partition().equals(partition)) {
             epoch = Optional.of(of.epoch());
           }
@@ -212,52 +218,56 @@ public final class TestCluster {
     return epoch;
   }
 
-  public void answerFence(int node, PartitionId partition, int epoch, int joinedEpoch, long end) {
-    answerFence(node, incarnation(node), partition, epoch, joinedEpoch, end);
+  public void respondToFence(
+      int node, PartitionId partition, int epoch, int joinedEpoch, long end) {
+    respondToFence(node, incarnation(node), partition, epoch, joinedEpoch, end);
   }
 
   /**
-   * Each broker that was asked to fence partitions answers in one message, as if it held the same
-   * records as the others.
+   * Responds to all pending fence requests, with one message per request. All brokers report the
+   * same log.
    */
-  public void answerAllFences() {
-    List<ControllerEffect.SendFence> asked = List.copyOf(fences);
+  public void respondToAllFences() {
+    List<ControllerEffect.SendFence> requests = List.copyOf(fences);
     fences.clear();
-    for (ControllerEffect.SendFence fence : asked) {
-      answerFences(
+    for (ControllerEffect.SendFence fence : requests) {
+      respondToFences(
           fence.to().value(),
           fence.fences().stream()
               .map(of ->
-                  new ControllerEvent.FenceAnswer(
+                  new ControllerEvent.FenceResponse(
                       of.partition(), of.epoch(), 0, 0, 10, Assurance.INTACT))
-              .toArray(ControllerEvent.FenceAnswer[]::new));
+              .toArray(ControllerEvent.FenceResponse[]::new));
     }
   }
 
-  /** Sends all answers in one message. */
-  public void answerFences(int node, ControllerEvent.FenceAnswer... answers) {
+  /** Sends all fence responses in one message. */
+  public void respondToFences(int node, ControllerEvent.FenceResponse... responses) {
     step(
-        new ControllerEvent.FencesAnswered(
-            node(node), controllerEpoch, incarnation(node), Long.MAX_VALUE, List.of(answers)));
+        new ControllerEvent.FenceResponsesReceived(
+            node(node), controllerEpoch, incarnation(node), Long.MAX_VALUE, List.of(responses)));
   }
 
-  /** Answers a fence as a node that has seen the metadata up to {@code imageEnd} (exclusive). */
-  public void answerFence(
+  /**
+   * Responds to a fence request as a node that has applied the metadata up to {@code imageEnd}
+   * (exclusive).
+   */
+  public void respondToFence(
       int node, PartitionId partition, int epoch, int joinedEpoch, long end, long imageEnd) {
-    answerFence(node, incarnation(node), partition, epoch, joinedEpoch, end, imageEnd);
+    respondToFence(node, incarnation(node), partition, epoch, joinedEpoch, end, imageEnd);
   }
 
-  public void answerFence(
+  public void respondToFence(
       int node,
       Incarnation incarnation,
       PartitionId partition,
       int epoch,
       int joinedEpoch,
       long end) {
-    answerFence(node, incarnation, partition, epoch, joinedEpoch, end, Long.MAX_VALUE);
+    respondToFence(node, incarnation, partition, epoch, joinedEpoch, end, Long.MAX_VALUE);
   }
 
-  private void answerFence(
+  private void respondToFence(
       int node,
       Incarnation incarnation,
       PartitionId partition,
@@ -266,17 +276,17 @@ public final class TestCluster {
       long end,
       long imageEnd) {
     step(
-        new ControllerEvent.FencesAnswered(
+        new ControllerEvent.FenceResponsesReceived(
             node(node),
             controllerEpoch,
             incarnation,
             imageEnd,
             List.of(
-                new ControllerEvent.FenceAnswer(
+                new ControllerEvent.FenceResponse(
                     partition, epoch, joinedEpoch, 0, end, Assurance.INTACT))));
   }
 
-  public void inSync(String topic, int index, Integer... nodes) {
+  public void reportInSync(String topic, int index, Integer... nodes) {
     PartitionImage partition = partition(topic, index);
     step(
         new ControllerEvent.InSyncReported(

@@ -9,7 +9,7 @@ import io.dure.doctor.Observations.Broker;
 import io.dure.doctor.Observations.Disk;
 import io.dure.doctor.Observations.Partition;
 import io.dure.doctor.Observations.Quorum;
-import io.dure.doctor.Observations.Reach;
+import io.dure.doctor.Observations.Reachability;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CheckupTest {
-  private static final Reach ANSWERS = new Reach.Answers();
+  private static final Reachability REACHABLE = new Reachability.Reachable();
 
   private final List<Broker> brokers = new ArrayList<>();
   private final List<Partition> partitions = new ArrayList<>();
@@ -28,7 +28,7 @@ class CheckupTest {
 
   CheckupTest() {
     for (int id = 1; id <= 3; id++) {
-      brokers.add(broker(id, true, ANSWERS));
+      brokers.add(broker(id, true, REACHABLE));
     }
     for (int i = 0; i < 6; i++) {
       int first = i % 3 + 1;
@@ -37,7 +37,7 @@ class CheckupTest {
     }
   }
 
-  private static Broker broker(int id, boolean live, Reach reach) {
+  private static Broker broker(int id, boolean live, Reachability reach) {
     return new Broker(
         id,
         "10.0.0." + id + ":9092",
@@ -62,7 +62,7 @@ class CheckupTest {
     return Checkup.of(new Observations(brokers, partitions, quorum, waits, Map.of(), true));
   }
 
-  private Finding only() {
+  private Finding onlyFinding() {
     List<Finding> findings = findings();
     assertThat(findings).hasSize(1);
     return findings.getFirst();
@@ -73,7 +73,7 @@ class CheckupTest {
         3,
         "10.0.0.3:9092",
         true,
-        ANSWERS,
+        REACHABLE,
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -89,12 +89,12 @@ class CheckupTest {
   }
 
   @Test
-  void whoWaitsForAQuotaIsNamedWithTheCommandThatRaisesIt() {
+  void throttledClientIsReportedWithCommandToRaiseQuota() {
     waits.put(1, List.of(produce("billing", 700, 0)));
     assertThat(findings()).isEmpty();
 
     waits.put(3, List.of(produce("billing", 1_300, 60_000)));
-    assertThat(only())
+    assertThat(onlyFinding())
         .isEqualTo(
             Finding.of(
                 Code.CLIENT_THROTTLED,
@@ -112,36 +112,36 @@ class CheckupTest {
   }
 
   @Test
-  void waitsThatAreOverAreNamedIfTheyWereLong() {
+  void pastThrottlingIsReportedOnlyIfLong() {
     waits.put(1, List.of(produce("", 29_000, 60_000)));
     assertThat(findings()).isEmpty();
 
     waits.put(1, List.of(produce("", 31_000, 60_000)));
-    assertThat(only().facts()).containsEntry("quota", "--user '*' --produce 10MB");
+    assertThat(onlyFinding().facts()).containsEntry("quota", "--user '*' --produce 10MB");
   }
 
   @Test
-  void aCertificateIsNamedBeforeItEnds() {
+  void certificateIsReportedBeforeItExpires() {
     brokers.set(2, withCertificate(15));
     assertThat(findings()).isEmpty();
 
     brokers.set(2, withCertificate(13));
-    assertThat(only())
+    assertThat(onlyFinding())
         .isEqualTo(
             Finding.of(Code.CERTIFICATE_EXPIRES, Severity.MEDIUM, "broker", "3", "days", "13"));
 
     brokers.set(2, withCertificate(-2));
-    assertThat(only().severity()).isEqualTo(Severity.HIGH);
+    assertThat(onlyFinding().severity()).isEqualTo(Severity.HIGH);
   }
 
   @Test
-  void aHealthyClusterHasNoFindings() {
+  void healthyClusterHasNoFindings() {
     assertThat(findings()).isEmpty();
   }
 
   @Test
-  void aDeadBrokerIsNamedWithItsAddressAndThatTheMajorityIsThin() {
-    brokers.set(1, broker(2, false, new Reach.NotTried()));
+  void offlineBrokerIsReportedWithAddressAndMajorityAtRisk() {
+    brokers.set(1, broker(2, false, new Reachability.NotTried()));
 
     assertThat(findings())
         .extracting(Finding::code)
@@ -152,9 +152,9 @@ class CheckupTest {
   }
 
   @Test
-  void withTwoOfThreeDeadWritesAreRefusedAndNobodyControls() {
-    brokers.set(1, broker(2, false, new Reach.NotTried()));
-    brokers.set(2, broker(3, false, new Reach.NotTried()));
+  void lostMajorityIsReportedAsNoControllerAndRejectedWrites() {
+    brokers.set(1, broker(2, false, new Reachability.NotTried()));
+    brokers.set(2, broker(3, false, new Reachability.NotTried()));
     quorum = Optional.of(new Quorum(Optional.empty(), List.of(1, 2, 3), Map.of()));
 
     assertThat(findings())
@@ -164,10 +164,10 @@ class CheckupTest {
   }
 
   @Test
-  void partitionsWithoutALeaderComeFirstAndNameWhoIsMissing() {
+  void offlinePartitionIsHighSeverityAndListsMissingBrokers() {
     partitions.set(0, partition(0, Optional.empty(), List.of(1, 2, 3), List.of(1), 100));
 
-    Finding finding = only();
+    Finding finding = onlyFinding();
 
     assertThat(finding.code()).isEqualTo(Code.PARTITION_OFFLINE);
     assertThat(finding.severity()).isEqualTo(Severity.HIGH);
@@ -177,16 +177,16 @@ class CheckupTest {
   }
 
   @Test
-  void aCopyBehindIsFoundAfterAWhileOnly() {
+  void outOfSyncReplicaIsReportedOnlyAfterGracePeriod() {
     partitions.set(0, partition(0, Optional.of(1), List.of(1, 2, 3), List.of(1, 2), 9_000));
     assertThat(findings()).isEmpty();
 
     partitions.set(0, partition(0, Optional.of(1), List.of(1, 2, 3), List.of(1, 2), 11_000));
-    assertThat(only().code()).isEqualTo(Code.UNDER_REPLICATED);
+    assertThat(onlyFinding().code()).isEqualTo(Code.UNDER_REPLICATED);
   }
 
   @Test
-  void aBrokerThatIsBehindWithMostOfItsCopiesIsNamed() {
+  void brokerWithMostReplicasOutOfSyncIsReportedAsSlowFollower() {
     for (int i = 0; i < 6; i++) {
       List<Integer> replicas = partitions.get(i).replicas();
       List<Integer> without =
@@ -207,10 +207,10 @@ class CheckupTest {
   }
 
   @Test
-  void whatIsWrongWithAnAddressIsToldApart() {
-    brokers.set(0, broker(1, true, new Reach.Unresolved()));
-    brokers.set(1, broker(2, true, new Reach.Silent("Connection refused")));
-    brokers.set(2, broker(3, true, new Reach.Somebody("broker 7")));
+  void addressProblemsHaveDistinctCodes() {
+    brokers.set(0, broker(1, true, new Reachability.Unresolved()));
+    brokers.set(1, broker(2, true, new Reachability.Unreachable("Connection refused")));
+    brokers.set(2, broker(3, true, new Reachability.WrongServer("broker 7")));
 
     assertThat(findings())
         .extracting(Finding::code)
@@ -218,128 +218,135 @@ class CheckupTest {
   }
 
   @Test
-  void aLoopbackAddressIsTheClientsOwnMachine() {
+  void unreachableLoopbackAddressIsReported() {
     brokers.set(
         0,
         new Broker(
             1,
             "127.0.0.1:9092",
             true,
-            new Reach.Silent("Connection refused"),
+            new Reachability.Unreachable("Connection refused"),
             Optional.empty(),
             Optional.empty(),
             Optional.empty()));
 
-    assertThat(only().code()).isEqualTo(Code.ADDRESS_LOOPBACK);
+    assertThat(onlyFinding().code()).isEqualTo(Code.ADDRESS_LOOPBACK);
   }
 
   @Test
-  void oneAddressForTwoBrokersIsFound() {
+  void duplicateAdvertisedAddressIsReported() {
     brokers.set(
         1,
         new Broker(
             2,
             "10.0.0.1:9092",
             true,
-            ANSWERS,
+            REACHABLE,
             Optional.empty(),
             Optional.empty(),
             Optional.empty()));
 
-    assertThat(only().code()).isEqualTo(Code.ADDRESS_TWICE);
-    assertThat(only().facts()).containsEntry("brokers", "1, 2");
+    assertThat(onlyFinding().code()).isEqualTo(Code.ADDRESS_TWICE);
+    assertThat(onlyFinding().facts()).containsEntry("brokers", "1, 2");
   }
 
   @Test
-  void aDiskIsMentionedWhenLittleIsLeftAndUrgentWhenHardlyAnything() {
-    brokers.set(0, with(new Disk("/data", 1_000, 90, false), 3, 4));
-    assertThat(only().severity()).isEqualTo(Severity.MEDIUM);
+  void diskFindingSeverityIncreasesWithUsage() {
+    brokers.set(0, brokerWith(new Disk("/data", 1_000, 90, false), 3, 4));
+    assertThat(onlyFinding().severity()).isEqualTo(Severity.MEDIUM);
 
-    brokers.set(0, with(new Disk("/data", 1_000, 40, false), 3, 4));
-    assertThat(only().severity()).isEqualTo(Severity.HIGH);
-    assertThat(only().facts()).containsEntry("percent", "96");
+    brokers.set(0, brokerWith(new Disk("/data", 1_000, 40, false), 3, 4));
+    assertThat(onlyFinding().severity()).isEqualTo(Severity.HIGH);
+    assertThat(onlyFinding().facts()).containsEntry("percent", "96");
 
-    brokers.set(0, with(new Disk("/data", 900L << 20, 40L << 20, true), 3, 4));
-    assertThat(only().code()).isEqualTo(Code.DISK_LOW);
-    assertThat(only().facts()).containsEntry("mib", "40");
+    brokers.set(0, brokerWith(new Disk("/data", 900L << 20, 40L << 20, true), 3, 4));
+    assertThat(onlyFinding().code()).isEqualTo(Code.DISK_LOW);
+    assertThat(onlyFinding().facts()).containsEntry("mib", "40");
   }
 
   @Test
-  void copiesThatTheDiskFailedUnderAreNamed() {
-    Broker sound = brokers.getFirst();
+  void replicasOnFailedDiskAreReported() {
+    Broker healthy = brokers.getFirst();
     brokers.set(
         0,
         new Broker(
-            sound.id(),
-            sound.address(),
+            healthy.id(),
+            healthy.address(),
             true,
-            ANSWERS,
-            sound.disk(),
-            sound.clockAheadMs(),
-            sound.flushP99Ms(),
+            REACHABLE,
+            healthy.disk(),
+            healthy.clockAheadMs(),
+            healthy.flushP99Ms(),
             List.of("/data/orders-0", "/data/orders-3"),
             Optional.empty()));
 
-    assertThat(only().code()).isEqualTo(Code.REPLICA_FAILED);
-    assertThat(only().severity()).isEqualTo(Severity.HIGH);
-    assertThat(only().facts())
+    assertThat(onlyFinding().code()).isEqualTo(Code.REPLICA_FAILED);
+    assertThat(onlyFinding().severity()).isEqualTo(Severity.HIGH);
+    assertThat(onlyFinding().facts())
         .containsEntry("count", "2")
         .containsEntry("folders", "/data/orders-0, /data/orders-3");
   }
 
-  private void hears(int id, Map<Integer, Long> unheard) {
-    Broker sound = brokers.get(id - 1);
+  private void reportLinks(int id, Map<Integer, Long> unheard) {
+    Broker healthy = brokers.get(id - 1);
     brokers.set(
         id - 1,
         new Broker(
             id,
-            sound.address(),
-            sound.live(),
-            sound.reach(),
-            sound.disk(),
-            sound.clockAheadMs(),
-            sound.flushP99Ms(),
+            healthy.address(),
+            healthy.live(),
+            healthy.reach(),
+            healthy.disk(),
+            healthy.clockAheadMs(),
+            healthy.flushP99Ms(),
             List.of(),
             Optional.of(unheard)));
   }
 
   @Test
-  void twoBrokersThatDoNotHearEachOtherAreOneFinding() {
-    hears(1, Map.of());
-    hears(2, Map.of(3, 12_400L));
-    hears(3, Map.of(2, 12_000L));
+  void linkBrokenInBothDirectionsIsOneFinding() {
+    reportLinks(1, Map.of());
+    reportLinks(2, Map.of(3, 12_400L));
+    reportLinks(3, Map.of(2, 12_000L));
 
-    assertThat(only().code()).isEqualTo(Code.LINK_BROKEN);
-    assertThat(only().facts()).containsEntry("brokers", "2, 3").containsEntry("seconds", "12");
-    assertThat(FindingTexts.ENGLISH.what(only())).contains("Brokers 2, 3", "for 12 s");
-    assertThat(FindingTexts.KOREAN.what(only())).contains("2, 3", "12초째").doesNotContain("{");
+    assertThat(onlyFinding().code()).isEqualTo(Code.LINK_BROKEN);
+    assertThat(onlyFinding().facts())
+        .containsEntry("brokers", "2, 3")
+        .containsEntry("seconds", "12");
+    assertThat(FindingTexts.ENGLISH.description(onlyFinding()))
+        .contains("Brokers 2, 3", "for 12 s");
+    assertThat(FindingTexts.KOREAN.description(onlyFinding()))
+        .contains("2, 3", "12초째")
+        .doesNotContain("{");
   }
 
   @Test
-  void aLinkThatIsBrokenOneWayIsNamedWithItsDirection() {
-    hears(1, Map.of(3, 5_000L));
-    hears(3, Map.of());
+  void oneWayLinkFailureIsReportedWithDirection() {
+    reportLinks(1, Map.of(3, 5_000L));
+    reportLinks(3, Map.of());
 
-    assertThat(only().code()).isEqualTo(Code.LINK_ONE_WAY);
-    assertThat(only().facts()).containsEntry("from", "3").containsEntry("to", "1");
-    assertThat(FindingTexts.ENGLISH.remedy(only())).contains("from broker 3 to broker 1");
-    assertThat(FindingTexts.KOREAN.what(only()) + FindingTexts.KOREAN.remedy(only()))
+    assertThat(onlyFinding().code()).isEqualTo(Code.LINK_ONE_WAY);
+    assertThat(onlyFinding().facts()).containsEntry("from", "3").containsEntry("to", "1");
+    assertThat(FindingTexts.ENGLISH.remedy(onlyFinding())).contains("from broker 3 to broker 1");
+    assertThat(
+            FindingTexts.KOREAN.description(onlyFinding())
+                + FindingTexts.KOREAN.remedy(onlyFinding()))
         .doesNotContain("{");
   }
 
   /** A broker of an earlier release does not report its links. */
   @Test
-  void whoDoesNotTellWhatItHearsIsNotTakenForCutOff() {
-    hears(1, Map.of());
-    hears(2, Map.of());
+  void brokerWithoutLinkReportIsNotConsideredPartitioned() {
+    reportLinks(1, Map.of());
+    reportLinks(2, Map.of());
 
     assertThat(findings()).isEmpty();
   }
 
   @Test
-  void aLinkThatBrokeAMomentAgoOrLeadsToADeadBrokerIsNoFinding() {
-    hears(1, Map.of(2, 2_000L, 3, 60_000L));
-    brokers.set(2, broker(3, false, new Reach.NotTried()));
+  void recentlyBrokenLinkOrLinkToOfflineBrokerIsNotReported() {
+    reportLinks(1, Map.of(2, 2_000L, 3, 60_000L));
+    brokers.set(2, broker(3, false, new Reachability.NotTried()));
 
     assertThat(findings())
         .extracting(Finding::code)
@@ -347,17 +354,17 @@ class CheckupTest {
   }
 
   @Test
-  void aClockFarOffIsFoundInEitherDirection() {
-    brokers.set(0, with(new Disk("/data", 1_000, 500, false), -2_500, 4));
+  void negativeClockSkewIsReported() {
+    brokers.set(0, brokerWith(new Disk("/data", 1_000, 500, false), -2_500, 4));
 
-    assertThat(only().code()).isEqualTo(Code.CLOCK_SKEW);
-    assertThat(only().facts()).containsEntry("seconds", "-2.5");
+    assertThat(onlyFinding().code()).isEqualTo(Code.CLOCK_SKEW);
+    assertThat(onlyFinding().facts()).containsEntry("seconds", "-2.5");
   }
 
   @Test
-  void aDiskMuchSlowerThanTheOthersIsNamedAndAllEquallySlowAreNot() {
-    brokers.set(0, with(new Disk("/data", 1_000, 500, false), 3, 400));
-    assertThat(only().code()).isEqualTo(Code.SLOW_DISK);
+  void slowDiskIsReportedOnlyIfSlowerThanOtherDisks() {
+    brokers.set(0, brokerWith(new Disk("/data", 1_000, 500, false), 3, 400));
+    assertThat(onlyFinding().code()).isEqualTo(Code.SLOW_DISK);
 
     for (int i = 0; i < 3; i++) {
       Broker before = brokers.get(i);
@@ -367,7 +374,7 @@ class CheckupTest {
               before.id(),
               before.address(),
               true,
-              ANSWERS,
+              REACHABLE,
               before.disk(),
               before.clockAheadMs(),
               Optional.of(400.0)));
@@ -375,19 +382,19 @@ class CheckupTest {
     assertThat(findings()).isEmpty();
   }
 
-  private static Broker with(Disk disk, long clockAheadMs, double flushMs) {
+  private static Broker brokerWith(Disk disk, long clockAheadMs, double flushMs) {
     return new Broker(
         1,
         "10.0.0.1:9092",
         true,
-        ANSWERS,
+        REACHABLE,
         Optional.of(disk),
         Optional.of(clockAheadMs),
         Optional.of(flushMs));
   }
 
   @Test
-  void brokersThatEverybodyMayUseAreNamedTogether() {
+  void unsecuredBrokersAreReportedInOneFinding() {
     brokers.replaceAll(each ->
         new Broker(
             each.id(),
@@ -402,11 +409,12 @@ class CheckupTest {
             Optional.empty(),
             each.id() > 1));
 
-    assertThat(only()).isEqualTo(Finding.of(Code.OPEN_TO_ALL, Severity.LOW, "brokers", "2, 3"));
+    assertThat(onlyFinding())
+        .isEqualTo(Finding.of(Code.OPEN_TO_ALL, Severity.LOW, "brokers", "2, 3"));
   }
 
   @Test
-  void topicsWhoseNewestRecordsAPowerCutMayTakeAreNamedOnce() {
+  void topicThatAcknowledgesUnflushedRecordsIsReportedOnce() {
     for (int index = 0; index < 2; index++) {
       partitions.add(
           new Partition(
@@ -421,14 +429,14 @@ class CheckupTest {
               true));
     }
 
-    assertThat(only())
+    assertThat(onlyFinding())
         .isEqualTo(
             Finding.of(
                 Code.ACKNOWLEDGED_UNFLUSHED, Severity.LOW, "count", "1", "topics", "clicks"));
   }
 
   @Test
-  void leadersAwayFromHomeEmptyBrokersAndSingleCopiesAreNotes() {
+  void leaderImbalanceEmptyBrokerAndSingleReplicaAreLowSeverity() {
     for (int i = 0; i < 6; i++) {
       partitions.set(i, partition(i, Optional.of(2), List.of(1, 2), List.of(1, 2), 60_000));
     }
@@ -451,22 +459,22 @@ class CheckupTest {
   }
 
   @Test
-  void aSingleVoterAmongManyBrokersAndAVoterFarBehindAreFound() {
+  void singleVoterAndLaggingVoterAreReported() {
     quorum = Optional.of(new Quorum(Optional.of(1), List.of(1), Map.of()));
-    assertThat(only().code()).isEqualTo(Code.ONE_VOTER);
+    assertThat(onlyFinding().code()).isEqualTo(Code.ONE_VOTER);
 
     quorum = Optional.of(new Quorum(Optional.of(1), List.of(1, 2, 3), Map.of(2, 5_000L)));
-    assertThat(only().code()).isEqualTo(Code.VOTER_BEHIND);
+    assertThat(onlyFinding().code()).isEqualTo(Code.VOTER_BEHIND);
   }
 
   @Test
-  void whatIsNotKnownIsNotJudged() {
+  void missingObservationsProduceNoFindings() {
     brokers.replaceAll(broker ->
         new Broker(
             broker.id(),
             broker.address(),
             true,
-            new Reach.NotTried(),
+            new Reachability.NotTried(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty()));
@@ -476,26 +484,26 @@ class CheckupTest {
   }
 
   @Test
-  void everyFindingHasWordsInBothLanguages() {
+  void everyFindingHasEnglishAndKoreanText() {
     for (Code code : Code.values()) {
       for (FindingTexts findingTexts : FindingTexts.values()) {
         Finding finding = Finding.of(code, Severity.HIGH);
-        assertThat(findingTexts.what(finding)).as(code.name()).isNotBlank().endsWith(".");
+        assertThat(findingTexts.description(finding)).as(code.name()).isNotBlank().endsWith(".");
         assertThat(findingTexts.remedy(finding)).as(code.name()).isNotBlank();
       }
     }
   }
 
   @Test
-  void wordsNameTheFacts() {
-    brokers.set(1, broker(2, false, new Reach.NotTried()));
+  void placeholdersAreReplacedWithFacts() {
+    brokers.set(1, broker(2, false, new Reachability.NotTried()));
 
-    assertThat(FindingTexts.ENGLISH.what(findings().getFirst()))
-        .isEqualTo("Broker 2 (10.0.0.2:9092) is away.");
+    assertThat(FindingTexts.ENGLISH.description(findings().getFirst()))
+        .isEqualTo("Broker 2 (10.0.0.2:9092) is offline.");
     assertThat(findings())
         .allSatisfy(finding -> {
           for (FindingTexts findingTexts : FindingTexts.values()) {
-            assertThat(findingTexts.what(finding) + findingTexts.remedy(finding))
+            assertThat(findingTexts.description(finding) + findingTexts.remedy(finding))
                 .doesNotContain("{");
           }
         });

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Findings about the shares of the heap. */
+/** Tests the findings about heap shares. */
 class MemoryCheckTest {
   private static List<Finding> findings(MemoryShare share, long usedMib) {
     var use = new MemoryUse(share, 100 << 20, usedMib << 20, 7, 5);
@@ -16,29 +16,29 @@ class MemoryCheckTest {
   }
 
   @Test
-  void shareBelowNinetyPercentIsNoFinding() {
+  void shareBelowNinetyPercentIsNotReported() {
     assertThat(findings(MemoryShare.PRODUCERS, 89)).isEmpty();
   }
 
   @Test
-  void shareThatHasRejectedStateIsAFindingAtAnyUse() {
+  void shareWithRejectionsIsReportedAtAnyUsage() {
     assertThat(findings(MemoryShare.GROUPS, 29)).hasSize(1);
   }
 
   @Test
-  void nearlyFullShareThatRejectsRequestsIsOfMediumSeverity() {
+  void nearlyFullShareThatRejectsRequestsHasMediumSeverity() {
     Finding finding = findings(MemoryShare.GROUPS, 90).getFirst();
 
     assertThat(finding.severity()).isEqualTo(Finding.Severity.MEDIUM);
-    assertThat(FindingTexts.ENGLISH.what(finding))
-        .contains("Broker 2 uses 90 % of its 100 MiB of heap for groups", "7 since");
+    assertThat(FindingTexts.ENGLISH.description(finding))
+        .contains("Broker 2 is using 90% of the 100 MiB of heap reserved for groups", "7 since");
   }
 
   @Test
-  void fullShareThatEvictsIsOfLowSeverity() {
+  void fullShareThatEvictsHasLowSeverity() {
     Finding finding = findings(MemoryShare.PRODUCERS, 100).getFirst();
 
     assertThat(finding.severity()).isEqualTo(Finding.Severity.LOW);
-    assertThat(FindingTexts.ENGLISH.what(finding)).contains("7 rejections and 5 evictions");
+    assertThat(FindingTexts.ENGLISH.description(finding)).contains("7 rejections and 5 evictions");
   }
 }

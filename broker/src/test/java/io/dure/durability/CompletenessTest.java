@@ -20,12 +20,12 @@ class CompletenessTest {
   private static final Path PAGE = Path.of("../docs/design/durability.md");
   private static final ReplicaState JOINED = new ReplicaState(3, 2);
 
-  /** A combination of evidence, and how the page writes it. */
+  /** A combination of evidence and its table cells in the design page. */
   private record Case(Evidence evidence, List<String> cells) {}
 
   private static List<Case> cases() {
     var cases = new ArrayList<Case>();
-    List<ReplicaState> states = List.of(JOINED, JOINED.withoutEnd(), JOINED.incomplete());
+    List<ReplicaState> states = List.of(JOINED, JOINED.withLostTail(), JOINED.incomplete());
     List<String> stateCells = List.of("complete", "tail lost", "incomplete");
     List<String> markCells = List.of("none", "replayed", "journal damaged", "memory");
     for (int bits = 0; bits < 8; bits++) {
@@ -50,7 +50,7 @@ class CompletenessTest {
     return cases;
   }
 
-  /** The cells of each row: its name, five conditions and the verdict. */
+  /** Returns the cells of each row: the name, five conditions and the verdict. */
   private static List<List<String>> rows() throws IOException {
     return Files.readAllLines(PAGE).stream()
         .filter(line -> line.matches("\\| `[A-Z_]+` \\|.*\\| `[A-Z_]+` \\|"))

@@ -25,7 +25,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-/** The state machine alone. Each test completes disk work by hand, in the order that it needs. */
+/**
+ * Tests the durability state machine in isolation. Each test completes disk work manually, in the
+ * order that it needs.
+ */
 class DurabilityTest {
   private static final JournalLimits LIMITS = new JournalLimits(1, 1_000);
   private static final long MARK = 7;
@@ -42,7 +45,10 @@ class DurabilityTest {
     core = new Durability(policy, LIMITS, evidence, logEnd);
   }
 
-  /** Brings a log with 10 records to an early mode, with 12 records that are all flushed. */
+  /**
+   * Opens a log with 10 records and brings it to an early-acknowledgment mode, with 12 records that
+   * are all flushed.
+   */
   private void openEarly(Policy policy) {
     open(policy, Unflushed.NONE, 10, 10);
     append();
@@ -54,7 +60,7 @@ class DurabilityTest {
             policy == Policy.JOURNAL ? new Mode.Journal(MARK) : new Mode.Memory()));
   }
 
-  /** Runs a step, and the end of the turn if the step asks for it. */
+  /** Runs a step, followed by the end of the turn if the step requests it. */
   private List<DurabilityEffect> step(DurabilityEvent event) {
     var effects = new ArrayList<>(core.step(event));
     if (effects.remove(new DurabilityEffect.AwaitTurnEnd())) {
@@ -149,7 +155,7 @@ class DurabilityTest {
   }
 
   @Test
-  void journalIsNotUsedBehindGap() {
+  void journalIsNotUsedAfterGap() {
     openEarly(Policy.JOURNAL);
 
     assertThat(append(LIMITS.maxEntryBytes())).containsExactly(new Flush());
@@ -157,7 +163,7 @@ class DurabilityTest {
   }
 
   @Test
-  void entryBehindRejectedEntryIsNotAcknowledged() {
+  void entryAfterRejectedEntryIsNotAcknowledged() {
     openEarly(Policy.JOURNAL);
     append();
     append();
@@ -214,7 +220,7 @@ class DurabilityTest {
   // ---- memory ----
 
   @Test
-  void memoryAppendIsAcknowledgedAtOnceAndFlushedAfterOneSecond() {
+  void memoryAppendIsAcknowledgedImmediatelyAndFlushedAfterOneSecond() {
     openEarly(Policy.MEMORY);
 
     assertThat(append()).containsExactly(new AcknowledgeEarly(0, 13));
@@ -261,7 +267,7 @@ class DurabilityTest {
   // ---- the stored end ----
 
   @Test
-  void firstRecordsAreAcknowledgedOnceItIsStoredThatLogHasRecords() {
+  void firstRecordsAreAcknowledgedAfterNonZeroEndIsStored() {
     open(Policy.FLUSH, Unflushed.NONE, 0, 0);
     append();
     List<DurabilityEffect> first = flushed();
@@ -276,7 +282,7 @@ class DurabilityTest {
   }
 
   @Test
-  void emptiedLogHasToStoreAgainThatItHasRecords() {
+  void emptiedLogMustStoreNonZeroEndAgain() {
     open(Policy.FLUSH, Unflushed.NONE, 0, 0);
     append();
     List<DurabilityEffect> outdated = flushed();
@@ -293,7 +299,7 @@ class DurabilityTest {
   }
 
   @Test
-  void logMayBeEmptiedOnceThatIsStored() {
+  void logMayBeEmptiedAfterZeroEndIsStored() {
     open(Policy.FLUSH, Unflushed.NONE, 1, 3);
 
     List<DurabilityEffect> requested = step(new DurabilityEvent.EmptyingRequested());
@@ -328,7 +334,7 @@ class DurabilityTest {
   }
 
   @Test
-  void storedEndFallsOnlyWithTruncation() {
+  void storedEndDecreasesOnlyOnTruncation() {
     open(Policy.FLUSH, Unflushed.NONE, 500, 500);
 
     step(new DurabilityEvent.Joining(0));

@@ -15,8 +15,8 @@ import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.resource.PatternType;
 
 /**
- * Access rules in a {@link RequestFile}, one a line. A star at the end of a name makes it a prefix;
- * a star alone stands for every user or every name:
+ * The ACLs in a {@link RequestFile}, one rule per line. A trailing asterisk makes a name a prefix;
+ * an asterisk alone matches all users or all names:
  *
  * <pre>
  * allow ann READ,DESCRIBE topic orders
@@ -25,8 +25,8 @@ import org.apache.kafka.common.resource.PatternType;
  * allow bob ALL
  * </pre>
  *
- * <p>Without a name the rule is about all resources of the type; without a type about all topics,
- * groups, transactional ids and the cluster.
+ * <p>A rule without a name applies to all resources of the type. A rule without a type applies to
+ * all topics, groups, and transactional IDs, and to the cluster.
  */
 record AccessRules(List<AclCreation> rules) implements RequestFile.Step {
   private static final Pattern LINE =
@@ -40,18 +40,18 @@ record AccessRules(List<AclCreation> rules) implements RequestFile.Step {
           ResourceType.TRANSACTIONAL_ID,
           ResourceType.CLUSTER);
 
-  static boolean begin(String line) {
+  static boolean isRule(String line) {
     return line.matches("(allow|deny)\\s.*");
   }
 
   /**
-   * @throws IllegalArgumentException if the line is no rule
+   * @throws IllegalArgumentException if the line is not a valid rule
    */
   static AccessRules parse(String line) {
     Matcher rule = LINE.matcher(line.strip());
     if (!rule.matches()) {
       throw new IllegalArgumentException(
-          "a rule is like 'allow USER READ,WRITE topic NAME', not: " + line);
+          "expected a rule such as 'allow USER READ,WRITE topic NAME', but got: " + line);
     }
     Optional<String> type = Optional.ofNullable(rule.group(4));
     Optional<String> name = Optional.ofNullable(rule.group(5));
@@ -80,7 +80,7 @@ record AccessRules(List<AclCreation> rules) implements RequestFile.Step {
     return new CreateAclsRequestData().setCreations(rules);
   }
 
-  /** The users that the rules name. */
+  /** Returns the users that the rules refer to. */
   List<String> users() {
     return rules.stream()
         .map(rule -> rule.principal().substring("User:".length()))
@@ -103,13 +103,13 @@ record AccessRules(List<AclCreation> rules) implements RequestFile.Step {
     return Arrays.stream(ResourceType.values())
         .filter(each -> each.name().equals(constant))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("there is no type of resources " + word));
+        .orElseThrow(() -> new IllegalArgumentException("unknown resource type " + word));
   }
 
   private static AclOperation operation(String name) {
     return Arrays.stream(AclOperation.values())
         .filter(each -> each.name().equals(name))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("there is no operation " + name));
+        .orElseThrow(() -> new IllegalArgumentException("unknown operation " + name));
   }
 }

@@ -23,7 +23,7 @@ class AccessRulesTest {
   }
 
   @Test
-  void eachOperationIsARule() {
+  void eachOperationCreatesOneAcl() {
     assertThat(AccessRules.parse("allow ann READ,WRITE topic orders").rules())
         .containsExactly(
             rule(ResourceType.TOPIC, "orders", AclOperation.READ),
@@ -31,7 +31,7 @@ class AccessRulesTest {
   }
 
   @Test
-  void aStarAfterANameMakesItAPrefixAndAloneItIsEveryName() {
+  void asteriskDenotesPrefixOrWildcard() {
     assertThat(AccessRules.parse("deny * ALL group secret* from 10.0.0.1").rules())
         .containsExactly(
             rule(ResourceType.GROUP, "secret", AclOperation.ALL)
@@ -44,7 +44,7 @@ class AccessRulesTest {
   }
 
   @Test
-  void theClusterNeedsNoNameAndARuleForEverythingNoType() {
+  void resourceNameAndTypeAreOptional() {
     List<AclCreation> forCluster =
         List.of(rule(ResourceType.CLUSTER, "kafka-cluster", AclOperation.ALL));
 
@@ -53,10 +53,10 @@ class AccessRulesTest {
   }
 
   @Test
-  void whatIsNoRuleIsRefusedWithTheWordThatIsWrong() {
+  void invalidRuleIsRejectedWithInvalidWordInMessage() {
     assertThatThrownBy(() -> AccessRules.parse("allow ann")).hasMessageContaining("allow ann");
     assertThatThrownBy(() -> AccessRules.parse("allow ann SEE topic t"))
-        .hasMessageContaining("no operation SEE");
+        .hasMessageContaining("unknown operation SEE");
     assertThatThrownBy(() -> AccessRules.parse("allow ann READ queue t"))
         .hasMessageContaining("queue");
   }

@@ -10,9 +10,9 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * A record batch to be sent, and its defects.
+ * Builds a valid or deliberately invalid record batch.
  *
- * @param size of each value, in bytes
+ * @param size the size of each value, in bytes
  */
 record Batch(
     byte magic,
@@ -25,11 +25,11 @@ record Batch(
     int size) {
   private static final long T0 = 1_700_000_000_000L;
 
-  /** Position of the checksum in a batch. The checksum covers what follows it. */
+  /** The position of the checksum in a batch. The checksum covers all bytes after it. */
   private static final int CHECKSUM_AT = 17;
 
   /**
-   * @param id the producer id; -1 for a producer that is not idempotent
+   * @param id the producer ID, or -1 for a producer that is not idempotent
    */
   record Writer(long id, short epoch, int sequence, boolean inTransaction) {
     static final Writer PLAIN = new Writer(-1, (short) -1, -1, false);
@@ -43,7 +43,7 @@ record Batch(
     return new Batch(magic, codec, base, other, count, keyed, timestamp, size);
   }
 
-  Batch packed(Compression other) {
+  Batch compressed(Compression other) {
     return new Batch(magic, other, base, writer, count, keyed, timestamp, size);
   }
 
@@ -90,14 +90,14 @@ record Batch(
     }
   }
 
-  MemoryRecords damaged() {
+  MemoryRecords withBadChecksum() {
     ByteBuffer bytes = records().buffer().duplicate();
     bytes.put(CHECKSUM_AT, (byte) (bytes.get(CHECKSUM_AT) ^ 1));
     return MemoryRecords.readableRecords(bytes);
   }
 
-  /** Returns the batch without its last bytes. */
-  MemoryRecords cut() {
+  /** Returns the batch with its last bytes removed. */
+  MemoryRecords truncated() {
     ByteBuffer bytes = records().buffer().duplicate();
     return MemoryRecords.readableRecords(bytes.limit(bytes.limit() - 3));
   }

@@ -39,7 +39,7 @@ import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKe
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKeyCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Requests about the cluster: security, quotas, telemetry, log folders, features. */
+/** Cluster-level requests: security, quotas, telemetry, log directories, and features. */
 final class ClusterExchanges {
   private static final String TOPIC = "lived";
 
@@ -49,22 +49,22 @@ final class ClusterExchanges {
     this.exchange = exchange;
   }
 
-  static void ask(Exchange exchange) {
+  static void run(Exchange exchange) {
     var all = new ClusterExchanges(exchange);
     exchange.topic(TOPIC, 2);
-    all.accessLists();
+    all.acls();
     all.tokens();
     all.credentials();
     all.quotas();
     all.telemetry();
-    all.folders();
+    all.directories();
     all.cluster();
     all.features();
   }
 
-  private void accessLists() {
+  private void acls() {
     for (int v = 1; v <= 3; v++) {
-      exchange.tell(
+      exchange.sendAndRecord(
           "any",
           ApiKeys.DESCRIBE_ACLS,
           v,
@@ -81,14 +81,14 @@ final class ClusterExchanges {
               .setHost("*")
               .setOperation((byte) 3)
               .setPermissionType((byte) 3);
-      exchange.tell(
+      exchange.sendAndRecord(
           "two",
           ApiKeys.CREATE_ACLS,
           v,
           new CreateAclsRequestData()
               .setCreations(List.of(creation, creation.duplicate().setResourceName("u"))));
-      exchange.tell("none", ApiKeys.CREATE_ACLS, v, new CreateAclsRequestData());
-      exchange.tell(
+      exchange.sendAndRecord("none", ApiKeys.CREATE_ACLS, v, new CreateAclsRequestData());
+      exchange.sendAndRecord(
           "any",
           ApiKeys.DELETE_ACLS,
           v,
@@ -105,26 +105,26 @@ final class ClusterExchanges {
 
   private void tokens() {
     for (int v = 1; v <= 3; v++) {
-      exchange.tell(
-          "mine", ApiKeys.CREATE_DELEGATION_TOKEN, v, new CreateDelegationTokenRequestData());
-      exchange.tell(
+      exchange.sendAndRecord(
+          "own token", ApiKeys.CREATE_DELEGATION_TOKEN, v, new CreateDelegationTokenRequestData());
+      exchange.sendAndRecord(
           "all",
           ApiKeys.DESCRIBE_DELEGATION_TOKEN,
           v,
           new DescribeDelegationTokenRequestData().setOwners(null));
-      exchange.tell(
-          "of nobody",
+      exchange.sendAndRecord(
+          "no owner or client",
           ApiKeys.DESCRIBE_DELEGATION_TOKEN,
           v,
           new DescribeDelegationTokenRequestData().setOwners(List.of()));
     }
     for (int v = 1; v <= 2; v++) {
-      exchange.tell(
+      exchange.sendAndRecord(
           "one",
           ApiKeys.RENEW_DELEGATION_TOKEN,
           v,
           new RenewDelegationTokenRequestData().setHmac(new byte[] {1}).setRenewPeriodMs(1));
-      exchange.tell(
+      exchange.sendAndRecord(
           "one",
           ApiKeys.EXPIRE_DELEGATION_TOKEN,
           v,
@@ -133,30 +133,30 @@ final class ClusterExchanges {
   }
 
   private void credentials() {
-    exchange.tell(
+    exchange.sendAndRecord(
         "all",
         ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
         0,
         new DescribeUserScramCredentialsRequestData().setUsers(null));
-    exchange.tell(
-        "nobody's",
+    exchange.sendAndRecord(
+        "empty user list",
         ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
         0,
         new DescribeUserScramCredentialsRequestData().setUsers(List.of()));
-    exchange.tell(
-        "one's",
+    exchange.sendAndRecord(
+        "one user",
         ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
         0,
         new DescribeUserScramCredentialsRequestData()
             .setUsers(List.of(new UserName().setName("ann"))));
-    exchange.tell(
-        "one's twice",
+    exchange.sendAndRecord(
+        "duplicate user",
         ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
         0,
         new DescribeUserScramCredentialsRequestData()
             .setUsers(List.of(new UserName().setName("ann"), new UserName().setName("ann"))));
-    exchange.tell(
-        "delete what is not there",
+    exchange.sendAndRecord(
+        "delete an unknown credential",
         ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
         0,
         new AlterUserScramCredentialsRequestData()
@@ -167,19 +167,20 @@ final class ClusterExchanges {
   private void quotas() {
     for (int v = 0; v <= 1; v++) {
       describeQuotas("all", v);
-      describeQuotas("of any user", v, component("user", 2, null));
-      describeQuotas("of no type", v, component("", 2, null));
-      describeQuotas("of an unknown type", v, component("colour", 2, null));
-      describeQuotas("matching in an unknown way", v, component("user", 7, null));
-      describeQuotas("of none by name", v, component("user", 0, null));
-      describeQuotas("of any by name", v, component("user", 2, "ann"));
-      describeQuotas("of one by name", v, component("user", 0, "ann"));
-      describeQuotas("of a type twice", v, component("user", 0, "ann"), component("user", 2, null));
+      describeQuotas("any user", v, component("user", 2, null));
+      describeQuotas("empty entity type", v, component("", 2, null));
+      describeQuotas("unknown type", v, component("colour", 2, null));
+      describeQuotas("unknown match type", v, component("user", 7, null));
+      describeQuotas("exact match without a name", v, component("user", 0, null));
+      describeQuotas("any match with a name", v, component("user", 2, "ann"));
+      describeQuotas("exact match", v, component("user", 0, "ann"));
       describeQuotas(
-          "of an ip and a user", v, component("ip", 2, null), component("user", 2, null));
-      exchange.tell("nothing", ApiKeys.ALTER_CLIENT_QUOTAS, v, new AlterClientQuotasRequestData());
-      exchange.tell(
-          "only to see",
+          "duplicate entity type", v, component("user", 0, "ann"), component("user", 2, null));
+      describeQuotas("IP and user", v, component("ip", 2, null), component("user", 2, null));
+      exchange.sendAndRecord(
+          "empty request", ApiKeys.ALTER_CLIENT_QUOTAS, v, new AlterClientQuotasRequestData());
+      exchange.sendAndRecord(
+          "(validate only)",
           ApiKeys.ALTER_CLIENT_QUOTAS,
           v,
           new AlterClientQuotasRequestData()
@@ -207,8 +208,8 @@ final class ClusterExchanges {
 
   private void describeQuotas(String what, int version, ComponentData... components) {
     for (boolean strict : new boolean[] {false, true}) {
-      exchange.tell(
-          what + (strict ? " strictly" : ""),
+      exchange.sendAndRecord(
+          what + (strict ? " (strict)" : ""),
           ApiKeys.DESCRIBE_CLIENT_QUOTAS,
           version,
           new DescribeClientQuotasRequestData()
@@ -229,22 +230,22 @@ final class ClusterExchanges {
         "mine", "match", "client_id=r.w,client_source_address=127\\..*,client_software_name=.*");
     subscribe("silent", "interval.ms", "1000");
     GetTelemetrySubscriptionsResponseData told =
-        exchange.ask(
+        exchange.send(
             ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, 0, new GetTelemetrySubscriptionsRequestData());
-    subscriptions("of a new client", Uuid.ZERO_UUID);
-    subscriptions("of one that just asked", told.clientInstanceId());
-    subscriptions("of one that another broker knew", new Uuid(11, 12));
-    push("of nobody", Uuid.ZERO_UUID, 1, 0, false, new byte[0]);
-    push("of an unknown subscription", new Uuid(1, 2), 1, 0, false, new byte[0]);
+    subscriptions("new client", Uuid.ZERO_UUID);
+    subscriptions("repeated request", told.clientInstanceId());
+    subscriptions("client instance ID from another broker", new Uuid(11, 12));
+    push("no owner or client", Uuid.ZERO_UUID, 1, 0, false, new byte[0]);
+    push("unknown subscription", new Uuid(1, 2), 1, 0, false, new byte[0]);
     subscriptions("after an unknown subscription", new Uuid(1, 2));
     int id = told.subscriptionId();
-    push("by an unknown codec", told.clientInstanceId(), id, 9, false, new byte[0]);
+    push("unknown codec", told.clientInstanceId(), id, 9, false, new byte[0]);
     push("too early", told.clientInstanceId(), id, 0, false, new byte[0]);
-    push("with its end", told.clientInstanceId(), id, 0, true, new byte[0]);
-    push("after its end", told.clientInstanceId(), id, 0, true, new byte[0]);
-    subscriptions("after its end", told.clientInstanceId());
+    push("terminating", told.clientInstanceId(), id, 0, true, new byte[0]);
+    push("after termination", told.clientInstanceId(), id, 0, true, new byte[0]);
+    subscriptions("after termination", told.clientInstanceId());
     GetTelemetrySubscriptionsResponseData large =
-        exchange.ask(
+        exchange.send(
             ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, 0, new GetTelemetrySubscriptionsRequestData());
     push(
         "too large",
@@ -259,18 +260,18 @@ final class ClusterExchanges {
   }
 
   private void subscriptions(String what, Uuid instance) {
-    GetTelemetrySubscriptionsResponseData answer =
-        exchange.ask(
+    GetTelemetrySubscriptionsResponseData response =
+        exchange.send(
             ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS,
             0,
             new GetTelemetrySubscriptionsRequestData().setClientInstanceId(instance));
-    answer.setSubscriptionId(answer.subscriptionId() == 0 ? 0 : 1);
-    exchange.note(what, ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, 0, answer);
+    response.setSubscriptionId(response.subscriptionId() == 0 ? 0 : 1);
+    exchange.recordResponse(what, ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, 0, response);
   }
 
   private void push(
       String what, Uuid instance, int subscription, int codec, boolean isLast, byte[] bytes) {
-    exchange.tell(
+    exchange.sendAndRecord(
         what,
         ApiKeys.PUSH_TELEMETRY,
         0,
@@ -283,7 +284,7 @@ final class ClusterExchanges {
   }
 
   private void subscribe(String name, String key, String value) {
-    exchange.ask(
+    exchange.send(
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
         1,
         ConfigExchanges.change(false, 16, name, new ConfigExchanges.Op(0, key, value)));
@@ -298,40 +299,41 @@ final class ClusterExchanges {
             new ConfigExchanges.Op(1, "metrics", null),
             new ConfigExchanges.Op(1, "match", null),
             new ConfigExchanges.Op(1, "interval.ms", null));
-    exchange.ask(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, request);
+    exchange.send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, request);
   }
 
-  // ---- folders
+  // ---- log directories
 
-  private void folders() {
+  private void directories() {
     DescribeLogDirsResponseData here =
-        exchange.ask(
+        exchange.send(
             ApiKeys.DESCRIBE_LOG_DIRS, 4, new DescribeLogDirsRequestData().setTopics(null));
-    String folder = here.results().getFirst().logDir();
+    String directory = here.results().getFirst().logDir();
     for (int v = 1; v <= 2; v++) {
-      move("to where it is", v, folder, TOPIC, 0, 1);
-      move("to where no folder is", v, "/no/such/folder", TOPIC, 0);
-      move("to a name", v, "folder", TOPIC, 0);
-      move("of a partition that is not here", v, folder, TOPIC, 0, 7);
-      move("of a topic that is not here", v, folder, "nosuchtopic", 0);
-      move("of a topic that is not here to no folder", v, "/no/such", "nosuchtopic", 0);
-      exchange.tell(
-          "nothing", ApiKeys.ALTER_REPLICA_LOG_DIRS, v, new AlterReplicaLogDirsRequestData());
+      move("current directory", v, directory, TOPIC, 0, 1);
+      move("unknown directory", v, "/no/such/folder", TOPIC, 0);
+      move("relative path", v, "folder", TOPIC, 0);
+      move("unknown partition", v, directory, TOPIC, 0, 7);
+      move("unknown topic", v, directory, "nosuchtopic", 0);
+      move("unknown topic and directory", v, "/no/such", "nosuchtopic", 0);
+      exchange.sendAndRecord(
+          "empty request", ApiKeys.ALTER_REPLICA_LOG_DIRS, v, new AlterReplicaLogDirsRequestData());
     }
     for (int v = 1; v <= 5; v++) {
-      logDirs("of no topic", v);
-      logDirs("of a topic", v, TOPIC);
-      logDirs("of a topic that is not here", v, "nosuchtopic");
+      logDirs("no topics", v);
+      logDirs("one topic", v, TOPIC);
+      logDirs("unknown topic", v, "nosuchtopic");
     }
   }
 
-  private void move(String what, int version, String folder, String topic, Integer... partitions) {
+  private void move(
+      String what, int version, String directory, String topic, Integer... partitions) {
     var request = new AlterReplicaLogDirsRequestData();
-    var dir = new AlterReplicaLogDir().setPath(folder);
+    var dir = new AlterReplicaLogDir().setPath(directory);
     dir.topics()
         .add(new AlterReplicaLogDirTopic().setName(topic).setPartitions(List.of(partitions)));
     request.dirs().add(dir);
-    exchange.tell(what, ApiKeys.ALTER_REPLICA_LOG_DIRS, version, request);
+    exchange.sendAndRecord(what, ApiKeys.ALTER_REPLICA_LOG_DIRS, version, request);
   }
 
   private void logDirs(String what, int version, String... topics) {
@@ -339,16 +341,16 @@ final class ClusterExchanges {
     for (String topic : topics) {
       wanted.add(new DescribableLogDirTopic().setTopic(topic).setPartitions(List.of(0, 1)));
     }
-    DescribeLogDirsResponseData answer =
-        exchange.ask(
+    DescribeLogDirsResponseData response =
+        exchange.send(
             ApiKeys.DESCRIBE_LOG_DIRS, version, new DescribeLogDirsRequestData().setTopics(wanted));
-    answer
+    response
         .results()
         .forEach(each -> {
           each.setTotalBytes(Long.signum(each.totalBytes()));
           each.setUsableBytes(Long.signum(each.usableBytes()));
         });
-    exchange.note(what, ApiKeys.DESCRIBE_LOG_DIRS, version, answer);
+    exchange.recordResponse(what, ApiKeys.DESCRIBE_LOG_DIRS, version, response);
   }
 
   // ---- cluster
@@ -361,44 +363,46 @@ final class ClusterExchanges {
 
   private void cluster() {
     for (int v = 0; v <= 2; v++) {
-      exchange.tell("who", ApiKeys.DESCRIBE_CLUSTER, v, new DescribeClusterRequestData());
-      exchange.tell(
-          "with what may be done",
+      exchange.sendAndRecord(
+          "brokers", ApiKeys.DESCRIBE_CLUSTER, v, new DescribeClusterRequestData());
+      exchange.sendAndRecord(
+          "with authorized operations",
           ApiKeys.DESCRIBE_CLUSTER,
           v,
           new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true));
       if (v >= 1) {
-        exchange.tell(
+        exchange.sendAndRecord(
             "controllers",
             ApiKeys.DESCRIBE_CLUSTER,
             v,
             new DescribeClusterRequestData().setEndpointType((byte) 2));
-        exchange.tell(
-            "an unknown kind",
+        exchange.sendAndRecord(
+            "unknown type",
             ApiKeys.DESCRIBE_CLUSTER,
             v,
             new DescribeClusterRequestData().setEndpointType((byte) 7));
       }
     }
     for (int v = 3; v <= 5; v++) {
-      exchange.tell("of no name", ApiKeys.API_VERSIONS, v, new ApiVersionsRequestData());
-      exchange.tell("of a bad name", ApiKeys.API_VERSIONS, v, versions("-x"));
+      exchange.sendAndRecord("empty name", ApiKeys.API_VERSIONS, v, new ApiVersionsRequestData());
+      exchange.sendAndRecord("invalid name", ApiKeys.API_VERSIONS, v, versions("-x"));
     }
-    exchange.tell(
+    exchange.sendAndRecord(
         "for another cluster",
         ApiKeys.API_VERSIONS,
         5,
         versions("x").setClusterId("other").setNodeId(1));
-    exchange.tell("with only a node id", ApiKeys.API_VERSIONS, 5, versions("x").setNodeId(7));
-    exchange.tell(
-        "with only a cluster id", ApiKeys.API_VERSIONS, 5, versions("x").setClusterId("other"));
-    exchange.tell(
-        "one that is not there",
+    exchange.sendAndRecord(
+        "with only a node ID", ApiKeys.API_VERSIONS, 5, versions("x").setNodeId(7));
+    exchange.sendAndRecord(
+        "with only a cluster ID", ApiKeys.API_VERSIONS, 5, versions("x").setClusterId("other"));
+    exchange.sendAndRecord(
+        "unknown broker",
         ApiKeys.UNREGISTER_BROKER,
         0,
         new UnregisterBrokerRequestData().setBrokerId(77));
     for (int v = 0; v <= 2; v++) {
-      exchange.tell(
+      exchange.sendAndRecord(
           "another topic",
           ApiKeys.DESCRIBE_QUORUM,
           v,
@@ -408,7 +412,8 @@ final class ClusterExchanges {
                       new DescribeQuorumRequestData.TopicData()
                           .setTopicName("other")
                           .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData())))));
-      exchange.tell("nothing", ApiKeys.DESCRIBE_QUORUM, v, new DescribeQuorumRequestData());
+      exchange.sendAndRecord(
+          "empty request", ApiKeys.DESCRIBE_QUORUM, v, new DescribeQuorumRequestData());
     }
   }
 
@@ -416,9 +421,10 @@ final class ClusterExchanges {
     for (int v = 0; v <= 2; v++) {
       feature("unknown", v, "no.such", 1, 1);
       feature("too high", v, "group.version", 100, 1);
-      feature("of a strange kind", v, "group.version", 1, 7);
-      feature("lower without saying so", v, "group.version", 0, 1);
-      exchange.tell("nothing", ApiKeys.UPDATE_FEATURES, v, new UpdateFeaturesRequestData());
+      feature("unknown upgrade type", v, "group.version", 1, 7);
+      feature("downgrade without the downgrade flag", v, "group.version", 0, 1);
+      exchange.sendAndRecord(
+          "empty request", ApiKeys.UPDATE_FEATURES, v, new UpdateFeaturesRequestData());
     }
   }
 
@@ -430,7 +436,7 @@ final class ClusterExchanges {
     }
     updates.add(key);
     var request = new UpdateFeaturesRequestData().setFeatureUpdates(updates);
-    exchange.tell(
+    exchange.sendAndRecord(
         what,
         ApiKeys.UPDATE_FEATURES,
         version,

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Sends the same requests to a new Apache Kafka and a new Dure, or runs a program with each, and
- * prints the differences: {@code ./dev compare}. Exit status 0: no difference, 1: differences, 2:
- * the file has an error.
+ * Implements {@code ./dev compare}: sends the same requests to new Apache Kafka and Dure brokers,
+ * or runs a program against each, and prints the differences. The exit status is 0 if there are no
+ * differences, 1 if there are differences, and 2 if the file is invalid.
  */
 public final class CompareMain {
   private static final PrintStream OUT = System.out;
@@ -22,12 +22,12 @@ public final class CompareMain {
   private CompareMain() {}
 
   /**
-   * @param args the folder of Kafka's jars, and a file of requests or a Java program
+   * @param args the directory of Kafka's jars, followed by a request file or a Java program
    */
   public static void main(String[] args) throws Exception {
     Path libraries = Path.of(args[0]);
     Path file = Path.of(args[1]);
-    // Ends the brokers also when this process is interrupted.
+    // Stop the brokers even if this process is interrupted.
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(() ->
@@ -49,15 +49,15 @@ public final class CompareMain {
     RequestFile requests =
         isProgram ? new RequestFile(List.of(), List.of()) : RequestFile.read(file);
     Users users = requests.users();
-    Path folder = Files.createTempDirectory("compare");
+    Path directory = Files.createTempDirectory("compare");
     System.err.printf("starting Apache Kafka %s and Dure%n", KafkaProcess.version(libraries));
     try (KafkaProcess kafka = KafkaProcess.start(libraries, users, requests.settings());
-        ClusterFork dure = ClusterFork.start(1, folder, requests.settingsOfDure())) {
+        ClusterFork dure = ClusterFork.start(1, directory, requests.dureSettings())) {
       return isProgram
           ? ComparedProgram.compare(file, kafka.port(), dure.port(1), OUT)
           : compare(requests, kafka.port(), dure.port(1));
     } finally {
-      delete(folder);
+      delete(directory);
     }
   }
 
@@ -65,20 +65,20 @@ public final class CompareMain {
     try (var theirs = new Exchange(kafka, requests.users());
         var ours = new Exchange(dure, requests.users())) {
       ToIntFunction<ApiKeys> newest = api -> newest(api, theirs, ours);
-      new WrittenRequests(theirs, newest).ask(requests);
-      new WrittenRequests(ours, newest).ask(requests);
+      new WrittenRequests(theirs, newest).send(requests);
+      new WrittenRequests(ours, newest).send(requests);
       var report = new ComparisonReport(OUT);
       theirs
           .answers()
-          .forEach((question, their) ->
-              report.add(question.toString(), their, ours.answers().getOrDefault(question, "")));
+          .forEach((request, their) ->
+              report.add(request.toString(), their, ours.answers().getOrDefault(request, "")));
       return report.end();
     }
   }
 
   /**
-   * The newest version that both brokers support. If one does not support the API, the version of
-   * the other, so that the difference is shown.
+   * Returns the latest version that both brokers support. If only one broker supports the API,
+   * returns that broker's latest version so that the difference is reported.
    */
   private static int newest(ApiKeys api, Exchange theirs, Exchange ours) {
     int their = theirs.newest(api);
@@ -86,8 +86,8 @@ public final class CompareMain {
     return their < 0 || our < 0 ? Math.max(0, Math.max(their, our)) : Math.min(their, our);
   }
 
-  private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
+  private static void delete(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(each);
       }

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A single-file Java program that gets the address of a broker. Its output, the exception that
- * ended it, and its exit status are compared.
+ * A single-file Java program that receives a broker address as its argument. Its output, uncaught
+ * exception, and exit status are compared.
  */
 final class ComparedProgram {
   private static final int LIMIT_S = 180;
@@ -21,7 +21,7 @@ final class ComparedProgram {
   private ComparedProgram() {}
 
   /**
-   * Runs the program with both brokers. Returns true if there is no difference.
+   * Runs the program against both brokers and returns true if the results are identical.
    *
    * @throws IllegalArgumentException if the program does not compile
    */
@@ -53,7 +53,7 @@ final class ComparedProgram {
                   "-XX:TieredStopAtLevel=1",
                   "-Dslf4j.internal.verbosity=ERROR",
                   "-cp",
-                  clients(),
+                  clientClassPath(),
                   program.toString(),
                   "127.0.0.1:" + port)
               .redirectOutput(printed.toFile())
@@ -61,17 +61,17 @@ final class ComparedProgram {
               .start();
       String end =
           process.waitFor(LIMIT_S, TimeUnit.SECONDS)
-              ? "ended with status " + process.exitValue()
-              : "did not end within " + LIMIT_S + " s";
+              ? "exited with status " + process.exitValue()
+              : "did not exit within " + LIMIT_S + " s";
       process.destroyForcibly().waitFor();
-      return said(printed, errors, end, port);
+      return normalizedOutput(printed, errors, end, port);
     } finally {
       Files.delete(printed);
       Files.delete(errors);
     }
   }
 
-  private static List<String> said(Path printed, Path errors, String end, int port)
+  private static List<String> normalizedOutput(Path printed, Path errors, String end, int port)
       throws IOException {
     var lines = new ArrayList<>(Files.readAllLines(printed));
     List<String> complaints = Files.readAllLines(errors);
@@ -85,15 +85,15 @@ final class ComparedProgram {
       }
     }
     lines.add(end);
-    var plain = new PlainLines(port);
+    var plain = new OutputNormalizer(port);
     return lines.stream().map(plain::of).toList();
   }
 
   /**
-   * The class path with Kafka's clients: ours without Dure's classes, and without logback, which
-   * would print the clients' log.
+   * Returns a class path that contains the Kafka clients. It is the current class path without
+   * Dure's classes and without logback, which would print the client logs.
    */
-  private static String clients() {
+  private static String clientClassPath() {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(entry -> entry.endsWith(".jar") && !entry.contains("logback"))
         .collect(Collectors.joining(File.pathSeparator));

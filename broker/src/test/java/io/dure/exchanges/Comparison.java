@@ -10,79 +10,82 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Compares the responses of Dure with the recorded ones of Apache Kafka. Error messages may differ.
- * Any other difference must be listed in on-purpose.txt, with the response and its reason.
+ * Compares Dure's responses with the recorded responses of Apache Kafka. Error messages may differ.
+ * Any other difference must be listed in on-purpose.txt with the expected response and a reason.
  *
- * @param different each request with another response, with both responses
- * @param intended number of differences listed in on-purpose.txt
- * @param wordings responses that differ only in an error message, with both
+ * @param different the requests whose responses differ, each with both responses
+ * @param intended the number of differences listed in on-purpose.txt
+ * @param wordings the requests whose responses differ only in an error message, each with both
+ *     responses
  */
 public record Comparison(
-    int questions, List<String> different, int intended, List<String> wordings) {
-  private static final Pattern WORDS = Pattern.compile("error_message: \"[^\"]*\"");
-  private static final Path ON_PURPOSE = Family.FOLDER.resolve("on-purpose.txt");
-  private static final String STALE = " (./dev exchanges records anew)";
+    int requests, List<String> different, int intended, List<String> wordings) {
+  private static final Pattern ERROR_MESSAGE = Pattern.compile("error_message: \"[^\"]*\"");
+  private static final Path ON_PURPOSE = Family.DIRECTORY.resolve("on-purpose.txt");
+  private static final String STALE = " (run ./dev exchanges to update the recordings)";
 
-  /** Sends all requests of a family to the broker at this port. */
+  /** Sends all requests of a family to the broker on the given port. */
   public static Comparison of(Family family, int port) throws Exception {
-    return of(family.recorded().answers(), family.ask(port), Recording.read(ON_PURPOSE));
+    return of(family.recorded().responses(), family.run(port), Recording.read(ON_PURPOSE));
   }
 
-  /** Sends all requests of a family to the broker at this port. */
-  public static Comparison of(RightsFamily family, int port) throws Exception {
-    return of(family.recorded().answers(), family.ask(port), RightsFamily.onPurpose());
+  /** Sends all requests of a family to the broker on the given port. */
+  public static Comparison of(AuthorizationFamily family, int port) throws Exception {
+    return of(family.recorded().responses(), family.run(port), AuthorizationFamily.onPurpose());
   }
 
   static Comparison of(
-      Map<Question, String> recorded, Map<Question, String> ours, Recording onPurpose)
+      Map<RequestKey, String> recorded, Map<RequestKey, String> ours, Recording onPurpose)
       throws IOException {
-    Map<Question, String> theirs = SharedAnswers.unfold(recorded, ours.keySet());
-    Map<Question, String> intentions = SharedAnswers.unfold(onPurpose.answers(), ours.keySet());
+    Map<RequestKey, String> theirs = SharedResponses.unfold(recorded, ours.keySet());
+    Map<RequestKey, String> intentions =
+        SharedResponses.unfold(onPurpose.responses(), ours.keySet());
     List<String> different = new ArrayList<>();
     List<String> wordings = new ArrayList<>();
     int intended = 0;
     var all = new LinkedHashSet<>(theirs.keySet());
     all.addAll(ours.keySet());
-    for (Question question : all) {
-      String their = theirs.getOrDefault(question, "nothing is recorded" + STALE);
-      String our = ours.getOrDefault(question, "not asked");
-      if (their.equals(Exchange.NOT_SERVED)) {
+    for (RequestKey request : all) {
+      String their = theirs.getOrDefault(request, "no recorded response" + STALE);
+      String our = ours.getOrDefault(request, "not sent");
+      if (their.equals(Exchange.UNSUPPORTED)) {
         continue;
       }
-      String both = question + "\n  kafka: " + their + "\n  ours:  " + our;
-      Optional<String> told = Optional.ofNullable(intentions.get(question));
-      if (withoutWords(their).equals(withoutWords(our))) {
+      String both = request + "\n  kafka: " + their + "\n  ours:  " + our;
+      Optional<String> told = Optional.ofNullable(intentions.get(request));
+      if (withoutErrorMessages(their).equals(withoutErrorMessages(our))) {
         if (told.isPresent()) {
-          different.add(both + "\n  is the same, but on-purpose.txt tells of a difference");
+          different.add(both + "\n  the responses match, but on-purpose.txt lists a difference");
         } else if (!their.equals(our)) {
           wordings.add(both);
         }
-      } else if (told.isPresent() && withoutWords(told.get()).equals(withoutWords(our))) {
+      } else if (told.isPresent()
+          && withoutErrorMessages(told.get()).equals(withoutErrorMessages(our))) {
         intended++;
       } else {
-        different.add(ours.containsKey(question) ? both : both + STALE);
+        different.add(ours.containsKey(request) ? both : both + STALE);
       }
     }
     return new Comparison(all.size(), different, intended, wordings);
   }
 
-  /** Requests that are in on-purpose.txt and are never sent. */
-  public static List<String> neverAsked() throws IOException {
-    var unasked = new LinkedHashSet<>(Recording.read(ON_PURPOSE).answers().keySet());
+  /** Returns the requests that are listed in on-purpose.txt but are never sent. */
+  public static List<String> unusedIntendedDifferences() throws IOException {
+    var unasked = new LinkedHashSet<>(Recording.read(ON_PURPOSE).responses().keySet());
     for (Family family : Family.values()) {
-      unasked.removeAll(family.recorded().answers().keySet());
+      unasked.removeAll(family.recorded().responses().keySet());
     }
     var titles = new LinkedHashSet<String>();
-    for (RightsFamily family : RightsFamily.all()) {
-      family.recorded().answers().keySet().forEach(question -> titles.add(question.title()));
+    for (AuthorizationFamily family : AuthorizationFamily.all()) {
+      family.recorded().responses().keySet().forEach(request -> titles.add(request.title()));
     }
-    RightsFamily.onPurpose().answers().keySet().stream()
-        .filter(question -> !titles.contains(question.title()))
+    AuthorizationFamily.onPurpose().responses().keySet().stream()
+        .filter(request -> !titles.contains(request.title()))
         .forEach(unasked::add);
-    return unasked.stream().map(Question::toString).toList();
+    return unasked.stream().map(RequestKey::toString).toList();
   }
 
-  static String withoutWords(String answer) {
-    return WORDS.matcher(answer).replaceAll("error_message: …");
+  static String withoutErrorMessages(String response) {
+    return ERROR_MESSAGE.matcher(response).replaceAll("error_message: …");
   }
 }

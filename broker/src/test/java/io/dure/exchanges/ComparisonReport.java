@@ -6,15 +6,16 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints the two responses to each request, and counts the differences. Used by one thread. */
+/** Prints both responses to each request and counts the differences. Not thread-safe. */
 final class ComparisonReport {
   /**
-   * Of responses longer than this, in characters, only the different fields are printed, with
-   * {@link #AROUND} fields before and after.
+   * The maximum length of a response that is printed in full, in characters. For longer responses,
+   * only the differing fields are printed, with {@link #CONTEXT_FIELDS} fields of context on each
+   * side.
    */
-  private static final int WHOLE = 400;
+  private static final int MAX_FULL_LENGTH = 400;
 
-  private static final int AROUND = 2;
+  private static final int CONTEXT_FIELDS = 2;
 
   private final PrintStream out;
   private int same;
@@ -32,28 +33,29 @@ final class ComparisonReport {
       out.printf("same     %s%n         %s%n", what, kafka);
       return;
     }
-    boolean onlyWords = Comparison.withoutWords(kafka).equals(Comparison.withoutWords(dure));
+    boolean onlyWords =
+        Comparison.withoutErrorMessages(kafka).equals(Comparison.withoutErrorMessages(dure));
     if (onlyWords) {
       worded++;
     } else {
       different++;
     }
     out.printf("%s %s%n", onlyWords ? "worded  " : "DIFFERS ", what);
-    boolean whole = Math.max(kafka.length(), dure.length()) <= WHOLE;
+    boolean whole = Math.max(kafka.length(), dure.length()) <= MAX_FULL_LENGTH;
     List<Line> fields = whole ? List.of() : LineDifference.of(fields(kafka), fields(dure));
     out.printf("  kafka: %s%n", whole ? kafka : excerpt(fields, Side.FIRST));
     out.printf("  dure:  %s%n", whole ? dure : excerpt(fields, Side.SECOND));
   }
 
-  private static List<String> fields(String answer) {
-    return List.of(answer.split(", "));
+  private static List<String> fields(String response) {
+    return List.of(response.split(", "));
   }
 
   private static String excerpt(List<Line> fields, Side side) {
     var shown = new ArrayList<String>();
     for (int i = 0; i < fields.size(); i++) {
-      int from = Math.max(0, i - AROUND);
-      int to = Math.min(fields.size(), i + AROUND + 1);
+      int from = Math.max(0, i - CONTEXT_FIELDS);
+      int to = Math.min(fields.size(), i + CONTEXT_FIELDS + 1);
       boolean isNear = fields.subList(from, to).stream().anyMatch(each -> each.side() != Side.BOTH);
       if (!isNear) {
         if (shown.isEmpty() || !shown.getLast().equals("…")) {
@@ -66,7 +68,7 @@ final class ComparisonReport {
     return String.join(", ", shown);
   }
 
-  /** Prints the counts. Returns true if there is no difference. */
+  /** Prints the totals and returns true if there are no differences. */
   boolean end() {
     out.printf("%d the same, %d in other words, %d different%n", same, worded, different);
     return different == 0;

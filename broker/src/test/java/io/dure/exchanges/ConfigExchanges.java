@@ -12,11 +12,11 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Requests about settings: of topics, brokers, loggers, groups and client metrics. */
+/** Configuration requests for topics, brokers, loggers, groups, and client metrics. */
 final class ConfigExchanges {
   private static final String TOPIC = "tuned";
 
-  /** Topic settings that only Dure has. */
+  /** Topic settings that exist only in Dure. */
   private static final Set<String> NOT_RECORDED = Set.of("durability");
 
   private static final int TOPICS = 2;
@@ -36,7 +36,7 @@ final class ConfigExchanges {
     this.exchange = exchange;
   }
 
-  static void ask(Exchange exchange) {
+  static void run(Exchange exchange) {
     var all = new ConfigExchanges(exchange);
     exchange.topic(TOPIC, 1);
     all.incremental();
@@ -53,71 +53,74 @@ final class ConfigExchanges {
   private void incremental() {
     for (boolean only : new boolean[] {true, false}) {
       topic("set", only, new Op(0, "retention.ms", "3600000"));
-      topic("set to no number", only, new Op(0, "retention.ms", "soon"));
+      topic("set to a non-numeric value", only, new Op(0, "retention.ms", "soon"));
       topic("set to null", only, new Op(0, "retention.ms", null));
-      topic("set to nothing", only, new Op(0, "retention.ms", ""));
-      topic("set below the least", only, new Op(0, "segment.bytes", "-1"));
-      topic("set to a flag", only, new Op(0, "preallocate", "maybe"));
-      topic("set to a wrong word", only, new Op(0, "compression.type", "zip"));
-      topic("set what is not", only, new Op(0, "no.such", "1"));
-      topic("set with blanks", only, new Op(0, "retention.ms", " 7200000 "));
-      topic("append to what is no list", only, new Op(2, "retention.ms", "1"));
-      topic("append to what is not", only, new Op(2, "no.such", "1"));
+      topic("set to an empty string", only, new Op(0, "retention.ms", ""));
+      topic("set below the minimum", only, new Op(0, "segment.bytes", "-1"));
+      topic("set to an invalid boolean", only, new Op(0, "preallocate", "maybe"));
+      topic("set to an invalid choice", only, new Op(0, "compression.type", "zip"));
+      topic("set an unknown key", only, new Op(0, "no.such", "1"));
+      topic("set with whitespace", only, new Op(0, "retention.ms", " 7200000 "));
+      topic("append to a non-list value", only, new Op(2, "retention.ms", "1"));
+      topic("append to an unknown key", only, new Op(2, "no.such", "1"));
       topic("append", only, new Op(2, "cleanup.policy", "compact"));
       topic("append again", only, new Op(2, "cleanup.policy", "compact"));
-      topic("append a wrong word", only, new Op(2, "cleanup.policy", "shrink"));
+      topic("append an invalid choice", only, new Op(2, "cleanup.policy", "shrink"));
       topic("subtract", only, new Op(3, "cleanup.policy", "compact"));
-      topic("subtract what is not there", only, new Op(3, "cleanup.policy", "compact"));
+      topic("subtract an absent element", only, new Op(3, "cleanup.policy", "compact"));
       topic("subtract all", only, new Op(3, "cleanup.policy", "delete"));
       topic("set to both", only, new Op(0, "cleanup.policy", "compact,delete"));
-      topic("set twice the same word", only, new Op(0, "cleanup.policy", "delete,delete"));
+      topic("set a duplicate element", only, new Op(0, "cleanup.policy", "delete,delete"));
       topic("delete", only, new Op(1, "cleanup.policy", null));
       topic("delete with a value", only, new Op(1, "retention.ms", "1"));
-      topic("delete what is not set", only, new Op(1, "retention.bytes", null));
-      topic("delete what is not", only, new Op(1, "no.such", null));
-      topic("in an unknown way", only, new Op(9, "retention.ms", "1"));
-      topic("two, one wrong", only, new Op(0, "retention.ms", "1"), new Op(0, "no.such", "1"));
+      topic("delete an unset key", only, new Op(1, "retention.bytes", null));
+      topic("delete an unknown key", only, new Op(1, "no.such", null));
+      topic("unknown operation", only, new Op(9, "retention.ms", "1"));
       topic(
-          "the same twice", only, new Op(0, "retention.ms", "1"), new Op(1, "retention.ms", null));
-      topic("nothing", only);
+          "one valid and one unknown key",
+          only,
+          new Op(0, "retention.ms", "1"),
+          new Op(0, "no.such", "1"));
+      topic("duplicate key", only, new Op(0, "retention.ms", "1"), new Op(1, "retention.ms", null));
+      topic("no changes", only);
       topic(
-          "lag bounds that cross",
+          "minimum lag above maximum lag",
           only,
           new Op(0, "min.compaction.lag.ms", "10"),
           new Op(0, "max.compaction.lag.ms", "5"));
       topic(
-          "local beyond whole retention",
+          "local retention above total retention",
           only,
           new Op(0, "local.retention.ms", "5000"),
           new Op(0, "retention.ms", "10"));
-      topic("min in sync below one", only, new Op(0, "min.insync.replicas", "0"));
-      topic("min in sync above the replicas", only, new Op(0, "min.insync.replicas", "3"));
-      topic("min in sync back", only, new Op(1, "min.insync.replicas", null));
+      topic("min ISR below one", only, new Op(0, "min.insync.replicas", "0"));
+      topic("min ISR above the replication factor", only, new Op(0, "min.insync.replicas", "3"));
+      topic("reset min ISR", only, new Op(1, "min.insync.replicas", null));
       for (String limit : List.of("0", "1", "2147483639", "2147483647")) {
         topic("record limit " + limit, only, new Op(0, "max.decompressed.message.bytes", limit));
       }
-      topic("record limit back", only, new Op(1, "max.decompressed.message.bytes", null));
+      topic("reset record limit", only, new Op(1, "max.decompressed.message.bytes", null));
       topic("remote storage", only, new Op(0, "remote.storage.enable", "true"));
       topic(
           "throttled replicas",
           only,
           new Op(0, "leader.replication.throttled.replicas", "0:1,1:1"));
       topic(
-          "throttled replicas wrongly",
+          "invalid throttled replicas",
           only,
           new Op(0, "leader.replication.throttled.replicas", "x"));
       topic(
-          "throttled replicas back",
+          "reset throttled replicas",
           only,
           new Op(1, "leader.replication.throttled.replicas", null));
-      alter("of a topic that is not there", only, TOPICS, "nosuch", new Op(0, "retention.ms", "1"));
-      alter("of a topic of no name", only, TOPICS, "", new Op(0, "retention.ms", "1"));
-      alter("of a topic of a bad name", only, TOPICS, "a b", new Op(0, "retention.ms", "1"));
-      alter("of an unknown kind", only, 99, "x", new Op(0, "retention.ms", "1"));
-      alter("of kind 0", only, 0, "x", new Op(0, "retention.ms", "1"));
+      alter("unknown topic", only, TOPICS, "nosuch", new Op(0, "retention.ms", "1"));
+      alter("empty topic name", only, TOPICS, "", new Op(0, "retention.ms", "1"));
+      alter("invalid topic name", only, TOPICS, "a b", new Op(0, "retention.ms", "1"));
+      alter("unknown resource type", only, 99, "x", new Op(0, "retention.ms", "1"));
+      alter("resource type 0", only, 0, "x", new Op(0, "retention.ms", "1"));
     }
-    exchange.tell(
-        "one resource twice",
+    exchange.sendAndRecord(
+        "duplicate resource",
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
         1,
         two(change(false, TOPICS, TOPIC, new Op(0, "retention.ms", "1"))));
@@ -134,8 +137,8 @@ final class ConfigExchanges {
 
   private void alter(String what, boolean only, int type, String name, Op... ops) {
     for (int v = only ? 1 : 0; v <= 1; v++) {
-      exchange.tell(
-          what + " (" + type + ")" + (only ? " only to see" : ""),
+      exchange.sendAndRecord(
+          what + " (" + type + ")" + (only ? " (validate only)" : ""),
           ApiKeys.INCREMENTAL_ALTER_CONFIGS,
           v,
           change(only, type, name, ops));
@@ -160,18 +163,24 @@ final class ConfigExchanges {
     return new IncrementalAlterConfigsRequestData().setValidateOnly(only).setResources(resources);
   }
 
-  // ---- brokers and others
+  // ---- brokers and other resources
 
   private void brokers() {
     for (String broker : List.of("1", "")) {
-      String of = broker.isEmpty() ? " of all brokers" : " of a broker";
+      String of = broker.isEmpty() ? " for all brokers" : " for one broker";
       alter("set" + of, false, BROKERS, broker, new Op(0, "log.retention.ms", "7200000"));
-      alter("set wrongly" + of, false, BROKERS, broker, new Op(0, "log.retention.ms", "x"));
+      alter(
+          "set an invalid value" + of, false, BROKERS, broker, new Op(0, "log.retention.ms", "x"));
       alter("append" + of, false, BROKERS, broker, new Op(2, "log.cleanup.policy", "compact"));
       alter("subtract" + of, false, BROKERS, broker, new Op(3, "log.cleanup.policy", "compact"));
-      alter("append to no list" + of, false, BROKERS, broker, new Op(2, "log.retention.ms", "1"));
-      alter("set what is fixed" + of, false, BROKERS, broker, new Op(0, "node.id", "3"));
-      alter("set what is not" + of, false, BROKERS, broker, new Op(0, "no.such", "3"));
+      alter(
+          "append to a non-list value" + of,
+          false,
+          BROKERS,
+          broker,
+          new Op(2, "log.retention.ms", "1"));
+      alter("set a read-only key" + of, false, BROKERS, broker, new Op(0, "node.id", "3"));
+      alter("set an unknown key" + of, false, BROKERS, broker, new Op(0, "no.such", "3"));
       alter(
           "set a throttle" + of,
           false,
@@ -179,7 +188,7 @@ final class ConfigExchanges {
           broker,
           new Op(0, "leader.replication.throttled.rate", "1000000"));
       alter(
-          "set a throttle below" + of,
+          "set a negative throttle" + of,
           false,
           BROKERS,
           broker,
@@ -190,13 +199,8 @@ final class ConfigExchanges {
           BROKERS,
           broker,
           new Op(1, "leader.replication.throttled.rate", null));
-      alter("min in sync" + of, false, BROKERS, broker, new Op(0, "min.insync.replicas", "1"));
-      alter(
-          "delete min in sync" + of,
-          false,
-          BROKERS,
-          broker,
-          new Op(1, "min.insync.replicas", null));
+      alter("set min ISR" + of, false, BROKERS, broker, new Op(0, "min.insync.replicas", "1"));
+      alter("delete min ISR" + of, false, BROKERS, broker, new Op(1, "min.insync.replicas", null));
       alter(
           "delete" + of,
           false,
@@ -205,36 +209,36 @@ final class ConfigExchanges {
           new Op(1, "log.retention.ms", null),
           new Op(1, "log.cleanup.policy", null));
     }
-    alter(
-        "of a broker that is not there", false, BROKERS, "77", new Op(0, "log.retention.ms", "1"));
-    alter("of a broker of no number", false, BROKERS, "x", new Op(0, "log.retention.ms", "1"));
-    alter("of a broker below 0", false, BROKERS, "-1", new Op(0, "log.retention.ms", "1"));
+    alter("unknown broker", false, BROKERS, "77", new Op(0, "log.retention.ms", "1"));
+    alter("non-numeric broker ID", false, BROKERS, "x", new Op(0, "log.retention.ms", "1"));
+    alter("negative broker ID", false, BROKERS, "-1", new Op(0, "log.retention.ms", "1"));
   }
 
   private void loggers() {
     alter("level", true, LOGGERS, "1", new Op(0, "root", "INFO"));
-    alter("wrong level", true, LOGGERS, "1", new Op(0, "root", "LOUD"));
+    alter("invalid level", true, LOGGERS, "1", new Op(0, "root", "LOUD"));
     alter("unknown logger", true, LOGGERS, "1", new Op(0, "no.such.logger", "INFO"));
     alter("append to a level", true, LOGGERS, "1", new Op(2, "root", "INFO"));
-    alter("delete the root's", true, LOGGERS, "1", new Op(1, "root", null));
-    alter("of another broker", true, LOGGERS, "7", new Op(0, "root", "INFO"));
-    alter("of no broker", true, LOGGERS, "", new Op(0, "root", "INFO"));
-    alter("of no number", true, LOGGERS, "x", new Op(0, "root", "INFO"));
+    alter("delete the root level", true, LOGGERS, "1", new Op(1, "root", null));
+    alter("another broker", true, LOGGERS, "7", new Op(0, "root", "INFO"));
+    alter("empty broker ID", true, LOGGERS, "", new Op(0, "root", "INFO"));
+    alter("non-numeric broker ID", true, LOGGERS, "x", new Op(0, "root", "INFO"));
   }
 
   private void metricsAndGroups() {
     alter("interval", false, METRICS, "sub", new Op(0, "interval.ms", "1000"));
     alter("interval too short", false, METRICS, "sub", new Op(0, "interval.ms", "10"));
-    alter("interval of no number", false, METRICS, "sub", new Op(0, "interval.ms", "x"));
+    alter("non-numeric interval", false, METRICS, "sub", new Op(0, "interval.ms", "x"));
     alter("metrics", false, METRICS, "sub", new Op(0, "metrics", "a.,b."));
     alter("append metrics", false, METRICS, "sub", new Op(2, "metrics", "c."));
     alter(
         "match", false, METRICS, "sub", new Op(0, "match", "client_id=a.*,client_source_port=9.*"));
-    alter("match by an unknown", false, METRICS, "sub", new Op(0, "match", "colour=a"));
+    alter("match on an unknown selector", false, METRICS, "sub", new Op(0, "match", "colour=a"));
     alter("match without a pattern", false, METRICS, "sub", new Op(0, "match", "client_id"));
-    alter("match by a bad pattern", false, METRICS, "sub", new Op(0, "match", "client_id=["));
+    alter(
+        "match with an invalid pattern", false, METRICS, "sub", new Op(0, "match", "client_id=["));
     alter("unknown", false, METRICS, "sub", new Op(0, "colour", "red"));
-    alter("of no name", false, METRICS, "", new Op(0, "interval.ms", "1000"));
+    alter("empty name", false, METRICS, "", new Op(0, "interval.ms", "1000"));
     alter("session", false, GROUPS, "g", new Op(0, "consumer.session.timeout.ms", "50000"));
     alter("session too short", false, GROUPS, "g", new Op(0, "consumer.session.timeout.ms", "1"));
     alter(
@@ -247,11 +251,15 @@ final class ConfigExchanges {
         new Op(0, "consumer.session.timeout.ms", "45000"),
         new Op(0, "consumer.heartbeat.interval.ms", "50000"));
     alter(
-        "session of no number", false, GROUPS, "g", new Op(0, "consumer.session.timeout.ms", "x"));
+        "non-numeric session timeout",
+        false,
+        GROUPS,
+        "g",
+        new Op(0, "consumer.session.timeout.ms", "x"));
     alter("heartbeat", false, GROUPS, "g", new Op(0, "consumer.heartbeat.interval.ms", "6000"));
     alter("unknown", false, GROUPS, "g", new Op(0, "colour", "red"));
     alter("append to a number", false, GROUPS, "g", new Op(2, "consumer.session.timeout.ms", "1"));
-    alter("of no name", false, GROUPS, "", new Op(0, "consumer.session.timeout.ms", "50000"));
+    alter("empty name", false, GROUPS, "", new Op(0, "consumer.session.timeout.ms", "50000"));
   }
 
   // ---- AlterConfigs
@@ -259,43 +267,38 @@ final class ConfigExchanges {
   private void replacing() {
     for (int v = 0; v <= 2; v++) {
       for (boolean only : new boolean[] {true, false}) {
-        String tail = only ? " only to see" : "";
+        String tail = only ? " (validate only)" : "";
         replace("set" + tail, v, only, TOPICS, TOPIC, new Op(0, "retention.ms", "3600000"));
-        replace("set wrongly" + tail, v, only, TOPICS, TOPIC, new Op(0, "retention.ms", "x"));
-        replace("set to null" + tail, v, only, TOPICS, TOPIC, new Op(0, "retention.ms", null));
-        replace("what is not" + tail, v, only, TOPICS, TOPIC, new Op(0, "no.such", "1"));
-        replace("nothing" + tail, v, only, TOPICS, TOPIC);
         replace(
-            "twice" + tail,
+            "set an invalid value" + tail, v, only, TOPICS, TOPIC, new Op(0, "retention.ms", "x"));
+        replace("set to null" + tail, v, only, TOPICS, TOPIC, new Op(0, "retention.ms", null));
+        replace("unknown key" + tail, v, only, TOPICS, TOPIC, new Op(0, "no.such", "1"));
+        replace("no changes" + tail, v, only, TOPICS, TOPIC);
+        replace(
+            "duplicate key" + tail,
             v,
             only,
             TOPICS,
             TOPIC,
             new Op(0, "retention.ms", "1"),
             new Op(0, "retention.ms", "2"));
+        replace("unknown topic" + tail, v, only, TOPICS, "nosuch", new Op(0, "retention.ms", "1"));
         replace(
-            "of a topic that is not there" + tail,
-            v,
-            only,
-            TOPICS,
-            "nosuch",
-            new Op(0, "retention.ms", "1"));
-        replace(
-            "of a broker" + tail, v, only, BROKERS, "1", new Op(0, "log.retention.ms", "7200000"));
-        replace("of a broker, nothing" + tail, v, only, BROKERS, "1");
-        replace(
-            "of a broker that is not there" + tail,
+            "for one broker" + tail,
             v,
             only,
             BROKERS,
-            "77",
-            new Op(0, "log.retention.ms", "1"));
-        replace("of a logger" + tail, v, only, LOGGERS, "1", new Op(0, "root", "INFO"));
-        replace("of an unknown kind" + tail, v, only, 99, "x", new Op(0, "root", "INFO"));
+            "1",
+            new Op(0, "log.retention.ms", "7200000"));
+        replace("no settings for one broker" + tail, v, only, BROKERS, "1");
         replace(
-            "of client metrics" + tail, v, only, METRICS, "old", new Op(0, "interval.ms", "1000"));
+            "unknown broker" + tail, v, only, BROKERS, "77", new Op(0, "log.retention.ms", "1"));
+        replace("for a logger" + tail, v, only, LOGGERS, "1", new Op(0, "root", "INFO"));
+        replace("unknown resource type" + tail, v, only, 99, "x", new Op(0, "root", "INFO"));
         replace(
-            "of a group" + tail,
+            "for client metrics" + tail, v, only, METRICS, "old", new Op(0, "interval.ms", "1000"));
+        replace(
+            "for a group" + tail,
             v,
             only,
             GROUPS,
@@ -317,7 +320,7 @@ final class ConfigExchanges {
             .setResourceType((byte) type)
             .setResourceName(name)
             .setConfigs(configs));
-    exchange.tell(
+    exchange.sendAndRecord(
         what,
         ApiKeys.ALTER_CONFIGS,
         version,
@@ -328,32 +331,32 @@ final class ConfigExchanges {
 
   private void described() {
     IncrementalAlterConfigsResponseData set =
-        exchange.ask(
+        exchange.send(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
             1,
             change(false, TOPICS, TOPIC, new Op(0, "retention.ms", "3600000")));
     if (set.responses().getFirst().errorCode() != 0) {
-      throw new AssertionError("not set: " + set);
+      throw new AssertionError("failed to alter the topic configuration: " + set);
     }
-    exchange.ask(
+    exchange.send(
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
         1,
         change(false, BROKERS, "", new Op(0, "log.cleaner.delete.retention.ms", "5000")));
-    exchange.ask(
+    exchange.send(
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
         1,
         change(false, BROKERS, "1", new Op(0, "log.cleaner.min.compaction.lag.ms", "7")));
-    Exchange.until("the brokers' settings", this::brokersSettingsAreInForce);
+    Exchange.until("the broker settings to take effect", this::areBrokerSettingsEffective);
     for (int v = 1; v <= 4; v++) {
       describe("every key", v, TOPICS, TOPIC);
       describe("one key", v, TOPICS, TOPIC, "retention.ms");
-      describe("keys that are not", v, TOPICS, TOPIC, "no.such");
-      describe("a topic that is not there", v, TOPICS, "nosuch");
-      describe("a topic of a bad name", v, TOPICS, "a b");
-      describe("a topic of no name", v, TOPICS, "");
+      describe("unknown key", v, TOPICS, TOPIC, "no.such");
+      describe("unknown topic", v, TOPICS, "nosuch");
+      describe("invalid topic name", v, TOPICS, "a b");
+      describe("empty topic name", v, TOPICS, "");
       describe("all brokers", v, BROKERS, "");
       describe(
-          "a key of a broker",
+          "selected broker keys",
           v,
           BROKERS,
           "1",
@@ -361,14 +364,14 @@ final class ConfigExchanges {
           "log.cleaner.delete.retention.ms",
           "log.retention.ms",
           "log.segment.bytes");
-      describe("a broker that is not there", v, BROKERS, "77");
-      describe("a broker of no number", v, BROKERS, "x");
-      describe("loggers of another", v, LOGGERS, "77");
-      describe("loggers of none", v, LOGGERS, "");
-      describe("loggers of no number", v, LOGGERS, "x");
+      describe("unknown broker", v, BROKERS, "77");
+      describe("non-numeric broker ID", v, BROKERS, "x");
+      describe("loggers of another broker", v, LOGGERS, "77");
+      describe("loggers with an empty broker ID", v, LOGGERS, "");
+      describe("loggers with a non-numeric broker ID", v, LOGGERS, "x");
       describe("client metrics", v, METRICS, "sub");
-      describe("client metrics of no name", v, METRICS, "");
-      describe("client metrics that are not", v, METRICS, "nosuch");
+      describe("client metrics with an empty name", v, METRICS, "");
+      describe("unknown client metrics", v, METRICS, "nosuch");
       describe(
           "a group",
           v,
@@ -376,22 +379,22 @@ final class ConfigExchanges {
           "g",
           "consumer.session.timeout.ms",
           "consumer.heartbeat.interval.ms");
-      describe("a group of no name", v, GROUPS, "");
+      describe("empty group ID", v, GROUPS, "");
       describe(
-          "a group that is not there",
+          "unknown group",
           v,
           GROUPS,
           "nosuch",
           "consumer.session.timeout.ms",
           "consumer.heartbeat.interval.ms");
-      describe("an unknown kind", v, 99, "x");
+      describe("unknown resource type", v, 99, "x");
     }
   }
 
-  /** Kafka's brokers apply changed settings a little later than they answer. */
-  private boolean brokersSettingsAreInForce() {
-    DescribeConfigsResponseData answer =
-        exchange.ask(
+  /** Checks that the changes are effective. Kafka brokers apply them shortly after responding. */
+  private boolean areBrokerSettingsEffective() {
+    DescribeConfigsResponseData response =
+        exchange.send(
             ApiKeys.DESCRIBE_CONFIGS,
             1,
             new DescribeConfigsRequestData()
@@ -402,7 +405,7 @@ final class ConfigExchanges {
                             .setResourceName(TOPIC)
                             .setConfigurationKeys(
                                 List.of("min.compaction.lag.ms", "delete.retention.ms")))));
-    return answer.results().getFirst().configs().stream()
+    return response.results().getFirst().configs().stream()
         .allMatch(config -> List.of("7", "5000").contains(config.value()));
   }
 
@@ -416,33 +419,35 @@ final class ConfigExchanges {
                         .setResourceType((byte) type)
                         .setResourceName(name)
                         .setConfigurationKeys(keys.length == 0 ? null : List.of(keys))));
-    DescribeConfigsResponseData answer = exchange.ask(ApiKeys.DESCRIBE_CONFIGS, version, request);
+    DescribeConfigsResponseData response =
+        exchange.send(ApiKeys.DESCRIBE_CONFIGS, version, request);
     String of = what + " (" + type + ")";
-    for (DescribeConfigsResponseData.DescribeConfigsResult result : answer.results()) {
+    for (DescribeConfigsResponseData.DescribeConfigsResult result : response.results()) {
       List<DescribeConfigsResponseData.DescribeConfigsResourceResult> all = result.configs();
       for (DescribeConfigsResponseData.DescribeConfigsResourceResult each : all) {
         if (NOT_RECORDED.contains(each.name())) {
           continue;
         }
         result.setConfigs(List.of(each));
-        exchange.note(of + ": " + each.name(), ApiKeys.DESCRIBE_CONFIGS, version, answer);
+        exchange.recordResponse(
+            of + ": " + each.name(), ApiKeys.DESCRIBE_CONFIGS, version, response);
       }
       result.setConfigs(List.of());
     }
-    exchange.note(of, ApiKeys.DESCRIBE_CONFIGS, version, answer);
+    exchange.recordResponse(of, ApiKeys.DESCRIBE_CONFIGS, version, response);
   }
 
   private void listed() {
     list("all", 0, new ListConfigResourcesRequestData());
     for (int type : new int[] {BROKERS, LOGGERS, METRICS, GROUPS, 0, 99}) {
       list(
-          "of kind " + type,
+          "resource type " + type,
           1,
           new ListConfigResourcesRequestData().setResourceTypes(List.of((byte) type)));
     }
   }
 
   private void list(String what, int version, ListConfigResourcesRequestData request) {
-    exchange.tell(what, ApiKeys.LIST_CONFIG_RESOURCES, version, request);
+    exchange.sendAndRecord(what, ApiKeys.LIST_CONFIG_RESOURCES, version, request);
   }
 }

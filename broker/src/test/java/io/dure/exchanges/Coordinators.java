@@ -11,15 +11,20 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Waits until the coordinators of groups and transactions are ready. Stateless. */
+/** Waits until the group and transaction coordinators are ready. Stateless. */
 final class Coordinators {
-  /** Ids to probe: so many that each of fifty coordinators has one, almost certainly. */
+  /**
+   * The IDs to probe. There are enough that each of the 50 coordinators almost certainly owns at
+   * least one.
+   */
   private static final List<String> NAMES =
       IntStream.range(0, 1_000).mapToObj(i -> "probe" + i).toList();
 
   private Coordinators() {}
 
-  /** Creates the topic that the groups read, and waits until all group coordinators have loaded. */
+  /**
+   * Creates the topic that the groups consume and waits until all group coordinators have loaded.
+   */
   static GroupRequests prepare(Exchange exchange) {
     if (!Topics.ready(exchange, GroupRequests.TOPIC, 2)) {
       exchange.topic(GroupRequests.TOPIC, 2);
@@ -30,7 +35,7 @@ final class Coordinators {
 
   /** Waits until all group coordinators have loaded. */
   static void await(Exchange exchange) {
-    Exchange.until("coordinators", () -> isFound(exchange) && areLoaded(exchange));
+    Exchange.until("group coordinators", () -> isFound(exchange) && areLoaded(exchange));
   }
 
   /** Waits until all transaction coordinators have loaded. */
@@ -38,12 +43,12 @@ final class Coordinators {
     var anyone = new FindCoordinatorRequestData().setKey("any").setKeyType((byte) 1);
     var probed = new DescribeTransactionsRequestData().setTransactionalIds(NAMES);
     Exchange.until(
-        "coordinators of transactions",
+        "transaction coordinators",
         () -> {
-          FindCoordinatorResponseData found = exchange.ask(ApiKeys.FIND_COORDINATOR, 3, anyone);
+          FindCoordinatorResponseData found = exchange.send(ApiKeys.FIND_COORDINATOR, 3, anyone);
           return found.errorCode() == 0
               && exchange
-                  .<DescribeTransactionsResponseData>ask(ApiKeys.DESCRIBE_TRANSACTIONS, 0, probed)
+                  .<DescribeTransactionsResponseData>send(ApiKeys.DESCRIBE_TRANSACTIONS, 0, probed)
                   .transactionStates()
                   .stream()
                   .allMatch(each -> each.errorCode() == Errors.TRANSACTIONAL_ID_NOT_FOUND.code());
@@ -52,13 +57,14 @@ final class Coordinators {
 
   private static boolean isFound(Exchange exchange) {
     FindCoordinatorResponseData found =
-        exchange.ask(ApiKeys.FIND_COORDINATOR, 3, new FindCoordinatorRequestData().setKey("any"));
+        exchange.send(ApiKeys.FIND_COORDINATOR, 3, new FindCoordinatorRequestData().setKey("any"));
     return found.errorCode() == 0;
   }
 
   private static boolean areLoaded(Exchange exchange) {
     DeleteGroupsResponseData probed =
-        exchange.ask(ApiKeys.DELETE_GROUPS, 2, new DeleteGroupsRequestData().setGroupsNames(NAMES));
+        exchange.send(
+            ApiKeys.DELETE_GROUPS, 2, new DeleteGroupsRequestData().setGroupsNames(NAMES));
     return probed.results().stream()
         .allMatch(each -> each.errorCode() == Errors.GROUP_ID_NOT_FOUND.code());
   }

@@ -24,26 +24,26 @@ import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.Awaitility;
 
 /**
- * Sends requests to one broker and keeps the responses, as text made by {@link Plain}. Used by one
- * thread.
+ * Sends requests to one broker and stores the responses as text formatted by {@link
+ * ResponseFormatter}. Not thread-safe.
  */
 final class Exchange implements AutoCloseable {
   private static final String CLOSED = "closed the connection";
-  private static final String SILENT = "did not answer";
+  private static final String NO_RESPONSE = "did not answer";
 
   /**
-   * The broker does not support the version, so the request is not sent: one broker may be newer
-   * than the other.
+   * Marks a request that was not sent because the broker does not support its version. One broker
+   * may be newer than the other.
    */
-  static final String NOT_SERVED = "not served";
+  static final String UNSUPPORTED = "not served";
 
   private final int port;
   private final Users users;
   private final Map<String, RawConnection> connections = new HashMap<>();
   private String user = "";
-  private final List<RawConnection> asides = new ArrayList<>();
-  private final Plain plain = new Plain();
-  private final Map<Question, String> answers = new LinkedHashMap<>();
+  private final List<RawConnection> extraConnections = new ArrayList<>();
+  private final ResponseFormatter plain = new ResponseFormatter();
+  private final Map<RequestKey, String> responses = new LinkedHashMap<>();
   private final Map<ApiKeys, Short> announced = new EnumMap<>(ApiKeys.class);
 
   Exchange(int port) {
@@ -51,12 +51,12 @@ final class Exchange implements AutoCloseable {
   }
 
   /**
-   * @param users of the broker
+   * @param users the users configured on the broker
    */
   Exchange(int port, Users users) {
     this.port = port;
     this.users = users;
-    ApiVersionsResponseData versions = ask(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());
+    ApiVersionsResponseData versions = send(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());
     for (ApiVersionsResponseData.ApiVersion each : versions.apiKeys()) {
       if (ApiKeys.hasId(each.apiKey())) {
         announced.put(ApiKeys.forId(each.apiKey()), each.maxVersion());
@@ -64,104 +64,105 @@ final class Exchange implements AutoCloseable {
     }
   }
 
-  /** The responses by request, in the order of sending. */
-  Map<Question, String> answers() {
-    return answers;
+  /** Returns the responses by request, in the order in which the requests were sent. */
+  Map<RequestKey, String> answers() {
+    return responses;
   }
 
   /**
-   * Restarts the names of ids at #1, so that earlier requests do not influence the text of later
-   * responses.
+   * Restarts ID numbering at #1 so that earlier requests do not affect the text of later responses.
    */
-  void scene() {
-    plain.forget();
+  void resetIds() {
+    plain.resetIds();
   }
 
   /**
-   * Says who sends what is told from now on. The requests of {@link #ask} are always sent by the
-   * super user.
+   * Sets the user for subsequent recorded requests. {@link #send} always sends as the super user.
    *
-   * @param name empty for the super user, or where nobody logs in
+   * @param name the user name; empty for the super user or if authentication is disabled
    */
   void as(String name) {
     user = name;
   }
 
   /**
-   * Sends a request and keeps the response under {@code what}. A closed connection counts as a
-   * response, but only messages are returned.
+   * Sends a request and stores the response under {@code what}. A closed connection is stored as a
+   * response, but only an actual response message is returned.
    */
-  Optional<ApiMessage> tell(String what, ApiKeys api, int version, ApiMessage request) {
-    var question = new Question(api, version, what, user);
-    if (!serves(api, version)) {
-      keep(question, NOT_SERVED);
+  Optional<ApiMessage> sendAndRecord(String what, ApiKeys api, int version, ApiMessage request) {
+    var question = new RequestKey(api, version, what, user);
+    if (!supports(api, version)) {
+      store(question, UNSUPPORTED);
       return Optional.empty();
     }
     try {
-      ApiMessage answer = connection(user).ask(api, version, request);
-      if (answer instanceof CreateTopicsResponseData made) {
-        made.topics().forEach(Topics::leaveOutDefaults);
-      } else if (answer instanceof GetTelemetrySubscriptionsResponseData told) {
+      ApiMessage response = connection(user).sendAndReceive(api, version, request);
+      if (response instanceof CreateTopicsResponseData made) {
+        made.topics().forEach(Topics::removeDefaults);
+      } else if (response instanceof GetTelemetrySubscriptionsResponseData told) {
         told.setSubscriptionId(Integer.signum(Math.abs(told.subscriptionId()))); // a hash
       }
-      note(what, api, version, answer);
-      return Optional.of(answer);
+      recordResponse(what, api, version, response);
+      return Optional.of(response);
     } catch (SocketTimeoutException e) {
-      keep(question, SILENT);
+      store(question, NO_RESPONSE);
       disconnect();
     } catch (IOException e) {
-      keep(question, CLOSED);
+      store(question, CLOSED);
       disconnect();
     } catch (RuntimeException e) {
-      cannotAsk(question, e);
+      recordBuildFailure(question, e);
     }
     return Optional.empty();
   }
 
-  /** Keeps, in place of a response, why the request could not be built. */
-  void cannotAsk(String what, ApiKeys api, int version, RuntimeException reason) {
-    cannotAsk(new Question(api, version, what, user), reason);
+  /** Stores the reason why the request could not be built in place of a response. */
+  void recordBuildFailure(String what, ApiKeys api, int version, RuntimeException reason) {
+    recordBuildFailure(new RequestKey(api, version, what, user), reason);
   }
 
-  private void cannotAsk(Question question, RuntimeException reason) {
-    keep(question, "cannot be asked: " + reason.getMessage());
+  private void recordBuildFailure(RequestKey request, RuntimeException reason) {
+    store(request, "cannot build the request: " + reason.getMessage());
   }
 
-  /** Keeps a response of {@link #ask} after the caller has removed what differs between brokers. */
-  void note(String what, ApiKeys api, int version, ApiMessage answer) {
-    keep(new Question(api, version, what, user), plain.of(api, version, answer));
+  /**
+   * Stores a response from {@link #send} after the caller has removed the broker-specific values.
+   */
+  void recordResponse(String what, ApiKeys api, int version, ApiMessage response) {
+    store(new RequestKey(api, version, what, user), plain.of(api, version, response));
   }
 
-  private void keep(Question question, String answer) {
-    if (answers.put(question, answer) != null) {
-      throw new AssertionError("asked twice: " + question);
+  private void store(RequestKey request, String response) {
+    if (responses.put(request, response) != null) {
+      throw new AssertionError("duplicate request: " + request);
     }
   }
 
-  /** Returns the newest version that the broker supports; -1 for an API that it does not have. */
+  /** Returns the latest version that the broker supports, or -1 if it does not support the API. */
   int newest(ApiKeys api) {
     return announced.getOrDefault(api, (short) -1);
   }
 
-  boolean serves(ApiKeys api, int version) {
+  boolean supports(ApiKeys api, int version) {
     return version <= announced.getOrDefault(api, Short.MAX_VALUE);
   }
 
-  /** Sends a request without keeping the response. */
-  <R extends ApiMessage> R ask(ApiKeys api, int version, ApiMessage request) {
+  /** Sends a request without storing the response. */
+  <R extends ApiMessage> R send(ApiKeys api, int version, ApiMessage request) {
     try {
-      return connection("").ask(api, version, request);
+      return connection("").sendAndReceive(api, version, request);
     } catch (IOException e) {
-      throw new AssertionError("no answer to " + api + " v" + version + " " + request, e);
+      throw new AssertionError("no response to " + api + " v" + version + " " + request, e);
     }
   }
 
   /**
-   * Opens another connection, for a request whose response comes later. Closed with this exchange.
+   * Opens an additional connection for a request with a delayed response. The connection is closed
+   * with this exchange.
    */
-  RawConnection aside() throws IOException {
-    asides.add(users.connect(port, ""));
-    return asides.getLast();
+  RawConnection openConnection() throws IOException {
+    extraConnections.add(users.connect(port, ""));
+    return extraConnections.getLast();
   }
 
   private RawConnection connection(String name) {
@@ -171,7 +172,7 @@ final class Exchange implements AutoCloseable {
           try {
             return users.connect(port, name);
           } catch (IOException e) {
-            throw new AssertionError("no connection to the broker", e);
+            throw new AssertionError("cannot connect to the broker", e);
           }
         });
   }
@@ -181,7 +182,7 @@ final class Exchange implements AutoCloseable {
       connection(user).close();
       connections.remove(user);
     } catch (IOException e) {
-      throw new AssertionError("the broker is gone", e);
+      throw new AssertionError("failed to close the broker connection", e);
     }
   }
 
@@ -202,21 +203,21 @@ final class Exchange implements AutoCloseable {
     }
     var create = new CreateTopicsRequestData().setTimeoutMs(10_000);
     create.topics().add(topic);
-    CreateTopicsResponseData made = ask(ApiKeys.CREATE_TOPICS, 7, create);
+    CreateTopicsResponseData made = send(ApiKeys.CREATE_TOPICS, 7, create);
     short error = made.topics().find(name).errorCode();
     if (error != Errors.NONE.code()) {
-      throw new AssertionError(name + " is not made: " + Errors.forCode(error));
+      throw new AssertionError(name + " could not be created: " + Errors.forCode(error));
     }
     until(name + " to have leaders", () -> Topics.ready(this, name, partitions));
   }
 
-  /** Repeats {@code holds} until it is true, for at most a minute. */
-  static void until(String what, Callable<Boolean> holds) {
+  /** Polls {@code condition} until it returns true, for at most one minute. */
+  static void until(String what, Callable<Boolean> condition) {
     Awaitility.await(what)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(10))
         .atMost(Duration.ofMinutes(1))
-        .until(holds);
+        .until(condition);
   }
 
   @Override
@@ -224,8 +225,8 @@ final class Exchange implements AutoCloseable {
     for (RawConnection each : connections.values()) {
       each.close();
     }
-    for (RawConnection aside : asides) {
-      aside.close();
+    for (RawConnection openConnection : extraConnections) {
+      openConnection.close();
     }
   }
 }

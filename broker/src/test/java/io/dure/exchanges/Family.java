@@ -6,47 +6,47 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Groups of requests, with the responses of each in one file. They are sent to one broker in this
- * order.
+ * The request families, each with one file of recorded responses. They are sent to a single broker
+ * in declaration order.
  */
 public enum Family {
-  CLUSTER(ClusterExchanges::ask),
-  CONFIGS(ConfigExchanges::ask),
-  TOPICS(TopicExchanges::ask),
-  OFFSETS(OffsetExchanges::ask),
-  PRODUCE(ProduceExchanges::ask),
-  FETCH(FetchExchanges::ask),
-  GROUP_OFFSETS(GroupOffsetExchanges::ask),
-  GROUPS(GroupExchanges::ask),
-  TXN_OFFSETS(TxnOffsetExchanges::ask),
-  TRANSACTIONS(TransactionExchanges::ask),
-  REQUESTS(WrittenRequests::askAll);
+  CLUSTER(ClusterExchanges::run),
+  CONFIGS(ConfigExchanges::run),
+  TOPICS(TopicExchanges::run),
+  OFFSETS(OffsetExchanges::run),
+  PRODUCE(ProduceExchanges::run),
+  FETCH(FetchExchanges::run),
+  GROUP_OFFSETS(GroupOffsetExchanges::run),
+  GROUPS(GroupExchanges::run),
+  TXN_OFFSETS(TxnOffsetExchanges::run),
+  TRANSACTIONS(TransactionExchanges::run),
+  REQUESTS(WrittenRequests::sendAll);
 
-  static final Path FOLDER = Path.of("src", "test", "resources", "exchanges");
+  static final Path DIRECTORY = Path.of("src", "test", "resources", "exchanges");
 
-  private interface Asking {
-    void ask(Exchange exchange) throws Exception;
+  private interface Script {
+    void run(Exchange exchange) throws Exception;
   }
 
-  private final Asking asking;
+  private final Script script;
 
-  Family(Asking asking) {
-    this.asking = asking;
+  Family(Script script) {
+    this.script = script;
   }
 
   Path file() {
-    return FOLDER.resolve(name().toLowerCase(Locale.ROOT).replace('_', '-') + ".txt");
+    return DIRECTORY.resolve(name().toLowerCase(Locale.ROOT).replace('_', '-') + ".txt");
   }
 
-  /** Sends the requests to the local broker at this port, and returns its responses. */
-  Map<Question, String> ask(int port) throws Exception {
+  /** Sends the requests to the local broker on the given port and returns its responses. */
+  Map<RequestKey, String> run(int port) throws Exception {
     try (var exchange = new Exchange(port)) {
-      asking.ask(exchange);
+      script.run(exchange);
       return exchange.answers();
     }
   }
 
-  /** The recorded responses of Apache Kafka. */
+  /** Returns the recorded responses of Apache Kafka. */
   Recording recorded() throws IOException {
     return Recording.read(file());
   }

@@ -1,10 +1,10 @@
 package io.dure.exchanges;
 
 import static io.dure.exchanges.GroupRequests.TOPIC;
-import static io.dure.exchanges.GroupRequests.beat;
 import static io.dure.exchanges.GroupRequests.delete;
 import static io.dure.exchanges.GroupRequests.deleteGroups;
 import static io.dure.exchanges.GroupRequests.describe;
+import static io.dure.exchanges.GroupRequests.heartbeat;
 import static io.dure.exchanges.GroupRequests.join;
 import static io.dure.exchanges.GroupRequests.leave;
 import static io.dure.exchanges.GroupRequests.sync;
@@ -27,7 +27,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Requests of classic groups, in every version and every state of a group. */
+/** Classic group protocol requests, in every version and every group state. */
 final class GroupExchanges {
   private final Exchange exchange;
   private final GroupRequests requests;
@@ -37,52 +37,61 @@ final class GroupExchanges {
     this.requests = requests;
   }
 
-  static void ask(Exchange exchange) throws Exception {
+  static void run(Exchange exchange) throws Exception {
     var all = new GroupExchanges(exchange, Coordinators.prepare(exchange));
-    all.strangers();
+    all.unknownMembers();
     all.joins();
-    all.lifeOfAGroup();
+    all.groupLifecycle();
     all.staticMembers();
     all.administration();
   }
 
-  private void tell(String what, ApiKeys api, int version, ApiMessage request) {
-    exchange.tell(what, api, version, request);
+  private void sendAndRecord(String what, ApiKeys api, int version, ApiMessage request) {
+    exchange.sendAndRecord(what, api, version, request);
   }
 
-  private void note(String what, ApiKeys api, int version, ApiMessage answer) {
-    exchange.note(what, api, version, answer);
+  private void recordResponse(String what, ApiKeys api, int version, ApiMessage response) {
+    exchange.recordResponse(what, api, version, response);
   }
 
-  private void strangers() {
+  private void unknownMembers() {
     for (int v = 0; v <= 4; v++) {
-      tell("no such group", ApiKeys.HEARTBEAT, v, beat("nobody", "m", 1));
-      tell("a simple group", ApiKeys.HEARTBEAT, v, beat("simple2", "m", 1));
-      tell("empty group id", ApiKeys.HEARTBEAT, v, beat("", "m", 1));
-      tell("empty member", ApiKeys.HEARTBEAT, v, beat("nobody", "", -1));
+      sendAndRecord("no such group", ApiKeys.HEARTBEAT, v, heartbeat("nobody", "m", 1));
+      sendAndRecord("a simple group", ApiKeys.HEARTBEAT, v, heartbeat("simple2", "m", 1));
+      sendAndRecord("empty group ID", ApiKeys.HEARTBEAT, v, heartbeat("", "m", 1));
+      sendAndRecord("empty member", ApiKeys.HEARTBEAT, v, heartbeat("nobody", "", -1));
       if (v >= 3) {
-        tell("an instance", ApiKeys.HEARTBEAT, v, beat("nobody", "m", 1).setGroupInstanceId("i"));
+        sendAndRecord(
+            "with an instance ID",
+            ApiKeys.HEARTBEAT,
+            v,
+            heartbeat("nobody", "m", 1).setGroupInstanceId("i"));
       }
     }
     for (int v = 0; v <= 5; v++) {
-      tell("no such group", ApiKeys.SYNC_GROUP, v, sync(v, "nobody", "m", 1));
-      tell("a simple group", ApiKeys.SYNC_GROUP, v, sync(v, "simple2", "m", 1));
-      tell("empty group id", ApiKeys.SYNC_GROUP, v, sync(v, "", "m", 1));
+      sendAndRecord("no such group", ApiKeys.SYNC_GROUP, v, sync(v, "nobody", "m", 1));
+      sendAndRecord("a simple group", ApiKeys.SYNC_GROUP, v, sync(v, "simple2", "m", 1));
+      sendAndRecord("empty group ID", ApiKeys.SYNC_GROUP, v, sync(v, "", "m", 1));
       if (v >= 5) {
-        tell("no protocol", ApiKeys.SYNC_GROUP, v, sync(v, "nobody", "m", 1).setProtocolName(null));
-        tell("no type", ApiKeys.SYNC_GROUP, v, sync(v, "nobody", "m", 1).setProtocolType(null));
+        sendAndRecord(
+            "no protocol", ApiKeys.SYNC_GROUP, v, sync(v, "nobody", "m", 1).setProtocolName(null));
+        sendAndRecord(
+            "no protocol type",
+            ApiKeys.SYNC_GROUP,
+            v,
+            sync(v, "nobody", "m", 1).setProtocolType(null));
       }
-      tell("no such group", ApiKeys.LEAVE_GROUP, v, leave(v, "nobody", "m"));
-      tell("a simple group", ApiKeys.LEAVE_GROUP, v, leave(v, "simple2", "m"));
-      tell("empty group id", ApiKeys.LEAVE_GROUP, v, leave(v, "", "m"));
+      sendAndRecord("no such group", ApiKeys.LEAVE_GROUP, v, leave(v, "nobody", "m"));
+      sendAndRecord("a simple group", ApiKeys.LEAVE_GROUP, v, leave(v, "simple2", "m"));
+      sendAndRecord("empty group ID", ApiKeys.LEAVE_GROUP, v, leave(v, "", "m"));
       if (v >= 3) {
-        tell("nobody", ApiKeys.LEAVE_GROUP, v, leave(v, "simple2"));
-        tell("nobody of no group", ApiKeys.LEAVE_GROUP, v, leave(v, "nobody"));
+        sendAndRecord("no members", ApiKeys.LEAVE_GROUP, v, leave(v, "simple2"));
+        sendAndRecord("no members of an unknown group", ApiKeys.LEAVE_GROUP, v, leave(v, "nobody"));
         LeaveGroupRequestData named = leave(v, "simple2", "");
         named.members().getFirst().setGroupInstanceId("i");
-        tell("an instance", ApiKeys.LEAVE_GROUP, v, named);
+        sendAndRecord("with an instance ID", ApiKeys.LEAVE_GROUP, v, named);
         named.setGroupId("nobody");
-        tell("an instance of no group", ApiKeys.LEAVE_GROUP, v, named);
+        sendAndRecord("instance ID of an unknown group", ApiKeys.LEAVE_GROUP, v, named);
       }
     }
   }
@@ -90,47 +99,64 @@ final class GroupExchanges {
   private void joins() {
     for (int v = 0; v <= 9; v++) {
       String group = "joins" + v;
-      exchange.scene();
+      exchange.resetIds();
       ApiKeys api = ApiKeys.JOIN_GROUP;
-      tell("session too short", api, v, join(group, "").setSessionTimeoutMs(5_999));
-      tell("session too long", api, v, join(group, "").setSessionTimeoutMs(1_800_001));
-      tell("empty group id", api, v, join("", ""));
-      tell("unknown member of no group", api, v, join(group, "m"));
-      tell("unknown member of a simple group", api, v, join("simple2", "m"));
-      tell(
+      sendAndRecord("session too short", api, v, join(group, "").setSessionTimeoutMs(5_999));
+      sendAndRecord("session too long", api, v, join(group, "").setSessionTimeoutMs(1_800_001));
+      sendAndRecord("empty group ID", api, v, join("", ""));
+      sendAndRecord("unknown member of an unknown group", api, v, join(group, "m"));
+      sendAndRecord("unknown member of a simple group", api, v, join("simple2", "m"));
+      sendAndRecord(
           "no protocols",
           api,
           v,
           join(group, "")
               .setProtocols(new JoinGroupRequestData.JoinGroupRequestProtocolCollection()));
-      tell("no type", api, v, join(group, "").setProtocolType(""));
+      sendAndRecord("no protocol type", api, v, join(group, "").setProtocolType(""));
       if (v >= 5) {
-        tell("unknown member with instance", api, v, join(group, "m").setGroupInstanceId("i"));
-        tell("invalid instance", api, v, join(group, "m").setGroupInstanceId("a b"));
+        sendAndRecord(
+            "unknown member with instance", api, v, join(group, "m").setGroupInstanceId("i"));
+        sendAndRecord("invalid instance", api, v, join(group, "m").setGroupInstanceId("a b"));
       }
       if (v >= 4) {
-        JoinGroupResponseData told = exchange.ask(api, v, join(group, ""));
-        exchange.note("id first", api, v, told);
-        tell("state " + group, ApiKeys.DESCRIBE_GROUPS, 5, describe(group));
-        tell("heartbeat with it " + group, ApiKeys.HEARTBEAT, 3, beat(group, told.memberId(), 0));
-        tell(
-            "heartbeat with it, -1 " + group,
+        JoinGroupResponseData told = exchange.send(api, v, join(group, ""));
+        exchange.recordResponse("member ID required", api, v, told);
+        sendAndRecord("state " + group, ApiKeys.DESCRIBE_GROUPS, 5, describe(group));
+        sendAndRecord(
+            "heartbeat as a pending member of " + group,
             ApiKeys.HEARTBEAT,
             3,
-            beat(group, told.memberId(), -1));
-        tell("sync with it " + group, ApiKeys.SYNC_GROUP, 3, sync(3, group, told.memberId(), 0));
-        tell(
-            "commit with it " + group,
+            heartbeat(group, told.memberId(), 0));
+        sendAndRecord(
+            "heartbeat with generation -1 as a pending member of " + group,
+            ApiKeys.HEARTBEAT,
+            3,
+            heartbeat(group, told.memberId(), -1));
+        sendAndRecord(
+            "sync as a pending member of " + group,
+            ApiKeys.SYNC_GROUP,
+            3,
+            sync(3, group, told.memberId(), 0));
+        sendAndRecord(
+            "commit as a pending member of " + group,
             ApiKeys.OFFSET_COMMIT,
             7,
             requests
                 .commit(7, group, TOPIC, 0)
                 .setMemberId(told.memberId())
                 .setGenerationIdOrMemberEpoch(0));
-        tell("delete with it " + group, ApiKeys.DELETE_GROUPS, 2, deleteGroups(group));
-        tell("leave with it " + group, ApiKeys.LEAVE_GROUP, 3, leave(3, group, told.memberId()));
-        tell(
-            "leave with it again " + group,
+        sendAndRecord(
+            "delete with a pending member in " + group,
+            ApiKeys.DELETE_GROUPS,
+            2,
+            deleteGroups(group));
+        sendAndRecord(
+            "leave as a pending member of " + group,
+            ApiKeys.LEAVE_GROUP,
+            3,
+            leave(3, group, told.memberId()));
+        sendAndRecord(
+            "leave again as a pending member of " + group,
             ApiKeys.LEAVE_GROUP,
             3,
             leave(3, group, told.memberId()));
@@ -138,9 +164,9 @@ final class GroupExchanges {
     }
   }
 
-  /** Joins on another connection, as the response may come later. */
-  private RawConnection joinAside(int v, JoinGroupRequestData request) throws IOException {
-    RawConnection connection = exchange.aside();
+  /** Joins on a separate connection because the response may be delayed. */
+  private RawConnection joinAsync(int v, JoinGroupRequestData request) throws IOException {
+    RawConnection connection = exchange.openConnection();
     connection.send(ApiKeys.JOIN_GROUP, v, request);
     return connection;
   }
@@ -151,21 +177,21 @@ final class GroupExchanges {
     }
     JoinGroupRequestData request = join(group, "");
     type.ifPresent(request::setProtocolType);
-    JoinGroupResponseData told = exchange.ask(ApiKeys.JOIN_GROUP, v, request);
+    JoinGroupResponseData told = exchange.send(ApiKeys.JOIN_GROUP, v, request);
     return told.memberId();
   }
 
-  private void lifeOfAGroup() throws Exception {
+  private void groupLifecycle() throws Exception {
     for (int v = 0; v <= 9; v++) {
       String group = "life" + v;
-      exchange.scene();
+      exchange.resetIds();
       RawConnection first =
-          joinAside(v, join(group, memberId(v, group, Optional.empty()), "range", "sticky"));
-      JoinGroupResponseData joined = first.answer(ApiKeys.JOIN_GROUP, v);
-      note("first of the group", ApiKeys.JOIN_GROUP, v, joined);
+          joinAsync(v, join(group, memberId(v, group, Optional.empty()), "range", "sticky"));
+      JoinGroupResponseData joined = first.receive(ApiKeys.JOIN_GROUP, v);
+      recordResponse("first member", ApiKeys.JOIN_GROUP, v, joined);
       String id = joined.memberId();
-      if (isQuestioned(v)) {
-        questions(group, "assigning", id, joined.generationId());
+      if (shouldProbe(v)) {
+        probeGroup(group, "assigning", id, joined.generationId());
       }
 
       SyncGroupRequestData sync = sync(v >= 7 ? 5 : 2, group, id, joined.generationId());
@@ -174,57 +200,59 @@ final class GroupExchanges {
               new SyncGroupRequestAssignment()
                   .setMemberId(id)
                   .setAssignment("all".getBytes(StandardCharsets.UTF_8)));
-      tell("of the leader in " + group, ApiKeys.SYNC_GROUP, v >= 7 ? 5 : 2, sync);
-      if (isQuestioned(v)) {
-        questions(group, "stable", id, joined.generationId());
+      sendAndRecord("from the leader of " + group, ApiKeys.SYNC_GROUP, v >= 7 ? 5 : 2, sync);
+      if (shouldProbe(v)) {
+        probeGroup(group, "stable", id, joined.generationId());
       }
-      tell("other protocols in " + group, ApiKeys.JOIN_GROUP, v, join(group, "", "unheard"));
-      tell(
+      sendAndRecord(
+          "other protocols in " + group, ApiKeys.JOIN_GROUP, v, join(group, "", "unheard"));
+      sendAndRecord(
           "other type in " + group,
           ApiKeys.JOIN_GROUP,
           v,
           join(group, "").setProtocolType("connect"));
 
       String secondId = memberId(v, group, Optional.empty());
-      RawConnection second = joinAside(v, join(group, secondId, "range", "sticky"));
+      RawConnection second = joinAsync(v, join(group, secondId, "range", "sticky"));
       awaitState(group, "PreparingRebalance");
-      if (isQuestioned(v)) {
-        questions(group, "rejoining", id, joined.generationId());
+      if (shouldProbe(v)) {
+        probeGroup(group, "rejoining", id, joined.generationId());
       }
-      RawConnection again = joinAside(v, join(group, id, "range", "sticky"));
-      JoinGroupResponseData rejoined = again.answer(ApiKeys.JOIN_GROUP, v);
-      note("rejoined " + group, ApiKeys.JOIN_GROUP, v, rejoined);
-      JoinGroupResponseData follower = second.answer(ApiKeys.JOIN_GROUP, v);
-      note("follower " + group, ApiKeys.JOIN_GROUP, v, follower);
-      tell(
-          "follower again, same terms " + group,
+      RawConnection again = joinAsync(v, join(group, id, "range", "sticky"));
+      JoinGroupResponseData rejoined = again.receive(ApiKeys.JOIN_GROUP, v);
+      recordResponse("rejoined " + group, ApiKeys.JOIN_GROUP, v, rejoined);
+      JoinGroupResponseData follower = second.receive(ApiKeys.JOIN_GROUP, v);
+      recordResponse("follower " + group, ApiKeys.JOIN_GROUP, v, follower);
+      sendAndRecord(
+          "follower rejoins with the same protocols " + group,
           ApiKeys.JOIN_GROUP,
           v,
           join(group, follower.memberId(), "range", "sticky"));
-      tell("old generation " + group, ApiKeys.HEARTBEAT, 0, beat(group, id, 1));
-      tell(
+      sendAndRecord("old generation " + group, ApiKeys.HEARTBEAT, 0, heartbeat(group, id, 1));
+      sendAndRecord(
           "leave both " + group,
           ApiKeys.LEAVE_GROUP,
           3,
           leave(3, group, follower.memberId(), id, "stranger"));
-      if (isQuestioned(v)) {
-        questions(group, "empty", id, joined.generationId());
+      if (shouldProbe(v)) {
+        probeGroup(group, "empty", id, joined.generationId());
       }
-      tell("old member of an empty group " + group, ApiKeys.JOIN_GROUP, v, join(group, id));
+      sendAndRecord(
+          "old member of an empty group " + group, ApiKeys.JOIN_GROUP, v, join(group, id));
     }
-    // Connect and Schema Registry have group types of their own.
+    // Connect and Schema Registry use their own protocol types.
     String group = "workers";
-    exchange.scene();
+    exchange.resetIds();
     String id = memberId(5, group, Optional.of("connect"));
-    RawConnection worker = joinAside(5, join(group, id, "sessioned").setProtocolType("connect"));
-    JoinGroupResponseData joined = worker.answer(ApiKeys.JOIN_GROUP, 5);
-    note("a worker", ApiKeys.JOIN_GROUP, 5, joined);
-    tell("of a worker", ApiKeys.SYNC_GROUP, 3, sync(3, group, id, 1));
-    questions(group, "stable", id, 1);
-    tell("of workers", ApiKeys.OFFSET_DELETE, 0, delete(group, TOPIC, 0));
-    tell("a consumer among workers", ApiKeys.JOIN_GROUP, 5, join(group, "", "sessioned"));
-    tell("a worker goes", ApiKeys.LEAVE_GROUP, 2, leave(2, group, id));
-    questions(group, "empty", id, 1);
+    RawConnection worker = joinAsync(5, join(group, id, "sessioned").setProtocolType("connect"));
+    JoinGroupResponseData joined = worker.receive(ApiKeys.JOIN_GROUP, 5);
+    recordResponse("a worker", ApiKeys.JOIN_GROUP, 5, joined);
+    sendAndRecord("from a worker", ApiKeys.SYNC_GROUP, 3, sync(3, group, id, 1));
+    probeGroup(group, "stable", id, 1);
+    sendAndRecord("worker group", ApiKeys.OFFSET_DELETE, 0, delete(group, TOPIC, 0));
+    sendAndRecord("a consumer among workers", ApiKeys.JOIN_GROUP, 5, join(group, "", "sessioned"));
+    sendAndRecord("a worker leaves", ApiKeys.LEAVE_GROUP, 2, leave(2, group, id));
+    probeGroup(group, "empty", id, 1);
   }
 
   private void awaitState(String group, String state) {
@@ -232,7 +260,7 @@ final class GroupExchanges {
         group + " to be " + state,
         () ->
             exchange
-                .<DescribeGroupsResponseData>ask(ApiKeys.DESCRIBE_GROUPS, 0, describe(group))
+                .<DescribeGroupsResponseData>send(ApiKeys.DESCRIBE_GROUPS, 0, describe(group))
                 .groups()
                 .getFirst()
                 .groupState()
@@ -240,46 +268,50 @@ final class GroupExchanges {
   }
 
   /**
-   * True for the versions of JoinGroup that changed its behaviour. Other versions are skipped to
-   * save time.
+   * Returns true for the JoinGroup versions that changed its behavior. Other versions are skipped
+   * to save time.
    */
-  private static boolean isQuestioned(int joinVersion) {
+  private static boolean shouldProbe(int joinVersion) {
     return joinVersion == 3 || joinVersion == 5 || joinVersion == 9;
   }
 
-  /** Requests that do not change the group; sent in each of its states. */
-  private void questions(String group, String state, String id, int generation) {
+  /** Sends requests that do not modify the group. Called in each group state. */
+  private void probeGroup(String group, String state, String id, int generation) {
     String in = state + " " + group;
-    tell("right " + in, ApiKeys.HEARTBEAT, 3, beat(group, id, generation));
-    tell("generation too high " + in, ApiKeys.HEARTBEAT, 3, beat(group, id, generation + 1));
-    tell("stranger " + in, ApiKeys.HEARTBEAT, 3, beat(group, "stranger", generation));
-    tell(
+    sendAndRecord("valid " + in, ApiKeys.HEARTBEAT, 3, heartbeat(group, id, generation));
+    sendAndRecord(
+        "generation too high " + in, ApiKeys.HEARTBEAT, 3, heartbeat(group, id, generation + 1));
+    sendAndRecord(
+        "unknown member " + in, ApiKeys.HEARTBEAT, 3, heartbeat(group, "stranger", generation));
+    sendAndRecord(
         "unknown instance " + in,
         ApiKeys.HEARTBEAT,
         3,
-        beat(group, id, generation).setGroupInstanceId("i"));
-    tell("generation too high " + in, ApiKeys.SYNC_GROUP, 5, sync(5, group, id, generation + 1));
-    tell("stranger " + in, ApiKeys.SYNC_GROUP, 5, sync(5, group, "stranger", generation));
-    tell(
+        heartbeat(group, id, generation).setGroupInstanceId("i"));
+    sendAndRecord(
+        "generation too high " + in, ApiKeys.SYNC_GROUP, 5, sync(5, group, id, generation + 1));
+    sendAndRecord(
+        "unknown member " + in, ApiKeys.SYNC_GROUP, 5, sync(5, group, "stranger", generation));
+    sendAndRecord(
         "other protocol " + in,
         ApiKeys.SYNC_GROUP,
         5,
         sync(5, group, id, generation).setProtocolName("unheard"));
-    tell(
+    sendAndRecord(
         "other type " + in,
         ApiKeys.SYNC_GROUP,
         5,
         sync(5, group, id, generation).setProtocolType("unheard"));
     for (int v : new int[] {2, 6, 8, 9, 10}) {
-      tell(
-          "right " + in,
+      sendAndRecord(
+          "valid " + in,
           ApiKeys.OFFSET_COMMIT,
           v,
           requests
               .commit(v, group, TOPIC, 0)
               .setMemberId(id)
               .setGenerationIdOrMemberEpoch(generation));
-      tell(
+      sendAndRecord(
           "generation too high " + in,
           ApiKeys.OFFSET_COMMIT,
           v,
@@ -287,55 +319,57 @@ final class GroupExchanges {
               .commit(v, group, TOPIC, 0)
               .setMemberId(id)
               .setGenerationIdOrMemberEpoch(generation + 1));
-      tell(
-          "stranger " + in,
+      sendAndRecord(
+          "unknown member " + in,
           ApiKeys.OFFSET_COMMIT,
           v,
           requests
               .commit(v, group, TOPIC, 0)
               .setMemberId("stranger")
               .setGenerationIdOrMemberEpoch(generation));
-      tell("no member " + in, ApiKeys.OFFSET_COMMIT, v, requests.commit(v, group, TOPIC, 0));
-      tell(
+      sendAndRecord(
+          "no member " + in, ApiKeys.OFFSET_COMMIT, v, requests.commit(v, group, TOPIC, 0));
+      sendAndRecord(
           "no generation " + in,
           ApiKeys.OFFSET_COMMIT,
           v,
           requests.commit(v, group, TOPIC, 0).setMemberId(id));
     }
-    tell("in " + in, ApiKeys.OFFSET_FETCH, 9, requests.fetch(9, group, TOPIC, 0));
+    sendAndRecord("in " + in, ApiKeys.OFFSET_FETCH, 9, requests.fetch(9, group, TOPIC, 0));
     for (int v = 0; v <= 6; v++) {
-      tell(in, ApiKeys.DESCRIBE_GROUPS, v, describe(group));
+      sendAndRecord(in, ApiKeys.DESCRIBE_GROUPS, v, describe(group));
     }
     for (int v = 0; v <= 5; v++) {
       ListGroupsResponseData listed =
-          exchange.ask(ApiKeys.LIST_GROUPS, v, new ListGroupsRequestData());
+          exchange.send(ApiKeys.LIST_GROUPS, v, new ListGroupsRequestData());
       listed.groups().removeIf(g -> !g.groupId().equals(group));
-      note(in, ApiKeys.LIST_GROUPS, v, listed);
+      recordResponse(in, ApiKeys.LIST_GROUPS, v, listed);
     }
     if (!state.equals("empty")) {
       for (int v = 0; v <= 3; v++) {
-        tell(in, ApiKeys.DELETE_GROUPS, v, deleteGroups(group));
+        sendAndRecord(in, ApiKeys.DELETE_GROUPS, v, deleteGroups(group));
       }
     }
-    tell(in, ApiKeys.OFFSET_DELETE, 0, delete(group, TOPIC, 1));
-    tell("stranger " + in, ApiKeys.LEAVE_GROUP, 1, leave(1, group, "stranger"));
-    tell("stranger " + in, ApiKeys.LEAVE_GROUP, 5, leave(5, group, "stranger"));
-    tell("stranger " + in, ApiKeys.JOIN_GROUP, 5, join(group, "stranger"));
-    tell(
-        "stranger, other protocols " + in,
+    sendAndRecord(in, ApiKeys.OFFSET_DELETE, 0, delete(group, TOPIC, 1));
+    sendAndRecord("unknown member " + in, ApiKeys.LEAVE_GROUP, 1, leave(1, group, "stranger"));
+    sendAndRecord("unknown member " + in, ApiKeys.LEAVE_GROUP, 5, leave(5, group, "stranger"));
+    sendAndRecord("unknown member " + in, ApiKeys.JOIN_GROUP, 5, join(group, "stranger"));
+    sendAndRecord(
+        "unknown member, other protocols " + in,
         ApiKeys.JOIN_GROUP,
         5,
         join(group, "stranger", "unheard"));
-    tell("session too short " + in, ApiKeys.JOIN_GROUP, 5, join(group, id).setSessionTimeoutMs(1));
+    sendAndRecord(
+        "session too short " + in, ApiKeys.JOIN_GROUP, 5, join(group, id).setSessionTimeoutMs(1));
   }
 
   private void staticMembers() throws Exception {
     for (int v = 5; v <= 9; v++) {
       String group = "static" + v;
-      exchange.scene();
+      exchange.resetIds();
       JoinGroupResponseData joined =
-          joinAside(v, join(group, "").setGroupInstanceId("i")).answer(ApiKeys.JOIN_GROUP, v);
-      note("a static member", ApiKeys.JOIN_GROUP, v, joined);
+          joinAsync(v, join(group, "").setGroupInstanceId("i")).receive(ApiKeys.JOIN_GROUP, v);
+      recordResponse("a static member", ApiKeys.JOIN_GROUP, v, joined);
       String id = joined.memberId();
       SyncGroupRequestData sync =
           sync(v >= 7 ? 5 : 3, group, id, joined.generationId()).setGroupInstanceId("i");
@@ -344,23 +378,34 @@ final class GroupExchanges {
               new SyncGroupRequestAssignment()
                   .setMemberId(id)
                   .setAssignment("all".getBytes(StandardCharsets.UTF_8)));
-      tell("of a static member " + v, ApiKeys.SYNC_GROUP, v >= 7 ? 5 : 3, sync);
-      tell("one static " + v, ApiKeys.DESCRIBE_GROUPS, 5, describe(group));
-      tell("by id only " + v, ApiKeys.HEARTBEAT, 3, beat(group, id, joined.generationId()));
+      sendAndRecord("from a static member " + v, ApiKeys.SYNC_GROUP, v >= 7 ? 5 : 3, sync);
+      sendAndRecord("one static member " + v, ApiKeys.DESCRIBE_GROUPS, 5, describe(group));
+      sendAndRecord(
+          "without an instance ID " + v,
+          ApiKeys.HEARTBEAT,
+          3,
+          heartbeat(group, id, joined.generationId()));
       JoinGroupResponseData again =
-          exchange.ask(ApiKeys.JOIN_GROUP, v, join(group, "").setGroupInstanceId("i"));
-      exchange.note("it starts anew", ApiKeys.JOIN_GROUP, v, again);
-      tell("anew " + v, ApiKeys.DESCRIBE_GROUPS, 5, describe(group));
+          exchange.send(ApiKeys.JOIN_GROUP, v, join(group, "").setGroupInstanceId("i"));
+      exchange.recordResponse("static member restarts", ApiKeys.JOIN_GROUP, v, again);
+      sendAndRecord("after restart " + v, ApiKeys.DESCRIBE_GROUPS, 5, describe(group));
       int generation = again.generationId();
-      tell(
-          "fenced " + v, ApiKeys.HEARTBEAT, 3, beat(group, id, generation).setGroupInstanceId("i"));
-      tell("fenced, by id only " + v, ApiKeys.HEARTBEAT, 3, beat(group, id, generation));
-      tell(
+      sendAndRecord(
+          "fenced " + v,
+          ApiKeys.HEARTBEAT,
+          3,
+          heartbeat(group, id, generation).setGroupInstanceId("i"));
+      sendAndRecord(
+          "fenced, without an instance ID " + v,
+          ApiKeys.HEARTBEAT,
+          3,
+          heartbeat(group, id, generation));
+      sendAndRecord(
           "fenced " + v,
           ApiKeys.SYNC_GROUP,
           3,
           sync(3, group, id, generation).setGroupInstanceId("i"));
-      tell(
+      sendAndRecord(
           "fenced " + v,
           ApiKeys.OFFSET_COMMIT,
           7,
@@ -369,17 +414,17 @@ final class GroupExchanges {
               .setMemberId(id)
               .setGenerationIdOrMemberEpoch(generation)
               .setGroupInstanceId("i"));
-      tell("fenced " + v, ApiKeys.JOIN_GROUP, v, join(group, id).setGroupInstanceId("i"));
+      sendAndRecord("fenced " + v, ApiKeys.JOIN_GROUP, v, join(group, id).setGroupInstanceId("i"));
       LeaveGroupRequestData fenced = leave(4, group, id);
       fenced.members().getFirst().setGroupInstanceId("i");
-      tell("fenced " + v, ApiKeys.LEAVE_GROUP, 4, fenced);
-      tell(
-          "right " + v,
+      sendAndRecord("fenced " + v, ApiKeys.LEAVE_GROUP, 4, fenced);
+      sendAndRecord(
+          "valid " + v,
           ApiKeys.SYNC_GROUP,
           3,
           sync(3, group, again.memberId(), generation).setGroupInstanceId("i"));
-      tell(
-          "of an instance " + v,
+      sendAndRecord(
+          "with only an instance ID " + v,
           ApiKeys.OFFSET_COMMIT,
           7,
           requests.commit(7, group, TOPIC, 0).setGroupInstanceId("i"));
@@ -387,16 +432,16 @@ final class GroupExchanges {
       byName.members().getFirst().setGroupInstanceId("i");
       byName.members().add(new MemberIdentity().setGroupInstanceId("other").setMemberId(""));
       byName.members().add(new MemberIdentity().setMemberId("other"));
-      tell("by name " + v, ApiKeys.LEAVE_GROUP, 4, byName);
-      tell("left " + v, ApiKeys.DESCRIBE_GROUPS, 5, describe(group));
+      sendAndRecord("by instance ID " + v, ApiKeys.LEAVE_GROUP, 4, byName);
+      sendAndRecord("left " + v, ApiKeys.DESCRIBE_GROUPS, 5, describe(group));
     }
   }
 
   private void administration() {
     for (int v = 0; v <= 6; v++) {
-      tell("unknown and empty", ApiKeys.DESCRIBE_GROUPS, v, describe("nobody", ""));
+      sendAndRecord("unknown and empty", ApiKeys.DESCRIBE_GROUPS, v, describe("nobody", ""));
       if (v >= 3) {
-        tell(
+        sendAndRecord(
             "operations",
             ApiKeys.DESCRIBE_GROUPS,
             v,
@@ -413,20 +458,21 @@ final class GroupExchanges {
     }
     for (int v = 0; v <= 3; v++) {
       String group = "simple" + (v + 6);
-      tell("empty and unknown", ApiKeys.DELETE_GROUPS, v, deleteGroups("simple2", "nobody"));
-      tell("empty id", ApiKeys.DELETE_GROUPS, v, deleteGroups(""));
-      tell("none", ApiKeys.DELETE_GROUPS, v, deleteGroups());
-      tell("one, twice", ApiKeys.DELETE_GROUPS, v, deleteGroups(group, group));
-      tell("life", ApiKeys.DELETE_GROUPS, v, deleteGroups("life" + v));
-      tell("deleted " + v, ApiKeys.OFFSET_FETCH, 8, requests.fetch(8, group, ""));
-      tell("deleted " + v, ApiKeys.DESCRIBE_GROUPS, 6, describe("life" + v));
+      sendAndRecord(
+          "empty and unknown", ApiKeys.DELETE_GROUPS, v, deleteGroups("simple2", "nobody"));
+      sendAndRecord("empty group ID", ApiKeys.DELETE_GROUPS, v, deleteGroups(""));
+      sendAndRecord("none", ApiKeys.DELETE_GROUPS, v, deleteGroups());
+      sendAndRecord("duplicate group", ApiKeys.DELETE_GROUPS, v, deleteGroups(group, group));
+      sendAndRecord("group that had members", ApiKeys.DELETE_GROUPS, v, deleteGroups("life" + v));
+      sendAndRecord("deleted " + v, ApiKeys.OFFSET_FETCH, 8, requests.fetch(8, group, ""));
+      sendAndRecord("deleted " + v, ApiKeys.DESCRIBE_GROUPS, 6, describe("life" + v));
     }
   }
 
   private void list(String what, int version, ListGroupsRequestData request) {
-    ListGroupsResponseData listed = exchange.ask(ApiKeys.LIST_GROUPS, version, request);
-    // Kafka keeps a group for a while whose members were all refused; Dure does not.
+    ListGroupsResponseData listed = exchange.send(ApiKeys.LIST_GROUPS, version, request);
+    // Kafka temporarily retains a group whose members were all rejected; Dure does not.
     listed.groups().removeIf(g -> g.groupId().startsWith("joins"));
-    note(what, ApiKeys.LIST_GROUPS, version, listed);
+    recordResponse(what, ApiKeys.LIST_GROUPS, version, listed);
   }
 }

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Requests about the offsets of groups without members, in every version. */
+/** Offset requests for groups without members, in every version. */
 final class GroupOffsetExchanges {
   private final Exchange exchange;
   private final GroupRequests requests;
@@ -21,77 +21,81 @@ final class GroupOffsetExchanges {
     this.requests = requests;
   }
 
-  static void ask(Exchange exchange) {
+  static void run(Exchange exchange) {
     var all = new GroupOffsetExchanges(exchange, Coordinators.prepare(exchange));
     all.committed();
     all.fetched();
     all.deleted();
   }
 
-  private void tell(String what, ApiKeys api, int version, ApiMessage request) {
-    exchange.tell(what, api, version, request);
+  private void sendAndRecord(String what, ApiKeys api, int version, ApiMessage request) {
+    exchange.sendAndRecord(what, api, version, request);
   }
 
   private void committed() {
     for (int v = 2; v <= 10; v++) {
       String group = "simple" + v;
       ApiKeys api = ApiKeys.OFFSET_COMMIT;
-      tell("to a new group", api, v, requests.commit(v, group, TOPIC, 0));
-      tell("unknown topic", api, v, requests.commit(v, group, "nothing", 0));
-      tell("no such partition", api, v, requests.commit(v, group, TOPIC, 2));
-      tell("negative partition", api, v, requests.commit(v, group, TOPIC, -1));
+      sendAndRecord("to a new group", api, v, requests.commit(v, group, TOPIC, 0));
+      sendAndRecord("unknown topic", api, v, requests.commit(v, group, "nothing", 0));
+      sendAndRecord("no such partition", api, v, requests.commit(v, group, TOPIC, 2));
+      sendAndRecord("negative partition", api, v, requests.commit(v, group, TOPIC, -1));
       OffsetCommitRequestData request = requests.commit(v, group, TOPIC, 1);
       only(request).setCommittedMetadata(null);
-      tell("null text", api, v, request);
+      sendAndRecord("null metadata", api, v, request);
       only(request).setCommittedMetadata("x".repeat(4_096));
-      tell("longest text", api, v, request);
+      sendAndRecord("metadata at the limit", api, v, request);
       only(request).setCommittedMetadata("x".repeat(4_097));
-      tell("text too long", api, v, request);
+      sendAndRecord("metadata too long", api, v, request);
       only(request).setCommittedMetadata("").setCommittedOffset(-1);
-      tell("offset -1", api, v, request);
-      tell("empty group id", api, v, requests.commit(v, "", TOPIC, 0));
-      tell("nothing", api, v, requests.commit(v, group, TOPIC, 0).setTopics(List.of()));
+      sendAndRecord("offset -1", api, v, request);
+      sendAndRecord("empty group ID", api, v, requests.commit(v, "", TOPIC, 0));
+      sendAndRecord(
+          "empty request", api, v, requests.commit(v, group, TOPIC, 0).setTopics(List.of()));
       OffsetCommitRequestData two = requests.commit(v, group, TOPIC, 0);
       two.topics().addAll(requests.commit(v, group, "nothing", 0).topics());
-      tell("two topics", api, v, two);
-      tell(
-          "a generation of no group",
+      sendAndRecord("two topics", api, v, two);
+      sendAndRecord(
+          "generation ID for an unknown group",
           api,
           v,
           requests
               .commit(v, "none" + v, TOPIC, 0)
               .setGenerationIdOrMemberEpoch(3)
               .setMemberId("m"));
-      tell(
-          "generation 0 of no group",
+      sendAndRecord(
+          "generation 0 for an unknown group",
           api,
           v,
           requests.commit(v, "none" + v, TOPIC, 0).setGenerationIdOrMemberEpoch(0));
-      tell(
-          "a generation of a simple group",
+      sendAndRecord(
+          "generation ID for a simple group",
           api,
           v,
           requests.commit(v, group, TOPIC, 0).setGenerationIdOrMemberEpoch(3).setMemberId("m"));
-      tell(
-          "a member without generation",
+      sendAndRecord(
+          "member ID without a generation",
           api,
           v,
           requests.commit(v, group, TOPIC, 0).setMemberId("m"));
       if (v >= 7) {
-        tell(
-            "an instance without generation",
+        sendAndRecord(
+            "instance ID without a generation",
             api,
             v,
             requests.commit(v, group, TOPIC, 0).setGroupInstanceId("i"));
       }
       if (v <= 4) {
-        tell(
-            "with a retention",
+        sendAndRecord(
+            "with a retention time",
             api,
             v,
             requests.commit(v, group, TOPIC, 0).setRetentionTimeMs(60_000));
-        tell(
-            "no retention", api, v, requests.commit(v, "gone" + v, TOPIC, 0).setRetentionTimeMs(0));
+        sendAndRecord(
+            "retention time 0",
+            api,
+            v,
+            requests.commit(v, "gone" + v, TOPIC, 0).setRetentionTimeMs(0));
       }
     }
   }
@@ -104,25 +108,39 @@ final class GroupOffsetExchanges {
     for (int v = 1; v <= 10; v++) {
       for (int of = 2; of <= 10; of += 4) {
         String group = "simple" + of;
-        tell("known of " + of, ApiKeys.OFFSET_FETCH, v, requests.fetch(v, group, TOPIC, 0, 1));
-        tell(
-            "unknown partitions of " + of,
+        sendAndRecord(
+            "known partitions committed in version " + of,
+            ApiKeys.OFFSET_FETCH,
+            v,
+            requests.fetch(v, group, TOPIC, 0, 1));
+        sendAndRecord(
+            "unknown partitions of the group of version " + of,
             ApiKeys.OFFSET_FETCH,
             v,
             requests.fetch(v, group, TOPIC, 5, -1));
         if (v >= 2) {
-          tell("all of " + of, ApiKeys.OFFSET_FETCH, v, requests.fetch(v, group, ""));
+          sendAndRecord(
+              "all offsets committed in version " + of,
+              ApiKeys.OFFSET_FETCH,
+              v,
+              requests.fetch(v, group, ""));
         }
       }
-      tell("unknown topic", ApiKeys.OFFSET_FETCH, v, requests.fetch(v, "simple2", "nothing", 0));
-      tell("no topics", ApiKeys.OFFSET_FETCH, v, requests.noTopics(v));
-      tell("unknown group", ApiKeys.OFFSET_FETCH, v, requests.fetch(v, "nobody", TOPIC, 0));
-      tell("empty group", ApiKeys.OFFSET_FETCH, v, requests.fetch(v, "", TOPIC, 0));
+      sendAndRecord(
+          "unknown topic", ApiKeys.OFFSET_FETCH, v, requests.fetch(v, "simple2", "nothing", 0));
+      sendAndRecord("no topics", ApiKeys.OFFSET_FETCH, v, requests.noTopics(v));
+      sendAndRecord(
+          "unknown group", ApiKeys.OFFSET_FETCH, v, requests.fetch(v, "nobody", TOPIC, 0));
+      sendAndRecord("empty group", ApiKeys.OFFSET_FETCH, v, requests.fetch(v, "", TOPIC, 0));
       if (v >= 2) {
-        tell("all of unknown", ApiKeys.OFFSET_FETCH, v, requests.fetch(v, "nobody", ""));
+        sendAndRecord(
+            "all offsets of an unknown group",
+            ApiKeys.OFFSET_FETCH,
+            v,
+            requests.fetch(v, "nobody", ""));
       }
       if (v >= 7) {
-        tell(
+        sendAndRecord(
             "stable",
             ApiKeys.OFFSET_FETCH,
             v,
@@ -132,28 +150,33 @@ final class GroupOffsetExchanges {
         OffsetFetchRequestData several = requests.fetch(v, "simple2", TOPIC, 0);
         several.groups().addAll(requests.fetch(v, "nobody", TOPIC, 0).groups());
         several.groups().addAll(requests.fetch(v, "simple3", "").groups());
-        tell("several groups", ApiKeys.OFFSET_FETCH, v, several);
-        tell("no groups", ApiKeys.OFFSET_FETCH, v, new OffsetFetchRequestData());
+        sendAndRecord("several groups", ApiKeys.OFFSET_FETCH, v, several);
+        sendAndRecord("no groups", ApiKeys.OFFSET_FETCH, v, new OffsetFetchRequestData());
       }
       if (v >= 9) {
         OffsetFetchRequestData member = requests.fetch(v, "simple2", TOPIC, 0);
         member.groups().getFirst().setMemberId("m").setMemberEpoch(4);
-        tell("a member of a simple group", ApiKeys.OFFSET_FETCH, v, member);
+        sendAndRecord("a member of a simple group", ApiKeys.OFFSET_FETCH, v, member);
         OffsetFetchRequestData nobody = requests.fetch(v, "nobody", TOPIC, 0);
         nobody.groups().getFirst().setMemberId("m").setMemberEpoch(4);
-        tell("a member of no group", ApiKeys.OFFSET_FETCH, v, nobody);
+        sendAndRecord("a member of an unknown group", ApiKeys.OFFSET_FETCH, v, nobody);
       }
     }
   }
 
   private void deleted() {
-    tell("of a simple group", ApiKeys.OFFSET_DELETE, 0, delete("simple4", TOPIC, 0, 1, 7));
-    tell("again", ApiKeys.OFFSET_DELETE, 0, delete("simple4", TOPIC, 0));
-    tell("unknown topic", ApiKeys.OFFSET_DELETE, 0, delete("simple4", "nothing", 0));
-    tell("unknown group", ApiKeys.OFFSET_DELETE, 0, delete("nobody", TOPIC, 0));
-    tell("unknown group and topic", ApiKeys.OFFSET_DELETE, 0, delete("nobody", "nothing", 0));
-    tell("empty group id", ApiKeys.OFFSET_DELETE, 0, delete("", TOPIC, 0));
-    tell("nothing", ApiKeys.OFFSET_DELETE, 0, new OffsetDeleteRequestData().setGroupId("simple4"));
-    tell("after it", ApiKeys.OFFSET_FETCH, 8, requests.fetch(8, "simple4", ""));
+    sendAndRecord("simple group", ApiKeys.OFFSET_DELETE, 0, delete("simple4", TOPIC, 0, 1, 7));
+    sendAndRecord("again", ApiKeys.OFFSET_DELETE, 0, delete("simple4", TOPIC, 0));
+    sendAndRecord("unknown topic", ApiKeys.OFFSET_DELETE, 0, delete("simple4", "nothing", 0));
+    sendAndRecord("unknown group", ApiKeys.OFFSET_DELETE, 0, delete("nobody", TOPIC, 0));
+    sendAndRecord(
+        "unknown group and topic", ApiKeys.OFFSET_DELETE, 0, delete("nobody", "nothing", 0));
+    sendAndRecord("empty group ID", ApiKeys.OFFSET_DELETE, 0, delete("", TOPIC, 0));
+    sendAndRecord(
+        "empty request",
+        ApiKeys.OFFSET_DELETE,
+        0,
+        new OffsetDeleteRequestData().setGroupId("simple4"));
+    sendAndRecord("after deletion", ApiKeys.OFFSET_FETCH, 8, requests.fetch(8, "simple4", ""));
   }
 }

@@ -24,19 +24,19 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 
-/** Builds requests of consumer groups, in any version. */
+/** Builds consumer group requests in any version. */
 final class GroupRequests {
   /** A topic with two partitions. */
   static final String TOPIC = "read";
 
-  /** A subscription as consumers encode it; Kafka fails on any other. */
+  /** A subscription in the consumer protocol encoding. Kafka fails on any other content. */
   private static final byte[] SUBSCRIPTION =
       new FieldWriter().int16(0).int32(1).string(TOPIC).int32(-1).toArray();
 
   private final Uuid topicId;
 
   /**
-   * @param topicId of {@link #TOPIC}
+   * @param topicId the ID of {@link #TOPIC}
    */
   GroupRequests(Uuid topicId) {
     this.topicId = topicId;
@@ -76,7 +76,7 @@ final class GroupRequests {
         : new OffsetFetchRequestData().setGroupId("simple2").setTopics(List.of());
   }
 
-  /** Fetches the offsets of all topics if {@code topic} is empty. */
+  /** Builds an OffsetFetch request, for all topics if {@code topic} is empty. */
   OffsetFetchRequestData fetch(int v, String group, String topic, Integer... partitions) {
     if (v >= 8) {
       var of = new OffsetFetchRequestGroup().setGroupId(group);
@@ -116,7 +116,7 @@ final class GroupRequests {
 
   // ---- members
 
-  static HeartbeatRequestData beat(String group, String member, int generation) {
+  static HeartbeatRequestData heartbeat(String group, String member, int generation) {
     return new HeartbeatRequestData()
         .setGroupId(group)
         .setMemberId(member)

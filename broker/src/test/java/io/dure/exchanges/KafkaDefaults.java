@@ -12,18 +12,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Writes a file of Apache Kafka's broker settings and their defaults, as Kafka's classes declare
- * them.
+ * Writes a file of Apache Kafka's broker settings and their defaults, as declared in Kafka's
+ * classes.
  */
 final class KafkaDefaults {
-  /** The file in which Dure looks up keys that it does not have. */
+  /** The file in which Dure looks up settings that it does not define. */
   static final Path FILE =
       Path.of("src/main/resources/io/dure/server/config/kafka-settings.properties");
 
   private KafkaDefaults() {}
 
   /**
-   * @param libraries the folder of its jars
+   * @param libraries the directory of Kafka's jars
    */
   static void write(Path libraries, String head) throws Exception {
     List<String> lines = new ArrayList<>(List.of("# " + head));
@@ -31,7 +31,7 @@ final class KafkaDefaults {
     Files.write(FILE, lines);
   }
 
-  /** Defaults by key; empty text for a setting without a default. */
+  /** Returns the defaults by key. A setting without a default maps to an empty string. */
   private static Map<String, String> read(Path libraries) throws Exception {
     var defaults = new TreeMap<String, String>();
     try (var kafka = new URLClassLoader(jars(libraries), ClassLoader.getPlatformClassLoader())) {

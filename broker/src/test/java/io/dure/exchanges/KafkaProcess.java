@@ -18,7 +18,10 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.awaitility.Awaitility;
 
-/** A new Apache Kafka with one node, id 1, on a free local port. Stopped by {@link #close}. */
+/**
+ * A new single-node Apache Kafka cluster with broker ID 1, listening on a free local port. Stopped
+ * by {@link #close}.
+ */
 final class KafkaProcess implements AutoCloseable {
   private static final String CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw";
 
@@ -26,31 +29,31 @@ final class KafkaProcess implements AutoCloseable {
 
   private final int port;
   private final Users users;
-  private final Path folder;
+  private final Path directory;
   private final Process process;
 
-  private KafkaProcess(int port, Users users, Path folder, Process process) {
+  private KafkaProcess(int port, Users users, Path directory, Process process) {
     this.port = port;
     this.users = users;
-    this.folder = folder;
+    this.directory = directory;
     this.process = process;
   }
 
   /**
-   * @param libraries the folder of its jars
-   * @param settings further ones, as KEY=VALUE
+   * @param libraries the directory of Kafka's jars
+   * @param settings additional settings, as KEY=VALUE
    */
   static KafkaProcess start(Path libraries, Users users, List<String> settings) throws Exception {
-    Path folder = Files.createTempDirectory("exchanges");
+    Path directory = Files.createTempDirectory("exchanges");
     int port = freePort();
-    Path file = folder.resolve("server.properties");
-    var lines = new ArrayList<>(settings(port, freePort(), users, folder.resolve("data")));
+    Path file = directory.resolve("server.properties");
+    var lines = new ArrayList<>(settings(port, freePort(), users, directory.resolve("data")));
     lines.addAll(settings);
     Files.write(file, lines);
     Process format =
         java(
             libraries,
-            folder,
+            directory,
             "kafka.tools.StorageTool",
             "format",
             "-t",
@@ -58,23 +61,23 @@ final class KafkaProcess implements AutoCloseable {
             "-c",
             file.toString());
     if (format.waitFor() != 0) {
-      throw new IOException("not formatted, see " + folder);
+      throw new IOException("failed to format the storage directory; see " + directory);
     }
     var kafka =
         new KafkaProcess(
-            port, users, folder, java(libraries, folder, "kafka.Kafka", file.toString()));
-    Awaitility.await("Kafka").atMost(Duration.ofMinutes(3)).until(kafka::isThere);
+            port, users, directory, java(libraries, directory, "kafka.Kafka", file.toString()));
+    Awaitility.await("Kafka").atMost(Duration.ofMinutes(3)).until(kafka::isReady);
     return kafka;
   }
 
-  /** Returns the version in the names of the jars. */
+  /** Returns the Kafka version, parsed from the jar file names. */
   static String version(Path libraries) throws IOException {
     try (Stream<Path> jars = Files.list(libraries)) {
       return jars.map(jar -> SERVER.matcher(jar.getFileName().toString()))
           .filter(Matcher::matches)
           .map(jar -> jar.group(1))
           .findFirst()
-          .orElseThrow(() -> new IOException("no Apache Kafka in " + libraries));
+          .orElseThrow(() -> new IOException("Apache Kafka was not found in " + libraries));
     }
   }
 
@@ -82,14 +85,14 @@ final class KafkaProcess implements AutoCloseable {
     return port;
   }
 
-  private boolean isThere() {
+  private boolean isReady() {
     if (!process.isAlive()) {
-      throw new IllegalStateException("Kafka ended, see " + folder);
+      throw new IllegalStateException("Kafka exited; see " + directory);
     }
     try (RawConnection connection = users.connect(port, "")) {
-      DescribeClusterResponseData answer =
-          connection.ask(ApiKeys.DESCRIBE_CLUSTER, 0, new DescribeClusterRequestData());
-      return answer.brokers().size() == 1;
+      DescribeClusterResponseData response =
+          connection.sendAndReceive(ApiKeys.DESCRIBE_CLUSTER, 0, new DescribeClusterRequestData());
+      return response.brokers().size() == 1;
     } catch (IOException notYet) {
       return false;
     }
@@ -100,7 +103,7 @@ final class KafkaProcess implements AutoCloseable {
     var settings = new ArrayList<>(users.settings());
     if (!settings.isEmpty()) {
       settings.add("sasl.mechanism.controller.protocol=PLAIN");
-      settings.add("listener.name.controller.plain.sasl.jaas.config=" + users.login());
+      settings.add("listener.name.controller.plain.sasl.jaas.config=" + users.jaasConfig());
     }
     settings.addAll(
         List.of(
@@ -123,7 +126,7 @@ final class KafkaProcess implements AutoCloseable {
     return settings;
   }
 
-  private static Process java(Path libraries, Path folder, String... args) throws IOException {
+  private static Process java(Path libraries, Path directory, String... args) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
@@ -131,7 +134,7 @@ final class KafkaProcess implements AutoCloseable {
     command.addAll(List.of(args));
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("kafka.log").toFile()))
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("kafka.log").toFile()))
         .start();
   }
 
@@ -148,7 +151,7 @@ final class KafkaProcess implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

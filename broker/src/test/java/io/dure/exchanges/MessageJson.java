@@ -6,7 +6,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Message;
 
 /**
- * Converts Kafka messages, and parts of them, from and to JSON with Kafka's generated converters.
+ * Converts Kafka messages and their nested structures to and from JSON using Kafka's generated
+ * converters.
  */
 final class MessageJson {
   private MessageJson() {}
@@ -22,14 +23,17 @@ final class MessageJson {
   }
 
   /**
-   * @throws IllegalArgumentException if a value is not of its field's type
+   * @throws IllegalArgumentException if a value does not match the type of its field
    */
   static ApiMessage read(Class<? extends ApiMessage> type, JsonNode json, int version) {
     return (ApiMessage)
         call(type, "read", new Class<?>[] {JsonNode.class, short.class}, json, (short) version);
   }
 
-  /** The converter of a message is a class in the same package; that of a part is nested in it. */
+  /**
+   * Invokes a converter method. The converter for a message is a class in the same package; the
+   * converters for its nested structures are nested in that class.
+   */
   private static Object call(Class<?> of, String name, Class<?>[] types, Object... arguments) {
     String[] names = of.getName().split("\\$");
     String converter =
@@ -39,7 +43,7 @@ final class MessageJson {
     } catch (InvocationTargetException e) {
       throw new IllegalArgumentException(e.getCause().getMessage(), e);
     } catch (ReflectiveOperationException e) {
-      throw new AssertionError("Kafka's messages are built otherwise than they were", e);
+      throw new AssertionError("the structure of Kafka's generated message classes has changed", e);
     }
   }
 }

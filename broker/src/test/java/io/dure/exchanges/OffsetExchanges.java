@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Requests about the first and last offsets of a partition. */
+/** Requests that query or change the start and end offsets of a partition. */
 final class OffsetExchanges {
   private static final String TOPIC = "counted";
   private static final String EMPTY = "uncounted";
@@ -24,7 +24,7 @@ final class OffsetExchanges {
     this.exchange = exchange;
   }
 
-  static void ask(Exchange exchange) {
+  static void run(Exchange exchange) {
     var all = new OffsetExchanges(exchange);
     exchange.topic(TOPIC, 1, "retention.ms=-1"); // retention would delete the old records
     exchange.topic(EMPTY, 1);
@@ -58,21 +58,21 @@ final class OffsetExchanges {
               time,
               -1);
         }
-        list(how + ": partition that is not", v, isolation, TOPIC, 7, -1, -1);
-        list(how + ": topic that is not", v, isolation, "nosuch", 0, -1, -1);
+        list(how + ": unknown partition", v, isolation, TOPIC, 7, -1, -1);
+        list(how + ": unknown topic", v, isolation, "nosuch", 0, -1, -1);
         if (v >= 4) {
           list(how + ": epoch 0", v, isolation, TOPIC, 0, -1, 0);
-          list(how + ": epoch to come", v, isolation, TOPIC, 0, -1, 1_000);
-          list(how + ": epoch to come, by time", v, isolation, TOPIC, 0, T0, 1_000);
+          list(how + ": future epoch", v, isolation, TOPIC, 0, -1, 1_000);
+          list(how + ": future epoch, by timestamp", v, isolation, TOPIC, 0, T0, 1_000);
         }
       }
-      exchange.tell(
-          when + ": nothing",
+      exchange.sendAndRecord(
+          when + ": empty request",
           ApiKeys.LIST_OFFSETS,
           v,
           new ListOffsetsRequestData().setReplicaId(-1));
-      exchange.tell(
-          when + ": one twice",
+      exchange.sendAndRecord(
+          when + ": duplicate partition",
           ApiKeys.LIST_OFFSETS,
           v,
           new ListOffsetsRequestData()
@@ -104,28 +104,31 @@ final class OffsetExchanges {
     if (version >= 10) {
       request.setTimeoutMs(5_000);
     }
-    exchange.tell(what, ApiKeys.LIST_OFFSETS, version, request);
+    exchange.sendAndRecord(what, ApiKeys.LIST_OFFSETS, version, request);
   }
 
   private void delete() {
     for (int v = 0; v <= 2; v++) {
-      delete("of an empty one", v, EMPTY, 0, 0);
-      delete("of an empty one, all", v, EMPTY, 0, -1);
-      delete("of an empty one, one", v, EMPTY, 0, 1);
+      delete("empty partition", v, EMPTY, 0, 0);
+      delete("empty partition, all records", v, EMPTY, 0, -1);
+      delete("empty partition, one record", v, EMPTY, 0, 1);
       delete("below -1", v, TOPIC, 0, -2);
       delete("past the end", v, TOPIC, 0, 6);
       delete("up to 2", v, TOPIC, 0, 2);
       delete("up to 1", v, TOPIC, 0, 1);
       delete("up to 2 again", v, TOPIC, 0, 2);
-      delete("of a partition that is not", v, TOPIC, 7, 0);
-      delete("of a topic that is not", v, "nosuch", 0, 0);
-      exchange.tell(
-          "nothing", ApiKeys.DELETE_RECORDS, v, new DeleteRecordsRequestData().setTimeoutMs(5_000));
+      delete("unknown partition", v, TOPIC, 7, 0);
+      delete("unknown topic", v, "nosuch", 0, 0);
+      exchange.sendAndRecord(
+          "empty request",
+          ApiKeys.DELETE_RECORDS,
+          v,
+          new DeleteRecordsRequestData().setTimeoutMs(5_000));
     }
   }
 
   private void delete(String what, int version, String topic, int partition, long offset) {
-    exchange.tell(
+    exchange.sendAndRecord(
         what,
         ApiKeys.DELETE_RECORDS,
         version,
@@ -144,16 +147,19 @@ final class OffsetExchanges {
 
   private void epochs() {
     for (int v = 2; v <= 4; v++) {
-      epoch("of epoch 0", v, TOPIC, 0, -1, 0);
-      epoch("of epoch 0, empty", v, EMPTY, 0, -1, 0);
-      epoch("of an epoch to come", v, TOPIC, 0, -1, 1_000);
-      epoch("of no epoch", v, TOPIC, 0, -1, -1);
-      epoch("with an epoch to come", v, TOPIC, 0, 1_000, 0);
-      epoch("with epoch 0", v, TOPIC, 0, 0, 0);
-      epoch("of a partition that is not", v, TOPIC, 7, -1, 0);
-      epoch("of a topic that is not", v, "nosuch", 0, -1, 0);
-      exchange.tell(
-          "nothing", ApiKeys.OFFSET_FOR_LEADER_EPOCH, v, new OffsetForLeaderEpochRequestData());
+      epoch("epoch 0", v, TOPIC, 0, -1, 0);
+      epoch("epoch 0, empty partition", v, EMPTY, 0, -1, 0);
+      epoch("future epoch", v, TOPIC, 0, -1, 1_000);
+      epoch("undefined epoch", v, TOPIC, 0, -1, -1);
+      epoch("with a future current epoch", v, TOPIC, 0, 1_000, 0);
+      epoch("with current epoch 0", v, TOPIC, 0, 0, 0);
+      epoch("unknown partition", v, TOPIC, 7, -1, 0);
+      epoch("unknown topic", v, "nosuch", 0, -1, 0);
+      exchange.sendAndRecord(
+          "empty request",
+          ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+          v,
+          new OffsetForLeaderEpochRequestData());
     }
   }
 
@@ -172,6 +178,6 @@ final class OffsetExchanges {
                         .setCurrentLeaderEpoch(current)
                         .setLeaderEpoch(of)));
     request.topics().add(asked);
-    exchange.tell(what, ApiKeys.OFFSET_FOR_LEADER_EPOCH, version, request);
+    exchange.sendAndRecord(what, ApiKeys.OFFSET_FOR_LEADER_EPOCH, version, request);
   }
 }

@@ -28,7 +28,7 @@ final class ProduceExchanges {
     this.exchange = exchange;
   }
 
-  static void ask(Exchange exchange) {
+  static void run(Exchange exchange) {
     var all = new ProduceExchanges(exchange);
     // The records have old timestamps, and retention must not delete them.
     exchange.topic(TOPIC, 2, "retention.ms=-1");
@@ -36,107 +36,125 @@ final class ProduceExchanges {
     exchange.topic(SMALL, 1, "max.message.bytes=1000", "retention.ms=-1");
     exchange.topic(LIMITED, 1, "max.decompressed.message.bytes=500", "retention.ms=-1");
     for (int v = 3; v <= FIRST_BY_ID; v++) {
-      exchange.scene();
-      all.plain(v);
-      all.wrong(v);
+      exchange.resetIds();
+      all.validRequests(v);
+      all.invalidRequests(v);
       all.idempotent(v);
     }
   }
 
-  private void plain(int v) {
-    tell("a record", v, TOPIC, Batch.of(1).records());
-    tell("three", v, TOPIC, Batch.of(3).records());
-    tell("gzip", v, TOPIC, Batch.of(3).packed(Compression.gzip().build()).records());
-    tell("lz4", v, TOPIC, Batch.of(3).packed(Compression.lz4().build()).records());
-    tell("snappy", v, TOPIC, Batch.of(3).packed(Compression.snappy().build()).records());
-    tell("zstd", v, TOPIC, Batch.of(3).packed(Compression.zstd().build()).records());
-    tell("with a key to a compacted topic", v, COMPACTED, Batch.of(1).records());
-    tell("as large as may be", v, SMALL, Batch.of(1).size(900).records());
-    exchange.tell("acks 1", ApiKeys.PRODUCE, v, request(v, TOPIC, 0, Batch.of(1).records(), 1));
-    exchange.tell(
-        "to nowhere",
+  private void validRequests(int v) {
+    sendAndRecord("a record", v, TOPIC, Batch.of(1).records());
+    sendAndRecord("three records", v, TOPIC, Batch.of(3).records());
+    sendAndRecord("gzip", v, TOPIC, Batch.of(3).compressed(Compression.gzip().build()).records());
+    sendAndRecord("lz4", v, TOPIC, Batch.of(3).compressed(Compression.lz4().build()).records());
+    sendAndRecord(
+        "snappy", v, TOPIC, Batch.of(3).compressed(Compression.snappy().build()).records());
+    sendAndRecord("zstd", v, TOPIC, Batch.of(3).compressed(Compression.zstd().build()).records());
+    sendAndRecord("with a key to a compacted topic", v, COMPACTED, Batch.of(1).records());
+    sendAndRecord("just below the size limit", v, SMALL, Batch.of(1).size(900).records());
+    exchange.sendAndRecord(
+        "acks 1", ApiKeys.PRODUCE, v, request(v, TOPIC, 0, Batch.of(1).records(), 1));
+    exchange.sendAndRecord(
+        "no topics",
         ApiKeys.PRODUCE,
         v,
         new ProduceRequestData().setAcks((short) -1).setTimeoutMs(10_000));
   }
 
-  private void wrong(int v) {
+  private void invalidRequests(int v) {
     long inTwoHours = System.currentTimeMillis() + TimeUnit.HOURS.toMillis(2);
-    tell("to a topic that is not", v, "nosuch", Batch.of(1).records());
-    tell("to a partition that is not", v, TOPIC, 7, Batch.of(1).records());
-    tell("to a partition below 0", v, TOPIC, -1, Batch.of(1).records());
+    sendAndRecord("unknown topic", v, "nosuch", Batch.of(1).records());
+    sendAndRecord("unknown partition", v, TOPIC, 7, Batch.of(1).records());
+    sendAndRecord("negative partition", v, TOPIC, -1, Batch.of(1).records());
     if (v == FIRST_BY_ID) {
-      tell("null", v, TOPIC, null);
+      sendAndRecord("null records", v, TOPIC, null);
     }
-    tell("nothing", v, TOPIC, MemoryRecords.EMPTY);
-    tell("two batches", v, TOPIC, Batch.of(1).followedBy(Batch.of(2)));
-    tell("a wrong checksum", v, TOPIC, Batch.of(1).damaged());
-    tell("cut short", v, TOPIC, Batch.of(1).cut());
-    tell("of format 1", v, TOPIC, Batch.of(1).magic(1).records());
-    tell("of format 0", v, TOPIC, Batch.of(1).magic(0).records());
-    tell("counted from 5", v, TOPIC, Batch.of(2).from(5).records());
-    tell("without a key to a compacted topic", v, COMPACTED, Batch.of(2).withoutKeys().records());
-    tell("too large", v, SMALL, Batch.of(1).size(1_001).records());
+    sendAndRecord("empty records", v, TOPIC, MemoryRecords.EMPTY);
+    sendAndRecord("two batches", v, TOPIC, Batch.of(1).followedBy(Batch.of(2)));
+    sendAndRecord("invalid checksum", v, TOPIC, Batch.of(1).withBadChecksum());
+    sendAndRecord("truncated batch", v, TOPIC, Batch.of(1).truncated());
+    sendAndRecord("magic 1", v, TOPIC, Batch.of(1).magic(1).records());
+    sendAndRecord("magic 0", v, TOPIC, Batch.of(1).magic(0).records());
+    sendAndRecord("base offset 5", v, TOPIC, Batch.of(2).from(5).records());
+    sendAndRecord(
+        "without a key to a compacted topic", v, COMPACTED, Batch.of(2).withoutKeys().records());
+    sendAndRecord("too large", v, SMALL, Batch.of(1).size(1_001).records());
     var gzip = Compression.gzip().build();
-    tell("decompressed within the limit", v, LIMITED, Batch.of(3).packed(gzip).records());
-    tell("decompressed above the limit", v, LIMITED, Batch.of(1).size(900).packed(gzip).records());
-    tell("uncompressed above the limit", v, LIMITED, Batch.of(1).size(900).records());
-    tell("of the future", v, TOPIC, Batch.of(1).at(inTwoHours).records());
-    exchange.tell("acks 2", ApiKeys.PRODUCE, v, request(v, TOPIC, 0, Batch.of(1).records(), 2));
-    exchange.tell("acks -2", ApiKeys.PRODUCE, v, request(v, TOPIC, 0, Batch.of(1).records(), -2));
+    sendAndRecord(
+        "decompressed within the limit", v, LIMITED, Batch.of(3).compressed(gzip).records());
+    sendAndRecord(
+        "decompressed above the limit",
+        v,
+        LIMITED,
+        Batch.of(1).size(900).compressed(gzip).records());
+    sendAndRecord("uncompressed above the limit", v, LIMITED, Batch.of(1).size(900).records());
+    sendAndRecord("future timestamp", v, TOPIC, Batch.of(1).at(inTwoHours).records());
+    exchange.sendAndRecord(
+        "acks 2", ApiKeys.PRODUCE, v, request(v, TOPIC, 0, Batch.of(1).records(), 2));
+    exchange.sendAndRecord(
+        "acks -2", ApiKeys.PRODUCE, v, request(v, TOPIC, 0, Batch.of(1).records(), -2));
     ProduceRequestData two = request(v, TOPIC, 0, Batch.of(1).records(), -1);
     two.topicData().addAll(request(v, "nosuch", 0, Batch.of(1).records(), -1).topicData());
-    exchange.tell("one good, one not", ApiKeys.PRODUCE, v, two);
+    exchange.sendAndRecord("one known and one unknown topic", ApiKeys.PRODUCE, v, two);
   }
 
   private void idempotent(int v) {
-    long id = Producer.begin(exchange, null).id();
-    by("a first", v, id, 0, 0);
-    by("a first again", v, id, 0, 0);
-    by("the next", v, id, 0, 1);
-    by("after a gap", v, id, 0, 5);
-    by("the first, long ago", v, id, 0, 0);
-    by("a new epoch that begins at 3", v, id, 1, 3);
+    long id = Producer.init(exchange, null).id();
+    by("first batch", v, id, 0, 0);
+    by("duplicate of the first batch", v, id, 0, 0);
+    by("next batch", v, id, 0, 1);
+    by("sequence gap", v, id, 0, 5);
+    by("late duplicate of the first batch", v, id, 0, 0);
+    by("new epoch starting at sequence 3", v, id, 1, 3);
     by("a new epoch", v, id, 1, 0);
-    by("an old epoch", v, id, 0, 2);
+    by("stale epoch", v, id, 0, 2);
     unknownProducer(v, id + 500_000 + v);
-    tell(
-        "transactional without saying so",
+    sendAndRecord(
+        "transactional batch without a transactional ID",
         v,
         TOPIC,
         Batch.of(1).by(new Writer(id, (short) 1, 1, true)).records());
-    exchange.tell(
-        "of an unknown transactional id",
+    exchange.sendAndRecord(
+        "unknown transactional ID",
         ApiKeys.PRODUCE,
         v,
         request(v, TOPIC, 0, Batch.of(1).by(new Writer(id, (short) 1, 1, true)).records(), -1)
             .setTransactionalId("unheard"));
   }
 
-  /** A new leader of Dure accepts this batch only as a retry; see docs/differences.md. */
+  /**
+   * Sends a batch from an unknown producer. A new Dure leader accepts it only on a retry; see
+   * docs/differences.md.
+   */
   private void unknownProducer(int v, long id) {
     MemoryRecords records = Batch.of(1).by(new Writer(id, (short) 0, 4, false)).records();
     ProduceResponseData response =
-        exchange.ask(ApiKeys.PRODUCE, v, request(v, TOPIC, 0, records, -1));
+        exchange.send(ApiKeys.PRODUCE, v, request(v, TOPIC, 0, records, -1));
     short error =
         response.responses().iterator().next().partitionResponses().getFirst().errorCode();
     if (error == Errors.NOT_ENOUGH_REPLICAS.code()) {
-      response = exchange.ask(ApiKeys.PRODUCE, v, request(v, TOPIC, 0, records, -1));
+      response = exchange.send(ApiKeys.PRODUCE, v, request(v, TOPIC, 0, records, -1));
     }
-    exchange.note("by one with memory: a stranger that begins at 4", ApiKeys.PRODUCE, v, response);
+    exchange.recordResponse(
+        "idempotent producer: unknown producer starting at sequence 4",
+        ApiKeys.PRODUCE,
+        v,
+        response);
   }
 
   private void by(String what, int v, long id, int epoch, int sequence) {
     var writer = new Writer(id, (short) epoch, sequence, false);
-    tell("by one with memory: " + what, v, TOPIC, Batch.of(1).by(writer).records());
+    sendAndRecord("idempotent producer: " + what, v, TOPIC, Batch.of(1).by(writer).records());
   }
 
-  private void tell(String what, int v, String topic, @Nullable MemoryRecords records) {
-    tell(what, v, topic, 0, records);
+  private void sendAndRecord(String what, int v, String topic, @Nullable MemoryRecords records) {
+    sendAndRecord(what, v, topic, 0, records);
   }
 
-  private void tell(String what, int v, String topic, int partition, MemoryRecords records) {
-    exchange.tell(what, ApiKeys.PRODUCE, v, request(v, topic, partition, records, -1));
+  private void sendAndRecord(
+      String what, int v, String topic, int partition, MemoryRecords records) {
+    exchange.sendAndRecord(what, ApiKeys.PRODUCE, v, request(v, topic, partition, records, -1));
   }
 
   private ProduceRequestData request(

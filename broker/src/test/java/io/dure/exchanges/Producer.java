@@ -7,18 +7,18 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** An idempotent or transactional producer with its id and epoch. */
+/** An idempotent or transactional producer with its ID and epoch. */
 record Producer(@Nullable String transactionalId, long id, short epoch) {
 
   /**
-   * Initializes the producer. Waits until there is a coordinator and the previous transaction is
-   * complete.
+   * Initializes the producer. Waits until the coordinator is available and the previous transaction
+   * is complete.
    *
-   * @param transactionalId null for a producer without transactions
+   * @param transactionalId null for a non-transactional producer
    */
-  static Producer begin(Exchange exchange, @Nullable String transactionalId) {
+  static Producer init(Exchange exchange, @Nullable String transactionalId) {
     if (transactionalId != null) {
-      exchange.ask(
+      exchange.send(
           ApiKeys.FIND_COORDINATOR,
           3,
           new FindCoordinatorRequestData().setKey(transactionalId).setKeyType((byte) 1));
@@ -29,9 +29,9 @@ record Producer(@Nullable String transactionalId, long id, short epoch) {
             .setTransactionTimeoutMs(60_000);
     var told = new AtomicReference<>(new InitProducerIdResponseData());
     Exchange.until(
-        "a producer id for " + transactionalId,
+        "a producer ID for " + transactionalId,
         () -> {
-          told.set(exchange.ask(ApiKeys.INIT_PRODUCER_ID, 4, request));
+          told.set(exchange.send(ApiKeys.INIT_PRODUCER_ID, 4, request));
           return told.get().errorCode() == 0;
         });
     return new Producer(transactionalId, told.get().producerId(), told.get().producerEpoch());

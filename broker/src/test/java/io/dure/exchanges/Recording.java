@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Responses in a readable file. Requests that differ only in their version are grouped, and so are
- * versions with the same response:
+ * Responses stored in a human-readable file. Requests that differ only in version are grouped, as
+ * are versions with the same response:
  *
  * <pre>
  * # a comment
@@ -26,34 +26,34 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *   v0-12 as ann, bob: {…}
  * </pre>
  *
- * @param because reasons by request; each is a line above the responses
+ * @param because the reasons by request; each reason is on the line above its responses
  */
-record Recording(Map<Question, String> answers, Map<Question, String> because) {
-  private static final Pattern ANSWER = Pattern.compile("  v([0-9,-]+)(?: as ([^:]+))?: (.*)");
+record Recording(Map<RequestKey, String> responses, Map<RequestKey, String> because) {
+  private static final Pattern RESPONSE = Pattern.compile("  v([0-9,-]+)(?: as ([^:]+))?: (.*)");
   private static final String BECAUSE = "  because ";
 
-  Recording(Map<Question, String> answers) {
-    this(answers, Map.of());
+  Recording(Map<RequestKey, String> responses) {
+    this(responses, Map.of());
   }
 
   static Recording read(Path file) throws IOException {
-    var answers = new LinkedHashMap<Question, String>();
-    var because = new LinkedHashMap<Question, String>();
+    var responses = new LinkedHashMap<RequestKey, String>();
+    var because = new LinkedHashMap<RequestKey, String>();
     ApiKeys api = null;
     String what = "";
     String reason = "";
     for (String line : Files.readAllLines(file)) {
-      Matcher answer = ANSWER.matcher(line);
+      Matcher response = RESPONSE.matcher(line);
       if (line.isBlank() || line.startsWith("#")) {
         continue;
       } else if (line.startsWith(BECAUSE)) {
         reason = line.substring(BECAUSE.length());
-      } else if (answer.matches()) {
-        for (String user : Optional.ofNullable(answer.group(2)).orElse("").split(", ")) {
-          for (int version : versions(answer.group(1))) {
-            var question = new Question(api, version, what, user);
-            answers.put(question, answer.group(3));
-            because.put(question, reason);
+      } else if (response.matches()) {
+        for (String user : Optional.ofNullable(response.group(2)).orElse("").split(", ")) {
+          for (int version : versions(response.group(1))) {
+            var request = new RequestKey(api, version, what, user);
+            responses.put(request, response.group(3));
+            because.put(request, reason);
           }
         }
       } else {
@@ -63,30 +63,32 @@ record Recording(Map<Question, String> answers, Map<Question, String> because) {
         reason = "";
       }
     }
-    return new Recording(answers, because);
+    return new Recording(responses, because);
   }
 
   void write(Path file, String head) throws IOException {
     List<String> lines = new ArrayList<>(List.of("# " + head, ""));
     var titles = new LinkedHashMap<String, Map<String, Map<String, TreeSet<Integer>>>>();
-    SharedAnswers.fold(answers)
-        .forEach((question, answer) ->
+    SharedResponses.fold(responses)
+        .forEach((request, response) ->
             titles
-                .computeIfAbsent(question.title(), _ -> new LinkedHashMap<>())
-                .computeIfAbsent(answer, _ -> new LinkedHashMap<>())
-                .computeIfAbsent(question.user(), _ -> new TreeSet<>())
-                .add(question.version()));
-    titles.forEach((title, byAnswer) -> {
+                .computeIfAbsent(request.title(), _ -> new LinkedHashMap<>())
+                .computeIfAbsent(response, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(request.user(), _ -> new TreeSet<>())
+                .add(request.version()));
+    titles.forEach((title, byResponse) -> {
       lines.add(title);
-      byAnswer.forEach((answer, byUser) ->
-          askers(byUser).forEach(asker -> lines.add("  " + asker + ": " + answer)));
+      byResponse.forEach((response, byUser) ->
+          formatSenders(byUser).forEach(asker -> lines.add("  " + asker + ": " + response)));
     });
     Files.createDirectories(file.getParent());
     Files.write(file, lines);
   }
 
-  /** Formats who got the same answer in which versions, with a text for each set of versions. */
-  private static List<String> askers(Map<String, TreeSet<Integer>> versionsByUser) {
+  /**
+   * Formats the users that received the same response, with one string for each set of versions.
+   */
+  private static List<String> formatSenders(Map<String, TreeSet<Integer>> versionsByUser) {
     var users = new LinkedHashMap<String, List<String>>();
     versionsByUser.forEach((user, versions) ->
         users.computeIfAbsent("v" + ranges(versions), _ -> new ArrayList<>()).add(user));

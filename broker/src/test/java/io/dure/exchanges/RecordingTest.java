@@ -15,21 +15,21 @@ import org.junit.jupiter.api.io.TempDir;
 class RecordingTest {
   private static final Recording NOTHING = new Recording(Map.of());
 
-  private static Question question(int version) {
-    return new Question(ApiKeys.HEARTBEAT, version, "no such group");
+  private static RequestKey question(int version) {
+    return new RequestKey(ApiKeys.HEARTBEAT, version, "no such group");
   }
 
   @Test
-  void versionsThatAreAnsweredAlikeStandTogether(@TempDir Path folder) throws Exception {
-    var answers = new LinkedHashMap<Question, String>();
+  void versionsWithSameResponseAreGrouped(@TempDir Path directory) throws Exception {
+    var responses = new LinkedHashMap<RequestKey, String>();
     for (int v : new int[] {0, 1, 2, 4}) {
-      answers.put(question(v), "{a: 1}");
+      responses.put(question(v), "{a: 1}");
     }
-    answers.put(question(3), "{a: 1, b: 'x: y'}");
-    answers.put(new Question(ApiKeys.FETCH, 12, ""), "closed the connection");
-    Path file = folder.resolve("recorded.txt");
+    responses.put(question(3), "{a: 1, b: 'x: y'}");
+    responses.put(new RequestKey(ApiKeys.FETCH, 12, ""), "closed the connection");
+    Path file = directory.resolve("recorded.txt");
 
-    new Recording(answers).write(file, "A head.");
+    new Recording(responses).write(file, "A head.");
 
     assertThat(Files.readAllLines(file))
         .containsExactly(
@@ -40,12 +40,12 @@ class RecordingTest {
             "  v3: {a: 1, b: 'x: y'}",
             "FETCH",
             "  v12: closed the connection");
-    assertThat(Recording.read(file).answers()).isEqualTo(answers);
+    assertThat(Recording.read(file).responses()).isEqualTo(responses);
   }
 
   @Test
-  void whatIsRecordedAndNotAskedOrAskedAndNotRecordedIsADifference() throws Exception {
-    Map<Question, String> one = Map.of(question(1), "{a: 1}");
+  void unsentOrUnrecordedRequestIsReportedAsDifference() throws Exception {
+    Map<RequestKey, String> one = Map.of(question(1), "{a: 1}");
 
     assertThat(Comparison.of(one, Map.of(), NOTHING).different()).hasSize(1);
     assertThat(Comparison.of(Map.of(), one, NOTHING).different())
@@ -56,12 +56,12 @@ class RecordingTest {
   }
 
   @Test
-  void wordsOfErrorsMayBeOthersAndNothingElse() throws Exception {
-    Map<Question, String> theirs =
+  void onlyErrorMessagesMayDiffer() throws Exception {
+    Map<RequestKey, String> theirs =
         Map.of(question(1), "{error_code: X, error_message: \"one\", other_message: \"one\"}");
-    Map<Question, String> worded =
+    Map<RequestKey, String> worded =
         Map.of(question(1), "{error_code: X, error_message: \"two\", other_message: \"one\"}");
-    Map<Question, String> other =
+    Map<RequestKey, String> other =
         Map.of(question(1), "{error_code: X, error_message: \"one\", other_message: \"two\"}");
 
     assertThat(Comparison.of(theirs, worded, NOTHING).different()).isEmpty();
@@ -70,9 +70,9 @@ class RecordingTest {
   }
 
   @Test
-  void aDifferenceOnPurposeHasToBeTheOneThatWasTold() throws Exception {
-    Map<Question, String> theirs = Map.of(question(1), "{a: 1}", question(2), "{a: 1}");
-    Map<Question, String> ours = Map.of(question(1), "{a: 2}", question(2), "{a: 2}");
+  void intendedDifferenceMustMatchListedResponse() throws Exception {
+    Map<RequestKey, String> theirs = Map.of(question(1), "{a: 1}", question(2), "{a: 1}");
+    Map<RequestKey, String> ours = Map.of(question(1), "{a: 2}", question(2), "{a: 2}");
 
     Recording first = new Recording(Map.of(question(1), "{a: 2}"));
     assertThat(Comparison.of(theirs, ours, first).different()).hasSize(1);
@@ -86,17 +86,17 @@ class RecordingTest {
   }
 
   @Test
-  void usersWithTheSameAnswerStandTogether(@TempDir Path folder) throws Exception {
-    var answers = new LinkedHashMap<Question, String>();
+  void usersWithSameResponseAreGrouped(@TempDir Path directory) throws Exception {
+    var responses = new LinkedHashMap<RequestKey, String>();
     for (String user : new String[] {"ann", "bob", "cid"}) {
       for (int v = 0; v < 3; v++) {
-        String answer = user.equals("cid") && v == 2 ? "{a: 2}" : "{a: 1}";
-        answers.put(new Question(ApiKeys.HEARTBEAT, v, "a group", user), answer);
+        String response = user.equals("cid") && v == 2 ? "{a: 2}" : "{a: 1}";
+        responses.put(new RequestKey(ApiKeys.HEARTBEAT, v, "a group", user), response);
       }
     }
-    Path file = folder.resolve("recorded.txt");
+    Path file = directory.resolve("recorded.txt");
 
-    new Recording(answers).write(file, "A head.");
+    new Recording(responses).write(file, "A head.");
 
     assertThat(Files.readAllLines(file))
         .containsExactly(
@@ -106,26 +106,26 @@ class RecordingTest {
             "  v0-2 as ann, bob: {a: 1}",
             "  v0-1 as cid: {a: 1}",
             "  v2 as cid: {a: 2}");
-    assertThat(Recording.read(file).answers()).isEqualTo(answers);
+    assertThat(Recording.read(file).responses()).isEqualTo(responses);
   }
 
   @Test
-  void everyApiThatIsServedIsAskedByUsersWithAndWithoutRights() throws Exception {
+  void everySupportedApiIsRecordedForUnauthorizedUser() throws Exception {
     var asked = EnumSet.noneOf(ApiKeys.class);
-    for (RightsFamily family : RightsFamily.all()) {
-      family.recorded().answers().keySet().stream()
-          .filter(question -> question.user().equals("nobody"))
-          .forEach(question -> asked.add(question.api()));
+    for (AuthorizationFamily family : AuthorizationFamily.all()) {
+      family.recorded().responses().keySet().stream()
+          .filter(request -> request.user().equals("nobody"))
+          .forEach(request -> asked.add(request.api()));
     }
 
     assertThat(asked).containsAll(Apis.table().keySet());
   }
 
   @Test
-  void everyApiThatIsServedIsAskedOfKafka() throws Exception {
+  void everySupportedApiHasRecordedKafkaResponse() throws Exception {
     var asked = EnumSet.noneOf(ApiKeys.class);
     for (Family family : Family.values()) {
-      family.recorded().answers().keySet().forEach(question -> asked.add(question.api()));
+      family.recorded().responses().keySet().forEach(request -> asked.add(request.api()));
     }
 
     assertThat(asked).containsAll(Apis.table().keySet());

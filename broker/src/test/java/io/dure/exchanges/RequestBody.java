@@ -27,34 +27,34 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
  * Builds a request from the JSON fields in a {@link RequestFile}. Kafka's converters require every
- * field, so the others get their default values.
+ * field, so omitted fields are set to their default values.
  */
 final class RequestBody {
-  /** The timestamp of all records, which the file gives as a list of values. */
+  /** The timestamp of all records. The file specifies only their values. */
   private static final long WRITTEN_AT = 1_700_000_000_000L;
 
   private final int version;
   private final boolean inSeveralVersions;
-  private final EarlierAnswers earlier;
+  private final EarlierResponses earlier;
 
-  private RequestBody(int version, boolean inSeveralVersions, EarlierAnswers earlier) {
+  private RequestBody(int version, boolean inSeveralVersions, EarlierResponses earlier) {
     this.version = version;
     this.inSeveralVersions = inSeveralVersions;
     this.earlier = earlier;
   }
 
   /**
-   * Returns the request in one version. If the request is sent in several versions, fields that
-   * this one does not have are left out.
+   * Returns the request in the given version. If the request is sent in several versions, fields
+   * that this version lacks are omitted.
    *
-   * @throws IllegalArgumentException if there is no such version or field, or a value has the wrong
-   *     type
+   * @throws IllegalArgumentException if the version or a field does not exist, or a value has the
+   *     wrong type
    */
-  static ApiMessage of(Written request, int version, EarlierAnswers earlier) {
+  static ApiMessage of(Written request, int version, EarlierResponses earlier) {
     ApiMessage empty = request.api().messageType.newRequest();
     if (version < empty.lowestSupportedVersion() || version > empty.highestSupportedVersion()) {
       throw new IllegalArgumentException(
-          "there is no v%d, only v%d to v%d"
+          "unknown version v%d; valid versions are v%d to v%d"
               .formatted(version, empty.lowestSupportedVersion(), empty.highestSupportedVersion()));
     }
     var body = new RequestBody(version, request.versions().size() > 1, earlier);
@@ -67,7 +67,7 @@ final class RequestBody {
     for (Map.Entry<String, JsonNode> each : given.properties()) {
       String name = each.getKey();
       Type type = typeOf(empty, name);
-      if (known.contains(plain(name))) {
+      if (known.contains(normalize(name))) {
         JsonNode value = value(type, each.getValue());
         if (!value.isMissingNode()) {
           whole.set(name, value);
@@ -88,35 +88,36 @@ final class RequestBody {
               .map(java.lang.reflect.Field::getName)
               .filter(name -> Character.isLowerCase(name.charAt(0)))
               .toList();
-      throw new IllegalArgumentException("there is no field " + field + " among " + fields, e);
+      throw new IllegalArgumentException(
+          "unknown field " + field + "; valid fields are " + fields, e);
     }
   }
 
-  /** The fields of this version, in the form of {@link #plain}. */
+  /** Returns the field names of this version, normalized by {@link #normalize}. */
   private List<String> fieldsOf(Message message) {
     var fields = new ArrayList<String>();
     try {
       Schema schema = ((Schema[]) message.getClass().getField("SCHEMAS").get(null))[version];
       for (BoundField field : schema.fields()) {
         if (field.def.type instanceof TaggedFields tagged) {
-          tagged.fields().values().forEach(each -> fields.add(plain(each.name)));
+          tagged.fields().values().forEach(each -> fields.add(normalize(each.name)));
         } else {
-          fields.add(plain(field.def.name));
+          fields.add(normalize(field.def.name));
         }
       }
       return fields;
     } catch (ReflectiveOperationException e) {
-      throw new AssertionError("Kafka's messages are built otherwise than they were", e);
+      throw new AssertionError("the structure of Kafka's generated message classes has changed", e);
     }
   }
 
-  /** Schemas have names like group_id, messages like groupId. */
-  private static String plain(String name) {
+  /** Normalizes a field name. Schemas use names such as group_id, whereas messages use groupId. */
+  private static String normalize(String name) {
     return name.replace("_", "").toLowerCase(Locale.ROOT);
   }
 
   private JsonNode value(Type type, JsonNode given) {
-    if (EarlierAnswers.isReference(given)) {
+    if (EarlierResponses.isReference(given)) {
       return earlier.get(given);
     }
     if (given.isArray() && type == BaseRecords.class) {
@@ -149,7 +150,7 @@ final class RequestBody {
     try {
       return (Message) part.getConstructor().newInstance();
     } catch (ReflectiveOperationException e) {
-      throw new AssertionError("Kafka's messages are built otherwise than they were", e);
+      throw new AssertionError("the structure of Kafka's generated message classes has changed", e);
     }
   }
 

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * A file of requests. A request begins at the start of a line; further lines of it are indented.
- * Fields have the names in Kafka's messages; those left out have their default values:
+ * A file of requests. Each request starts at the beginning of a line, and its continuation lines
+ * are indented. Field names are those of Kafka's messages; omitted fields have their default
+ * values:
  *
  * <pre>
  * # a comment
@@ -27,15 +28,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * HEARTBEAT v0-4 no such group {"groupId": "g"}
  * </pre>
  *
- * <p>If the file has {@link AccessRules}, the broker has an authorizer. A line "as ann bob" says
- * who sends the requests after it, each in turn; before it the super user does. A star stands for
- * any letters in the names of users with a rule so far. "set KEY=VALUE" is a setting of the broker,
- * and "include FILE" stands for the lines of another file in the same folder.
+ * <p>If the file contains {@link AccessRules}, the broker runs with an authorizer. After a line "as
+ * ann bob", each of these users sends the requests in turn; before it, the super user sends them.
+ * An asterisk is a wildcard that matches the users of the preceding rules. "set KEY=VALUE"
+ * specifies a broker setting, and "include FILE" includes another file from the same directory.
  *
- * @param settings of the broker
+ * @param settings the broker settings
  */
 record RequestFile(List<Step> steps, List<String> settings) {
-  /** Settings that give Dure Kafka's defaults, where responses show them. */
+  /** Settings that make Dure use Kafka's defaults where these are visible in responses. */
   private static final List<String> AS_KAFKA =
       List.of(
           "group.consumer.heartbeat.interval.ms=5000",
@@ -45,7 +46,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
   private static final Pattern START =
       Pattern.compile("(\\w+)(?:\\s+v([0-9][0-9,-]*))?(?:\\s+([^{]*))?(\\{.*)?", Pattern.DOTALL);
 
-  /** A further line of the same request: it is indented or begins with a bracket. */
+  /** Matches a continuation line, which is indented or starts with a bracket. */
   private static final Pattern CONTINUATION = Pattern.compile("\\s+\\S|[\\[\\]{}]");
 
   private static final Pattern DIRECTIVE = Pattern.compile("(as|set|include)\\s+(.+)");
@@ -56,16 +57,16 @@ record RequestFile(List<Step> steps, List<String> settings) {
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
 
-  /** What is done with the broker, in this order. */
+  /** An action to run against the broker. Steps run in file order. */
   sealed interface Step permits Written, AccessRules {}
 
   /**
-   * One request.
+   * A single request.
    *
-   * @param line the number of its first line, from 1
-   * @param users who send it, one after the other; only the super user if there are none
-   * @param versions in which the request is sent, one after the other; empty for the newest
-   * @param what its description; the body if there is none
+   * @param line the number of its first line, starting at 1
+   * @param users the users that send it in turn; if empty, only the super user sends it
+   * @param versions the versions to send in turn; if empty, the latest version is sent
+   * @param what its description, which defaults to the body
    */
   record Written(
       int line,
@@ -77,7 +78,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
       implements Step {}
 
   /**
-   * @throws IllegalArgumentException if the file has an error; the message has its line
+   * @throws IllegalArgumentException if the file is invalid; the message includes the line number
    */
   static RequestFile read(Path file) throws IOException {
     var read = new RequestFile(new ArrayList<>(), new ArrayList<>());
@@ -85,21 +86,21 @@ record RequestFile(List<Step> steps, List<String> settings) {
     return read;
   }
 
-  /** The requests without the rules. */
+  /** Returns the requests, excluding the ACL rules. */
   List<Written> requests() {
     return steps.stream().filter(Written.class::isInstance).map(Written.class::cast).toList();
   }
 
-  /** Everybody who has rules or sends a request. */
+  /** Returns all users that have ACLs or send requests. */
   Users users() {
     return new Users(
-        Stream.concat(ruled(), requests().stream().flatMap(each -> each.users().stream()))
+        Stream.concat(usersWithAcls(), requests().stream().flatMap(each -> each.users().stream()))
             .distinct()
             .toList());
   }
 
-  /** The settings with which a broker of ours can be asked. */
-  String[] settingsOfDure() {
+  /** Returns the settings that a Dure broker needs to run this file. */
+  String[] dureSettings() {
     Users users = users();
     var all = new ArrayList<>(AS_KAFKA);
     if (!users.equals(Users.NONE)) {
@@ -110,7 +111,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
     return all.toArray(String[]::new);
   }
 
-  private Stream<String> ruled() {
+  private Stream<String> usersWithAcls() {
     return steps.stream()
         .filter(AccessRules.class::isInstance)
         .flatMap(rules -> ((AccessRules) rules).users().stream())
@@ -133,7 +134,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
       Matcher directive = DIRECTIVE.matcher(text);
       try {
         if (!directive.matches()) {
-          add(AccessRules.begin(text) ? AccessRules.parse(text) : written(first + 1, users, text));
+          add(AccessRules.isRule(text) ? AccessRules.parse(text) : written(first + 1, users, text));
         } else if (directive.group(1).equals("as")) {
           users = named(directive.group(2));
         } else if (directive.group(1).equals("set")) {
@@ -147,7 +148,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
     }
   }
 
-  /** Adds a step. Rules that follow each other are set together. */
+  /** Adds a step. Consecutive rules are merged into one step. */
   private void add(Step step) {
     if (step instanceof AccessRules rules
         && !steps.isEmpty()
@@ -158,12 +159,12 @@ record RequestFile(List<Step> steps, List<String> settings) {
     }
   }
 
-  /** The users of a line "as ann may-*". */
+  /** Returns the users that a line such as "as ann may-*" selects. */
   private List<String> named(String words) {
     return Arrays.stream(words.split("[\\s,]+"))
         .flatMap(word ->
             word.contains("*")
-                ? ruled().filter(user -> user.matches(word.replace("*", ".*")))
+                ? usersWithAcls().filter(user -> user.matches(word.replace("*", ".*")))
                 : Stream.of(word))
         .distinct()
         .toList();
@@ -172,7 +173,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
   private static Written written(int line, List<String> users, String text) {
     Matcher start = START.matcher(text);
     if (!start.matches()) {
-      throw new IllegalArgumentException("a request begins with the name of its API: " + text);
+      throw new IllegalArgumentException("a request must start with an API name: " + text);
     }
     ApiKeys api = api(start.group(1));
     List<Integer> versions =
@@ -185,13 +186,15 @@ record RequestFile(List<Step> steps, List<String> settings) {
     return written;
   }
 
-  /** Accepts CREATE_TOPICS, and CreateTopics as in Kafka's documentation. */
+  /**
+   * Resolves an API name. Accepts both CREATE_TOPICS and CreateTopics, as in Kafka's documentation.
+   */
   private static ApiKeys api(String name) {
     String letters = name.replace("_", "");
     return Arrays.stream(ApiKeys.values())
         .filter(api -> api.name().replace("_", "").equalsIgnoreCase(letters))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("there is no API " + name));
+        .orElseThrow(() -> new IllegalArgumentException("unknown API " + name));
   }
 
   private static ObjectNode body(String text) {
@@ -202,7 +205,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
     }
   }
 
-  /** Checks a request before any broker is started. */
+  /** Validates a request before any broker is started. */
   private static void check(Written request) {
     List<Integer> versions = request.versions();
     if (versions.isEmpty()) {
@@ -210,7 +213,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
     }
     try {
       for (int version : versions) {
-        RequestBody.of(request, version, EarlierAnswers.unknown());
+        RequestBody.of(request, version, EarlierResponses.unknown());
       }
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(request.api() + ": " + e.getMessage(), e);

@@ -22,18 +22,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RequestFileTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private List<Written> read(String text) throws IOException {
     return file(text).requests();
   }
 
   private RequestFile file(String text) throws IOException {
-    return RequestFile.read(Files.writeString(folder.resolve("requests.txt"), text));
+    return RequestFile.read(Files.writeString(directory.resolve("requests.txt"), text));
   }
 
   @Test
-  void aRequestHasVersionsWordsAndABodyOrNoneOfThem() throws Exception {
+  void versionsDescriptionAndBodyAreOptional() throws Exception {
     List<Written> requests =
         read(
             """
@@ -50,15 +50,15 @@ class RequestFileTest {
         .containsExactly(
             tuple(2, ApiKeys.HEARTBEAT, List.of(0, 1, 2, 4), "no such group"),
             tuple(6, ApiKeys.LIST_GROUPS, List.of(), "{}"));
-    assertThat(RequestBody.of(requests.getFirst(), 4, EarlierAnswers.none()))
+    assertThat(RequestBody.of(requests.getFirst(), 4, EarlierResponses.none()))
         .isEqualTo(new HeartbeatRequestData().setGroupId("g").setMemberId("m"));
   }
 
   @Test
-  void fieldsThatAreLeftOutHaveTheirDefaultsAtEveryDepth() throws Exception {
+  void omittedFieldsHaveDefaultsAtEveryDepth() throws Exception {
     Written request = read("CREATE_TOPICS {\"topics\": [{\"name\": \"t\"}]}").getFirst();
 
-    var body = (CreateTopicsRequestData) RequestBody.of(request, 7, EarlierAnswers.none());
+    var body = (CreateTopicsRequestData) RequestBody.of(request, 7, EarlierResponses.none());
 
     var expected = new CreateTopicsRequestData();
     expected.topics().add(new CreateTopicsRequestData.CreatableTopic().setName("t"));
@@ -66,14 +66,14 @@ class RequestFileTest {
   }
 
   @Test
-  void recordsAreAListOfValues() throws Exception {
+  void recordsAreBuiltFromListOfValues() throws Exception {
     Written request =
         read("""
         PRODUCE v9 {"topicData": [{"name": "t", "partitionData": [{"records": ["a", "b"]}]}]}
         """)
             .getFirst();
 
-    var body = (ProduceRequestData) RequestBody.of(request, 9, EarlierAnswers.none());
+    var body = (ProduceRequestData) RequestBody.of(request, 9, EarlierResponses.none());
 
     var records =
         (MemoryRecords) body.topicData().iterator().next().partitionData().getFirst().records();
@@ -81,31 +81,31 @@ class RequestFileTest {
   }
 
   @Test
-  void aNameWithADollarIsAFieldOfTheLatestAnswerThatHasIt() throws Exception {
+  void referenceResolvesToFieldOfLatestResponse() throws Exception {
     Written request = read("FETCH v13 {\"topics\": [{\"topicId\": \"$topicId\"}]}").getFirst();
     var id = new Uuid(1, 2);
-    var answer = new MetadataResponseData();
-    answer.topics().add(new MetadataResponseTopic().setName("t").setTopicId(id));
-    EarlierAnswers earlier = EarlierAnswers.none();
+    var response = new MetadataResponseData();
+    response.topics().add(new MetadataResponseTopic().setName("t").setTopicId(id));
+    EarlierResponses earlier = EarlierResponses.none();
 
     assertThatThrownBy(() -> RequestBody.of(request, 13, earlier)).hasMessageContaining("topicId");
-    earlier.add(answer, 12);
+    earlier.add(response, 12);
 
     var body = (FetchRequestData) RequestBody.of(request, 13, earlier);
     assertThat(body.topics().getFirst().topicId()).isEqualTo(id);
   }
 
   @Test
-  void aNameBeforeAFieldSaysBesideWhichNameItStands() throws Exception {
+  void qualifiedReferenceResolvesToFieldOfNamedEntry() throws Exception {
     Written request =
         read("FETCH v13 {\"topics\": [{\"topicId\": \"$first.topicId\"}]}").getFirst();
-    var answer = new MetadataResponseData();
-    answer.topics().add(new MetadataResponseTopic().setName("first").setTopicId(new Uuid(1, 2)));
-    answer.topics().add(new MetadataResponseTopic().setName("other").setTopicId(new Uuid(3, 4)));
+    var response = new MetadataResponseData();
+    response.topics().add(new MetadataResponseTopic().setName("first").setTopicId(new Uuid(1, 2)));
+    response.topics().add(new MetadataResponseTopic().setName("other").setTopicId(new Uuid(3, 4)));
     var denied = new MetadataResponseData();
     denied.topics().add(new MetadataResponseTopic().setName("first"));
-    EarlierAnswers earlier = EarlierAnswers.none();
-    earlier.add(answer, 12);
+    EarlierResponses earlier = EarlierResponses.none();
+    earlier.add(response, 12);
     earlier.add(denied, 12);
 
     var body = (FetchRequestData) RequestBody.of(request, 13, earlier);
@@ -114,8 +114,8 @@ class RequestFileTest {
   }
 
   @Test
-  void usersSendWhatFollowsTheirNamesAndRulesBesideEachOtherAreSetTogether() throws Exception {
-    Files.writeString(folder.resolve("rules.txt"), "allow may-read READ topic t\n");
+  void asDirectiveSelectsUsersAndConsecutiveRulesAreMerged() throws Exception {
+    Files.writeString(directory.resolve("rules.txt"), "allow may-read READ topic t\n");
 
     RequestFile file =
         file(
@@ -138,25 +138,26 @@ class RequestFileTest {
   }
 
   @Test
-  void withoutUsersNobodyHasToLogIn() throws Exception {
+  void fileWithoutUsersNeedsNoAuthentication() throws Exception {
     assertThat(file("LIST_GROUPS v0").users()).isEqualTo(Users.NONE);
   }
 
   @Test
-  void mistakesAreToldWithTheirLine() {
-    mistake("\nBEAT {}", ":2:", "no API BEAT");
-    mistake("HEARTBEAT {\"group\": \"g\"}", ":1:", "no field group", "groupId");
-    mistake("HEARTBEAT v1 {\"groupInstanceId\": \"i\"}", ":1:", "v1 has no field groupInstanceId");
-    mistake("HEARTBEAT v9 {}", ":1:", "no v9, only v0 to v4");
-    mistake("HEARTBEAT {\"groupId\": 7}", ":1:", "expected a string type");
-    mistake("HEARTBEAT {\"groupId\": \"g\"", ":1:");
-    mistake("HEARTBEAT {} {}", ":1:");
-    mistake("allow ann SEE topic t", ":1:", "no operation SEE");
+  void errorsAreReportedWithLineNumber() {
+    assertInvalid("\nBEAT {}", ":2:", "unknown API BEAT");
+    assertInvalid("HEARTBEAT {\"group\": \"g\"}", ":1:", "unknown field group", "groupId");
+    assertInvalid(
+        "HEARTBEAT v1 {\"groupInstanceId\": \"i\"}", ":1:", "v1 has no field groupInstanceId");
+    assertInvalid("HEARTBEAT v9 {}", ":1:", "unknown version v9; valid versions are v0 to v4");
+    assertInvalid("HEARTBEAT {\"groupId\": 7}", ":1:", "expected a string type");
+    assertInvalid("HEARTBEAT {\"groupId\": \"g\"", ":1:");
+    assertInvalid("HEARTBEAT {} {}", ":1:");
+    assertInvalid("allow ann SEE topic t", ":1:", "unknown operation SEE");
   }
 
-  private void mistake(String text, String... told) {
+  private void assertInvalid(String text, String... expected) {
     assertThatThrownBy(() -> read(text))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContainingAll(told);
+        .hasMessageContainingAll(expected);
   }
 }

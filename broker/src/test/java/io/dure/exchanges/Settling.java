@@ -9,11 +9,11 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Waits for the background work of a broker, so that no response depends on its progress.
- * Coordinators are awaited once, before the first request that needs them. Used by one thread.
+ * Waits for a broker's background work to finish so that responses do not depend on timing. Waits
+ * for the coordinators only once, before the first request that needs them. Not thread-safe.
  */
 final class Settling {
-  /** Requests that the controller answers before all brokers have applied the change. */
+  /** Requests to which the controller responds before all brokers have applied the change. */
   private static final Set<ApiKeys> CHANGES =
       EnumSet.of(
           ApiKeys.CREATE_TOPICS,
@@ -28,7 +28,7 @@ final class Settling {
           ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
           ApiKeys.UPDATE_FEATURES);
 
-  private static final Set<ApiKeys> OF_GROUPS =
+  private static final Set<ApiKeys> GROUP_APIS =
       EnumSet.of(
           ApiKeys.FIND_COORDINATOR,
           ApiKeys.OFFSET_COMMIT,
@@ -49,7 +49,7 @@ final class Settling {
           ApiKeys.STREAMS_GROUP_DESCRIBE,
           ApiKeys.TXN_OFFSET_COMMIT);
 
-  private static final Set<ApiKeys> OF_TRANSACTIONS =
+  private static final Set<ApiKeys> TRANSACTION_APIS =
       EnumSet.of(
           ApiKeys.FIND_COORDINATOR,
           ApiKeys.INIT_PRODUCER_ID,
@@ -70,34 +70,35 @@ final class Settling {
   }
 
   void before(ApiKeys api) {
-    if (OF_GROUPS.contains(api) && !haveGroups) {
+    if (GROUP_APIS.contains(api) && !haveGroups) {
       Coordinators.await(exchange);
       haveGroups = true;
     }
-    if (OF_TRANSACTIONS.contains(api) && !haveTransactions) {
+    if (TRANSACTION_APIS.contains(api) && !haveTransactions) {
       Coordinators.awaitTransactional(exchange);
-      Producer.begin(exchange, null); // producer ids are there, too
+      Producer.init(exchange, null); // also wait for producer IDs
       haveTransactions = true;
     }
   }
 
   void after(ApiKeys api) {
     if (CHANGES.contains(api)) {
-      // Brokers apply changes in order: one that has this topic has applied all earlier changes.
+      // Brokers apply changes in order, so a broker that has this topic has applied all earlier
+      // changes.
       exchange.topic(LAST, 1);
-      exchange.ask(
+      exchange.send(
           ApiKeys.DELETE_TOPICS,
           5,
           new DeleteTopicsRequestData().setTimeoutMs(10_000).setTopicNames(List.of(LAST)));
-      Exchange.until("a topic to be gone", () -> !Topics.exists(exchange, LAST));
+      Exchange.until("the topic to be deleted", () -> !Topics.exists(exchange, LAST));
     } else if (api == ApiKeys.END_TXN) {
-      Exchange.until("markers to be written", this::noneIsEnding);
+      Exchange.until("markers to be written", this::areTransactionsComplete);
     }
   }
 
-  private boolean noneIsEnding() {
+  private boolean areTransactionsComplete() {
     ListTransactionsResponseData ending =
-        exchange.ask(
+        exchange.send(
             ApiKeys.LIST_TRANSACTIONS,
             0,
             new ListTransactionsRequestData()

@@ -30,8 +30,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests about topics: creating, enlarging, deleting and describing them, their replicas and
- * leaders.
+ * Topic requests: creation, partition creation, deletion, metadata, reassignment, and leader
+ * election.
  */
 final class TopicExchanges {
   private static final String TOPIC = "placed";
@@ -43,13 +43,13 @@ final class TopicExchanges {
     this.exchange = exchange;
   }
 
-  static void ask(Exchange exchange) {
+  static void run(Exchange exchange) {
     var all = new TopicExchanges(exchange);
     exchange.topic(TOPIC, 3);
     exchange.topic("paged-b", 2);
     exchange.topic("paged-a", 3);
-    all.made();
-    all.enlarged();
+    all.createTopics();
+    all.createPartitions();
     all.metadata();
     all.described();
     all.reassigned();
@@ -59,16 +59,16 @@ final class TopicExchanges {
 
   // ---- CreateTopics
 
-  private void made() {
+  private void createTopics() {
     for (int v = 2; v <= 7; v++) {
       for (boolean only : new boolean[] {true, false}) {
-        String tail = only ? " only to see" : "";
-        create("a name of blanks" + tail, v, only, topic("a b"));
-        create("no name" + tail, v, only, topic(""));
+        String tail = only ? " (validate only)" : "";
+        create("name with a space" + tail, v, only, topic("a b"));
+        create("empty name" + tail, v, only, topic(""));
         create("a dot" + tail, v, only, topic("."));
-        create("the log of the metadata" + tail, v, only, topic("__cluster_metadata"));
+        create("metadata topic" + tail, v, only, topic("__cluster_metadata"));
         create("a long name" + tail, v, only, topic("x".repeat(250)));
-        create("one that is there" + tail, v, only, topic(TOPIC));
+        create("existing topic" + tail, v, only, topic(TOPIC));
         create("no partitions" + tail, v, only, topic("new-" + v).setNumPartitions(0));
         create("partitions below -1" + tail, v, only, topic("new-" + v).setNumPartitions(-2));
         create("no replicas" + tail, v, only, topic("new-" + v).setReplicationFactor((short) 0));
@@ -83,29 +83,29 @@ final class TopicExchanges {
             only,
             topic("new-" + v).setReplicationFactor((short) 3));
         create("an unknown setting" + tail, v, only, set(topic("new-" + v), "no.such", "1"));
-        create("a wrong setting" + tail, v, only, set(topic("new-" + v), "retention.ms", "x"));
-        create("a setting of null" + tail, v, only, set(topic("new-" + v), "retention.ms", null));
-        create("assigned and counted" + tail, v, only, assigned(topic("new-" + v), 0, 1));
-        create("assigned to an unknown" + tail, v, only, assigned(free("new-" + v), 0, 9));
-        create("assigned twice to one" + tail, v, only, assigned(free("new-" + v), 0, 1, 1));
-        create("assigned to nobody" + tail, v, only, assigned(free("new-" + v), 0));
+        create("an invalid setting" + tail, v, only, set(topic("new-" + v), "retention.ms", "x"));
+        create("a null setting" + tail, v, only, set(topic("new-" + v), "retention.ms", null));
+        create("both assignments and counts" + tail, v, only, assigned(topic("new-" + v), 0, 1));
+        create("assigned to an unknown broker" + tail, v, only, assigned(free("new-" + v), 0, 9));
+        create("duplicate replica" + tail, v, only, assigned(free("new-" + v), 0, 1, 1));
+        create("empty replica list" + tail, v, only, assigned(free("new-" + v), 0));
         create("assigned with a gap" + tail, v, only, assigned(free("new-" + v), 1, 1));
-        create("assigned below 0" + tail, v, only, assigned(free("new-" + v), 0, -1));
-        create("good" + tail, v, only, set(topic("good-" + v), "retention.ms", "3600000"));
-        create("good, assigned" + tail, v, only, assigned(free("assigned-" + v), 0, 1));
+        create("negative broker ID" + tail, v, only, assigned(free("new-" + v), 0, -1));
+        create("valid" + tail, v, only, set(topic("good-" + v), "retention.ms", "3600000"));
+        create("valid with assignments" + tail, v, only, assigned(free("assigned-" + v), 0, 1));
         if (v >= 4) {
           create(
-              "good by default" + tail,
+              "valid with defaults" + tail,
               v,
               only,
               topic("default-" + v).setNumPartitions(-1).setReplicationFactor((short) -1));
         }
       }
       create("no topic", v, false);
-      create("the same twice", v, false, topic("twice"), topic("twice").setNumPartitions(2));
+      create("duplicate entry", v, false, topic("twice"), topic("twice").setNumPartitions(2));
     }
     create(
-        "defaults of a version without",
+        "defaults in a version that does not support them",
         3,
         false,
         topic("default").setNumPartitions(-1).setReplicationFactor((short) -1));
@@ -139,38 +139,39 @@ final class TopicExchanges {
     for (CreatableTopic topic : topics) {
       request.topics().mustAdd(topic);
     }
-    CreateTopicsResponseData answer = exchange.ask(ApiKeys.CREATE_TOPICS, version, request);
-    // DescribeConfigs compares the settings.
-    answer.topics().forEach(t -> t.setConfigs(t.configs() == null ? null : new ArrayList<>()));
-    exchange.note(what, ApiKeys.CREATE_TOPICS, version, answer);
+    CreateTopicsResponseData response = exchange.send(ApiKeys.CREATE_TOPICS, version, request);
+    // The settings are compared by the DescribeConfigs requests.
+    response.topics().forEach(t -> t.setConfigs(t.configs() == null ? null : new ArrayList<>()));
+    exchange.recordResponse(what, ApiKeys.CREATE_TOPICS, version, response);
   }
 
   // ---- CreatePartitions
 
-  private void enlarged() {
+  private void createPartitions() {
     for (int v = 0; v <= 3; v++) {
       for (boolean only : new boolean[] {true, false}) {
-        String tail = only ? " only to see" : "";
-        enlarge("as many" + tail, v, only, TOPIC, 3);
-        enlarge("fewer" + tail, v, only, TOPIC, 2);
-        enlarge("none" + tail, v, only, TOPIC, 0);
-        enlarge("below none" + tail, v, only, TOPIC, -1);
-        enlarge("of what is not there" + tail, v, only, "nosuch", 5);
-        enlarge("of no name" + tail, v, only, "", 5);
-        enlarge("assigned too few" + tail, v, only, TOPIC, 5, List.of(1));
-        enlarge("assigned to an unknown" + tail, v, only, TOPIC, 4, List.of(9));
-        enlarge("assigned to two" + tail, v, only, TOPIC, 4, List.of(1, 1));
-        enlarge("assigned to nobody" + tail, v, only, TOPIC, 4, List.of());
+        String tail = only ? " (validate only)" : "";
+        addPartitions("same partition count" + tail, v, only, TOPIC, 3);
+        addPartitions("lower partition count" + tail, v, only, TOPIC, 2);
+        addPartitions("none" + tail, v, only, TOPIC, 0);
+        addPartitions("negative partition count" + tail, v, only, TOPIC, -1);
+        addPartitions("unknown topic" + tail, v, only, "nosuch", 5);
+        addPartitions("empty name" + tail, v, only, "", 5);
+        addPartitions("too few assignments" + tail, v, only, TOPIC, 5, List.of(1));
+        addPartitions("assigned to an unknown broker" + tail, v, only, TOPIC, 4, List.of(9));
+        addPartitions("duplicate replica" + tail, v, only, TOPIC, 4, List.of(1, 1));
+        addPartitions("empty replica list" + tail, v, only, TOPIC, 4, List.of());
       }
-      enlarge("to more, only to see", v, true, TOPIC, 4);
-      enlarge("to more", v, false, "good-" + (v + 2), 2);
-      enlarge("to more, assigned", v, false, "assigned-" + (v + 2), 2, List.of(1));
-      exchange.tell("nothing", ApiKeys.CREATE_PARTITIONS, v, new CreatePartitionsRequestData());
+      addPartitions("increase (validate only)", v, true, TOPIC, 4);
+      addPartitions("increase", v, false, "good-" + (v + 2), 2);
+      addPartitions("increase with assignments", v, false, "assigned-" + (v + 2), 2, List.of(1));
+      exchange.sendAndRecord(
+          "empty request", ApiKeys.CREATE_PARTITIONS, v, new CreatePartitionsRequestData());
     }
   }
 
   @SafeVarargs
-  private void enlarge(
+  private void addPartitions(
       String what, int version, boolean only, String name, int count, List<Integer>... assigned) {
     var request = new CreatePartitionsRequestData().setTimeoutMs(WAIT_MS).setValidateOnly(only);
     var topic = new CreatePartitionsTopic().setName(name).setCount(count).setAssignments(null);
@@ -181,7 +182,7 @@ final class TopicExchanges {
       }
     }
     request.topics().add(topic);
-    exchange.tell(what, ApiKeys.CREATE_PARTITIONS, version, request);
+    exchange.sendAndRecord(what, ApiKeys.CREATE_PARTITIONS, version, request);
   }
 
   // ---- Metadata
@@ -189,12 +190,11 @@ final class TopicExchanges {
   private void metadata() {
     for (int v = 0; v <= 12; v++) {
       metadata("a topic", v, List.of(new MetadataRequestTopic().setName(TOPIC)));
+      metadata("unknown topic", v, List.of(new MetadataRequestTopic().setName("no-such")));
+      metadata("invalid name", v, List.of(new MetadataRequestTopic().setName("a b")));
+      metadata("empty name", v, List.of(new MetadataRequestTopic().setName("")));
       metadata(
-          "a topic that is not there", v, List.of(new MetadataRequestTopic().setName("no-such")));
-      metadata("a bad name", v, List.of(new MetadataRequestTopic().setName("a b")));
-      metadata("no name", v, List.of(new MetadataRequestTopic().setName("")));
-      metadata(
-          "one twice",
+          "duplicate entry",
           v,
           List.of(
               new MetadataRequestTopic().setName(TOPIC),
@@ -204,20 +204,20 @@ final class TopicExchanges {
       }
       if (v >= 10) {
         metadata(
-            "an id",
+            "topic ID",
             v,
             List.of(
                 new MetadataRequestTopic().setName(null).setTopicId(Topics.id(exchange, TOPIC))));
         metadata(
-            "an unknown id",
+            "unknown topic ID",
             v,
             List.of(new MetadataRequestTopic().setName(null).setTopicId(new Uuid(3, 4))));
         metadata(
-            "a name and an id",
+            "name and topic ID",
             v,
             List.of(
                 new MetadataRequestTopic().setName(TOPIC).setTopicId(Topics.id(exchange, TOPIC))));
-        metadata("neither", v, List.of(new MetadataRequestTopic().setName(null)));
+        metadata("neither name nor topic ID", v, List.of(new MetadataRequestTopic().setName(null)));
       }
     }
   }
@@ -227,7 +227,7 @@ final class TopicExchanges {
       var request = new MetadataRequestData().setTopics(topics);
       if (version >= 4) {
         request.setAllowAutoTopicCreation(false);
-      } else if (what.contains("not there")) {
+      } else if (what.contains("unknown topic")) {
         continue;
       }
       if (more && version < 8) {
@@ -239,8 +239,8 @@ final class TopicExchanges {
           request.setIncludeClusterAuthorizedOperations(true);
         }
       }
-      exchange.tell(
-          what + (more ? " with what may be done" : ""), ApiKeys.METADATA, version, request);
+      exchange.sendAndRecord(
+          what + (more ? " with authorized operations" : ""), ApiKeys.METADATA, version, request);
     }
   }
 
@@ -248,21 +248,21 @@ final class TopicExchanges {
 
   private void described() {
     describe("two", 2_000, null, "paged-b", "paged-a");
-    describe("the same twice", 2_000, null, "paged-a", "paged-a");
-    describe("one that is not there", 2_000, null, "nosuch", "paged-a");
-    describe("a bad name", 2_000, null, "a b");
-    describe("no name", 2_000, null, "");
+    describe("duplicate entry", 2_000, null, "paged-a", "paged-a");
+    describe("unknown topic", 2_000, null, "nosuch", "paged-a");
+    describe("invalid name", 2_000, null, "a b");
+    describe("empty name", 2_000, null, "");
     describe("a page of 2", 2, null, "paged-b", "paged-a");
     describe("a page of 3", 3, null, "paged-b", "paged-a");
     describe("a page of 4", 4, null, "paged-b", "paged-a");
     describe("a page of 0", 0, null, "paged-b", "paged-a");
     describe("a page of -1", -1, null, "paged-b", "paged-a");
-    describe("going on", 2, cursor("paged-a", 2), "paged-b", "paged-a");
-    describe("going on at the next", 2, cursor("paged-b", 0), "paged-b", "paged-a");
-    describe("going on past the end of one", 2, cursor("paged-a", 9), "paged-b", "paged-a");
-    describe("going on below 0", 2, cursor("paged-a", -1), "paged-b", "paged-a");
-    describe("going on at one that is gone", 2, cursor("paged-aa", 1), "paged-b", "paged-a");
-    describe("going on after all", 2, cursor("zzz", 0), "paged-b", "paged-a");
+    describe("with a cursor", 2, cursor("paged-a", 2), "paged-b", "paged-a");
+    describe("cursor at the next topic", 2, cursor("paged-b", 0), "paged-b", "paged-a");
+    describe("cursor past the last partition", 2, cursor("paged-a", 9), "paged-b", "paged-a");
+    describe("cursor at a negative partition", 2, cursor("paged-a", -1), "paged-b", "paged-a");
+    describe("cursor at an unknown topic", 2, cursor("paged-aa", 1), "paged-b", "paged-a");
+    describe("cursor after the last topic", 2, cursor("zzz", 0), "paged-b", "paged-a");
   }
 
   private static Cursor cursor(String topic, int partition) {
@@ -274,40 +274,40 @@ final class TopicExchanges {
     for (String topic : topics) {
       request.topics().add(new TopicRequest().setName(topic));
     }
-    exchange.tell(what, ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, request.setCursor(cursor));
+    exchange.sendAndRecord(what, ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, request.setCursor(cursor));
   }
 
   // ---- reassignment and election
 
   private void reassigned() {
     for (int v = 0; v <= 1; v++) {
-      reassign("to where it is", v, TOPIC, 0, List.of(1));
-      reassign("to an unknown", v, TOPIC, 0, List.of(9));
-      reassign("to nobody", v, TOPIC, 0, List.of());
-      reassign("to one twice", v, TOPIC, 0, List.of(1, 1));
-      reassign("below 0", v, TOPIC, 0, List.of(-1));
-      reassign("cancelled though not begun", v, TOPIC, 0, null);
-      reassign("of a partition that is not", v, TOPIC, 99, List.of(1));
-      reassign("of a topic that is not", v, "nosuch", 0, List.of(1));
-      reassign("cancelled, of a topic that is not", v, "nosuch", 0, null);
-      exchange.tell(
-          "nothing",
+      reassign("current replicas", v, TOPIC, 0, List.of(1));
+      reassign("unknown broker", v, TOPIC, 0, List.of(9));
+      reassign("empty replica list", v, TOPIC, 0, List.of());
+      reassign("duplicate replica", v, TOPIC, 0, List.of(1, 1));
+      reassign("negative broker ID", v, TOPIC, 0, List.of(-1));
+      reassign("cancel without a reassignment in progress", v, TOPIC, 0, null);
+      reassign("unknown partition", v, TOPIC, 99, List.of(1));
+      reassign("unknown topic", v, "nosuch", 0, List.of(1));
+      reassign("cancel for an unknown topic", v, "nosuch", 0, null);
+      exchange.sendAndRecord(
+          "empty request",
           ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
           v,
           new AlterPartitionReassignmentsRequestData());
     }
-    exchange.tell(
+    exchange.sendAndRecord(
         "all",
         ApiKeys.LIST_PARTITION_REASSIGNMENTS,
         0,
         new ListPartitionReassignmentsRequestData().setTopics(null));
-    exchange.tell(
+    exchange.sendAndRecord(
         "none",
         ApiKeys.LIST_PARTITION_REASSIGNMENTS,
         0,
         new ListPartitionReassignmentsRequestData().setTopics(List.of()));
     for (String name : List.of(TOPIC, "nosuch")) {
-      exchange.tell(
+      exchange.sendAndRecord(
           "of " + name,
           ApiKeys.LIST_PARTITION_REASSIGNMENTS,
           0,
@@ -322,7 +322,7 @@ final class TopicExchanges {
 
   private void reassign(
       String what, int version, String topic, int partition, @Nullable List<Integer> brokers) {
-    exchange.tell(
+    exchange.sendAndRecord(
         what,
         ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
         version,
@@ -343,21 +343,18 @@ final class TopicExchanges {
     for (int v = 0; v <= 2; v++) {
       for (int kind = 0; kind <= (v == 0 ? 0 : 1); kind++) {
         String of = kind == 0 ? "preferred" : "unclean";
-        elect(of + ", needed by none", v, kind, TOPIC, 0, 1);
-        elect(of + ", of a partition that is not", v, kind, TOPIC, 99);
-        elect(of + ", of a topic that is not", v, kind, "nosuch", 0);
-        exchange.tell(
-            of + ", of nothing",
+        elect(of + ", election not needed", v, kind, TOPIC, 0, 1);
+        elect(of + ", unknown partition", v, kind, TOPIC, 99);
+        elect(of + ", unknown topic", v, kind, "nosuch", 0);
+        exchange.sendAndRecord(
+            of + ", no partitions",
             ApiKeys.ELECT_LEADERS,
             v,
             electing(v, kind, new TopicPartitionsCollection()));
       }
     }
-    exchange.tell(
-        "of an unknown kind",
-        ApiKeys.ELECT_LEADERS,
-        2,
-        electing(2, 7, new TopicPartitionsCollection()));
+    exchange.sendAndRecord(
+        "unknown type", ApiKeys.ELECT_LEADERS, 2, electing(2, 7, new TopicPartitionsCollection()));
   }
 
   private static ElectLeadersRequestData electing(
@@ -369,36 +366,39 @@ final class TopicExchanges {
   private void elect(String what, int version, int kind, String topic, Integer... partitions) {
     var of = new TopicPartitionsCollection();
     of.add(new TopicPartitions().setTopic(topic).setPartitions(List.of(partitions)));
-    exchange.tell(what, ApiKeys.ELECT_LEADERS, version, electing(version, kind, of));
+    exchange.sendAndRecord(what, ApiKeys.ELECT_LEADERS, version, electing(version, kind, of));
   }
 
   // ---- DeleteTopics
 
   private void deleted() {
     for (int v = 1; v <= 5; v++) {
-      exchange.tell("one that is not there", ApiKeys.DELETE_TOPICS, v, byName("nosuch"));
-      exchange.tell("no name", ApiKeys.DELETE_TOPICS, v, byName(""));
-      exchange.tell("one twice", ApiKeys.DELETE_TOPICS, v, byName("paged-a", "paged-a"));
-      exchange.tell("nothing", ApiKeys.DELETE_TOPICS, v, byName());
-      exchange.tell("good", ApiKeys.DELETE_TOPICS, v, byName("good-" + (v + 1)));
+      exchange.sendAndRecord("unknown topic", ApiKeys.DELETE_TOPICS, v, byName("nosuch"));
+      exchange.sendAndRecord("empty name", ApiKeys.DELETE_TOPICS, v, byName(""));
+      exchange.sendAndRecord(
+          "duplicate entry", ApiKeys.DELETE_TOPICS, v, byName("paged-a", "paged-a"));
+      exchange.sendAndRecord("empty request", ApiKeys.DELETE_TOPICS, v, byName());
+      exchange.sendAndRecord("valid", ApiKeys.DELETE_TOPICS, v, byName("good-" + (v + 1)));
     }
-    byState("one that is not there", new DeleteTopicState().setName("nosuch"));
-    byState("an unknown id", new DeleteTopicState().setName(null).setTopicId(new Uuid(9, 9)));
-    byState("neither", new DeleteTopicState().setName(null));
-    byState("both", new DeleteTopicState().setName(TOPIC).setTopicId(new Uuid(9, 9)));
+    byState("unknown topic", new DeleteTopicState().setName("nosuch"));
+    byState("unknown topic ID", new DeleteTopicState().setName(null).setTopicId(new Uuid(9, 9)));
+    byState("neither name nor topic ID", new DeleteTopicState().setName(null));
+    byState("name and topic ID", new DeleteTopicState().setName(TOPIC).setTopicId(new Uuid(9, 9)));
     byState(
-        "one twice", new DeleteTopicState().setName(TOPIC), new DeleteTopicState().setName(TOPIC));
+        "duplicate entry",
+        new DeleteTopicState().setName(TOPIC),
+        new DeleteTopicState().setName(TOPIC));
     Uuid id = Topics.id(exchange, TOPIC);
     byState(
-        "one by id twice",
+        "duplicate topic ID",
         new DeleteTopicState().setName(null).setTopicId(id),
         new DeleteTopicState().setName(null).setTopicId(id));
     byState(
-        "one by id and name",
+        "same topic by ID and by name",
         new DeleteTopicState().setName(TOPIC),
         new DeleteTopicState().setName(null).setTopicId(id));
-    byState("nothing");
-    byState("good by id", new DeleteTopicState().setName(null).setTopicId(id));
+    byState("empty request");
+    byState("valid by topic ID", new DeleteTopicState().setName(null).setTopicId(id));
   }
 
   private static DeleteTopicsRequestData byName(String... names) {
@@ -406,7 +406,7 @@ final class TopicExchanges {
   }
 
   private void byState(String what, DeleteTopicState... topics) {
-    exchange.tell(
+    exchange.sendAndRecord(
         what,
         ApiKeys.DELETE_TOPICS,
         6,

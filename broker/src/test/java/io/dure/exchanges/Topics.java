@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Creates, describes and fills topics for the requests of other families. Stateless. */
+/** Creates, describes, and populates topics for the request families. Stateless. */
 final class Topics {
   private Topics() {}
 
@@ -33,10 +33,10 @@ final class Topics {
   }
 
   /**
-   * Removes default settings from the response to CreateTopics: the requests of DescribeConfigs
-   * compare them.
+   * Removes default settings from a CreateTopics response. The DescribeConfigs requests compare
+   * them.
    */
-  static void leaveOutDefaults(CreatableTopicResult made) {
+  static void removeDefaults(CreatableTopicResult made) {
     if (made.configs() != null) {
       made.setConfigs(made.configs().stream().filter(each -> each.configSource() == 1).toList());
     }
@@ -48,17 +48,17 @@ final class Topics {
 
   private static MetadataResponseData.MetadataResponseTopic described(
       Exchange exchange, String name) {
-    MetadataResponseData answer =
-        exchange.ask(
+    MetadataResponseData response =
+        exchange.send(
             ApiKeys.METADATA,
             12,
             new MetadataRequestData()
                 .setAllowAutoTopicCreation(false)
                 .setTopics(List.of(new MetadataRequestTopic().setName(name))));
-    return answer.topics().find(name);
+    return response.topics().find(name);
   }
 
-  /** Writes one batch for each timestamp, with one record. */
+  /** Writes one single-record batch for each timestamp. */
   static void write(Exchange exchange, String topic, int partition, long... timestamps) {
     for (long timestamp : timestamps) {
       var data = new TopicProduceDataCollection();
@@ -74,14 +74,14 @@ final class Topics {
                                   Compression.NONE,
                                   new SimpleRecord(
                                       timestamp, "key".getBytes(), "v".getBytes()))))));
-      ProduceResponseData answer =
-          exchange.ask(
+      ProduceResponseData response =
+          exchange.send(
               ApiKeys.PRODUCE,
               9,
               new ProduceRequestData().setAcks((short) -1).setTimeoutMs(10_000).setTopicData(data));
-      if (answer.responses().stream()
+      if (response.responses().stream()
           .anyMatch(of -> of.partitionResponses().getFirst().errorCode() != 0)) {
-        throw new AssertionError("not written: " + answer);
+        throw new AssertionError("failed to produce: " + response);
       }
     }
   }

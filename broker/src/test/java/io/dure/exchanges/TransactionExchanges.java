@@ -20,7 +20,8 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Requests of transactions: coordinators, producers, and each step done correctly and incorrectly.
+ * Transaction requests: coordinator lookup, producer initialization, and valid and invalid requests
+ * for each step.
  */
 final class TransactionExchanges {
   private static final String TOPIC = "transacted";
@@ -31,18 +32,18 @@ final class TransactionExchanges {
     this.exchange = exchange;
   }
 
-  static void ask(Exchange exchange) {
+  static void run(Exchange exchange) {
     Coordinators.prepare(exchange);
     exchange.topic(TOPIC, 3, "retention.ms=-1"); // retention would delete the old records
     var all = new TransactionExchanges(exchange);
     all.coordinators();
     all.producers();
     for (int v = 0; v <= 3; v++) {
-      exchange.scene();
-      all.before(v);
+      exchange.resetIds();
+      all.transactionV1(v);
     }
-    exchange.scene();
-    all.life();
+    exchange.resetIds();
+    all.transactionV2();
     all.listed();
   }
 
@@ -59,14 +60,15 @@ final class TransactionExchanges {
           } else {
             request.setKey(key);
           }
-          String what = "of kind " + kind + (key.isEmpty() ? " of no name" : "");
-          exchange.tell(what, ApiKeys.FIND_COORDINATOR, v, request);
+          String what = "key type " + kind + (key.isEmpty() ? " with an empty key" : "");
+          exchange.sendAndRecord(what, ApiKeys.FIND_COORDINATOR, v, request);
         }
       }
       if (v >= 4) {
-        exchange.tell("none", ApiKeys.FIND_COORDINATOR, v, new FindCoordinatorRequestData());
-        exchange.tell(
-            "one twice",
+        exchange.sendAndRecord(
+            "none", ApiKeys.FIND_COORDINATOR, v, new FindCoordinatorRequestData());
+        exchange.sendAndRecord(
+            "duplicate entry",
             ApiKeys.FIND_COORDINATOR,
             v,
             new FindCoordinatorRequestData().setCoordinatorKeys(List.of("a", "a")));
@@ -76,29 +78,32 @@ final class TransactionExchanges {
 
   private void producers() {
     for (int v = 0; v <= 5; v++) {
-      exchange.scene();
-      init("without an id", v, new InitProducerIdRequestData().setTransactionalId(null));
-      init("of an empty id", v, new InitProducerIdRequestData().setTransactionalId(""));
+      exchange.resetIds();
+      init(
+          "without a transactional ID",
+          v,
+          new InitProducerIdRequestData().setTransactionalId(null));
+      init("empty transactional ID", v, new InitProducerIdRequestData().setTransactionalId(""));
       String id = "init" + v;
-      Producer first = Producer.begin(exchange, id);
+      Producer first = Producer.init(exchange, id);
       init("again", v, named(id));
       init("no timeout", v, named(id).setTransactionTimeoutMs(0));
-      init("a timeout below 0", v, named(id).setTransactionTimeoutMs(-1));
-      init("a timeout too long", v, named(id).setTransactionTimeoutMs(900_001));
+      init("negative timeout", v, named(id).setTransactionTimeoutMs(-1));
+      init("timeout too long", v, named(id).setTransactionTimeoutMs(900_001));
       if (v >= 3) {
-        init("with an old epoch", v, known(first));
-        init("with an epoch to come", v, known(first.epoch(99)));
-        init("with its epoch", v, known(first.epoch(1)));
-        init("with an epoch and no id", v, named(id).setProducerEpoch((short) 1));
-        init("with an id and no epoch", v, named(id).setProducerId(first.id()));
-        init("with another's id", v, known(first).setProducerId(first.id() + 100_000));
-        init("known, of no transaction", v, known(first).setTransactionalId(null));
+        init("with a stale epoch", v, known(first));
+        init("with a future epoch", v, known(first.epoch(99)));
+        init("with the current epoch", v, known(first.epoch(1)));
+        init("with an epoch and no producer ID", v, named(id).setProducerEpoch((short) 1));
+        init("with a producer ID and no epoch", v, named(id).setProducerId(first.id()));
+        init("with a different producer ID", v, known(first).setProducerId(first.id() + 100_000));
+        init("known producer without a transactional ID", v, known(first).setTransactionalId(null));
       }
     }
   }
 
   private void init(String what, int v, InitProducerIdRequestData request) {
-    exchange.tell(what, ApiKeys.INIT_PRODUCER_ID, v, request);
+    exchange.sendAndRecord(what, ApiKeys.INIT_PRODUCER_ID, v, request);
   }
 
   private static InitProducerIdRequestData named(String id) {
@@ -111,58 +116,61 @@ final class TransactionExchanges {
         .setProducerEpoch(producer.epoch());
   }
 
-  /** A transaction as before version 2 (KIP-890), from its first partition to its end. */
-  private void before(int v) {
-    Producer one = Producer.begin(exchange, "before" + v);
-    end("of nothing", v, one, true);
-    add("to a topic that is not", v, one, "nosuch", 0);
-    add("to a partition that is not", v, one, TOPIC, 0, 7);
-    add("of a stranger", v, one.named("stranger"), TOPIC, 0);
-    add("of no name", v, one.named(""), TOPIC, 0);
-    add("of an old epoch", v, one.epoch(-1), TOPIC, 0);
-    add("of an epoch to come", v, one.epoch(9), TOPIC, 0);
-    add("to none", v, one, TOPIC);
-    add("to two", v, one, TOPIC, 0, 1);
-    add("to two again", v, one, TOPIC, 0, 1);
-    describe("under way " + v, one.transactionalId());
-    offsets("of a stranger", v, one.named("stranger"), "g");
-    offsets("of an epoch to come", v, one.epoch(9), "g");
-    offsets("of no group", v, one, "");
-    offsets("of a group", v, one, "g");
-    write("in it " + v, one, 0, 0, one.transactionalId());
-    write("to one that was not added " + v, one, 2, 0, one.transactionalId());
-    producersOf("under way " + v, 0);
-    end("of a stranger", v, one.named("stranger"), true);
-    end("of an epoch to come", v, one.epoch(9), true);
-    end("good", v, one, true);
+  /**
+   * Runs a transaction with the protocol before transaction version 2 (KIP-890), from adding the
+   * first partition to completion.
+   */
+  private void transactionV1(int v) {
+    Producer one = Producer.init(exchange, "before" + v);
+    end("no open transaction", v, one, true);
+    add("unknown topic", v, one, "nosuch", 0);
+    add("unknown partition", v, one, TOPIC, 0, 7);
+    add("unknown transactional ID", v, one.named("stranger"), TOPIC, 0);
+    add("with an empty key", v, one.named(""), TOPIC, 0);
+    add("stale epoch", v, one.epoch(-1), TOPIC, 0);
+    add("future epoch", v, one.epoch(9), TOPIC, 0);
+    add("no partitions", v, one, TOPIC);
+    add("two partitions", v, one, TOPIC, 0, 1);
+    add("two partitions again", v, one, TOPIC, 0, 1);
+    describe("ongoing " + v, one.transactionalId());
+    offsets("unknown transactional ID", v, one.named("stranger"), "g");
+    offsets("future epoch", v, one.epoch(9), "g");
+    offsets("empty group ID", v, one, "");
+    offsets("valid group", v, one, "g");
+    write("in the transaction " + v, one, 0, 0, one.transactionalId());
+    write("to a partition that was not added " + v, one, 2, 0, one.transactionalId());
+    producersOf("ongoing " + v, 0);
+    end("unknown transactional ID", v, one.named("stranger"), true);
+    end("future epoch", v, one.epoch(9), true);
+    end("valid commit", v, one, true);
     awaitState(one, "CompleteCommit");
-    end("good again", v, one, true);
-    end("otherwise than before", v, one, false);
+    end("valid commit again", v, one, true);
+    end("abort after commit", v, one, false);
     describe("committed " + v, one.transactionalId());
     producersOf("committed " + v, 0);
-    add("the next", v, one, TOPIC, 1);
+    add("next transaction", v, one, TOPIC, 1);
     end("abort", v, one, false);
     awaitState(one, "CompleteAbort");
     end("abort again", v, one, false);
     describe("aborted " + v, one.transactionalId());
-    Producer two = Producer.begin(exchange, "before" + v);
-    add("of a former life", v, one, TOPIC, 0);
-    end("of a former life", v, one, true);
-    write("of a former life " + v, one, 0, 1, one.transactionalId());
-    write("without adding " + v, two, 0, 0, one.transactionalId());
+    Producer two = Producer.init(exchange, "before" + v);
+    add("fenced producer", v, one, TOPIC, 0);
+    end("fenced producer", v, one, true);
+    write("fenced producer " + v, one, 0, 1, one.transactionalId());
+    write("without adding the partition " + v, two, 0, 0, one.transactionalId());
   }
 
   /**
-   * A transaction of version 2 (KIP-890): the first batch adds its partition to the transaction,
-   * and each end gives a new epoch.
+   * Runs a transaction with transaction version 2 (KIP-890): the first batch adds its partition to
+   * the transaction, and each commit or abort bumps the epoch.
    */
-  private void life() {
-    Producer one = Producer.begin(exchange, "second");
-    endNew("of nothing", one, true);
-    Producer next = Producer.begin(exchange, "second");
-    produceNew("in it", next, 0, 0);
-    produceNew("more of it", next, 0, 1);
-    describe("of version 2", next.transactionalId());
+  private void transactionV2() {
+    Producer one = Producer.init(exchange, "second");
+    endNew("no open transaction", one, true);
+    Producer next = Producer.init(exchange, "second");
+    produceNew("in the transaction", next, 0, 0);
+    produceNew("second batch", next, 0, 1);
+    describe("transaction version 2", next.transactionalId());
     endNew("commit", next, true);
     awaitState(next, "CompleteCommit");
     endNew("commit again", next, true);
@@ -170,40 +178,42 @@ final class TransactionExchanges {
     produceNew("in the new epoch", next.epoch(next.epoch() + 1), 0, 0);
     endNew("abort", next.epoch(next.epoch() + 1), false);
     awaitState(next, "CompleteAbort");
-    endNew("of an old epoch", next, true);
-    describe("of version 2, aborted", next.transactionalId());
-    producersOf("of version 2", 0);
+    endNew("stale epoch", next, true);
+    describe("transaction version 2, aborted", next.transactionalId());
+    producersOf("transaction version 2", 0);
   }
 
   private void listed() {
     for (int v = 0; v <= 1; v++) {
       list(
-          "none of a state",
+          "state filter without matches",
           v,
           new ListTransactionsRequestData().setStateFilters(List.of("Ongoing")));
       list(
           "an unknown state", v, new ListTransactionsRequestData().setStateFilters(List.of("Odd")));
       list("all", v, new ListTransactionsRequestData());
     }
-    describe("one that is not", "unheard");
-    describe("of no name", "");
+    describe("unknown transactional ID", "unheard");
+    describe("with an empty key", "");
     describe("two", "second", "unheard");
-    producersOf("of a partition that is not", 7);
+    producersOf("unknown partition", 7);
   }
 
   private void list(String what, int v, ListTransactionsRequestData request) {
     if (v >= 1) {
       request.setDurationFilter(-1);
     }
-    ListTransactionsResponseData answer = exchange.ask(ApiKeys.LIST_TRANSACTIONS, v, request);
-    answer.transactionStates().removeIf(each -> !each.transactionalId().matches("before.|second"));
-    exchange.note(what, ApiKeys.LIST_TRANSACTIONS, v, answer);
+    ListTransactionsResponseData response = exchange.send(ApiKeys.LIST_TRANSACTIONS, v, request);
+    response
+        .transactionStates()
+        .removeIf(each -> !each.transactionalId().matches("before.|second"));
+    exchange.recordResponse(what, ApiKeys.LIST_TRANSACTIONS, v, response);
   }
 
   private void add(String what, int v, Producer producer, String topic, Integer... partitions) {
     var topics = new AddPartitionsToTxnTopicCollection();
     topics.add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(List.of(partitions)));
-    exchange.tell(
+    exchange.sendAndRecord(
         what,
         ApiKeys.ADD_PARTITIONS_TO_TXN,
         v,
@@ -215,7 +225,7 @@ final class TransactionExchanges {
   }
 
   private void offsets(String what, int v, Producer producer, String group) {
-    exchange.tell(
+    exchange.sendAndRecord(
         what,
         ApiKeys.ADD_OFFSETS_TO_TXN,
         v,
@@ -227,11 +237,11 @@ final class TransactionExchanges {
   }
 
   private void end(String what, int v, Producer producer, boolean commits) {
-    exchange.tell(what, ApiKeys.END_TXN, v, end(producer, commits));
+    exchange.sendAndRecord(what, ApiKeys.END_TXN, v, end(producer, commits));
   }
 
   private void endNew(String what, Producer producer, boolean commits) {
-    exchange.tell(what, ApiKeys.END_TXN, 5, end(producer, commits));
+    exchange.sendAndRecord(what, ApiKeys.END_TXN, 5, end(producer, commits));
   }
 
   private static EndTxnRequestData end(Producer producer, boolean commits) {
@@ -243,12 +253,12 @@ final class TransactionExchanges {
   }
 
   private void write(String what, Producer producer, int partition, int sequence, String id) {
-    exchange.tell(what, ApiKeys.PRODUCE, 11, batch(producer, partition, sequence, id));
+    exchange.sendAndRecord(what, ApiKeys.PRODUCE, 11, batch(producer, partition, sequence, id));
   }
 
   private void produceNew(String what, Producer producer, int partition, int sequence) {
     ProduceRequestData request = batch(producer, partition, sequence, producer.transactionalId());
-    exchange.tell("of version 2 " + what, ApiKeys.PRODUCE, 12, request);
+    exchange.sendAndRecord("transaction version 2 " + what, ApiKeys.PRODUCE, 12, request);
   }
 
   private static ProduceRequestData batch(
@@ -273,16 +283,16 @@ final class TransactionExchanges {
   }
 
   private void describe(String what, String... ids) {
-    DescribeTransactionsResponseData answer = described(ids);
-    answer
+    DescribeTransactionsResponseData response = described(ids);
+    response
         .transactionStates()
         .forEach(
             each -> each.setTransactionStartTimeMs(Long.signum(each.transactionStartTimeMs())));
-    exchange.note(what, ApiKeys.DESCRIBE_TRANSACTIONS, 0, answer);
+    exchange.recordResponse(what, ApiKeys.DESCRIBE_TRANSACTIONS, 0, response);
   }
 
   private DescribeTransactionsResponseData described(String... ids) {
-    return exchange.ask(
+    return exchange.send(
         ApiKeys.DESCRIBE_TRANSACTIONS,
         0,
         new DescribeTransactionsRequestData().setTransactionalIds(List.of(ids)));
@@ -307,6 +317,6 @@ final class TransactionExchanges {
             new DescribeProducersRequestData.TopicRequest()
                 .setName(TOPIC)
                 .setPartitionIndexes(List.of(partition)));
-    exchange.tell(what, ApiKeys.DESCRIBE_PRODUCERS, 0, request);
+    exchange.sendAndRecord(what, ApiKeys.DESCRIBE_PRODUCERS, 0, request);
   }
 }

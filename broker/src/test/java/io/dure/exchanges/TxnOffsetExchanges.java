@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Requests about offsets that are committed in transactions, in versions 0 to 6. */
+/** Transactional offset commit requests, in versions 0 to 6. */
 final class TxnOffsetExchanges {
   private static final String TOPIC = "read";
   private static final int LAST_WITHOUT_OWN_EPOCHS = 4;
@@ -35,36 +35,36 @@ final class TxnOffsetExchanges {
     this.exchange = exchange;
   }
 
-  static void ask(Exchange exchange) {
+  static void run(Exchange exchange) {
     Coordinators.prepare(exchange);
     var all = new TxnOffsetExchanges(exchange);
     for (int version = 0; version <= 6; version++) {
-      exchange.scene();
+      exchange.resetIds();
       all.of(version);
     }
   }
 
   private void of(int v) {
     String group = "txn" + v;
-    Producer producer = Producer.begin(exchange, "copy" + v);
-    tell("before the transaction", v, commit(v, producer, group, TOPIC, 0, 5));
+    Producer producer = Producer.init(exchange, "copy" + v);
+    sendAndRecord("before the transaction", v, commit(v, producer, group, TOPIC, 0, 5));
     begin(v, producer, group);
-    tell("in the transaction", v, commit(v, producer, group, TOPIC, 0, 5));
-    tell("unknown topic", v, commit(v, producer, group, "nothing", 0, 5));
-    tell("no such partition", v, commit(v, producer, group, TOPIC, 9, 5));
-    tell("empty group", v, commit(v, producer, "", TOPIC, 0, 5));
+    sendAndRecord("in the transaction", v, commit(v, producer, group, TOPIC, 0, 5));
+    sendAndRecord("unknown topic", v, commit(v, producer, group, "nothing", 0, 5));
+    sendAndRecord("no such partition", v, commit(v, producer, group, TOPIC, 9, 5));
+    sendAndRecord("empty group", v, commit(v, producer, "", TOPIC, 0, 5));
     TxnOffsetCommitRequestData longText = commit(v, producer, group, TOPIC, 1, 5);
     longText.topics().getFirst().partitions().getFirst().setCommittedMetadata("x".repeat(4_097));
-    tell("text too long", v, longText);
-    tell("old epoch", v, commit(v, producer.epoch(-1), group, TOPIC, 0, 6));
-    tell("epoch to come", v, commit(v, producer.epoch(99), group, TOPIC, 0, 6));
+    sendAndRecord("metadata too long", v, longText);
+    sendAndRecord("stale epoch", v, commit(v, producer.epoch(-1), group, TOPIC, 0, 6));
+    sendAndRecord("future epoch", v, commit(v, producer.epoch(99), group, TOPIC, 0, 6));
     if (v >= 3) {
-      tell(
-          "a generation of a simple group",
+      sendAndRecord(
+          "generation ID for a simple group",
           v,
           commit(v, producer, group, TOPIC, 0, 7).setGenerationIdOrMemberEpoch(4).setMemberId("m"));
-      tell(
-          "a member without generation",
+      sendAndRecord(
+          "member ID without a generation",
           v,
           commit(v, producer, group, TOPIC, 1, 8).setMemberId("m"));
     }
@@ -72,38 +72,38 @@ final class TxnOffsetExchanges {
     end(producer, v, true);
     fetchStable("committed " + v, group);
 
-    Producer again = Producer.begin(exchange, "copy" + v);
+    Producer again = Producer.init(exchange, "copy" + v);
     begin(v, again, group);
-    tell("to be aborted", v, commit(v, again, group, TOPIC, 0, 50));
+    sendAndRecord("to be aborted", v, commit(v, again, group, TOPIC, 0, 50));
     end(again, v, false);
     fetchStable("aborted " + v, group);
-    tell("former life", v, commit(v, producer, group, TOPIC, 0, 60));
+    sendAndRecord("fenced producer", v, commit(v, producer, group, TOPIC, 0, 60));
 
-    Producer third = Producer.begin(exchange, "copy" + v);
+    Producer third = Producer.init(exchange, "copy" + v);
     begin(v, third, group);
-    tell("to be deleted", v, commit(v, third, group, TOPIC, 0, 70));
-    exchange.tell("open in a transaction " + v, ApiKeys.OFFSET_DELETE, 0, delete(group));
+    sendAndRecord("to be deleted", v, commit(v, third, group, TOPIC, 0, 70));
+    exchange.sendAndRecord("open in a transaction " + v, ApiKeys.OFFSET_DELETE, 0, delete(group));
     fetch("deleted " + v, group);
-    tell("after it", v, commit(v, third, group, TOPIC, 1, 71));
-    exchange.tell(
-        "of open offsets " + v,
+    sendAndRecord("after deletion", v, commit(v, third, group, TOPIC, 1, 71));
+    exchange.sendAndRecord(
+        "with pending offsets " + v,
         ApiKeys.DELETE_GROUPS,
         2,
         new DeleteGroupsRequestData().setGroupsNames(List.of(group)));
     end(third, v, true);
-    fetchStable("gone " + v, group);
+    fetchStable("after group deletion " + v, group);
   }
 
-  private void tell(String what, int v, TxnOffsetCommitRequestData request) {
-    exchange.tell(what, ApiKeys.TXN_OFFSET_COMMIT, v, request);
+  private void sendAndRecord(String what, int v, TxnOffsetCommitRequestData request) {
+    exchange.sendAndRecord(what, ApiKeys.TXN_OFFSET_COMMIT, v, request);
   }
 
-  /** Adds the group to the transaction. From version 5 on the offset commit does that by itself. */
+  /** Adds the group to the transaction. From version 5, the offset commit does this implicitly. */
   private void begin(int v, Producer producer, String group) {
     if (v <= LAST_WITHOUT_OWN_EPOCHS) {
       retry(
           () ->
-              exchange.ask(
+              exchange.send(
                   ApiKeys.ADD_OFFSETS_TO_TXN,
                   3,
                   new AddOffsetsToTxnRequestData()
@@ -118,7 +118,7 @@ final class TxnOffsetExchanges {
   private void end(Producer producer, int v, boolean commits) {
     retry(
         () ->
-            exchange.ask(
+            exchange.send(
                 ApiKeys.END_TXN,
                 v <= LAST_WITHOUT_OWN_EPOCHS ? 3 : 5,
                 new EndTxnRequestData()
@@ -130,10 +130,10 @@ final class TxnOffsetExchanges {
   }
 
   /**
-   * Repeats a request until the coordinator is ready and has completed the previous transaction.
+   * Retries a request until the coordinator is ready and has completed the previous transaction.
    */
-  private static <R extends ApiMessage> void retry(Supplier<R> asking, ToIntFunction<R> error) {
-    Exchange.until("the coordinator", () -> error.applyAsInt(asking.get()) == 0);
+  private static <R extends ApiMessage> void retry(Supplier<R> request, ToIntFunction<R> error) {
+    Exchange.until("the coordinator", () -> error.applyAsInt(request.get()) == 0);
   }
 
   private TxnOffsetCommitRequestData commit(
@@ -167,7 +167,7 @@ final class TxnOffsetExchanges {
         .setTopics(new OffsetDeleteRequestTopicCollection(List.of(of).iterator()));
   }
 
-  private static OffsetFetchRequestData question(String group, boolean all, boolean stable) {
+  private static OffsetFetchRequestData fetchRequest(String group, boolean all, boolean stable) {
     var of = new OffsetFetchRequestGroup().setGroupId(group);
     of.setTopics(
         all
@@ -180,11 +180,11 @@ final class TxnOffsetExchanges {
   private void fetch(String what, String group) {
     for (boolean all : new boolean[] {false, true}) {
       for (boolean stable : new boolean[] {false, true}) {
-        exchange.tell(
+        exchange.sendAndRecord(
             what + (all ? " all" : " some") + (stable ? " stable" : ""),
             ApiKeys.OFFSET_FETCH,
             8,
-            question(group, all, stable));
+            fetchRequest(group, all, stable));
       }
     }
   }
@@ -192,7 +192,7 @@ final class TxnOffsetExchanges {
   /** Fetches the offsets once the transaction markers are written. */
   private void fetchStable(String what, String group) {
     retry(
-        () -> exchange.ask(ApiKeys.OFFSET_FETCH, 8, question(group, false, true)),
+        () -> exchange.send(ApiKeys.OFFSET_FETCH, 8, fetchRequest(group, false, true)),
         (OffsetFetchResponseData r) ->
             r.groups().getFirst().topics().getFirst().partitions().stream()
                 .mapToInt(p -> p.errorCode())

@@ -7,10 +7,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The users of a broker with access lists. They log in with their names as passwords. There is
- * always a super user besides them.
+ * The users of a broker with ACLs. Each user authenticates with its name as the password. A super
+ * user is always added.
  *
- * @param names empty for a broker where nobody logs in and everything is allowed
+ * @param names the user names; empty for a broker without authentication or authorization
  */
 record Users(List<String> names) {
   static final Users NONE = new Users(List.of());
@@ -18,9 +18,9 @@ record Users(List<String> names) {
   private static final String SUPER_USER = "admin";
 
   /**
-   * Opens a connection to a broker that has been started with {@link #settings}.
+   * Opens a connection to a broker that was started with {@link #settings}.
    *
-   * @param name empty for the super user
+   * @param name the user name; empty for the super user
    */
   RawConnection connect(int port, String name) throws IOException {
     if (names.isEmpty()) {
@@ -30,12 +30,12 @@ record Users(List<String> names) {
     return RawConnection.login(port, user, user);
   }
 
-  /** The security protocol of the broker's listener. */
+  /** Returns the security protocol of the broker's listener. */
   String protocol() {
     return names.isEmpty() ? "PLAINTEXT" : "SASL_PLAINTEXT";
   }
 
-  /** The settings that make the users known; Apache Kafka and Dure take the same. */
+  /** Returns the settings that define the users. Apache Kafka and Dure accept the same settings. */
   List<String> settings() {
     return names.isEmpty()
         ? List.of()
@@ -45,11 +45,11 @@ record Users(List<String> names) {
             "sasl.enabled.mechanisms=PLAIN",
             "sasl.mechanism.inter.broker.protocol=PLAIN",
             "security.inter.broker.protocol=SASL_PLAINTEXT",
-            "listener.name.sasl_plaintext.plain.sasl.jaas.config=" + login());
+            "listener.name.sasl_plaintext.plain.sasl.jaas.config=" + jaasConfig());
   }
 
-  /** The users in the form of a JAAS configuration, and the one by which brokers log in. */
-  String login() {
+  /** Returns a JAAS configuration that defines the users and the inter-broker credentials. */
+  String jaasConfig() {
     return Stream.concat(Stream.of(SUPER_USER), names.stream())
         .distinct()
         .map(name -> "user_%s=\"%s\"".formatted(name, name))

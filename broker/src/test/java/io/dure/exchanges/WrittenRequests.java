@@ -17,18 +17,18 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sends the requests of a {@link RequestFile} to one broker, in order. Used by one thread. */
+/** Sends the requests of a {@link RequestFile} to one broker, in order. Not thread-safe. */
 final class WrittenRequests {
-  private static final Path FOLDER = Family.FOLDER.resolve("requests");
+  private static final Path DIRECTORY = Family.DIRECTORY.resolve("requests");
 
   private final Exchange exchange;
   private final ToIntFunction<ApiKeys> newest;
   private final Settling settling;
-  private final EarlierAnswers earlier = EarlierAnswers.none();
-  private final Map<ApiKeys, Map<String, Integer>> asked = new EnumMap<>(ApiKeys.class);
+  private final EarlierResponses earlier = EarlierResponses.none();
+  private final Map<ApiKeys, Map<String, Integer>> sendCounts = new EnumMap<>(ApiKeys.class);
 
   /**
-   * @param newest returns the version for requests without one
+   * @param newest returns the version to use for requests that do not specify one
    */
   WrittenRequests(Exchange exchange, ToIntFunction<ApiKeys> newest) {
     this.exchange = exchange;
@@ -36,82 +36,85 @@ final class WrittenRequests {
     this.settling = new Settling(exchange);
   }
 
-  /** Sends the requests of all files in the folder. */
-  static void askAll(Exchange exchange) throws IOException {
+  /** Sends the requests of all files in the directory. */
+  static void sendAll(Exchange exchange) throws IOException {
     WrittenRequests asking = recorded(exchange);
-    try (Stream<Path> files = Files.list(FOLDER)) {
+    try (Stream<Path> files = Files.list(DIRECTORY)) {
       for (Path file : files.sorted().toList()) {
-        exchange.scene();
-        asking.ask(RequestFile.read(file));
+        exchange.resetIds();
+        asking.send(RequestFile.read(file));
       }
     }
   }
 
-  /** For requests whose responses are recorded. */
+  /** Returns a sender for requests whose responses are recorded. */
   static WrittenRequests recorded(Exchange exchange) {
-    return new WrittenRequests(exchange, WrittenRequests::unnamed);
+    return new WrittenRequests(exchange, WrittenRequests::rejectMissingVersion);
   }
 
-  /** Recorded requests need a version: the newest one changes with the brokers. */
-  private static int unnamed(ApiKeys api) {
-    throw new IllegalArgumentException("recorded requests need a version, such as those to " + api);
+  /**
+   * Rejects a request without a version. Recorded requests must specify one because the latest
+   * version changes between broker releases.
+   */
+  private static int rejectMissingVersion(ApiKeys api) {
+    throw new IllegalArgumentException("a recorded request must specify a version: " + api);
   }
 
-  void ask(RequestFile file) {
+  void send(RequestFile file) {
     for (Step step : file.steps()) {
       switch (step) {
         case AccessRules rules -> set(rules);
-        case Written request -> ask(request, titled(request));
+        case Written request -> send(request, uniqueDescription(request));
       }
     }
   }
 
   private void set(AccessRules rules) {
-    CreateAclsResponseData answer = exchange.ask(ApiKeys.CREATE_ACLS, 3, rules.request());
-    if (answer.results().stream().anyMatch(each -> each.errorCode() != Errors.NONE.code())) {
-      throw new AssertionError("the rules are refused: " + answer);
+    CreateAclsResponseData response = exchange.send(ApiKeys.CREATE_ACLS, 3, rules.request());
+    if (response.results().stream().anyMatch(each -> each.errorCode() != Errors.NONE.code())) {
+      throw new AssertionError("failed to create the ACLs: " + response);
     }
     settling.after(ApiKeys.CREATE_ACLS);
   }
 
-  private void ask(Written request, String what) {
+  private void send(Written request, String what) {
     List<Integer> versions =
         request.versions().isEmpty()
             ? List.of(newest.applyAsInt(request.api()))
             : request.versions();
     if (request.users().isEmpty()) {
       for (int version : versions) {
-        ask(request, what, version);
+        send(request, what, version);
         settling.after(request.api());
       }
       return;
     }
     for (String user : request.users()) {
-      exchange.scene(); // users with the same rights get the same text
+      exchange.resetIds(); // users with the same permissions get the same text
       exchange.as(user);
       for (int version : versions) {
-        ask(request, what, version);
+        send(request, what, version);
       }
     }
     exchange.as("");
     settling.after(request.api());
   }
 
-  private void ask(Written request, String what, int version) {
+  private void send(Written request, String what, int version) {
     settling.before(request.api());
     try {
       ApiMessage body = RequestBody.of(request, version, earlier);
-      Optional<ApiMessage> answer = exchange.tell(what, request.api(), version, body);
-      answer.ifPresent(it -> earlier.add(it, version));
+      Optional<ApiMessage> response = exchange.sendAndRecord(what, request.api(), version, body);
+      response.ifPresent(it -> earlier.add(it, version));
     } catch (IllegalArgumentException e) {
-      exchange.cannotAsk(what, request.api(), version, e);
+      exchange.recordBuildFailure(what, request.api(), version, e);
     }
   }
 
   /** Returns a unique description: the same request may be sent more than once. */
-  private String titled(Written request) {
+  private String uniqueDescription(Written request) {
     int times =
-        asked
+        sendCounts
             .computeIfAbsent(request.api(), _ -> new HashMap<>())
             .merge(request.what(), 1, Integer::sum);
     return times == 1 ? request.what() : request.what() + " (" + times + ")";

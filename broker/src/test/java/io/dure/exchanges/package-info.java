@@ -1,8 +1,8 @@
 /**
- * Compares the responses of Dure with recorded responses of Apache Kafka.
+ * Compares Dure's responses with recorded responses of Apache Kafka.
  *
- * <p>A {@link io.dure.exchanges.Family} is a list of requests with a file of responses in
- * src/test/resources/exchanges; start reading there. {@code ./dev exchanges} records them anew.
+ * <p>Start with {@link io.dure.exchanges.Family}: each family is a list of requests with a file of
+ * responses in src/test/resources/exchanges. {@code ./dev exchanges} regenerates the recordings.
  */
 @NullMarked
 package io.dure.exchanges;

@@ -10,7 +10,7 @@ import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.PartitionSet;
-import io.dure.group.consumer.TopicRights;
+import io.dure.group.consumer.TopicPermissions;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the heartbeats and commits of members in a group of the new protocol. */
+/** Tests heartbeats and offset commits in a group that uses the consumer protocol (KIP-848). */
 class ConsumerGroupTest {
   private static final TopicId T = new TopicId(new UUID(3, 3));
 
@@ -34,20 +34,20 @@ class ConsumerGroupTest {
           ConsumerSettings.DEFAULTS.withTimes(10_000, 1_000).withMaxMembers(3));
   private final GroupShard shard = new GroupShard(settings, new NodeId(1));
   private long nowMs = 1_000;
-  private TopicRights rights = TopicRights.ALL;
+  private TopicPermissions permissions = TopicPermissions.ALL;
 
   ConsumerGroupTest() {
     shard.resume(cluster(), now());
   }
 
-  private static ClusterImage cluster(MetadataRecord... further) {
+  private static ClusterImage cluster(MetadataRecord... additional) {
     var records = new ArrayList<MetadataRecord>();
     records.add(new MetadataRecord.TopicCreated(T, "t", false));
     for (int p = 0; p < 4; p++) {
       records.add(
           new MetadataRecord.PartitionCreated(new PartitionId(T, p), List.of(new NodeId(1))));
     }
-    records.addAll(List.of(further));
+    records.addAll(List.of(additional));
     return ClusterImage.EMPTY.apply(records, records.size());
   }
 
@@ -55,23 +55,24 @@ class ConsumerGroupTest {
     return new Moment(nowMs, nowMs);
   }
 
-  private HeartbeatResponse ask(HeartbeatRequest heartbeatRequest) {
+  private HeartbeatResponse send(HeartbeatRequest heartbeatRequest) {
     var decision = shard.decide(1, new GroupCommand.ConsumerHeartbeat(heartbeatRequest), now());
-    return ((GroupAnswer.ConsumerHeartbeatAccepted) decision.replies().getFirst().answer())
-        .answer();
+    return ((GroupResponse.ConsumerHeartbeatAccepted) decision.replies().getFirst().response())
+        .response();
   }
 
   private HeartbeatResponse join(String member, Optional<String> instance) {
-    return ask(beat(member, 0, instance, Optional.of("t"), "", Optional.of(PartitionSet.NONE)));
+    return send(
+        newHeartbeat(member, 0, instance, Optional.of("t"), "", Optional.of(PartitionSet.NONE)));
   }
 
   private HeartbeatResponse join(String member) {
     return join(member, Optional.empty());
   }
 
-  private HeartbeatResponse tell(String member, int epoch, int... owned) {
-    return ask(
-        beat(
+  private HeartbeatResponse heartbeatOwning(String member, int epoch, int... owned) {
+    return send(
+        newHeartbeat(
             member,
             epoch,
             Optional.empty(),
@@ -80,11 +81,12 @@ class ConsumerGroupTest {
             Optional.of(PartitionSet.of(T, owned))));
   }
 
-  private HeartbeatResponse live(String member, int epoch) {
-    return ask(beat(member, epoch, Optional.empty(), Optional.empty(), "", Optional.empty()));
+  private HeartbeatResponse heartbeat(String member, int epoch) {
+    return send(
+        newHeartbeat(member, epoch, Optional.empty(), Optional.empty(), "", Optional.empty()));
   }
 
-  private HeartbeatRequest beat(
+  private HeartbeatRequest newHeartbeat(
       String member,
       int epoch,
       Optional<String> instance,
@@ -106,28 +108,28 @@ class ConsumerGroupTest {
         regex.isEmpty() ? Optional.empty() : Optional.of(regex),
         Optional.empty(),
         owned,
-        rights);
+        permissions);
   }
 
-  private void pass(long ms) {
+  private void advanceTime(long ms) {
     for (long end = nowMs + ms; nowMs < end; nowMs += 100) {
       shard.tick(now());
     }
   }
 
-  private GroupAnswer.ConsumerDescribed described() {
+  private GroupResponse.ConsumerDescribed describe() {
     var decision = shard.decide(1, new GroupCommand.ConsumerDescribe("g"), now());
-    return (GroupAnswer.ConsumerDescribed) decision.replies().getFirst().answer();
+    return (GroupResponse.ConsumerDescribed) decision.replies().getFirst().response();
   }
 
-  /** Apache Kafka 4.3.1 gives the same members the same epochs. */
+  /** Apache Kafka 4.3.1 assigns the same epochs to the same members. */
   @Test
-  void epochsBeginAsInKafka() {
+  void initialEpochsMatchKafka() {
     Optional<PartitionSet> nothing = Optional.of(PartitionSet.NONE);
     HeartbeatRequest noSuchTopic =
-        beat("a", 0, Optional.empty(), Optional.empty(), "nope.*", nothing);
+        newHeartbeat("a", 0, Optional.empty(), Optional.empty(), "nope.*", nothing);
 
-    assertThat(ask(noSuchTopic).memberEpoch()).isEqualTo(1);
+    assertThat(send(noSuchTopic).memberEpoch()).isEqualTo(1);
     assertThat(join("b").memberEpoch()).isEqualTo(2);
   }
 
@@ -136,7 +138,7 @@ class ConsumerGroupTest {
         IntStream.range(0, number)
             .mapToObj(i -> "%0249d".formatted(i))
             .collect(Collectors.toUnmodifiableSet());
-    return ask(
+    return send(
         new HeartbeatRequest(
             "g",
             "a",
@@ -152,33 +154,36 @@ class ConsumerGroupTest {
             Optional.empty(),
             Optional.empty(),
             Optional.of(PartitionSet.NONE),
-            rights));
+            permissions));
   }
 
   @Test
-  void aSubscriptionIsLimitedAsAWhole() {
+  void totalSubscriptionSizeIsLimited() {
     assertThat(joinWithTopics(17_000).error()).isEqualTo(WireError.INVALID_REQUEST);
     assertThat(joinWithTopics(16_000).error()).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void aNewcomerWaitsUntilTheOwnerSaysThatItGaveUp() {
+  void newMemberWaitsUntilOwnerAcknowledgesRevocation() {
     int first = join("a").memberEpoch();
-    assertThat(tell("a", first, 0, 1, 2, 3).error()).isEqualTo(WireError.NONE);
+    assertThat(heartbeatOwning("a", first, 0, 1, 2, 3).error()).isEqualTo(WireError.NONE);
     HeartbeatResponse joined = join("b");
     assertThat(joined.assignment()).contains(PartitionSet.NONE);
-    PartitionSet keeps = live("a", first).assignment().orElseThrow();
+    PartitionSet keeps = heartbeat("a", first).assignment().orElseThrow();
     assertThat(keeps.size()).isEqualTo(2);
-    assertThat(live("b", joined.memberEpoch()).assignment()).isEmpty();
+    assertThat(heartbeat("b", joined.memberEpoch()).assignment()).isEmpty();
 
-    assertThat(tell("a", first, 0, 1, 2, 3).memberEpoch()).as("not yet").isEqualTo(first);
-    assertThat(live("b", joined.memberEpoch()).assignment()).isEmpty();
+    assertThat(heartbeatOwning("a", first, 0, 1, 2, 3).memberEpoch())
+        .as("the partitions are not revoked yet")
+        .isEqualTo(first);
+    assertThat(heartbeat("b", joined.memberEpoch()).assignment()).isEmpty();
     List<Integer> kept = keeps.partitionsOf(T);
-    assertThat(tell("a", first, kept.get(0), kept.get(1)).memberEpoch()).isGreaterThan(first);
-    PartitionSet obtained = live("b", joined.memberEpoch()).assignment().orElseThrow();
+    assertThat(heartbeatOwning("a", first, kept.get(0), kept.get(1)).memberEpoch())
+        .isGreaterThan(first);
+    PartitionSet obtained = heartbeat("b", joined.memberEpoch()).assignment().orElseThrow();
     assertThat(obtained.size()).isEqualTo(2);
     assertThat(obtained.overlaps(keeps)).isFalse();
-    assertThat(described().state()).isEqualTo("Stable");
+    assertThat(describe().state()).isEqualTo("Stable");
   }
 
   private static MetadataRecord interval(ConfigResource resource, String key, String ms) {
@@ -186,17 +191,17 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void aGroupIsDealtOutAsSeldomAsItsOwnSettingSays() {
+  void groupAssignmentIntervalOverridesBrokerSetting() {
     shard.resume(
         cluster(
             interval(ConfigResource.ALL_BROKERS, "group.consumer.assignment.interval.ms", "15000"),
             interval(ConfigResource.group("g"), "consumer.assignment.interval.ms", "2000")),
         now());
-    isDealtOutAgainAfterTwoSeconds();
+    assertReassignedAfterTwoSeconds();
   }
 
   @Test
-  void aGroupWithoutASettingOfItsOwnGoesByWhatWasSetForTheBroker() {
+  void assignmentIntervalDefaultsToBrokerSetting() {
     shard.onImage(
         cluster(
             interval(ConfigResource.ALL_BROKERS, "group.consumer.assignment.interval.ms", "15000"),
@@ -205,176 +210,185 @@ class ConsumerGroupTest {
                 "group.consumer.assignment.interval.ms",
                 "2000")),
         now());
-    isDealtOutAgainAfterTwoSeconds();
+    assertReassignedAfterTwoSeconds();
   }
 
-  private void isDealtOutAgainAfterTwoSeconds() {
+  private void assertReassignedAfterTwoSeconds() {
     int first = join("a").memberEpoch();
-    tell("a", first, 0, 1, 2, 3);
+    heartbeatOwning("a", first, 0, 1, 2, 3);
     join("b");
 
-    pass(1_900);
-    assertThat(live("a", first).assignment()).as("too early").isEmpty();
-    assertThat(described().state()).isEqualTo("Assigning");
+    advanceTime(1_900);
+    assertThat(heartbeat("a", first).assignment())
+        .as("the assignment interval has not elapsed")
+        .isEmpty();
+    assertThat(describe().state()).isEqualTo("Assigning");
 
-    pass(200);
-    assertThat(live("a", first).assignment().orElseThrow().size()).isEqualTo(2);
+    advanceTime(200);
+    assertThat(heartbeat("a", first).assignment().orElseThrow().size()).isEqualTo(2);
   }
 
-  /** A member takes its assignment in its own time, and reports the previous one until then. */
+  /**
+   * A member applies its assignment asynchronously and reports the previous assignment until then.
+   */
   @Test
-  void whatAMemberWasGivenAndHasNotTakenYetIsNotGivenToAnother() {
+  void unacknowledgedAssignmentIsNotReassigned() {
     int first = join("a").memberEpoch();
     HeartbeatResponse joined = join("b");
-    HeartbeatResponse early = tell("a", first);
-    assertThat(early.assignment()).as("it has to take what it was told first").isEmpty();
+    HeartbeatResponse early = heartbeatOwning("a", first);
+    assertThat(early.assignment())
+        .as("the member must acknowledge its previous assignment first")
+        .isEmpty();
     assertThat(early.memberEpoch()).isEqualTo(first);
-    assertThat(live("b", joined.memberEpoch()).assignment()).isEmpty();
+    assertThat(heartbeat("b", joined.memberEpoch()).assignment()).isEmpty();
 
-    PartitionSet keeps = tell("a", first, 0, 1, 2, 3).assignment().orElseThrow();
+    PartitionSet keeps = heartbeatOwning("a", first, 0, 1, 2, 3).assignment().orElseThrow();
     assertThat(keeps.size()).isEqualTo(2);
-    assertThat(live("b", joined.memberEpoch()).assignment()).isEmpty();
+    assertThat(heartbeat("b", joined.memberEpoch()).assignment()).isEmpty();
     List<Integer> kept = keeps.partitionsOf(T);
-    tell("a", first, kept.get(0), kept.get(1));
-    assertThat(live("b", joined.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(2);
+    heartbeatOwning("a", first, kept.get(0), kept.get(1));
+    assertThat(heartbeat("b", joined.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(2);
   }
 
   @Test
-  void whoJoinsAgainHasAbandonedWhatItWasAboutToTake() {
+  void rejoinReleasesUnacknowledgedAssignment() {
     join("a");
     HeartbeatResponse joined = join("b");
     assertThat(join("a").assignment().orElseThrow().size()).isEqualTo(2);
-    assertThat(live("b", joined.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(2);
+    assertThat(heartbeat("b", joined.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(2);
   }
 
   @Test
-  void whoseConnectionIsOverAndWhoIsNotHeardOfAgainIsSoonOut() {
+  void disconnectedMemberIsRemovedBeforeSessionTimeout() {
     int first = join("a").memberEpoch();
     HeartbeatResponse joined = join("b");
     assertThat(joined.assignment()).contains(PartitionSet.NONE);
-    connectionOver("a", "fresh");
-    assertThat(live("b", joined.memberEpoch()).heartbeatIntervalMs())
-        .as("there may be something to take soon")
+    disconnect("a", "fresh");
+    assertThat(heartbeat("b", joined.memberEpoch()).heartbeatIntervalMs())
+        .as("partitions may become available soon")
         .isLessThan(1_000);
-    pass(5_000);
-    assertThat(live("b", joined.memberEpoch()).error()).isEqualTo(WireError.NONE);
-    assertThat(described().members()).as("it may only have lost its connection").hasSize(2);
-    pass(1_100);
-    assertThat(described().members()).hasSize(1);
-    assertThat(live("a", first).error()).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
-    assertThat(live("b", joined.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(4);
+    advanceTime(5_000);
+    assertThat(heartbeat("b", joined.memberEpoch()).error()).isEqualTo(WireError.NONE);
+    assertThat(describe().members()).as("the member may still reconnect").hasSize(2);
+    advanceTime(1_100);
+    assertThat(describe().members()).hasSize(1);
+    assertThat(heartbeat("a", first).error()).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
+    assertThat(heartbeat("b", joined.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(4);
   }
 
-  /** For example, a proxy restarts: the client reconnects in time and keeps its partitions. */
+  /** For example, after a proxy restart the client reconnects in time and keeps its partitions. */
   @Test
-  void aLivingMemberIsBackBeforeItsPartitionsAreGivenAway() {
+  void memberThatReconnectsInTimeStaysInGroup() {
     int first = join("a").memberEpoch();
     join("b");
-    connectionOver("a", "fresh");
-    pass(4_500);
-    assertThat(tell("a", first, 0, 1, 2, 3).error()).isEqualTo(WireError.NONE);
-    pass(4_500);
-    assertThat(described().members()).hasSize(2);
+    disconnect("a", "fresh");
+    advanceTime(4_500);
+    assertThat(heartbeatOwning("a", first, 0, 1, 2, 3).error()).isEqualTo(WireError.NONE);
+    advanceTime(4_500);
+    assertThat(describe().members()).hasSize(2);
   }
 
   @Test
-  void whileNobodyElseCouldTakeThemAMemberKeepsItsPartitionsForItsWholeSession() {
+  void disconnectedSoleMemberKeepsPartitionsUntilAnotherJoins() {
     join("a");
-    connectionOver("a", "fresh");
-    pass(9_500);
-    assertThat(described().members()).hasSize(1);
+    disconnect("a", "fresh");
+    advanceTime(9_500);
+    assertThat(describe().members()).hasSize(1);
 
     HeartbeatResponse other = join("b");
     assertThat(other.assignment()).contains(PartitionSet.NONE);
-    pass(100);
-    assertThat(live("b", other.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(4);
+    advanceTime(100);
+    assertThat(heartbeat("b", other.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(4);
   }
 
   @Test
-  void whoIsHeardOfByAnotherConnectionStays() {
+  void heartbeatOnNewConnectionKeepsMember() {
     int first = join("a").memberEpoch();
-    connectionOver("a", "fresh");
+    disconnect("a", "fresh");
     join("b");
-    List<Integer> kept = tell("a", first, 0, 1, 2, 3).assignment().orElseThrow().partitionsOf(T);
-    tell("a", first, kept.get(0), kept.get(1));
-    pass(6_500);
-    assertThat(described().members()).hasSize(2);
-    connectionOver("a", "a former heartbeat");
-    pass(3_000);
-    assertThat(described().members()).hasSize(2);
+    List<Integer> kept =
+        heartbeatOwning("a", first, 0, 1, 2, 3).assignment().orElseThrow().partitionsOf(T);
+    heartbeatOwning("a", first, kept.get(0), kept.get(1));
+    advanceTime(6_500);
+    assertThat(describe().members()).hasSize(2);
+    disconnect("a", "a former heartbeat");
+    advanceTime(3_000);
+    assertThat(describe().members()).hasSize(2);
   }
 
   @Test
-  void theLateEndOfAFormerConnectionShortensNoSession() {
+  void lateCloseOfOldConnectionDoesNotShortenSession() {
     join("a");
     int epoch = join("b").memberEpoch();
 
-    connectionOver("a", "a former heartbeat");
-    pass(4_000);
-    live("b", epoch);
-    pass(3_000);
+    disconnect("a", "a former heartbeat");
+    advanceTime(4_000);
+    heartbeat("b", epoch);
+    advanceTime(3_000);
 
-    assertThat(described().members()).hasSize(2);
+    assertThat(describe().members()).hasSize(2);
   }
 
   @Test
-  void aStaticMemberMayDieAndComeBack() {
-    ask(beat("a", 0, Optional.of("one"), Optional.of("t"), "", Optional.of(PartitionSet.NONE)));
+  void disconnectedStaticMemberKeepsFullSession() {
+    send(
+        newHeartbeat(
+            "a", 0, Optional.of("one"), Optional.of("t"), "", Optional.of(PartitionSet.NONE)));
     join("b");
-    connectionOver("a", "fresh");
-    pass(7_000);
-    assertThat(described().members()).hasSize(2);
+    disconnect("a", "fresh");
+    advanceTime(7_000);
+    assertThat(describe().members()).hasSize(2);
   }
 
-  private void connectionOver(String member, String lastBeat) {
-    shard.decide(1, new GroupCommand.ConnectionLost("g", member, lastBeat), now());
+  private void disconnect(String member, String lastHeartbeatId) {
+    shard.decide(1, new GroupCommand.ConnectionLost("g", member, lastHeartbeatId), now());
   }
 
   @Test
-  void whoDoesNotGiveUpWithinItsRebalanceTimeoutIsOut() {
+  void memberIsRemovedIfRevocationExceedsRebalanceTimeout() {
     int first = join("a").memberEpoch();
     HeartbeatResponse joined = join("b");
     for (int i = 0; i < 6; i++) {
-      live("a", first);
-      live("b", joined.memberEpoch());
-      pass(1_000);
+      heartbeat("a", first);
+      heartbeat("b", joined.memberEpoch());
+      advanceTime(1_000);
     }
-    assertThat(live("a", first).error()).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
-    assertThat(live("b", joined.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(4);
+    assertThat(heartbeat("a", first).error()).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
+    assertThat(heartbeat("b", joined.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(4);
   }
 
   @Test
-  void whoIsNotHeardOfForItsSessionIsOut() {
+  void memberIsRemovedAfterSessionTimeout() {
     join("a");
-    pass(9_800);
-    assertThat(described().members()).hasSize(1);
-    pass(400);
-    assertThat(described().state()).isEqualTo("Empty");
+    advanceTime(9_800);
+    assertThat(describe().members()).hasSize(1);
+    advanceTime(400);
+    assertThat(describe().state()).isEqualTo("Empty");
   }
 
   @Test
-  void aStaticMemberThatWillBeBackKeepsItsPartitions() {
+  void staticMemberKeepsPartitionsAfterTemporaryLeave() {
     join("a", Optional.of("i"));
     assertThat(join("b", Optional.of("i")).error()).isEqualTo(WireError.UNRELEASED_INSTANCE_ID);
-    ask(beat("a", -2, Optional.of("i"), Optional.empty(), "", Optional.empty()));
+    send(newHeartbeat("a", -2, Optional.of("i"), Optional.empty(), "", Optional.empty()));
     assertThat(join("c").assignment()).contains(PartitionSet.NONE);
     HeartbeatResponse back = join("b", Optional.of("i"));
     assertThat(back.error()).isEqualTo(WireError.NONE);
     HeartbeatRequest former =
-        beat("a", 1, Optional.of("i"), Optional.empty(), "", Optional.empty());
-    assertThat(ask(former).error()).isEqualTo(WireError.FENCED_INSTANCE_ID);
+        newHeartbeat("a", 1, Optional.of("i"), Optional.empty(), "", Optional.empty());
+    assertThat(send(former).error()).isEqualTo(WireError.FENCED_INSTANCE_ID);
   }
 
   @Test
-  void anEpochThatNobodyWasToldIsFenced() {
+  void unknownMemberEpochIsFenced() {
     int epoch = join("a").memberEpoch();
-    assertThat(live("a", epoch + 1).error()).isEqualTo(WireError.FENCED_MEMBER_EPOCH);
-    assertThat(live("x", epoch).error()).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
-    assertThat(live("a", epoch).error()).isEqualTo(WireError.NONE);
+    assertThat(heartbeat("a", epoch + 1).error()).isEqualTo(WireError.FENCED_MEMBER_EPOCH);
+    assertThat(heartbeat("x", epoch).error()).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
+    assertThat(heartbeat("a", epoch).error()).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void aFullGroupTurnsNewcomersAway() {
+  void fullGroupRejectsNewMembers() {
     join("a");
     join("b");
     join("c");
@@ -383,27 +397,29 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void patternsAreTakenInRe2SyntaxAndWithinBounds() {
+  void regexMustBeValidRe2WithinLimits() {
     for (String bad :
         List.of("(", "a{1001}", "(?=a)", "((a{100}){100}){100}", "x".repeat(10_001))) {
-      assertThat(matching("a", bad).error())
+      assertThat(joinWithRegex("a", bad).error())
           .as(bad)
           .isEqualTo(WireError.INVALID_REGULAR_EXPRESSION);
     }
-    assertThat(matching("a", "(t|u){1,3}").assignment().orElseThrow().size()).isEqualTo(4);
-    assertThat(matching("b", "(x*)*y").assignment()).contains(PartitionSet.NONE);
+    assertThat(joinWithRegex("a", "(t|u){1,3}").assignment().orElseThrow().size()).isEqualTo(4);
+    assertThat(joinWithRegex("b", "(x*)*y").assignment()).contains(PartitionSet.NONE);
   }
 
-  private HeartbeatResponse matching(String member, String regex) {
-    return ask(
-        beat(member, 0, Optional.empty(), Optional.empty(), regex, Optional.of(PartitionSet.NONE)));
+  private HeartbeatResponse joinWithRegex(String member, String regex) {
+    return send(
+        newHeartbeat(
+            member, 0, Optional.empty(), Optional.empty(), regex, Optional.of(PartitionSet.NONE)));
   }
 
   @Test
-  void anAssignorThatIsNotOnOfferIsRefused() {
+  void unsupportedAssignorIsRejected() {
     HeartbeatRequest join =
-        beat("a", 0, Optional.empty(), Optional.of("t"), "", Optional.of(PartitionSet.NONE));
-    var wish =
+        newHeartbeat(
+            "a", 0, Optional.empty(), Optional.of("t"), "", Optional.of(PartitionSet.NONE));
+    var request =
         new HeartbeatRequest(
             join.groupId(),
             join.memberId(),
@@ -419,13 +435,13 @@ class ConsumerGroupTest {
             Optional.empty(),
             Optional.of("sticky"),
             join.owned(),
-            rights);
-    assertThat(ask(wish).error()).isEqualTo(WireError.UNSUPPORTED_ASSIGNOR);
-    assertThat(ask(wish).reason()).contains("uniform, range");
+            permissions);
+    assertThat(send(request).error()).isEqualTo(WireError.UNSUPPORTED_ASSIGNOR);
+    assertThat(send(request).reason()).contains("uniform, range");
   }
 
   @Test
-  void aStaleEpochCommitsNothing() {
+  void commitWithWrongEpochOrMemberIsRejected() {
     int epoch = join("a").memberEpoch();
     assertThat(commit("a", epoch)).isEqualTo(WireError.NONE);
     assertThat(commit("a", epoch + 1)).isEqualTo(WireError.STALE_MEMBER_EPOCH);
@@ -433,47 +449,49 @@ class ConsumerGroupTest {
     assertThat(commit("", -1)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
   }
 
-  /** It will have to revoke partitions for members that join next. */
+  /** The member will have to revoke partitions if more members join. */
   @Test
-  void whoIsInAGroupThatChangedLatelyIsToBeHeardOfSoon() {
+  void heartbeatIntervalIsShorterAfterGroupChange() {
     int epoch = join("a").memberEpoch();
-    tell("a", epoch, 0, 1, 2, 3);
-    assertThat(live("a", epoch).heartbeatIntervalMs()).isEqualTo(300);
-    pass(3_000);
-    assertThat(live("a", epoch).heartbeatIntervalMs()).isEqualTo(1_000);
+    heartbeatOwning("a", epoch, 0, 1, 2, 3);
+    assertThat(heartbeat("a", epoch).heartbeatIntervalMs()).isEqualTo(300);
+    advanceTime(3_000);
+    assertThat(heartbeat("a", epoch).heartbeatIntervalMs()).isEqualTo(1_000);
   }
 
-  /** The member sends the commit before it knows its next epoch (KIP-1251). */
+  /** The member sends the commit before it receives its next epoch (KIP-1251). */
   @Test
-  void anOlderEpochCommitsWhatTheMemberHasHadSince() {
+  void olderEpochCanCommitContinuouslyOwnedPartitions() {
     int first = join("a").memberEpoch();
-    tell("a", first, 0, 1, 2, 3);
+    heartbeatOwning("a", first, 0, 1, 2, 3);
     HeartbeatResponse joined = join("b");
-    List<Integer> kept = live("a", first).assignment().orElseThrow().partitionsOf(T);
+    List<Integer> kept = heartbeat("a", first).assignment().orElseThrow().partitionsOf(T);
     List<Integer> given = List.of(0, 1, 2, 3).stream().filter(p -> !kept.contains(p)).toList();
-    assertThat(commit("a", first, given.getFirst())).as("not given up").isEqualTo(WireError.NONE);
-    int second = tell("a", first, kept.get(0), kept.get(1)).memberEpoch();
+    assertThat(commit("a", first, given.getFirst()))
+        .as("the partition is not revoked yet")
+        .isEqualTo(WireError.NONE);
+    int second = heartbeatOwning("a", first, kept.get(0), kept.get(1)).memberEpoch();
     assertThat(second).isGreaterThan(first);
 
     assertThat(commit("a", first, kept.getFirst())).isEqualTo(WireError.NONE);
     assertThat(commit("a", first, given.getFirst())).isEqualTo(WireError.STALE_MEMBER_EPOCH);
     assertThat(commit("a", first, kept.getFirst(), given.getFirst()))
-        .as("all or nothing")
+        .as("the commit is rejected as a whole")
         .isEqualTo(WireError.STALE_MEMBER_EPOCH);
     assertThat(commit("b", joined.memberEpoch(), given.getFirst())).isEqualTo(WireError.NONE);
     assertThat(commit("a", 0, kept.getFirst())).isEqualTo(WireError.STALE_MEMBER_EPOCH);
   }
 
   @Test
-  void whatAMemberLostAndGotAgainItHasAnew() {
+  void regainedPartitionRejectsCommitWithOlderEpoch() {
     int first = join("a").memberEpoch();
-    tell("a", first, 0, 1, 2, 3);
+    heartbeatOwning("a", first, 0, 1, 2, 3);
     HeartbeatResponse joined = join("b");
-    List<Integer> kept = live("a", first).assignment().orElseThrow().partitionsOf(T);
-    int second = tell("a", first, kept.get(0), kept.get(1)).memberEpoch();
-    live("b", joined.memberEpoch());
+    List<Integer> kept = heartbeat("a", first).assignment().orElseThrow().partitionsOf(T);
+    int second = heartbeatOwning("a", first, kept.get(0), kept.get(1)).memberEpoch();
+    heartbeat("b", joined.memberEpoch());
     leave("b");
-    int third = live("a", second).memberEpoch();
+    int third = heartbeat("a", second).memberEpoch();
     assertThat(third).isGreaterThan(second);
 
     List<Integer> again = List.of(0, 1, 2, 3).stream().filter(p -> !kept.contains(p)).toList();
@@ -485,7 +503,8 @@ class ConsumerGroupTest {
 
   private void leave(String member) {
     assertThat(
-            ask(beat(member, -1, Optional.empty(), Optional.empty(), "", Optional.empty())).error())
+            send(newHeartbeat(member, -1, Optional.empty(), Optional.empty(), "", Optional.empty()))
+                .error())
         .isEqualTo(WireError.NONE);
   }
 
@@ -504,7 +523,8 @@ class ConsumerGroupTest {
             Arrays.stream(partitions)
                 .mapToObj(p -> new GroupCommand.OffsetToCommit(new OffsetKey("t", T, p), 5, -1, ""))
                 .toList());
-    return ((GroupAnswer.Committed) shard.decide(1, command, now()).replies().getFirst().answer())
+    return ((GroupResponse.Committed)
+            shard.decide(1, command, now()).replies().getFirst().response())
         .errors()
         .getFirst();
   }

@@ -13,7 +13,7 @@ import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.PartitionSet;
-import io.dure.group.consumer.TopicRights;
+import io.dure.group.consumer.TopicPermissions;
 import io.dure.group.consumer.Topics;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Tests what classic members see when their group changes its protocol. */
+/** Tests how classic members are affected when their group changes protocol. */
 class ConversionTest {
   private static final TopicId T = new TopicId(new UUID(3, 3));
   private static final ClusterImage IMAGE =
@@ -39,54 +39,54 @@ class ConversionTest {
           3);
 
   private final List<GroupRecord> log = new ArrayList<>();
-  private final Map<Long, GroupAnswer> answers = new HashMap<>();
+  private final Map<Long, GroupResponse> responses = new HashMap<>();
   private GroupShard shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1));
   private long nowMs = 1_000;
   private long nextTicket;
 
   ConversionTest() {
-    take(shard.resume(IMAGE, now()));
+    collect(shard.resume(IMAGE, now()));
   }
 
   private Moment now() {
     return new Moment(nowMs, nowMs);
   }
 
-  private void take(Decision<GroupRecord, GroupAnswer, Void> decision) {
+  private void collect(Decision<GroupRecord, GroupResponse, Void> decision) {
     log.addAll(decision.records());
-    decision.replies().forEach(r -> answers.put(r.ticket(), r.answer()));
+    decision.replies().forEach(r -> responses.put(r.ticket(), r.response()));
   }
 
-  private long ask(GroupCommand<?> command) {
-    take(shard.decide(++nextTicket, command, now()));
+  private long submit(GroupCommand<?> command) {
+    collect(shard.decide(++nextTicket, command, now()));
     return nextTicket;
   }
 
   @SuppressWarnings("unchecked")
-  private <A extends GroupAnswer> A answer(GroupCommand<A> command) {
-    return (A) answers.get(ask(command));
+  private <A extends GroupResponse> A call(GroupCommand<A> command) {
+    return (A) responses.get(submit(command));
   }
 
-  private void pass(long ms) {
+  private void advanceTime(long ms) {
     for (long end = nowMs + ms; nowMs < end; nowMs += 50) {
-      take(shard.tick(now()));
+      collect(shard.tick(now()));
     }
   }
 
   private void failOver() {
     shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1));
     log.forEach(shard::apply);
-    take(shard.resume(IMAGE, now()));
+    collect(shard.resume(IMAGE, now()));
   }
 
-  // ---- members of the classic protocol
+  // ---- classic protocol members
 
   private long join(String memberId) {
-    return join(memberId, Scene.subscription("t"));
+    return join(memberId, GroupShardFixture.subscription("t"));
   }
 
   private long join(String memberId, Blob subscription) {
-    return ask(
+    return submit(
         new GroupCommand.Join(
             "g",
             MemberRef.dynamic(memberId),
@@ -101,21 +101,21 @@ class ConversionTest {
             true));
   }
 
-  private GroupAnswer.Joined joined(long ticket) {
-    return (GroupAnswer.Joined) answers.get(ticket);
+  private GroupResponse.Joined joined(long ticket) {
+    return (GroupResponse.Joined) responses.get(ticket);
   }
 
-  /** Returns a classic member to which all partitions are assigned. */
-  private GroupAnswer.Joined settled() {
+  /** Returns a classic member that is assigned all partitions. */
+  private GroupResponse.Joined stableMember() {
     long ticket = join("");
-    pass(400);
-    GroupAnswer.Joined member = joined(ticket);
+    advanceTime(400);
+    GroupResponse.Joined member = joined(ticket);
     assertThat(sync(member, PartitionSet.of(T, 0, 1)).error()).isEqualTo(WireError.NONE);
     return member;
   }
 
-  private GroupAnswer.Synced sync(GroupAnswer.Joined member, PartitionSet all) {
-    return answer(
+  private GroupResponse.Synced sync(GroupResponse.Joined member, PartitionSet all) {
+    return call(
         new GroupCommand.Sync(
             "g",
             MemberRef.dynamic(member.memberId()),
@@ -125,33 +125,31 @@ class ConversionTest {
             Map.of(member.memberId(), ConsumerProtocol.assignment(0, all, new Topics(IMAGE)))));
   }
 
-  private WireError heartbeat(GroupAnswer.Joined member) {
-    return answer(
-            new GroupCommand.Heartbeat(
-                "g", MemberRef.dynamic(member.memberId()), member.generation()))
+  private WireError heartbeat(GroupResponse.Joined member) {
+    return call(new GroupCommand.Heartbeat(
+            "g", MemberRef.dynamic(member.memberId()), member.generation()))
         .error();
   }
 
-  private WireError commit(GroupAnswer.Joined member) {
+  private WireError commit(GroupResponse.Joined member) {
     return commit(member, new OffsetKey("t", TopicId.ZERO, 0));
   }
 
-  private WireError commit(GroupAnswer.Joined member, OffsetKey key) {
-    return answer(
-            new GroupCommand.CommitOffsets(
-                "g",
-                MemberRef.dynamic(member.memberId()),
-                member.generation(),
-                -1,
-                true,
-                List.of(new GroupCommand.OffsetToCommit(key, 7, -1, ""))))
+  private WireError commit(GroupResponse.Joined member, OffsetKey key) {
+    return call(new GroupCommand.CommitOffsets(
+            "g",
+            MemberRef.dynamic(member.memberId()),
+            member.generation(),
+            -1,
+            true,
+            List.of(new GroupCommand.OffsetToCommit(key, 7, -1, ""))))
         .errors()
         .getFirst();
   }
 
-  // ---- members of the new protocol
+  // ---- consumer protocol members
 
-  private HeartbeatResponse beat(String member, int epoch) {
+  private HeartbeatResponse consumerHeartbeat(String member, int epoch) {
     boolean joins = epoch == 0;
     var heartbeatRequest =
         new HeartbeatRequest(
@@ -169,117 +167,122 @@ class ConversionTest {
             Optional.empty(),
             Optional.empty(),
             joins ? Optional.of(PartitionSet.NONE) : Optional.empty(),
-            TopicRights.ALL);
-    return answer(new GroupCommand.ConsumerHeartbeat(heartbeatRequest)).answer();
+            TopicPermissions.ALL);
+    return call(new GroupCommand.ConsumerHeartbeat(heartbeatRequest)).response();
   }
 
-  private GroupAnswer.Joined rejoined(GroupAnswer.Joined member) {
-    GroupAnswer.Joined again = joined(join(member.memberId()));
+  private GroupResponse.Joined rejoin(GroupResponse.Joined member) {
+    GroupResponse.Joined again = joined(join(member.memberId()));
     assertThat(again.error()).isEqualTo(WireError.NONE);
     assertThat(sync(again, PartitionSet.NONE).error()).isEqualTo(WireError.NONE);
     return again;
   }
 
-  // ---- back to the classic protocol
+  // ---- downgrade to the classic protocol
 
   @Test
-  void whoIsLeftWhenTheLastNewMemberLeavesCommitsAndJoinsAgain() {
-    GroupAnswer.Joined member = settled();
-    beat("new", 0);
-    GroupAnswer.Joined mixed = rejoined(member);
-    assertThat(beat("new", -1).error()).isEqualTo(WireError.NONE);
+  void classicMemberCommitsAndRejoinsAfterDowngrade() {
+    GroupResponse.Joined member = stableMember();
+    consumerHeartbeat("new", 0);
+    GroupResponse.Joined mixed = rejoin(member);
+    assertThat(consumerHeartbeat("new", -1).error()).isEqualTo(WireError.NONE);
 
     assertThat(heartbeat(mixed)).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
     assertThat(commit(mixed)).isEqualTo(WireError.NONE);
-    GroupAnswer.Joined again = joined(join(mixed.memberId()));
+    GroupResponse.Joined again = joined(join(mixed.memberId()));
     assertThat(again.generation()).isGreaterThan(mixed.generation());
     assertThat(again.leader()).isEqualTo(mixed.memberId());
   }
 
-  /** When the first of them leaves, an epoch begins that the classic member does not know yet. */
+  /**
+   * When the first member leaves, a new epoch starts that the classic member has not received yet.
+   */
   @Test
-  void theSameWhenTheLastTwoLeaveTogether() {
-    GroupAnswer.Joined member = settled();
-    beat("new", 0);
-    beat("newer", 0);
-    GroupAnswer.Joined mixed = rejoined(member);
-    beat("new", -1);
-    beat("newer", -1);
+  void classicMemberCommitsAfterLastTwoConsumerMembersLeave() {
+    GroupResponse.Joined member = stableMember();
+    consumerHeartbeat("new", 0);
+    consumerHeartbeat("newer", 0);
+    GroupResponse.Joined mixed = rejoin(member);
+    consumerHeartbeat("new", -1);
+    consumerHeartbeat("newer", -1);
 
     assertThat(heartbeat(mixed)).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
     assertThat(commit(mixed)).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void theSameWhenTheLastNewMemberIsNotHeardOfAnyMore() {
-    GroupAnswer.Joined member = settled();
-    beat("new", 0);
-    GroupAnswer.Joined mixed = rejoined(member);
-    WireError heard = WireError.NONE;
-    for (int i = 0; i < 10 && heard == WireError.NONE; i++) {
-      pass(5_000);
-      heard = heartbeat(mixed);
+  void classicMemberCommitsAfterLastConsumerMemberExpires() {
+    GroupResponse.Joined member = stableMember();
+    consumerHeartbeat("new", 0);
+    GroupResponse.Joined mixed = rejoin(member);
+    WireError error = WireError.NONE;
+    for (int i = 0; i < 10 && error == WireError.NONE; i++) {
+      advanceTime(5_000);
+      error = heartbeat(mixed);
     }
-    assertThat(heard).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
+    assertThat(error).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
     assertThat(commit(mixed)).isEqualTo(WireError.NONE);
   }
 
-  /** Otherwise the partitions of the last new member would remain unassigned. */
+  /** Otherwise, the partitions of the last consumer protocol member would remain unassigned. */
   @Test
-  void aNewCoordinatorAsksThemToJoinAgainWhereTheFormerDidNotComeToIt() {
-    GroupAnswer.Joined member = settled();
-    beat("new", 0);
-    GroupAnswer.Joined mixed = rejoined(member);
-    beat("new", -1);
+  void newCoordinatorTriggersRebalanceAfterDowngrade() {
+    GroupResponse.Joined member = stableMember();
+    consumerHeartbeat("new", 0);
+    GroupResponse.Joined mixed = rejoin(member);
+    consumerHeartbeat("new", -1);
     failOver();
 
     assertThat(heartbeat(mixed)).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
   }
 
-  // ---- to the new protocol
+  // ---- upgrade to the consumer protocol
 
   @Test
-  void aNewMemberJoinsWhileTheFirstClassicOnesAreWaitedFor() {
-    long waits = join("");
-    assertThat(beat("new", 0).assignment().orElseThrow().size()).isEqualTo(2);
+  void consumerMemberJoinsDuringInitialRebalanceDelay() {
+    long pendingJoin = join("");
+    assertThat(consumerHeartbeat("new", 0).assignment().orElseThrow().size()).isEqualTo(2);
 
-    assertThat(joined(waits).error()).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
+    assertThat(joined(pendingJoin).error()).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
     assertThat(joined(join("")).error()).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void aNewMemberJoinsWhileClassicOnesRejoinAndTheyKeepWhatTheyHave() {
-    GroupAnswer.Joined member = settled();
-    long waits = join("");
+  void upgradeDuringRebalancePreservesClassicAssignments() {
+    GroupResponse.Joined member = stableMember();
+    long pendingJoin = join("");
     assertThat(heartbeat(member)).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
 
-    HeartbeatResponse answer = beat("new", 0);
-    assertThat(answer.error()).isEqualTo(WireError.NONE);
-    assertThat(answer.assignment()).as("the slow one still has it all").contains(PartitionSet.NONE);
-    assertThat(joined(waits).error()).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
+    HeartbeatResponse response = consumerHeartbeat("new", 0);
+    assertThat(response.error()).isEqualTo(WireError.NONE);
+    assertThat(response.assignment())
+        .as("the classic member still owns all partitions")
+        .contains(PartitionSet.NONE);
+    assertThat(joined(pendingJoin).error()).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
     assertThat(commit(member)).isEqualTo(WireError.NONE);
     assertThat(joined(join(member.memberId())).error()).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void aCooperativeMemberKeepsWhatItHasYetToGiveUp() {
+  void cooperativeMemberKeepsPartitionsPendingRevocation() {
     var owningBoth = new FieldWriter().int16(1).int32(1).string("t").int32(-1);
     owningBoth.int32(1).string("t").int32(2).int32(0).int32(1);
-    GroupAnswer.Joined member = joined(join(settled().memberId(), Blob.of(owningBoth.toArray())));
+    GroupResponse.Joined member =
+        joined(join(stableMember().memberId(), Blob.of(owningBoth.toArray())));
     assertThat(sync(member, PartitionSet.of(T, 0)).error()).isEqualTo(WireError.NONE);
 
-    HeartbeatResponse answer = beat("new", 0);
+    HeartbeatResponse response = consumerHeartbeat("new", 0);
 
-    assertThat(answer.error()).isEqualTo(WireError.NONE);
-    assertThat(answer.assignment()).contains(PartitionSet.NONE);
+    assertThat(response.error()).isEqualTo(WireError.NONE);
+    assertThat(response.assignment()).contains(PartitionSet.NONE);
   }
 
   @Test
-  void aNewMemberJoinsWhileTheLeaderStillAssigns() {
+  void consumerMemberJoinsWhileCompletingRebalance() {
     long ticket = join("");
-    pass(400);
-    GroupAnswer.Joined leader = joined(ticket);
-    assertThat(beat("new", 0).error()).isEqualTo(WireError.NONE);
+    advanceTime(400);
+    GroupResponse.Joined leader = joined(ticket);
+    assertThat(consumerHeartbeat("new", 0).error()).isEqualTo(WireError.NONE);
 
     assertThat(sync(leader, PartitionSet.of(T, 0, 1)).error())
         .isEqualTo(WireError.REBALANCE_IN_PROGRESS);
@@ -287,11 +290,11 @@ class ConversionTest {
   }
 
   @Test
-  void classicMemberCannotCommitAPartitionThatANewMemberOwns() {
-    GroupAnswer.Joined member = settled();
-    int epoch = beat("new", 0).memberEpoch();
-    GroupAnswer.Joined mixed = rejoined(member);
-    assertThat(beat("new", epoch).assignment()).contains(PartitionSet.of(T, 1));
+  void classicMemberCannotCommitPartitionOwnedByConsumerMember() {
+    GroupResponse.Joined member = stableMember();
+    int epoch = consumerHeartbeat("new", 0).memberEpoch();
+    GroupResponse.Joined mixed = rejoin(member);
+    assertThat(consumerHeartbeat("new", epoch).assignment()).contains(PartitionSet.of(T, 1));
 
     assertThat(commit(mixed, new OffsetKey("t", T, 1))).isEqualTo(WireError.ILLEGAL_GENERATION);
     assertThat(commit(mixed, new OffsetKey("t", T, 0))).isEqualTo(WireError.NONE);

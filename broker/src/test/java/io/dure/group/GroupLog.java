@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The log of one shard, in memory and in the record format. It can be replayed whole and compacted,
- * with the same result.
+ * An in-memory log of one shard, in the record format. Replaying it in full or compacted gives the
+ * same result.
  */
 final class GroupLog {
   sealed interface Entry {}
@@ -63,16 +63,17 @@ final class GroupLog {
   }
 
   /**
-   * Returns what compaction may leave of the first {@code until} entries, or of those before the
-   * first open transaction: the last valid record of each key, with or without tombstones, and the
-   * markers. Records of aborted transactions are removed.
+   * Returns the log as compaction may leave it after cleaning the first {@code until} entries, or
+   * up to the first open transaction if that is earlier. The cleaned part keeps the markers and the
+   * last valid record of each key, with or without tombstones. Records of aborted transactions are
+   * removed.
    */
   List<Entry> compacted(int until, boolean tombstones) {
     int end = Math.min(until, firstOpen());
-    Set<Integer> counted = counted();
+    Set<Integer> validIndexes = validIndexes();
     Map<List<Byte>, Integer> last = new HashMap<>();
     for (int i = 0; i < end; i++) {
-      if (entries.get(i) instanceof Data data && counted.contains(i)) {
+      if (entries.get(i) instanceof Data data && validIndexes.contains(i)) {
         last.put(boxed(data.key()), i);
       }
     }
@@ -115,9 +116,12 @@ final class GroupLog {
     return open.values().stream().mapToInt(i -> i).min().orElse(entries.size());
   }
 
-  /** Returns the entries outside of transactions and those of committed transactions. */
-  private Set<Integer> counted() {
-    var counted = new HashSet<Integer>();
+  /**
+   * Returns the indexes of the non-transactional entries and of the entries of committed
+   * transactions.
+   */
+  private Set<Integer> validIndexes() {
+    var validIndexes = new HashSet<Integer>();
     Map<Long, List<Integer>> open = new HashMap<>();
     for (int i = 0; i < entries.size(); i++) {
       switch (entries.get(i)) {
@@ -125,28 +129,29 @@ final class GroupLog {
           if (producer.isPresent()) {
             open.computeIfAbsent(producer.get().id(), _ -> new ArrayList<>()).add(i);
           } else {
-            counted.add(i);
+            validIndexes.add(i);
           }
         }
         case End(long producerId, boolean commit) -> {
-          List<Integer> its = open.remove(producerId);
-          if (commit && its != null) {
-            counted.addAll(its);
+          List<Integer> indexes = open.remove(producerId);
+          if (commit && indexes != null) {
+            validIndexes.addAll(indexes);
           }
         }
       }
     }
-    return counted;
+    return validIndexes;
   }
 
   /**
-   * Returns the offsets of a group according to the log: for each partition the last valid entry.
+   * Returns the committed offsets of a group according to the log, which are the last valid entry
+   * for each partition.
    */
   Map<String, StoredOffset> offsets(String groupId) {
-    Set<Integer> counted = counted();
+    Set<Integer> validIndexes = validIndexes();
     var offsets = new TreeMap<String, StoredOffset>();
     for (int i = 0; i < entries.size(); i++) {
-      if (entries.get(i) instanceof Data data && counted.contains(i)) {
+      if (entries.get(i) instanceof Data data && validIndexes.contains(i)) {
         switch (RecordCodec.decode(data.key(), data.value()).orElseThrow()) {
           case GroupRecord.OffsetStored r when r.groupId().equals(groupId) ->
               offsets.put(r.topic() + "-" + r.partition(), r.offset());

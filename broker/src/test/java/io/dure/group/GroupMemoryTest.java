@@ -3,7 +3,7 @@ package io.dure.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.group.consumer.HeartbeatResponse;
-import io.dure.group.consumer.TopicRights;
+import io.dure.group.consumer.TopicPermissions;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Set;
@@ -11,13 +11,16 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A shard rejects growth beyond its memory allowance, and existing groups continue. */
+/**
+ * Verifies that a shard rejects growth beyond its memory allowance while existing groups continue
+ * to work.
+ */
 class GroupMemoryTest {
   private static final int LIMIT = 200_000;
 
   private final LimitedShard shard = new LimitedShard(LIMIT);
 
-  /** Repeats a request until it is rejected; returns how often it was accepted. */
+  /** Repeats a request until it is rejected, and returns the number of accepted requests. */
   private int fill(IntFunction<WireError> request) {
     int accepted = 0;
     while (request.apply(accepted) != WireError.POLICY_VIOLATION) {
@@ -33,7 +36,7 @@ class GroupMemoryTest {
   }
 
   private HeartbeatResponse subscribe(String group, String member, int epoch, String... topics) {
-    return shard.heartbeat(group, member, epoch, Set.of(topics), "", TopicRights.ALL);
+    return shard.heartbeat(group, member, epoch, Set.of(topics), "", TopicPermissions.ALL);
   }
 
   @Test
@@ -47,7 +50,7 @@ class GroupMemoryTest {
   void existingGroupsCommitAndRebalanceWhenFull() {
     shard.commit("offsets", 3, "");
     shard.commit("growing", 1, "");
-    GroupAnswer.Joined member = shard.join("members", "", false, 100);
+    GroupResponse.Joined member = shard.join("members", "", false, 100);
     shard.sync("members", member, 100);
     fillWithGroups();
     fill(i -> shard.commit("growing", i + 2, ""));
@@ -55,20 +58,20 @@ class GroupMemoryTest {
     assertThat(shard.join("new", "", true, 100).error()).isEqualTo(WireError.POLICY_VIOLATION);
     assertThat(shard.commit("offsets", 3, "")).isEqualTo(WireError.NONE);
     assertThat(shard.commitInTransaction("offsets", 1, 3)).isEqualTo(WireError.NONE);
-    shard.ask(new GroupCommand.Leave("members", List.of(MemberRef.dynamic(member.memberId()))));
-    GroupAnswer.Joined next = shard.join("members", "", false, 500);
+    shard.call(new GroupCommand.Leave("members", List.of(MemberRef.dynamic(member.memberId()))));
+    GroupResponse.Joined next = shard.join("members", "", false, 500);
     assertThat(shard.sync("members", next, 500)).isEqualTo(WireError.NONE);
   }
 
   @Test
   void membersAssignmentsAndPendingOffsetsAreBounded() {
     assertThat(shard.join("g", "", false, LIMIT).error()).isEqualTo(WireError.POLICY_VIOLATION);
-    GroupAnswer.Joined leader = shard.join("g", "", false, 10);
+    GroupResponse.Joined leader = shard.join("g", "", false, 10);
     assertThat(shard.sync("g", leader, LIMIT)).isEqualTo(WireError.POLICY_VIOLATION);
     assertThat(shard.join("g", leader.memberId(), false, LIMIT).error())
         .isEqualTo(WireError.POLICY_VIOLATION);
     fill(_ -> shard.join("pending", "", true, 10).error());
-    shard.pass(21_000);
+    shard.advanceTime(21_000);
     fill(i -> shard.commitInTransaction("txn", i, 10));
   }
 
@@ -82,20 +85,20 @@ class GroupMemoryTest {
     shard.endTransaction(2, false);
     shard.sync("classic", shard.join("classic", "", false, 100), 100);
     shard.join("pending", "", true, 100);
-    shard.heartbeat("consumer", "a", 0, Set.of("t"), "t.*", TopicRights.ALL);
+    shard.heartbeat("consumer", "a", 0, Set.of("t"), "t.*", TopicPermissions.ALL);
     subscribe("consumer", "b", 0, "t");
     int groups = fillWithGroups();
 
-    shard.pass(60_000);
-    shard.ask(new GroupCommand.DeleteGroup("classic"));
-    shard.ask(new GroupCommand.DeleteGroup("consumer"));
-    IntStream.range(0, groups).forEach(i -> shard.ask(new GroupCommand.DeleteGroup("flood" + i)));
+    shard.advanceTime(60_000);
+    shard.call(new GroupCommand.DeleteGroup("classic"));
+    shard.call(new GroupCommand.DeleteGroup("consumer"));
+    IntStream.range(0, groups).forEach(i -> shard.call(new GroupCommand.DeleteGroup("flood" + i)));
 
     assertThat(shard.memory.usedBytes()).isZero();
   }
 
   @Test
-  void replayCountsTheSameAndNeverRejects() {
+  void replayAccountsSameMemoryAndNeverRejects() {
     shard.createTopics(10, List.of("t"));
     shard.sync("classic", shard.join("classic", "", false, 100), 100);
     subscribe("consumer", "a", 0, "t");
@@ -123,21 +126,21 @@ class GroupMemoryTest {
   }
 
   @Test
-  void newPartitionsAreAssignedOnlyWhenThereIsMemory() {
+  void newPartitionsAreAssignedOnlyWhenMemoryIsAvailable() {
     shard.createTopics(4, List.of("t"));
     subscribe("g", "a", 0, "t", "later");
     int groups = fillWithGroups();
 
     shard.createTopics(500, List.of("later"));
     subscribe("g", "b", 0, "t", "later");
-    shard.pass(1_000);
+    shard.advanceTime(1_000);
     assertThat(List.of(shard.targetOf("a"), shard.targetOf("b"))).containsExactly(2, 2);
     subscribe("g", "a", -1);
-    shard.pass(1_000);
+    shard.advanceTime(1_000);
     assertThat(shard.targetOf("b")).isEqualTo(4);
 
-    IntStream.range(0, groups).forEach(i -> shard.ask(new GroupCommand.DeleteGroup("flood" + i)));
-    shard.pass(11_000);
+    IntStream.range(0, groups).forEach(i -> shard.call(new GroupCommand.DeleteGroup("flood" + i)));
+    shard.advanceTime(11_000);
     assertThat(shard.targetOf("b")).isEqualTo(504);
   }
 
@@ -149,10 +152,12 @@ class GroupMemoryTest {
     assertThat(large.commit(id, 1, "")).isEqualTo(WireError.NONE);
     assertThat(large.sync(id, large.join(id, "", false, 10), 10)).isEqualTo(WireError.NONE);
     assertThat(
-            large.heartbeat("h".repeat(30_000), "a", 0, Set.of("t"), "", TopicRights.ALL).error())
+            large
+                .heartbeat("h".repeat(30_000), "a", 0, Set.of("t"), "", TopicPermissions.ALL)
+                .error())
         .isEqualTo(WireError.NONE);
     large.failOver(4 << 20);
-    assertThat(large.ask(new GroupCommand.Describe(id)).state()).isEqualTo("Stable");
+    assertThat(large.call(new GroupCommand.Describe(id)).state()).isEqualTo("Stable");
     assertThat(large.commit(id + "g", 1, "")).isEqualTo(WireError.INVALID_GROUP_ID);
     assertThat(large.commit("i".repeat(30_000), 1_000, ""))
         .isEqualTo(WireError.INVALID_COMMIT_OFFSET_SIZE);

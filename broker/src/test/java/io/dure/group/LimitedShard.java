@@ -14,7 +14,7 @@ import io.dure.group.consumer.ConsumerRecord;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.PartitionSet;
-import io.dure.group.consumer.TopicRights;
+import io.dure.group.consumer.TopicPermissions;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;
@@ -27,12 +27,15 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 
-/** A shard with a memory allowance, its log, and short forms of the requests that make it grow. */
+/**
+ * A shard with a memory allowance, together with its log and helpers for the requests that consume
+ * memory.
+ */
 final class LimitedShard {
   final List<GroupRecord> log = new ArrayList<>();
   MemoryAllowance memory;
   ClusterImage image = ClusterImage.EMPTY;
-  private final Map<Long, GroupAnswer> answers = new HashMap<>();
+  private final Map<Long, GroupResponse> responses = new HashMap<>();
   private GroupShard shard;
   private long nowMs = 1_000;
   private long tickets;
@@ -40,7 +43,7 @@ final class LimitedShard {
   LimitedShard(long limitBytes) {
     memory = new MemoryAllowance(limitBytes);
     shard = newShard();
-    take(shard.resume(image, now()));
+    collect(shard.resume(image, now()));
   }
 
   private GroupShard newShard() {
@@ -51,33 +54,33 @@ final class LimitedShard {
     return new Moment(nowMs, 1_700_000_000_000L + nowMs);
   }
 
-  /** Replays the encoded log into a new shard with this limit. */
+  /** Replays the encoded log into a new shard with the given limit. */
   void failOver(long limitBytes) {
     memory = new MemoryAllowance(limitBytes);
     shard = newShard();
     for (GroupRecord each : log) {
       shard.apply(RecordCodec.decode(RecordCodec.key(each), RecordCodec.value(each)).orElseThrow());
     }
-    take(shard.resume(image, now()));
+    collect(shard.resume(image, now()));
   }
 
-  private void take(Decision<GroupRecord, GroupAnswer, Void> decision) {
+  private void collect(Decision<GroupRecord, GroupResponse, Void> decision) {
     log.addAll(decision.records());
-    decision.replies().forEach(reply -> answers.put(reply.ticket(), reply.answer()));
+    decision.replies().forEach(reply -> responses.put(reply.ticket(), reply.response()));
   }
 
   @SuppressWarnings("unchecked")
-  <A extends GroupAnswer> A ask(GroupCommand<A> command) {
+  <A extends GroupResponse> A call(GroupCommand<A> command) {
     long ticket = tickets++;
-    take(shard.decide(ticket, command, now()));
-    assertThat(answers).containsKey(ticket);
-    return (A) Optional.ofNullable(answers.remove(ticket)).orElseThrow();
+    collect(shard.decide(ticket, command, now()));
+    assertThat(responses).containsKey(ticket);
+    return (A) Optional.ofNullable(responses.remove(ticket)).orElseThrow();
   }
 
-  void pass(long ms) {
+  void advanceTime(long ms) {
     for (long end = nowMs + ms; nowMs < end; ) {
       nowMs += 50;
-      take(shard.tick(now()));
+      collect(shard.tick(now()));
     }
   }
 
@@ -96,7 +99,7 @@ final class LimitedShard {
 
   void change(List<MetadataRecord> records) {
     image = image.apply(records, image.endOffset() + records.size());
-    take(shard.onImage(image, now()));
+    collect(shard.onImage(image, now()));
   }
 
   private static List<GroupCommand.OffsetToCommit> offsets(int partitions, String metadata) {
@@ -107,7 +110,7 @@ final class LimitedShard {
   }
 
   WireError commit(String group, int partitions, String metadata) {
-    return ask(new GroupCommand.CommitOffsets(
+    return call(new GroupCommand.CommitOffsets(
             group, MemberRef.dynamic(""), -1, -1, true, offsets(partitions, metadata)))
         .errors()
         .getFirst();
@@ -115,7 +118,7 @@ final class LimitedShard {
 
   WireError commitInTransaction(String group, long producerId, int partitions) {
     var producer = new ProducerRef(producerId, (short) 0);
-    return ask(new GroupCommand.CommitInTransaction(
+    return call(new GroupCommand.CommitInTransaction(
             group, producer, MemberRef.dynamic(""), -1, true, offsets(partitions, "")))
         .errors()
         .getFirst();
@@ -125,8 +128,8 @@ final class LimitedShard {
     shard.endTransaction(producerId, commit);
   }
 
-  GroupAnswer.Joined join(String group, String memberId, boolean idFirst, int metadataBytes) {
-    return ask(
+  GroupResponse.Joined join(String group, String memberId, boolean idFirst, int metadataBytes) {
+    return call(
         new GroupCommand.Join(
             group,
             MemberRef.dynamic(memberId),
@@ -141,8 +144,8 @@ final class LimitedShard {
             true));
   }
 
-  WireError sync(String group, GroupAnswer.Joined leader, int assignmentBytes) {
-    return ask(new GroupCommand.Sync(
+  WireError sync(String group, GroupResponse.Joined leader, int assignmentBytes) {
+    return call(new GroupCommand.Sync(
             group,
             MemberRef.dynamic(leader.memberId()),
             leader.generation(),
@@ -152,14 +155,14 @@ final class LimitedShard {
         .error();
   }
 
-  /** A heartbeat of the new protocol with all fields. */
+  /** Sends a consumer protocol heartbeat with all fields set. */
   HeartbeatResponse heartbeat(
       String group,
       String member,
       int epoch,
       Set<String> topics,
       String regex,
-      TopicRights rights) {
+      TopicPermissions permissions) {
     var request =
         new HeartbeatRequest(
             group,
@@ -176,11 +179,11 @@ final class LimitedShard {
             Optional.of(regex),
             Optional.empty(),
             Optional.of(PartitionSet.NONE),
-            rights);
-    return ask(new GroupCommand.ConsumerHeartbeat(request)).answer();
+            permissions);
+    return call(new GroupCommand.ConsumerHeartbeat(request)).response();
   }
 
-  /** The number of partitions in the member's last target assignment. */
+  /** Returns the number of partitions in the member's latest target assignment. */
   int targetOf(String member) {
     int partitions = 0;
     for (GroupRecord record : log) {

@@ -14,7 +14,7 @@ import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.MigrationPolicy;
 import io.dure.group.consumer.PartitionSet;
-import io.dure.group.consumer.TopicRights;
+import io.dure.group.consumer.TopicPermissions;
 import io.dure.group.consumer.Topics;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests a group with one classic member when a member of the new protocol joins. */
+/** Tests a group with one classic member when a consumer protocol member joins. */
 class MigrationPolicyTest {
   private static final TopicId T = new TopicId(new UUID(3, 3));
   private static final ClusterImage IMAGE =
@@ -53,19 +53,19 @@ class MigrationPolicyTest {
     return shard;
   }
 
-  /** Returns the answer, which may come only after some ticks. */
-  private GroupAnswer ask(GroupShard shard, GroupCommand<?> command) {
+  /** Submits a command and returns its response, which may take several ticks. */
+  private GroupResponse call(GroupShard shard, GroupCommand<?> command) {
     var decision = shard.decide(1, command, now());
     while (decision.replies().isEmpty() && nowMs < 20_000) {
       nowMs += 50;
       decision = shard.tick(now());
     }
-    return decision.replies().getFirst().answer();
+    return decision.replies().getFirst().response();
   }
 
-  private GroupAnswer.Joined classicMemberJoins(GroupShard shard) {
-    return (GroupAnswer.Joined)
-        ask(
+  private GroupResponse.Joined joinClassicMember(GroupShard shard) {
+    return (GroupResponse.Joined)
+        call(
             shard,
             new GroupCommand.Join(
                 "g",
@@ -76,21 +76,21 @@ class MigrationPolicyTest {
                 10_000,
                 60_000,
                 "consumer",
-                List.of(new Protocol("range", Scene.subscription("t"))),
+                List.of(new Protocol("range", GroupShardFixture.subscription("t"))),
                 false,
                 true));
   }
 
-  private void classicMemberSettles(GroupShard shard) {
-    classicMemberSettles(
+  private void stabilizeClassicMember(GroupShard shard) {
+    stabilizeClassicMember(
         shard, ConsumerProtocol.assignment(0, PartitionSet.of(T, 0), new Topics(IMAGE)));
   }
 
-  private void classicMemberSettles(GroupShard shard, Blob all) {
-    GroupAnswer.Joined joined = classicMemberJoins(shard);
+  private void stabilizeClassicMember(GroupShard shard, Blob all) {
+    GroupResponse.Joined joined = joinClassicMember(shard);
     var synced =
-        (GroupAnswer.Synced)
-            ask(
+        (GroupResponse.Synced)
+            call(
                 shard,
                 new GroupCommand.Sync(
                     "g",
@@ -102,7 +102,7 @@ class MigrationPolicyTest {
     assertThat(synced.error()).isEqualTo(WireError.NONE);
   }
 
-  private HeartbeatResponse beat(GroupShard shard, int epoch) {
+  private HeartbeatResponse consumerHeartbeat(GroupShard shard, int epoch) {
     boolean joins = epoch == 0;
     var heartbeatRequest =
         new HeartbeatRequest(
@@ -120,28 +120,28 @@ class MigrationPolicyTest {
             Optional.empty(),
             Optional.empty(),
             joins ? Optional.of(PartitionSet.NONE) : Optional.empty(),
-            TopicRights.ALL);
-    return ((GroupAnswer.ConsumerHeartbeatAccepted)
-            ask(shard, new GroupCommand.ConsumerHeartbeat(heartbeatRequest)))
-        .answer();
+            TopicPermissions.ALL);
+    return ((GroupResponse.ConsumerHeartbeatAccepted)
+            call(shard, new GroupCommand.ConsumerHeartbeat(heartbeatRequest)))
+        .response();
   }
 
   private boolean isConsumerGroup(GroupShard shard) {
     var described =
-        (GroupAnswer.ConsumerDescribed) ask(shard, new GroupCommand.ConsumerDescribe("g"));
+        (GroupResponse.ConsumerDescribed) call(shard, new GroupCommand.ConsumerDescribe("g"));
     return described.error() == WireError.NONE;
   }
 
   @ParameterizedTest
   @EnumSource(MigrationPolicy.class)
-  void aGroupInUseBecomesOneOfTheNewProtocolWhereUpgradesAreAllowed(MigrationPolicy policy) {
+  void nonEmptyGroupIsUpgradedIfPolicyAllows(MigrationPolicy policy) {
     GroupShard shard = shard(policy);
-    classicMemberSettles(shard);
-    HeartbeatResponse answer = beat(shard, 0);
+    stabilizeClassicMember(shard);
+    HeartbeatResponse response = consumerHeartbeat(shard, 0);
 
     boolean allowed = policy == MigrationPolicy.BIDIRECTIONAL || policy == MigrationPolicy.UPGRADE;
-    assertThat(answer.error()).isEqualTo(allowed ? WireError.NONE : WireError.GROUP_ID_NOT_FOUND);
-    assertThat(answer.reason()).contains(allowed ? "" : "group.consumer.migration.policy");
+    assertThat(response.error()).isEqualTo(allowed ? WireError.NONE : WireError.GROUP_ID_NOT_FOUND);
+    assertThat(response.reason()).contains(allowed ? "" : "group.consumer.migration.policy");
     assertThat(isConsumerGroup(shard)).isEqualTo(allowed);
   }
 
@@ -149,32 +149,32 @@ class MigrationPolicyTest {
   @EnumSource(
       value = MigrationPolicy.class,
       names = {"BIDIRECTIONAL", "UPGRADE"})
-  void itGoesBackWhereDowngradesAreAllowed(MigrationPolicy policy) {
+  void groupIsDowngradedIfPolicyAllows(MigrationPolicy policy) {
     GroupShard shard = shard(policy);
-    classicMemberSettles(shard);
-    assertThat(beat(shard, 0).error()).isEqualTo(WireError.NONE);
-    assertThat(beat(shard, -1).error()).isEqualTo(WireError.NONE);
+    stabilizeClassicMember(shard);
+    assertThat(consumerHeartbeat(shard, 0).error()).isEqualTo(WireError.NONE);
+    assertThat(consumerHeartbeat(shard, -1).error()).isEqualTo(WireError.NONE);
 
     assertThat(isConsumerGroup(shard)).isEqualTo(policy == MigrationPolicy.UPGRADE);
   }
 
   @ParameterizedTest
   @EnumSource(MigrationPolicy.class)
-  void aGroupThatNobodyIsInIsEitherWhateverThePolicy(MigrationPolicy policy) {
+  void emptyGroupChangesProtocolRegardlessOfPolicy(MigrationPolicy policy) {
     GroupShard shard = shard(policy);
-    assertThat(beat(shard, 0).error()).isEqualTo(WireError.NONE);
-    assertThat(beat(shard, -1).error()).isEqualTo(WireError.NONE);
-    classicMemberSettles(shard);
+    assertThat(consumerHeartbeat(shard, 0).error()).isEqualTo(WireError.NONE);
+    assertThat(consumerHeartbeat(shard, -1).error()).isEqualTo(WireError.NONE);
+    stabilizeClassicMember(shard);
     assertThat(isConsumerGroup(shard)).isFalse();
   }
 
   @ParameterizedTest
   @EnumSource(MigrationPolicy.class)
-  void aClassicMemberIsTurnedAwayWhereAGroupMayNotChangeAtAll(MigrationPolicy policy) {
+  void classicMemberIsRejectedIfMigrationIsDisabled(MigrationPolicy policy) {
     GroupShard shard = shard(policy);
-    assertThat(beat(shard, 0).error()).isEqualTo(WireError.NONE);
+    assertThat(consumerHeartbeat(shard, 0).error()).isEqualTo(WireError.NONE);
 
-    assertThat(classicMemberJoins(shard).error())
+    assertThat(joinClassicMember(shard).error())
         .isEqualTo(
             policy == MigrationPolicy.DISABLED
                 ? WireError.INCONSISTENT_GROUP_PROTOCOL
@@ -182,9 +182,9 @@ class MigrationPolicyTest {
   }
 
   @Test
-  void whatAnAssignorToldItsOwnMembersWouldBeLostSoTheirGroupStaysClassic() {
+  void assignmentWithUserDataPreventsUpgrade() {
     GroupShard shard = shard(MigrationPolicy.BIDIRECTIONAL);
-    byte[] oneWord =
+    byte[] withUserData =
         new FieldWriter()
             .int16(0)
             .int32(1)
@@ -194,9 +194,9 @@ class MigrationPolicyTest {
             .int32(1)
             .int8(7)
             .toArray();
-    classicMemberSettles(shard, Blob.of(oneWord));
+    stabilizeClassicMember(shard, Blob.of(withUserData));
 
-    assertThat(beat(shard, 0).error()).isEqualTo(WireError.GROUP_ID_NOT_FOUND);
+    assertThat(consumerHeartbeat(shard, 0).error()).isEqualTo(WireError.GROUP_ID_NOT_FOUND);
     assertThat(isConsumerGroup(shard)).isFalse();
   }
 }

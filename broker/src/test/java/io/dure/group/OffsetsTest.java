@@ -13,18 +13,20 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Tests who may commit, fetch and delete offsets, and when they expire. */
+/** Tests how offsets are committed, fetched, deleted and expired. */
 class OffsetsTest {
   private static final long WEEK_MS = GroupSettings.DEFAULTS.offsetRetentionMs();
-  private final Scene scene = new Scene();
+  private final GroupShardFixture fixture = new GroupShardFixture();
 
   private Optional<Long> offset(String topic, int partition) {
     return offset(new OffsetKey(topic, TopicId.ZERO, partition));
   }
 
   private Optional<Long> offset(OffsetKey key) {
-    return scene
-        .answer(new GroupCommand.FetchOffsets(Scene.GROUP, OffsetReader.ANYONE, List.of(key)))
+    return fixture
+        .call(
+            new GroupCommand.FetchOffsets(
+                GroupShardFixture.GROUP, OffsetReader.NON_MEMBER, List.of(key)))
         .offsets()
         .getFirst()
         .offset()
@@ -32,23 +34,23 @@ class OffsetsTest {
   }
 
   private WireError commit(String member, int generation, long offset) {
-    return scene.answer(scene.commit(member, generation, "t", 0, offset)).errors().getFirst();
+    return fixture.call(fixture.commit(member, generation, "t", 0, offset)).errors().getFirst();
   }
 
   @Test
-  void aConsumerWithoutMembershipMakesItsGroupByCommitting() {
+  void simpleConsumerCommitCreatesGroup() {
     assertThat(commit("", -1, 42)).isEqualTo(WireError.NONE);
 
     assertThat(offset("t", 0)).contains(42L);
     assertThat(offset("t", 1)).isEmpty();
-    assertThat(scene.state()).isEqualTo("Empty");
-    scene.failOver();
+    assertThat(fixture.state()).isEqualTo("Empty");
+    fixture.failOver();
     assertThat(offset("t", 0)).contains(42L);
   }
 
   @Test
-  void onlyMembersOfTheGenerationCommitToALivingGroup() {
-    String id = scene.settled(1).getFirst().memberId();
+  void activeGroupAcceptsCommitsOnlyFromCurrentGeneration() {
+    String id = fixture.stableGroup(1).getFirst().memberId();
 
     assertThat(commit(id, 1, 5)).isEqualTo(WireError.NONE);
     assertThat(commit("", -1, 6)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
@@ -58,46 +60,46 @@ class OffsetsTest {
   }
 
   @Test
-  void aMemberMayCommitWhileOthersRejoinButNotWhileTheLeaderAssigns() {
-    String id = scene.settled(1).getFirst().memberId();
-    scene.enter();
+  void commitIsAllowedWhilePreparingButNotCompletingRebalance() {
+    String id = fixture.stableGroup(1).getFirst().memberId();
+    fixture.joinNewMember();
     assertThat(commit(id, 1, 5)).isEqualTo(WireError.NONE);
-    scene.ask(scene.join(id));
+    fixture.submit(fixture.join(id));
 
-    assertThat(scene.state()).isEqualTo("CompletingRebalance");
+    assertThat(fixture.state()).isEqualTo("CompletingRebalance");
     assertThat(commit(id, 2, 6)).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
   }
 
   @Test
-  void aCommitCountsAsASignOfLife() {
-    String id = scene.settled(1).getFirst().memberId();
-    scene.pass(9_000);
+  void commitExtendsSession() {
+    String id = fixture.stableGroup(1).getFirst().memberId();
+    fixture.advanceTime(9_000);
     commit(id, 1, 5);
-    scene.pass(9_000);
+    fixture.advanceTime(9_000);
 
-    assertThat(scene.heartbeat(id, 1)).isEqualTo(WireError.NONE);
+    assertThat(fixture.heartbeat(id, 1)).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void commitsToAGroupThatIsNotThereAreToldSo() {
+  void commitToUnknownGroupFails() {
     assertThat(commit("m", 3, 5)).isEqualTo(WireError.GROUP_ID_NOT_FOUND);
     var old =
         new GroupCommand.CommitOffsets(
-            Scene.GROUP,
+            GroupShardFixture.GROUP,
             MemberRef.dynamic("m"),
             3,
             -1,
             false,
-            scene.commit("", 3, "t", 0, 1).offsets());
-    assertThat(scene.answer(old).errors()).containsExactly(WireError.ILLEGAL_GENERATION);
+            fixture.commit("", 3, "t", 0, 1).offsets());
+    assertThat(fixture.call(old).errors()).containsExactly(WireError.ILLEGAL_GENERATION);
   }
 
   @Test
-  void tooMuchTextBesideAnOffsetRefusesThatOneOnly() {
+  void oversizedMetadataFailsOnlyItsPartition() {
     var key = new OffsetKey("t", TopicId.ZERO, 0);
     var command =
         new GroupCommand.CommitOffsets(
-            Scene.GROUP,
+            GroupShardFixture.GROUP,
             MemberRef.dynamic(""),
             -1,
             -1,
@@ -107,18 +109,18 @@ class OffsetsTest {
                 new GroupCommand.OffsetToCommit(
                     new OffsetKey("t", TopicId.ZERO, 1), 2, -1, "x".repeat(4_096))));
 
-    assertThat(scene.answer(command).errors())
+    assertThat(fixture.call(command).errors())
         .containsExactly(WireError.OFFSET_METADATA_TOO_LARGE, WireError.NONE);
     assertThat(offset("t", 0)).isEmpty();
   }
 
   @Test
-  void offsetsOfATopicMadeAnewAreNotThoseOfTheOldOne() {
+  void recreatedTopicDoesNotInheritOffsets() {
     var old = new TopicId(new UUID(1, 1));
     var made = new TopicId(new UUID(1, 2));
-    scene.answer(
+    fixture.call(
         new GroupCommand.CommitOffsets(
-            Scene.GROUP,
+            GroupShardFixture.GROUP,
             MemberRef.dynamic(""),
             -1,
             -1,
@@ -127,71 +129,73 @@ class OffsetsTest {
 
     assertThat(offset(new OffsetKey("t", old, 0))).contains(9L);
     assertThat(offset(new OffsetKey("t", made, 0))).isEmpty();
-    assertThat(scene.answer(new GroupCommand.ForgetMissingTopics(_ -> Optional.of(old))).offsets())
+    assertThat(fixture.call(new GroupCommand.ForgetMissingTopics(_ -> Optional.of(old))).offsets())
         .isZero();
-    assertThat(scene.answer(new GroupCommand.ForgetMissingTopics(_ -> Optional.of(made))).offsets())
+    assertThat(fixture.call(new GroupCommand.ForgetMissingTopics(_ -> Optional.of(made))).offsets())
         .isOne();
     assertThat(
-            scene
-                .answer(new GroupCommand.FetchAllOffsets(Scene.GROUP, OffsetReader.ANYONE))
+            fixture
+                .call(
+                    new GroupCommand.FetchAllOffsets(
+                        GroupShardFixture.GROUP, OffsetReader.NON_MEMBER))
                 .offsets())
         .isEmpty();
   }
 
   @Test
-  void offsetsOfTopicsInUseAreNotDeleted() {
-    String id = scene.settled(1).getFirst().memberId();
+  void offsetsOfSubscribedTopicsAreNotDeleted() {
+    String id = fixture.stableGroup(1).getFirst().memberId();
     commit(id, 1, 5);
-    scene.answer(scene.commit(id, 1, "other", 0, 6));
+    fixture.call(fixture.commit(id, 1, "other", 0, 6));
     var keys =
         List.of(new OffsetKey("t", TopicId.ZERO, 0), new OffsetKey("other", TopicId.ZERO, 0));
 
-    GroupAnswer.OffsetsDeleted deleted =
-        scene.answer(new GroupCommand.DeleteOffsets(Scene.GROUP, keys));
+    GroupResponse.OffsetsDeleted deleted =
+        fixture.call(new GroupCommand.DeleteOffsets(GroupShardFixture.GROUP, keys));
 
     assertThat(deleted.errors())
         .containsExactly(WireError.GROUP_SUBSCRIBED_TO_TOPIC, WireError.NONE);
     assertThat(offset("t", 0)).contains(5L);
     assertThat(offset("other", 0)).isEmpty();
-    assertThat(scene.answer(new GroupCommand.DeleteOffsets("no such", keys)).error())
+    assertThat(fixture.call(new GroupCommand.DeleteOffsets("no such", keys)).error())
         .isEqualTo(WireError.GROUP_ID_NOT_FOUND);
   }
 
   @Test
-  void aGroupIsDeletedOnlyWhenNobodyIsInIt() {
-    String id = scene.settled(1).getFirst().memberId();
+  void onlyEmptyGroupCanBeDeleted() {
+    String id = fixture.stableGroup(1).getFirst().memberId();
     commit(id, 1, 5);
-    assertThat(scene.answer(new GroupCommand.DeleteGroup(Scene.GROUP)).error())
+    assertThat(fixture.call(new GroupCommand.DeleteGroup(GroupShardFixture.GROUP)).error())
         .isEqualTo(WireError.NON_EMPTY_GROUP);
-    scene.answer(new GroupCommand.Leave(Scene.GROUP, List.of(MemberRef.dynamic(id))));
+    fixture.call(new GroupCommand.Leave(GroupShardFixture.GROUP, List.of(MemberRef.dynamic(id))));
 
-    assertThat(scene.answer(new GroupCommand.DeleteGroup(Scene.GROUP)).error())
+    assertThat(fixture.call(new GroupCommand.DeleteGroup(GroupShardFixture.GROUP)).error())
         .isEqualTo(WireError.NONE);
-    assertThat(scene.state()).isEqualTo("Dead");
+    assertThat(fixture.state()).isEqualTo("Dead");
     assertThat(offset("t", 0)).isEmpty();
-    assertThat(scene.answer(new GroupCommand.DeleteGroup(Scene.GROUP)).error())
+    assertThat(fixture.call(new GroupCommand.DeleteGroup(GroupShardFixture.GROUP)).error())
         .isEqualTo(WireError.GROUP_ID_NOT_FOUND);
   }
 
   @Test
-  void offsetsAndTheirEmptyGroupAreForgottenAfterTheRetention() {
+  void offsetsAndEmptyGroupExpireAfterRetention() {
     var shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1));
     shard.resume(ClusterImage.EMPTY, new Moment(0, 0));
-    shard.decide(1, scene.commit("", -1, "t", 0, 7), new Moment(0, 0));
+    shard.decide(1, fixture.commit("", -1, "t", 0, 7), new Moment(0, 0));
 
     assertThat(shard.tick(new Moment(WEEK_MS - 1, WEEK_MS - 1)).records()).isEmpty();
     assertThat(shard.tick(new Moment(2 * WEEK_MS, 2 * WEEK_MS)).records())
         .containsExactly(
-            new GroupRecord.OffsetForgotten(Scene.GROUP, "t", 0),
-            new GroupRecord.GroupForgotten(Scene.GROUP));
+            new GroupRecord.OffsetForgotten(GroupShardFixture.GROUP, "t", 0),
+            new GroupRecord.GroupForgotten(GroupShardFixture.GROUP));
   }
 
   @Test
-  void anOldClientsOwnRetentionTimeIsKept() {
+  void retentionTimeOfOldClientIsHonored() {
     var key = new OffsetKey("t", new TopicId(new UUID(1, 1)), 0);
-    scene.answer(
+    fixture.call(
         new GroupCommand.CommitOffsets(
-            Scene.GROUP,
+            GroupShardFixture.GROUP,
             MemberRef.dynamic(""),
             -1,
             1_000,
@@ -199,8 +203,9 @@ class OffsetsTest {
             List.of(new GroupCommand.OffsetToCommit(key, 9, 4, ""))));
 
     StoredOffset stored =
-        scene
-            .answer(new GroupCommand.FetchAllOffsets(Scene.GROUP, OffsetReader.ANYONE))
+        fixture
+            .call(
+                new GroupCommand.FetchAllOffsets(GroupShardFixture.GROUP, OffsetReader.NON_MEMBER))
             .offsets()
             .getFirst()
             .offset()
@@ -210,7 +215,7 @@ class OffsetsTest {
   }
 
   @Test
-  void textsThatNoRecordCouldHoldAreRefused() {
+  void idsTooLongForRecordAreRejected() {
     String tooLong = "\ufffd".repeat(Short.MAX_VALUE / 3 + 1);
     var command =
         new GroupCommand.CommitOffsets(
@@ -219,26 +224,27 @@ class OffsetsTest {
             -1,
             -1,
             true,
-            scene.commit("", -1, "t", 0, 1).offsets());
+            fixture.commit("", -1, "t", 0, 1).offsets());
 
-    assertThat(scene.answer(command).errors()).containsExactly(WireError.INVALID_GROUP_ID);
-    assertThat(scene.answer(scene.joinOf(tooLong, "", Optional.empty(), true, 10_000)).error())
+    assertThat(fixture.call(command).errors()).containsExactly(WireError.INVALID_GROUP_ID);
+    assertThat(fixture.call(fixture.joinOf(tooLong, "", Optional.empty(), true, 10_000)).error())
         .isEqualTo(WireError.INVALID_GROUP_ID);
-    assertThat(scene.answer(scene.join("", Optional.of(tooLong))).error())
+    assertThat(fixture.call(fixture.join("", Optional.of(tooLong))).error())
         .isEqualTo(WireError.INVALID_REQUEST);
     String longest = tooLong.substring(1);
-    scene.ask(scene.join("", Optional.of(longest)));
-    scene.pass(400);
-    assertThat(scene.described().members()).hasSize(1);
+    fixture.submit(fixture.join("", Optional.of(longest)));
+    fixture.advanceTime(400);
+    assertThat(fixture.described().members()).hasSize(1);
   }
 
   @Test
   void groupsAreListedByState() {
     commit("", -1, 42);
 
-    assertThat(scene.answer(new GroupCommand.ListGroups(Set.of(" empty "), Set.of())).groups())
-        .containsExactly(new GroupAnswer.ListedGroup(Scene.GROUP, "", "Empty", "classic"));
-    assertThat(scene.answer(new GroupCommand.ListGroups(Set.of("Stable"), Set.of())).groups())
+    assertThat(fixture.call(new GroupCommand.ListGroups(Set.of(" empty "), Set.of())).groups())
+        .containsExactly(
+            new GroupResponse.ListedGroup(GroupShardFixture.GROUP, "", "Empty", "classic"));
+    assertThat(fixture.call(new GroupCommand.ListGroups(Set.of("Stable"), Set.of())).groups())
         .isEmpty();
   }
 }

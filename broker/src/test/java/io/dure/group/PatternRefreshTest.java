@@ -3,7 +3,7 @@ package io.dure.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.group.consumer.HeartbeatResponse;
-import io.dure.group.consumer.TopicRights;
+import io.dure.group.consumer.TopicPermissions;
 import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -13,14 +13,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Patterns are matched only against new topics, and in bounded pieces. */
+/**
+ * Verifies that patterns are matched only against new topics, with a bounded amount of work per
+ * tick.
+ */
 class PatternRefreshTest {
   private final LimitedShard shard = new LimitedShard(1L << 30);
 
-  /** The names that a pattern has matched, in order. */
+  /** The topic names that a pattern has matched, in order. */
   private final List<String> matched = new ArrayList<>();
 
-  private final TopicRights counting = _ -> matched::add;
+  private final TopicPermissions counting = _ -> matched::add;
 
   PatternRefreshTest() {
     shard.createTopics(1, IntStream.range(0, 1_000).mapToObj(i -> "app.service-" + i).toList());
@@ -42,28 +45,28 @@ class PatternRefreshTest {
     var deleted = shard.image.topic("app.service-7").orElseThrow().id();
     shard.change(List.of(new MetadataRecord.TopicDeleted(deleted)));
     shard.createTopics(1, List.of("app.newer"));
-    shard.pass(1_000);
+    shard.advanceTime(1_000);
 
     assertThat(matched).containsExactly("app.new", "app.newer");
     assertThat(shard.targetOf("a")).isEqualTo(1_001);
   }
 
   @Test
-  void costlyPatternIsMatchedOverManyTurnsAndStallsNoOtherGroup() {
-    shard.heartbeat("cheap", "b", 0, Set.of(), "app.new", TopicRights.ALL);
+  void expensivePatternIsMatchedIncrementallyWithoutBlockingOtherGroups() {
+    shard.heartbeat("cheap", "b", 0, Set.of(), "app.new", TopicPermissions.ALL);
     HeartbeatResponse joined = shard.heartbeat("g", "a", 0, Set.of(), costlyPattern(), counting);
     assertThat(joined.error()).isEqualTo(WireError.NONE);
     assertThat(joined.memberEpoch()).isPositive();
     assertThat(matched).hasSizeLessThan(500);
 
     shard.createTopics(1, List.of("app.new"));
-    shard.pass(100);
+    shard.advanceTime(100);
     assertThat(shard.targetOf("b")).isOne();
     assertThat(shard.targetOf("a")).isZero();
 
     for (int turn = 0; turn < 100; turn++) {
       int before = matched.size();
-      shard.pass(50);
+      shard.advanceTime(50);
       assertThat(matched.size() - before).isLessThan(100);
     }
     assertThat(matched).hasSize(1_001).doesNotHaveDuplicates();

@@ -13,279 +13,284 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the generations of a classic group while members join, leave and fail. */
 class RebalanceTest {
-  private final Scene scene = new Scene();
+  private final GroupShardFixture fixture = new GroupShardFixture();
 
   @Test
-  void newMemberIsToldItsIdFirstAndJoinsWithIt() {
-    GroupAnswer.Joined told = scene.answer(scene.join(""));
+  void newMemberReceivesMemberIdRequiredAndRejoins() {
+    GroupResponse.Joined first = fixture.call(fixture.join(""));
 
-    assertThat(told.error()).isEqualTo(WireError.MEMBER_ID_REQUIRED);
-    assertThat(told.memberId()).startsWith("client-id");
-    long ticket = scene.ask(scene.join(told.memberId()));
-    assertThat(scene.waits(ticket)).isTrue();
-    scene.pass(300);
-    GroupAnswer.Joined joined = scene.answerTo(ticket);
+    assertThat(first.error()).isEqualTo(WireError.MEMBER_ID_REQUIRED);
+    assertThat(first.memberId()).startsWith("client-id");
+    long ticket = fixture.submit(fixture.join(first.memberId()));
+    assertThat(fixture.isPending(ticket)).isTrue();
+    fixture.advanceTime(300);
+    GroupResponse.Joined joined = fixture.responseTo(ticket);
     assertThat(joined.error()).isEqualTo(WireError.NONE);
     assertThat(joined.generation()).isEqualTo(1);
-    assertThat(joined.leader()).isEqualTo(told.memberId());
+    assertThat(joined.leader()).isEqualTo(first.memberId());
     assertThat(joined.members()).hasSize(1);
   }
 
   @Test
-  void firstRebalanceWaitsLongerWhileMembersKeepComing() {
-    long first = scene.enter();
-    scene.pass(250);
-    long second = scene.enter();
-    scene.pass(250);
-    assertThat(scene.waits(first)).isTrue();
-    scene.pass(100);
+  void initialRebalanceDelayIsExtendedByNewMembers() {
+    long first = fixture.joinNewMember();
+    fixture.advanceTime(250);
+    long second = fixture.joinNewMember();
+    fixture.advanceTime(250);
+    assertThat(fixture.isPending(first)).isTrue();
+    fixture.advanceTime(100);
 
-    GroupAnswer.Joined one = scene.answerTo(first);
-    GroupAnswer.Joined two = scene.answerTo(second);
+    GroupResponse.Joined one = fixture.responseTo(first);
+    GroupResponse.Joined two = fixture.responseTo(second);
     assertThat(one.generation()).isEqualTo(two.generation());
     assertThat(one.members()).hasSize(2);
     assertThat(two.members()).isEmpty();
   }
 
   @Test
-  void followersGetTheirAssignmentWhenTheLeaderBringsIt() {
-    List<Long> tickets = List.of(scene.enter(), scene.enter());
-    scene.pass(700);
-    GroupAnswer.Joined leader = scene.answerTo(tickets.get(0));
-    GroupAnswer.Joined follower = scene.answerTo(tickets.get(1));
+  void followerSyncCompletesWhenLeaderSyncs() {
+    List<Long> tickets = List.of(fixture.joinNewMember(), fixture.joinNewMember());
+    fixture.advanceTime(700);
+    GroupResponse.Joined leader = fixture.responseTo(tickets.get(0));
+    GroupResponse.Joined follower = fixture.responseTo(tickets.get(1));
 
-    long followerSync = scene.ask(scene.sync(follower, Map.of()));
-    assertThat(scene.waits(followerSync)).isTrue();
-    GroupAnswer.Synced ofLeader =
-        scene.answer(scene.sync(leader, Map.of(leader.memberId(), "a", follower.memberId(), "bc")));
+    long followerSync = fixture.submit(fixture.sync(follower, Map.of()));
+    assertThat(fixture.isPending(followerSync)).isTrue();
+    GroupResponse.Synced ofLeader =
+        fixture.call(
+            fixture.sync(leader, Map.of(leader.memberId(), "a", follower.memberId(), "bc")));
 
-    GroupAnswer.Synced ofFollower = scene.answerTo(followerSync);
+    GroupResponse.Synced ofFollower = fixture.responseTo(followerSync);
     assertThat(ofLeader.assignment().sizeBytes()).isEqualTo(1);
     assertThat(ofFollower.assignment().sizeBytes()).isEqualTo(2);
-    assertThat(scene.state()).isEqualTo("Stable");
+    assertThat(fixture.state()).isEqualTo("Stable");
   }
 
   @Test
-  void aThirdMemberMakesTheOthersJoinAgain() {
-    List<GroupAnswer.Joined> two = scene.settled(2);
-    long third = scene.enter();
+  void newMemberTriggersRebalance() {
+    List<GroupResponse.Joined> two = fixture.stableGroup(2);
+    long third = fixture.joinNewMember();
 
-    assertThat(scene.heartbeat(two.get(0).memberId(), 1))
+    assertThat(fixture.heartbeat(two.get(0).memberId(), 1))
         .isEqualTo(WireError.REBALANCE_IN_PROGRESS);
-    long first = scene.ask(scene.join(two.get(0).memberId()));
-    assertThat(scene.waits(third)).isTrue();
-    long second = scene.ask(scene.join(two.get(1).memberId()));
+    long first = fixture.submit(fixture.join(two.get(0).memberId()));
+    assertThat(fixture.isPending(third)).isTrue();
+    long second = fixture.submit(fixture.join(two.get(1).memberId()));
 
-    List<GroupAnswer.Joined> three = scene.settle(List.of(first, second, third));
+    List<GroupResponse.Joined> three = fixture.completeRebalance(List.of(first, second, third));
     assertThat(three).allMatch(j -> j.generation() == 2);
-    assertThat(scene.described().members()).hasSize(3);
+    assertThat(fixture.described().members()).hasSize(3);
   }
 
   @Test
-  void aMemberThatFallsSilentIsOutAfterItsSession() {
-    List<GroupAnswer.Joined> two = scene.settled(2);
-    scene.pass(6_000);
-    assertThat(scene.heartbeat(two.get(1).memberId(), 1)).isEqualTo(WireError.NONE);
-    scene.pass(4_100);
+  void memberIsRemovedAfterSessionTimeout() {
+    List<GroupResponse.Joined> two = fixture.stableGroup(2);
+    fixture.advanceTime(6_000);
+    assertThat(fixture.heartbeat(two.get(1).memberId(), 1)).isEqualTo(WireError.NONE);
+    fixture.advanceTime(4_100);
 
-    assertThat(scene.heartbeat(two.get(1).memberId(), 1))
+    assertThat(fixture.heartbeat(two.get(1).memberId(), 1))
         .isEqualTo(WireError.REBALANCE_IN_PROGRESS);
-    GroupAnswer.Joined joined = scene.answer(scene.join(two.get(1).memberId()));
+    GroupResponse.Joined joined = fixture.call(fixture.join(two.get(1).memberId()));
     assertThat(joined.generation()).isEqualTo(2);
     assertThat(joined.leader()).isEqualTo(two.get(1).memberId());
-    assertThat(scene.heartbeat(two.get(0).memberId(), 1)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
+    assertThat(fixture.heartbeat(two.get(0).memberId(), 1)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
   }
 
   @Test
-  void whoDoesNotJoinAgainInTimeIsOut() {
-    List<GroupAnswer.Joined> two = scene.settled(2);
-    long third = scene.enter();
-    long first = scene.ask(scene.join(two.get(0).memberId()));
+  void memberThatDoesNotRejoinInTimeIsRemoved() {
+    List<GroupResponse.Joined> two = fixture.stableGroup(2);
+    long third = fixture.joinNewMember();
+    long first = fixture.submit(fixture.join(two.get(0).memberId()));
     for (int i = 0; i < 12; i++) {
-      scene.heartbeat(two.get(1).memberId(), 1);
-      scene.pass(5_000);
+      fixture.heartbeat(two.get(1).memberId(), 1);
+      fixture.advanceTime(5_000);
     }
 
-    GroupAnswer.Joined one = scene.answerTo(first);
-    assertThat(one.members()).extracting(GroupAnswer.JoinedMember::memberId).hasSize(2);
-    assertThat(scene.waits(third)).isFalse();
-    assertThat(scene.heartbeat(two.get(1).memberId(), 2)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
+    GroupResponse.Joined one = fixture.responseTo(first);
+    assertThat(one.members()).extracting(GroupResponse.JoinedMember::memberId).hasSize(2);
+    assertThat(fixture.isPending(third)).isFalse();
+    assertThat(fixture.heartbeat(two.get(1).memberId(), 2)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
   }
 
   @Test
-  void whoDoesNotSyncInTimeIsOut() {
-    List<Long> tickets = List.of(scene.enter(), scene.enter());
-    scene.pass(700);
-    GroupAnswer.Joined leader = scene.answerTo(tickets.get(0));
-    GroupAnswer.Joined lazy = scene.answerTo(tickets.get(1));
-    scene.ask(scene.sync(leader, Map.of()));
+  void memberThatDoesNotSyncInTimeIsRemoved() {
+    List<Long> tickets = List.of(fixture.joinNewMember(), fixture.joinNewMember());
+    fixture.advanceTime(700);
+    GroupResponse.Joined leader = fixture.responseTo(tickets.get(0));
+    GroupResponse.Joined lazy = fixture.responseTo(tickets.get(1));
+    fixture.submit(fixture.sync(leader, Map.of()));
     for (int i = 0; i < 12; i++) {
-      scene.heartbeat(lazy.memberId(), 1);
-      scene.heartbeat(leader.memberId(), 1);
-      scene.pass(5_000);
+      fixture.heartbeat(lazy.memberId(), 1);
+      fixture.heartbeat(leader.memberId(), 1);
+      fixture.advanceTime(5_000);
     }
 
-    assertThat(scene.state()).isEqualTo("PreparingRebalance");
-    assertThat(scene.heartbeat(lazy.memberId(), 1)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
+    assertThat(fixture.state()).isEqualTo("PreparingRebalance");
+    assertThat(fixture.heartbeat(lazy.memberId(), 1)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
   }
 
   @Test
-  void anewMemberDuringAssignmentStartsItOver() {
-    List<Long> tickets = List.of(scene.enter(), scene.enter());
-    scene.pass(700);
-    GroupAnswer.Joined follower = scene.answerTo(tickets.get(1));
-    long sync = scene.ask(scene.sync(follower, Map.of()));
-    scene.enter();
+  void joinWhileCompletingRebalanceRestartsRebalance() {
+    List<Long> tickets = List.of(fixture.joinNewMember(), fixture.joinNewMember());
+    fixture.advanceTime(700);
+    GroupResponse.Joined follower = fixture.responseTo(tickets.get(1));
+    long sync = fixture.submit(fixture.sync(follower, Map.of()));
+    fixture.joinNewMember();
 
-    GroupAnswer.Synced refused = scene.answerTo(sync);
-    assertThat(refused.error()).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
-    assertThat(scene.state()).isEqualTo("PreparingRebalance");
+    GroupResponse.Synced rejected = fixture.responseTo(sync);
+    assertThat(rejected.error()).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
+    assertThat(fixture.state()).isEqualTo("PreparingRebalance");
   }
 
   @Test
-  void aGroupThatAllHaveLeftIsEmptyAndKeepsItsGeneration() {
-    List<GroupAnswer.Joined> two = scene.settled(2);
-    GroupAnswer.Left left =
-        scene.answer(
+  void emptyGroupKeepsItsGeneration() {
+    List<GroupResponse.Joined> two = fixture.stableGroup(2);
+    GroupResponse.Left left =
+        fixture.call(
             new GroupCommand.Leave(
-                Scene.GROUP,
+                GroupShardFixture.GROUP,
                 List.of(
                     MemberRef.dynamic(two.get(0).memberId()),
                     MemberRef.dynamic("nobody"),
                     MemberRef.dynamic(two.get(1).memberId()))));
 
     assertThat(left.members())
-        .extracting(GroupAnswer.LeftMember::error)
+        .extracting(GroupResponse.LeftMember::error)
         .containsExactly(WireError.NONE, WireError.UNKNOWN_MEMBER_ID, WireError.NONE);
-    assertThat(scene.state()).isEqualTo("Empty");
-    long next = scene.enter();
-    scene.pass(300);
-    GroupAnswer.Joined joined = scene.answerTo(next);
+    assertThat(fixture.state()).isEqualTo("Empty");
+    long next = fixture.joinNewMember();
+    fixture.advanceTime(300);
+    GroupResponse.Joined joined = fixture.responseTo(next);
     assertThat(joined.generation()).isEqualTo(3);
   }
 
   @Test
-  void whoNeverJoinsWithItsIdDoesNotHoldUpTheOthersForLong() {
-    List<GroupAnswer.Joined> one = scene.settled(1);
-    scene.answer(scene.join(""));
-    long again = scene.ask(scene.join(one.get(0).memberId()));
-    assertThat(scene.waits(again)).isTrue();
-    scene.pass(10_100);
+  void pendingMemberDelaysRebalanceOnlyUntilSessionTimeout() {
+    List<GroupResponse.Joined> one = fixture.stableGroup(1);
+    fixture.call(fixture.join(""));
+    long again = fixture.submit(fixture.join(one.get(0).memberId()));
+    assertThat(fixture.isPending(again)).isTrue();
+    fixture.advanceTime(10_100);
 
-    assertThat(scene.waits(again)).isFalse();
+    assertThat(fixture.isPending(again)).isFalse();
   }
 
   @Test
-  void membersWithoutACommonProtocolAreTurnedAway() {
-    scene.ask(scene.join(scene.answer(scene.join("", "range")).memberId(), "range"));
+  void memberWithoutCommonProtocolIsRejected() {
+    fixture.submit(fixture.join(fixture.call(fixture.join("", "range")).memberId(), "range"));
 
-    assertThat(scene.answer(scene.join("", "sticky")).error())
+    assertThat(fixture.call(fixture.join("", "sticky")).error())
         .isEqualTo(WireError.INCONSISTENT_GROUP_PROTOCOL);
   }
 
   @Test
-  void theProtocolThatMostMembersPreferIsChosen() {
-    scene.enter("range", "sticky");
-    scene.enter("sticky", "range");
-    long third = scene.enter("sticky", "range", "other");
-    scene.pass(2_000);
+  void protocolPreferredByMostMembersIsSelected() {
+    fixture.joinNewMember("range", "sticky");
+    fixture.joinNewMember("sticky", "range");
+    long third = fixture.joinNewMember("sticky", "range", "other");
+    fixture.advanceTime(2_000);
 
-    GroupAnswer.Joined joined = scene.answerTo(third);
+    GroupResponse.Joined joined = fixture.responseTo(third);
     assertThat(joined.protocol()).contains("sticky");
   }
 
   @Test
-  void aFollowerThatJoinsAgainUnchangedIsToldTheGenerationAndTheLeaderStartsANewOne() {
-    List<GroupAnswer.Joined> two = scene.settled(2);
+  void unchangedRejoinTriggersRebalanceOnlyForLeader() {
+    List<GroupResponse.Joined> two = fixture.stableGroup(2);
 
-    GroupAnswer.Joined same = scene.answer(scene.join(two.get(1).memberId()));
+    GroupResponse.Joined same = fixture.call(fixture.join(two.get(1).memberId()));
     assertThat(same.generation()).isEqualTo(1);
-    assertThat(scene.state()).isEqualTo("Stable");
-    scene.ask(scene.join(two.get(0).memberId()));
-    assertThat(scene.state()).isEqualTo("PreparingRebalance");
+    assertThat(fixture.state()).isEqualTo("Stable");
+    fixture.submit(fixture.join(two.get(0).memberId()));
+    assertThat(fixture.state()).isEqualTo("PreparingRebalance");
   }
 
   @Test
-  void namesOfProtocolsCountForTheSizeOfASubscription() {
+  void protocolNamesCountTowardSubscriptionSize() {
     String[] names =
         IntStream.range(0, 450).mapToObj(i -> "%010000d".formatted(i)).toArray(String[]::new);
 
-    assertThat(scene.answer(scene.join("", names)).error()).isEqualTo(WireError.POLICY_VIOLATION);
+    assertThat(fixture.call(fixture.join("", names)).error()).isEqualTo(WireError.POLICY_VIOLATION);
   }
 
   @Test
-  void wrongGenerationsAndStrangersAreRefused() {
-    List<GroupAnswer.Joined> one = scene.settled(1);
+  void invalidGenerationMemberOrParametersAreRejected() {
+    List<GroupResponse.Joined> one = fixture.stableGroup(1);
     String id = one.get(0).memberId();
 
-    assertThat(scene.heartbeat(id, 7)).isEqualTo(WireError.ILLEGAL_GENERATION);
-    assertThat(scene.heartbeat("stranger", 1)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
-    assertThat(scene.answer(scene.join("stranger")).error()).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
-    assertThat(scene.answer(scene.joinOf("", "", Optional.empty(), true, 10_000)).error())
+    assertThat(fixture.heartbeat(id, 7)).isEqualTo(WireError.ILLEGAL_GENERATION);
+    assertThat(fixture.heartbeat("stranger", 1)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
+    assertThat(fixture.call(fixture.join("stranger")).error())
+        .isEqualTo(WireError.UNKNOWN_MEMBER_ID);
+    assertThat(fixture.call(fixture.joinOf("", "", Optional.empty(), true, 10_000)).error())
         .isEqualTo(WireError.INVALID_GROUP_ID);
-    assertThat(scene.answer(scene.joinOf("g", "", Optional.empty(), true, 10)).error())
+    assertThat(fixture.call(fixture.joinOf("g", "", Optional.empty(), true, 10)).error())
         .isEqualTo(WireError.INVALID_SESSION_TIMEOUT);
     var other =
         new GroupCommand.Sync(
-            Scene.GROUP,
+            GroupShardFixture.GROUP,
             MemberRef.dynamic(id),
             1,
             Optional.of("connect"),
             Optional.empty(),
             Map.of());
-    assertThat(scene.answer(other).error()).isEqualTo(WireError.INCONSISTENT_GROUP_PROTOCOL);
+    assertThat(fixture.call(other).error()).isEqualTo(WireError.INCONSISTENT_GROUP_PROTOCOL);
   }
 
   @Test
-  void aFullGroupTakesNobodyElse() {
-    var small = new Scene(GroupSettings.DEFAULTS.withMaxMembers(2));
-    small.settled(2);
+  void fullGroupRejectsNewMembers() {
+    var small = new GroupShardFixture(GroupSettings.DEFAULTS.withMaxMembers(2));
+    small.stableGroup(2);
 
-    assertThat(small.answer(small.join("")).error()).isEqualTo(WireError.GROUP_MAX_SIZE_REACHED);
+    assertThat(small.call(small.join("")).error()).isEqualTo(WireError.GROUP_MAX_SIZE_REACHED);
   }
 
   @Test
-  void aNewCoordinatorGoesOnWithTheMembersAsTheyWere() {
-    List<GroupAnswer.Joined> two = scene.settled(2);
-    GroupAnswer.Described before = scene.described();
-    scene.failOver();
+  void coordinatorFailoverPreservesMembers() {
+    List<GroupResponse.Joined> two = fixture.stableGroup(2);
+    GroupResponse.Described before = fixture.described();
+    fixture.failOver();
 
-    assertThat(scene.described()).isEqualTo(before);
-    assertThat(scene.heartbeat(two.get(0).memberId(), 1)).isEqualTo(WireError.NONE);
-    GroupAnswer.Synced synced = scene.answer(scene.sync(two.get(1), Map.of()));
+    assertThat(fixture.described()).isEqualTo(before);
+    assertThat(fixture.heartbeat(two.get(0).memberId(), 1)).isEqualTo(WireError.NONE);
+    GroupResponse.Synced synced = fixture.call(fixture.sync(two.get(1), Map.of()));
     assertThat(synced.assignment().sizeBytes()).isPositive();
-    scene.pass(9_000);
-    scene.heartbeat(two.get(0).memberId(), 1);
-    scene.pass(2_000);
-    assertThat(scene.state()).isEqualTo("PreparingRebalance");
+    fixture.advanceTime(9_000);
+    fixture.heartbeat(two.get(0).memberId(), 1);
+    fixture.advanceTime(2_000);
+    assertThat(fixture.state()).isEqualTo("PreparingRebalance");
   }
 
   @Test
-  void oldClientsJoinAtOnceWithoutAnIdOfTheirOwn() {
-    long ticket = scene.ask(scene.joinOf(Scene.GROUP, "", Optional.empty(), false, 10_000));
-    scene.pass(300);
+  void oldClientJoinsWithoutMemberIdRoundTrip() {
+    long ticket =
+        fixture.submit(
+            fixture.joinOf(GroupShardFixture.GROUP, "", Optional.empty(), false, 10_000));
+    fixture.advanceTime(300);
 
-    GroupAnswer.Joined joined = scene.answerTo(ticket);
+    GroupResponse.Joined joined = fixture.responseTo(ticket);
     assertThat(joined.error()).isEqualTo(WireError.NONE);
   }
 
-  /** For example, a client was killed between its two JoinGroup requests. */
+  /** This happens, for example, if a client is killed between its two JoinGroup requests. */
   @Test
-  void whereNobodyWaitsForFurtherMembersAnIdThatIsNeverUsedHoldsUpNobody() {
-    var hasty = new Scene(GroupSettings.DEFAULTS.withInitialDelayMs(0));
-    assertThat(hasty.answer(hasty.join("")).error()).isEqualTo(WireError.MEMBER_ID_REQUIRED);
+  void pendingMemberDoesNotDelayJoinWithoutInitialDelay() {
+    var undelayed = new GroupShardFixture(GroupSettings.DEFAULTS.withInitialDelayMs(0));
+    assertThat(undelayed.call(undelayed.join("")).error()).isEqualTo(WireError.MEMBER_ID_REQUIRED);
 
-    GroupAnswer.Joined joined = hasty.answerTo(hasty.enter());
+    GroupResponse.Joined joined = undelayed.responseTo(undelayed.joinNewMember());
     assertThat(joined.error()).isEqualTo(WireError.NONE);
     assertThat(joined.generation()).isEqualTo(1);
   }
 
   @Test
-  void aMemberMayReadThousandsOfTopicsWithLongNames() {
+  void memberCanSubscribeToThousandsOfTopicsWithLongNames() {
     var names = new String[4_500];
     Arrays.setAll(names, i -> "%060d".formatted(i));
-    Blob topics = Scene.subscription(names);
-    GroupCommand.Join plain = scene.joinOf(Scene.GROUP, "", Optional.empty(), false, 10_000);
+    Blob topics = GroupShardFixture.subscription(names);
+    GroupCommand.Join plain =
+        fixture.joinOf(GroupShardFixture.GROUP, "", Optional.empty(), false, 10_000);
     var wide =
         new GroupCommand.Join(
             plain.groupId(),
@@ -300,8 +305,8 @@ class RebalanceTest {
             false,
             true);
 
-    long ticket = scene.ask(wide);
-    scene.pass(300);
-    assertThat(scene.<GroupAnswer.Joined>answerTo(ticket).error()).isEqualTo(WireError.NONE);
+    long ticket = fixture.submit(wide);
+    fixture.advanceTime(300);
+    assertThat(fixture.<GroupResponse.Joined>responseTo(ticket).error()).isEqualTo(WireError.NONE);
   }
 }

@@ -13,7 +13,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the records with the bytes of Apache Kafka's OffsetCommitKey, OffsetCommitValue,
+ * Compares the encoded records with Apache Kafka's OffsetCommitKey, OffsetCommitValue,
  * GroupMetadataKey and GroupMetadataValue.
  */
 class RecordCodecTest {
@@ -21,12 +21,12 @@ class RecordCodecTest {
     return HexFormat.of().formatHex(bytes);
   }
 
-  private static GroupRecord again(GroupRecord record) {
+  private static GroupRecord roundTrip(GroupRecord record) {
     return RecordCodec.decode(RecordCodec.key(record), RecordCodec.value(record)).orElseThrow();
   }
 
   @Test
-  void anOffsetWithoutATopicIdIsVersion3() {
+  void offsetWithoutTopicIdUsesVersion3() {
     var record =
         new GroupRecord.OffsetStored(
             "g", "to", 5, new StoredOffset(258, 7, "hi", 1, -1, TopicId.ZERO));
@@ -34,11 +34,11 @@ class RecordCodecTest {
     assertThat(hex(RecordCodec.key(record))).isEqualTo("0001" + "000167" + "0002746f" + "00000005");
     assertThat(hex(RecordCodec.value(record).orElseThrow()))
         .isEqualTo("0003" + "0000000000000102" + "00000007" + "00026869" + "0000000000000001");
-    assertThat(again(record)).isEqualTo(record);
+    assertThat(roundTrip(record)).isEqualTo(record);
   }
 
   @Test
-  void anOffsetWithATopicIdIsVersion4() {
+  void offsetWithTopicIdUsesVersion4() {
     var id = new TopicId(new UUID(0x0102030405060708L, 0x1112131415161718L));
     var record =
         new GroupRecord.OffsetStored("g", "to", 5, new StoredOffset(258, 7, "hi", 1, -1, id));
@@ -54,21 +54,21 @@ class RecordCodecTest {
                 + "00"
                 + "10"
                 + "01020304050607081112131415161718");
-    assertThat(again(record)).isEqualTo(record);
+    assertThat(roundTrip(record)).isEqualTo(record);
   }
 
   @Test
-  void anOffsetWithAnExpiryIsVersion1() {
+  void offsetWithExpiryUsesVersion1() {
     var record =
         new GroupRecord.OffsetStored("g", "t", 0, new StoredOffset(1, -1, "", 2, 3, TopicId.ZERO));
 
     assertThat(hex(RecordCodec.value(record).orElseThrow()))
         .isEqualTo("0001" + "0000000000000001" + "0000" + "0000000000000002" + "0000000000000003");
-    assertThat(again(record)).isEqualTo(record);
+    assertThat(roundTrip(record)).isEqualTo(record);
   }
 
   @Test
-  void aGroupIsVersion3() {
+  void groupMetadataUsesVersion3() {
     var member =
         new GroupRecord.StoredMember(
             "m", Optional.of("i"), "c", "/h", 4, 5, Blob.of(new byte[] {9}), Blob.EMPTY);
@@ -94,24 +94,24 @@ class RecordCodecTest {
                 + "00000005"
                 + "0000000109"
                 + "00000000");
-    assertThat(again(record)).isEqualTo(record);
+    assertThat(roundTrip(record)).isEqualTo(record);
   }
 
   @Test
-  void tombstonesForget() {
-    assertThat(again(new GroupRecord.OffsetForgotten("g", "t", 1)))
+  void tombstonesRoundTrip() {
+    assertThat(roundTrip(new GroupRecord.OffsetForgotten("g", "t", 1)))
         .isEqualTo(new GroupRecord.OffsetForgotten("g", "t", 1));
-    assertThat(again(new GroupRecord.GroupForgotten("g")))
+    assertThat(roundTrip(new GroupRecord.GroupForgotten("g")))
         .isEqualTo(new GroupRecord.GroupForgotten("g"));
   }
 
   @Test
-  void recordsOfOtherKindsOfGroupsArePassedOver() {
+  void recordsOfOtherGroupTypesAreSkipped() {
     assertThat(RecordCodec.decode(new byte[] {0, 9, 0, 0}, Optional.empty())).isEmpty();
   }
 
   @Test
-  void bytesThatEndEarlyAreToldSo() {
+  void truncatedKeyIsRejected() {
     assertThatThrownBy(() -> RecordCodec.decode(new byte[] {0, 1, 0, 9, 1}, Optional.empty()))
         .isInstanceOf(MalformedData.class)
         .hasMessageContaining("9 bytes");

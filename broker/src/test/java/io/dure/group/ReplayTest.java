@@ -16,28 +16,30 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs random requests from a seed. After every step a replayed copy has the same settled state
- * ({@link Scene} checks this), every request gets one answer, and at the end no request is waiting.
+ * Runs random requests from a seed. After every step, a replayed shard must have the same stable
+ * state, which {@link GroupShardFixture} checks. Every request must get exactly one response, and
+ * no request may be pending at the end.
  */
 class ReplayTest {
-  private final Scene scene = new Scene(GroupSettings.DEFAULTS.withMaxMembers(5));
+  private final GroupShardFixture fixture =
+      new GroupShardFixture(GroupSettings.DEFAULTS.withMaxMembers(5));
   private final List<Long> tickets = new ArrayList<>();
-  private final Map<String, GroupAnswer.Joined> joined = new HashMap<>();
+  private final Map<String, GroupResponse.Joined> joined = new HashMap<>();
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void aReplayedCopyIsLikeTheOriginalAfterEveryStep(long seed) {
+  void replayedShardMatchesOriginalAfterEveryStep(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 400; i++) {
       step(random);
       collect();
     }
     for (int producer = 0; producer < 3; producer++) {
-      scene.end(producer, random.nextBoolean());
+      fixture.endTransaction(producer, random.nextBoolean());
     }
-    scene.pass(400_000);
-    assertThat(tickets).allMatch(t -> !scene.waits(t));
-    assertThat(scene.state()).isIn("Empty", "Dead");
+    fixture.advanceTime(400_000);
+    assertThat(tickets).allMatch(t -> !fixture.isPending(t));
+    assertThat(fixture.state()).isIn("Empty", "Dead");
   }
 
   static LongStream seeds() {
@@ -46,20 +48,20 @@ class ReplayTest {
 
   private void collect() {
     for (long ticket : tickets) {
-      if (!scene.waits(ticket)
-          && scene.answerTo(ticket) instanceof GroupAnswer.Joined j
+      if (!fixture.isPending(ticket)
+          && fixture.responseTo(ticket) instanceof GroupResponse.Joined j
           && (j.error() == WireError.NONE || j.error() == WireError.MEMBER_ID_REQUIRED)) {
         joined.merge(j.memberId(), j, (a, b) -> a.generation() > b.generation() ? a : b);
       }
     }
-    tickets.removeIf(t -> !scene.waits(t));
+    tickets.removeIf(t -> !fixture.isPending(t));
   }
 
   private void step(Random random) {
-    List<GroupAnswer.Joined> known = new ArrayList<>(joined.values());
-    GroupAnswer.Joined one =
+    List<GroupResponse.Joined> known = new ArrayList<>(joined.values());
+    GroupResponse.Joined one =
         known.isEmpty()
-            ? GroupAnswer.Joined.refused(WireError.NONE, "nobody")
+            ? GroupResponse.Joined.rejected(WireError.NONE, "nobody")
             : known.get(random.nextInt(known.size()));
     Optional<String> name =
         random.nextInt(3) == 0 ? Optional.of("static" + random.nextInt(3)) : Optional.empty();
@@ -68,43 +70,44 @@ class ReplayTest {
             ? new String[] {"sticky", "range"}
             : new String[] {"range", "sticky"};
     switch (random.nextInt(18)) {
-      case 0, 1 -> tickets.add(scene.ask(scene.join("", name, protocols)));
-      case 2, 3 -> tickets.add(scene.ask(scene.join(one.memberId(), Optional.empty(), protocols)));
-      case 4, 5, 6 -> tickets.add(scene.ask(scene.sync(one, assignments(one))));
-      case 7 -> scene.heartbeat(one.memberId(), one.generation());
+      case 0, 1 -> tickets.add(fixture.submit(fixture.join("", name, protocols)));
+      case 2, 3 ->
+          tickets.add(fixture.submit(fixture.join(one.memberId(), Optional.empty(), protocols)));
+      case 4, 5, 6 -> tickets.add(fixture.submit(fixture.sync(one, assignments(one))));
+      case 7 -> fixture.heartbeat(one.memberId(), one.generation());
       case 8 ->
           tickets.add(
-              scene.ask(
-                  scene.commit(
+              fixture.submit(
+                  fixture.commit(
                       one.memberId(),
                       one.generation(),
                       "t" + random.nextInt(3),
                       random.nextInt(4),
                       random.nextInt(100))));
-      case 9 -> scene.pass(random.nextInt(400));
-      case 10 -> scene.pass(random.nextInt(random.nextInt(10) == 0 ? 12_000 : 1_000));
+      case 9 -> fixture.advanceTime(random.nextInt(400));
+      case 10 -> fixture.advanceTime(random.nextInt(random.nextInt(10) == 0 ? 12_000 : 1_000));
       case 11 ->
-          scene.answer(
+          fixture.call(
               new GroupCommand.Leave(
-                  Scene.GROUP,
+                  GroupShardFixture.GROUP,
                   random.nextInt(3) == 0
                       ? List.of(new MemberRef("", Optional.of("static0")))
                       : List.of(MemberRef.dynamic(one.memberId()))));
       case 12 -> {
         if (random.nextInt(6) == 0) {
-          scene.answer(new GroupCommand.DeleteGroup(Scene.GROUP));
+          fixture.call(new GroupCommand.DeleteGroup(GroupShardFixture.GROUP));
         }
       }
       case 13 ->
-          scene.answer(
+          fixture.call(
               new GroupCommand.DeleteOffsets(
-                  Scene.GROUP,
+                  GroupShardFixture.GROUP,
                   List.of(
                       new OffsetKey("t" + random.nextInt(3), TopicId.ZERO, random.nextInt(4)))));
       case 14, 15 -> {
         var ref = MemberRef.dynamic(random.nextBoolean() ? one.memberId() : "");
-        scene.answer(
-            scene.commitInTransaction(
+        fixture.call(
+            fixture.commitInTransaction(
                 random.nextInt(3),
                 ref,
                 ref.memberId().isEmpty() ? -1 : one.generation(),
@@ -112,17 +115,17 @@ class ReplayTest {
                 random.nextInt(4),
                 random.nextInt(100)));
       }
-      case 16 -> scene.end(random.nextInt(3), random.nextInt(3) > 0);
+      case 16 -> fixture.endTransaction(random.nextInt(3), random.nextInt(3) > 0);
       case 17 -> {
         if (random.nextInt(6) == 0) {
-          scene.failOver();
+          fixture.failOver();
           tickets.clear();
         }
       }
     }
   }
 
-  private static Map<String, String> assignments(GroupAnswer.Joined one) {
+  private static Map<String, String> assignments(GroupResponse.Joined one) {
     var all = new HashMap<String, String>();
     one.members().forEach(m -> all.put(m.memberId(), m.memberId() + one.generation()));
     return all;

@@ -8,127 +8,129 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests that static members keep their assignment over a restart (KIP-345). */
+/** Tests that static members keep their assignment across a restart (KIP-345). */
 class StaticMembersTest {
-  private final Scene scene = new Scene();
+  private final GroupShardFixture fixture = new GroupShardFixture();
 
-  private long enter(String name) {
-    return scene.ask(scene.join("", Optional.of(name)));
+  private long joinStatic(String name) {
+    return fixture.submit(fixture.join("", Optional.of(name)));
   }
 
-  private List<GroupAnswer.Joined> settledTwo() {
-    List<Long> tickets = List.of(enter("a"), enter("b"));
-    scene.pass(2_000);
-    return scene.settle(tickets);
+  private List<GroupResponse.Joined> stableGroupOfTwo() {
+    List<Long> tickets = List.of(joinStatic("a"), joinStatic("b"));
+    fixture.advanceTime(2_000);
+    return fixture.completeRebalance(tickets);
   }
 
   @Test
-  void aRestartedFollowerKeepsItsAssignmentWithoutARebalance() {
-    List<GroupAnswer.Joined> two = settledTwo();
+  void restartedFollowerKeepsAssignmentWithoutRebalance() {
+    List<GroupResponse.Joined> two = stableGroupOfTwo();
 
-    GroupAnswer.Joined again = scene.answer(scene.join("", Optional.of("b")));
+    GroupResponse.Joined again = fixture.call(fixture.join("", Optional.of("b")));
 
     assertThat(again.generation()).isEqualTo(1);
     assertThat(again.memberId()).isNotEqualTo(two.get(1).memberId());
     assertThat(again.skipAssignment()).isFalse();
-    assertThat(scene.answer(scene.sync(again, Map.of())).assignment().sizeBytes()).isPositive();
-    assertThat(scene.heartbeat(two.get(0).memberId(), 1)).isEqualTo(WireError.NONE);
-    assertThat(scene.state()).isEqualTo("Stable");
+    assertThat(fixture.call(fixture.sync(again, Map.of())).assignment().sizeBytes()).isPositive();
+    assertThat(fixture.heartbeat(two.get(0).memberId(), 1)).isEqualTo(WireError.NONE);
+    assertThat(fixture.state()).isEqualTo("Stable");
   }
 
   @Test
-  void aRestartedLeaderIsToldNotToAssignAgain() {
-    settledTwo();
+  void restartedLeaderSkipsAssignment() {
+    stableGroupOfTwo();
 
-    GroupAnswer.Joined again = scene.answer(scene.join("", Optional.of("a")));
+    GroupResponse.Joined again = fixture.call(fixture.join("", Optional.of("a")));
 
     assertThat(again.skipAssignment()).isTrue();
     assertThat(again.leader()).isEqualTo(again.memberId());
     assertThat(again.members()).hasSize(2);
-    scene.failOver();
-    assertThat(scene.heartbeat(again.memberId(), 1)).isEqualTo(WireError.NONE);
+    fixture.failOver();
+    assertThat(fixture.heartbeat(again.memberId(), 1)).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void theFormerSelfIsFenced() {
-    List<GroupAnswer.Joined> two = settledTwo();
-    scene.ask(scene.join("", Optional.of("b")));
+  void replacedInstanceIsFenced() {
+    List<GroupResponse.Joined> two = stableGroupOfTwo();
+    fixture.submit(fixture.join("", Optional.of("b")));
 
     var former = new MemberRef(two.get(1).memberId(), Optional.of("b"));
-    assertThat(scene.answer(new GroupCommand.Heartbeat(Scene.GROUP, former, 1)).error())
+    assertThat(fixture.call(new GroupCommand.Heartbeat(GroupShardFixture.GROUP, former, 1)).error())
         .isEqualTo(WireError.FENCED_INSTANCE_ID);
-    assertThat(scene.answer(scene.join(former.memberId(), former.instanceId())).error())
+    assertThat(fixture.call(fixture.join(former.memberId(), former.instanceId())).error())
         .isEqualTo(WireError.FENCED_INSTANCE_ID);
-    assertThat(scene.heartbeat(former.memberId(), 1)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
+    assertThat(fixture.heartbeat(former.memberId(), 1)).isEqualTo(WireError.UNKNOWN_MEMBER_ID);
   }
 
   @Test
-  void theFormerSelfsParkedJoinIsAnsweredWithTheFence() {
-    long former = enter("a");
-    long next = enter("a");
+  void pendingJoinOfReplacedInstanceIsFenced() {
+    long former = joinStatic("a");
+    long next = joinStatic("a");
 
-    GroupAnswer.Joined fenced = scene.answerTo(former);
+    GroupResponse.Joined fenced = fixture.responseTo(former);
     assertThat(fenced.error()).isEqualTo(WireError.FENCED_INSTANCE_ID);
-    scene.pass(700);
-    GroupAnswer.Joined joined = scene.answerTo(next);
+    fixture.advanceTime(700);
+    GroupResponse.Joined joined = fixture.responseTo(next);
     assertThat(joined.error()).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void aRestartWithOtherProtocolsIsARebalance() {
-    settledTwo();
-    scene.ask(scene.joinOf(Scene.GROUP, "", Optional.of("b"), true, 10_000, "sticky", "range"));
-    assertThat(scene.state()).isEqualTo("Stable");
+  void restartTriggersRebalanceIfSelectedProtocolChanges() {
+    stableGroupOfTwo();
+    fixture.submit(
+        fixture.joinOf(
+            GroupShardFixture.GROUP, "", Optional.of("b"), true, 10_000, "sticky", "range"));
+    assertThat(fixture.state()).isEqualTo("Stable");
 
-    var lone = new Scene();
-    long first = lone.ask(lone.join("", Optional.of("a"), "range", "sticky"));
-    lone.pass(700);
-    lone.settle(List.of(first));
-    long again = lone.ask(lone.join("", Optional.of("a"), "sticky", "range"));
+    var lone = new GroupShardFixture();
+    long first = lone.submit(lone.join("", Optional.of("a"), "range", "sticky"));
+    lone.advanceTime(700);
+    lone.completeRebalance(List.of(first));
+    long again = lone.submit(lone.join("", Optional.of("a"), "sticky", "range"));
 
-    GroupAnswer.Joined joined = lone.answerTo(again);
+    GroupResponse.Joined joined = lone.responseTo(again);
     assertThat(joined.generation()).isEqualTo(2);
     assertThat(joined.protocol()).contains("sticky");
   }
 
   @Test
-  void aSilentStaticMemberStaysUntilItsSessionEndsEvenThroughARebalance() {
-    settledTwo();
-    GroupAnswer.Joined a = scene.answer(scene.join("", Optional.of("a")));
-    long third = scene.enter();
-    scene.ask(scene.join(a.memberId(), Optional.of("a")));
-    assertThat(scene.waits(third)).isTrue();
-    scene.pass(10_100);
+  void rebalanceWaitsForStaticMemberUntilSessionTimeout() {
+    stableGroupOfTwo();
+    GroupResponse.Joined a = fixture.call(fixture.join("", Optional.of("a")));
+    long third = fixture.joinNewMember();
+    fixture.submit(fixture.join(a.memberId(), Optional.of("a")));
+    assertThat(fixture.isPending(third)).isTrue();
+    fixture.advanceTime(10_100);
 
-    GroupAnswer.Joined joined = scene.answerTo(third);
+    GroupResponse.Joined joined = fixture.responseTo(third);
     assertThat(joined.error()).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void anAdministratorRemovesAStaticMemberByItsName() {
-    settledTwo();
+  void staticMemberCanBeRemovedByInstanceId() {
+    stableGroupOfTwo();
 
-    GroupAnswer.Left left =
-        scene.answer(
+    GroupResponse.Left left =
+        fixture.call(
             new GroupCommand.Leave(
-                Scene.GROUP,
+                GroupShardFixture.GROUP,
                 List.of(new MemberRef("", Optional.of("b")), new MemberRef("", Optional.of("x")))));
 
     assertThat(left.members())
-        .extracting(GroupAnswer.LeftMember::error)
+        .extracting(GroupResponse.LeftMember::error)
         .containsExactly(WireError.NONE, WireError.UNKNOWN_MEMBER_ID);
-    assertThat(scene.state()).isEqualTo("PreparingRebalance");
+    assertThat(fixture.state()).isEqualTo("PreparingRebalance");
   }
 
   @Test
-  void aGroupWhoseSessionsAreOverCanBeDeletedBeforeTheNextTick() {
-    settledTwo();
+  void groupWithExpiredSessionsCanBeDeletedBeforeNextTick() {
+    stableGroupOfTwo();
 
-    scene.passWithoutTicks(9_999);
-    assertThat(scene.answer(new GroupCommand.DeleteGroup(Scene.GROUP)).error())
+    fixture.advanceTimeWithoutTicks(9_999);
+    assertThat(fixture.call(new GroupCommand.DeleteGroup(GroupShardFixture.GROUP)).error())
         .isEqualTo(WireError.NON_EMPTY_GROUP);
-    scene.passWithoutTicks(1);
-    assertThat(scene.answer(new GroupCommand.DeleteGroup(Scene.GROUP)).error())
+    fixture.advanceTimeWithoutTicks(1);
+    assertThat(fixture.call(new GroupCommand.DeleteGroup(GroupShardFixture.GROUP)).error())
         .isEqualTo(WireError.NONE);
   }
 }

@@ -30,7 +30,7 @@ final class AcknowledgedRecords implements AutoCloseable {
   private static final long ACKNOWLEDGED_WITHIN_S = 60;
   private static final Duration READ_WITHIN = Duration.ofSeconds(20);
 
-  /** How many records are sent together, so that a log gets several batches. */
+  /** The number of records that are sent together, so that a log gets several batches. */
   private static final int PER_BATCH = 10;
 
   private final Map<String, Object> client;
@@ -43,7 +43,7 @@ final class AcknowledgedRecords implements AutoCloseable {
   }
 
   /**
-   * @param security settings of the clients, for a cluster that is not open
+   * @param security the client settings for a secure cluster
    */
   AcknowledgedRecords(String bootstrap, Map<String, String> security) {
     this.client = new HashMap<>(security);
@@ -52,13 +52,13 @@ final class AcknowledgedRecords implements AutoCloseable {
     this.producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer());
   }
 
-  /** Writes records, and returns when all are acknowledged. */
+  /** Writes records and waits until all are acknowledged. */
   void write(String topic, int count) throws Exception {
     write(topic, count, "");
   }
 
   /**
-   * @param filling the end of each value, which makes it longer
+   * @param filling the padding that is appended to each value
    */
   void write(String topic, int count, String filling) throws Exception {
     List<Future<RecordMetadata>> sent = new ArrayList<>();
@@ -84,29 +84,29 @@ final class AcknowledgedRecords implements AutoCloseable {
     return values.getOrDefault(topic, List.of());
   }
 
-  /** Removes the first records of a topic, after they were deleted on purpose. */
-  void forgetFirst(String topic, int count) {
+  /** Removes the first expected records of a topic after they were deleted intentionally. */
+  void removeFirst(String topic, int count) {
     values(topic).subList(0, count).clear();
   }
 
   void assertEachIsReadOnce() {
     values.forEach(
-        (topic, expected) -> assertSame("what is read of " + topic, read(topic), expected));
+        (topic, expected) -> assertSame("the consumed records of " + topic, read(topic), expected));
   }
 
   /**
-   * @param replicas the partition's folders, one for each replica
+   * @param replicas the partition's directories, one for each replica
    */
   void assertEachIsOnDisk(String topic, List<Path> replicas) throws IOException {
     for (Path replica : replicas) {
       Set<String> there = new HashSet<>(ReplicaFiles.values(replica));
       List<String> missing =
           values(topic).stream().filter(value -> !there.contains(value)).toList();
-      assertThat(missing.size()).as("records that are not in " + replica).isZero();
+      assertThat(missing.size()).as("records missing from " + replica).isZero();
     }
   }
 
-  /** Compares the numbers first, as thousands of values make an unreadable message. */
+  /** Compares the sizes first, because a failure message with thousands of values is unreadable. */
   private static void assertSame(String what, List<String> there, List<String> expected) {
     assertThat(there.size()).as("records in %s", what).isEqualTo(expected.size());
     assertThat(there).as(what).isEqualTo(expected);

@@ -16,15 +16,15 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which address a client is given by a node that listens on all addresses of its machine. */
+/** Tests which address a broker that listens on all interfaces advertises to clients. */
 class AddressesIT {
   private static final long WAIT_S = 20;
 
   @TempDir
   @SuppressWarnings("NullAway.Init")
-  Path folder;
+  Path directory;
 
-  private static String told(String through) throws Exception {
+  private static String advertisedAddress(String through) throws Exception {
     try (Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, through))) {
       var node = admin.describeCluster().nodes().get(WAIT_S, TimeUnit.SECONDS).iterator().next();
       return node.host() + ":" + node.port();
@@ -32,14 +32,14 @@ class AddressesIT {
   }
 
   @Test
-  void clientStaysWithTheAddressItCameBy() throws Exception {
+  void clientIsGivenTheAddressItConnectedTo() throws Exception {
     int port = FreePorts.next();
-    BrokerFork node = BrokerFork.start(1, port, folder, List.of("--listen", "0.0.0.0:" + port));
+    BrokerFork node = BrokerFork.start(1, port, directory, List.of("--listen", "0.0.0.0:" + port));
     try {
       node.awaitReady();
       for (String host : List.of("127.0.0.1", "127.0.0.2")) {
         String address = host + ":" + port;
-        assertThat(told(address)).isEqualTo(address);
+        assertThat(advertisedAddress(address)).isEqualTo(address);
         Map<String, Object> config =
             Map.of(
                 ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
@@ -60,17 +60,17 @@ class AddressesIT {
   }
 
   @Test
-  void advertisedAddressWins() throws Exception {
+  void advertisedAddressTakesPrecedence() throws Exception {
     int port = FreePorts.next();
     BrokerFork node =
         BrokerFork.start(
             1,
             port,
-            folder,
+            directory,
             List.of("--listen", "0.0.0.0:" + port, "--advertise", "127.0.0.3:" + port));
     try {
       node.awaitReady();
-      assertThat(told("127.0.0.1:" + port)).isEqualTo("127.0.0.3:" + port);
+      assertThat(advertisedAddress("127.0.0.1:" + port)).isEqualTo("127.0.0.3:" + port);
     } finally {
       node.kill();
     }

@@ -34,19 +34,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that replicas and leaders stay balanced without manual moves while brokers join, leave and
- * die under load.
+ * Tests that replicas and leaders stay balanced without manual reassignment while brokers join,
+ * leave and fail under load.
  */
 @Tag("soak")
 class BalancingIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 60;
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
   private static final String GRACE = "balance.grace.ms=20000";
 
   @TempDir
   @SuppressWarnings("NullAway.Init")
-  Path folder;
+  Path directory;
 
   @SuppressWarnings("NullAway.Init")
   private ClusterFork cluster;
@@ -55,7 +55,7 @@ class BalancingIT {
   private Admin admin;
 
   private void start(int brokers) throws Exception {
-    cluster = ClusterFork.start(brokers, folder, GRACE);
+    cluster = ClusterFork.start(brokers, directory, GRACE);
     admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()));
     admin
         .createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3)))
@@ -64,7 +64,7 @@ class BalancingIT {
   }
 
   @AfterEach
-  void killThem() {
+  void stopCluster() {
     admin.close(Duration.ZERO);
     cluster.close();
   }
@@ -79,35 +79,34 @@ class BalancingIT {
     return described.get(topic).partitions();
   }
 
-  /**
-   * Returns the partitions of which each broker has a replica, including replicas that are being
-   * copied.
-   */
-  private Map<Integer, Set<Integer>> copies() throws Exception {
-    Map<Integer, Set<Integer>> copies = new HashMap<>();
+  /** Returns the partitions that each broker hosts, including replicas that are being added. */
+  private Map<Integer, Set<Integer>> replicasByBroker() throws Exception {
+    Map<Integer, Set<Integer>> replicasByBroker = new HashMap<>();
     for (TopicPartitionInfo partition : partitions()) {
       for (Node node : partition.replicas()) {
-        copies.computeIfAbsent(node.id(), _ -> new HashSet<>()).add(partition.partition());
+        replicasByBroker
+            .computeIfAbsent(node.id(), _ -> new HashSet<>())
+            .add(partition.partition());
       }
     }
-    return copies;
+    return replicasByBroker;
   }
 
-  private boolean isEven(List<Integer> brokers) throws Exception {
+  private boolean isBalanced(List<Integer> brokers) throws Exception {
     if (!admin.listPartitionReassignments().reassignments().get(5, TimeUnit.SECONDS).isEmpty()) {
       return false;
     }
-    int[] copies = new int[100];
+    int[] replicasByBroker = new int[100];
     int[] leads = new int[100];
     for (TopicPartitionInfo partition : partitions()) {
       if (partition.isr().size() != 3 || partition.leader() == null) {
         return false;
       }
       leads[partition.leader().id()]++;
-      partition.replicas().forEach(node -> copies[node.id()]++);
+      partition.replicas().forEach(node -> replicasByBroker[node.id()]++);
     }
-    int all = brokers.stream().mapToInt(id -> copies[id]).sum();
-    var copyRange = brokers.stream().mapToInt(id -> copies[id]).summaryStatistics();
+    int all = brokers.stream().mapToInt(id -> replicasByBroker[id]).sum();
+    var copyRange = brokers.stream().mapToInt(id -> replicasByBroker[id]).summaryStatistics();
     var leadRange = brokers.stream().mapToInt(id -> leads[id]).summaryStatistics();
     return all == 3 * PARTITIONS
         && copyRange.getMax() - copyRange.getMin() <= 1
@@ -115,14 +114,14 @@ class BalancingIT {
   }
 
   /**
-   * Waits until replicas and leaders are balanced, and returns how many replicas were copied
-   * meanwhile.
+   * Waits until replicas and leaders are balanced, and returns the number of replicas that were
+   * moved.
    */
-  private int awaitEven(List<Integer> brokers) throws Exception {
+  private int awaitBalanced(List<Integer> brokers) throws Exception {
     Set<String> made = new HashSet<>();
-    Map<Integer, Set<Integer>> before = copies();
+    Map<Integer, Set<Integer>> before = replicasByBroker();
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(100))
         .ignoreExceptions()
         .until(() -> {
@@ -134,9 +133,9 @@ class BalancingIT {
                   moving
                       .addingReplicas()
                       .forEach(node -> made.add(partition.partition() + " to " + node)));
-          return isEven(brokers);
+          return isBalanced(brokers);
         });
-    copies()
+    replicasByBroker()
         .forEach((node, there) ->
             there.stream()
                 .filter(partition -> !before.getOrDefault(node, Set.of()).contains(partition))
@@ -157,10 +156,10 @@ class BalancingIT {
   }
 
   /**
-   * Causes two changes of leaders before the measurement. A client takes longest the first time, so
-   * later measurements show the brokers rather than the client.
+   * Causes two leader changes before the measurement. A client is slowest at its first leader
+   * change, so this warm-up keeps client overhead out of the results.
    */
-  private void rehearse() throws Exception {
+  private void warmUp() throws Exception {
     String topic = "rehearsal";
     admin.createTopics(List.of(new NewTopic(topic, 6, (short) 3))).all().get(60, TimeUnit.SECONDS);
     try (var load = new SteadyLoad(cluster.bootstrap(), topic, 6, 2)) {
@@ -180,8 +179,8 @@ class BalancingIT {
     admin.deleteTopics(List.of(topic)).all().get(20, TimeUnit.SECONDS);
   }
 
-  /** Returns whether these brokers lead all partitions, and equally many of them. */
-  private boolean leadEvenly(List<Integer> brokers) throws Exception {
+  /** Returns whether these brokers lead all partitions, with balanced leader counts. */
+  private boolean areLeadersBalanced(List<Integer> brokers) throws Exception {
     int[] leads = new int[100];
     for (TopicPartitionInfo partition : partitions()) {
       if (partition.leader() == null || !brokers.contains(partition.leader().id())) {
@@ -199,24 +198,24 @@ class BalancingIT {
         .atMost(atMost)
         .pollInterval(Duration.ofMillis(100))
         .ignoreExceptions()
-        .until(() -> leadEvenly(brokers));
+        .until(() -> areLeadersBalanced(brokers));
     System.out.println(what + " after " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
   }
 
   @Test
-  void leadersStaySpreadWhileABrokerIsAway() throws Exception {
+  void leadersStayBalancedWhileBrokerIsOffline() throws Exception {
     start(3);
     try (var load = new SteadyLoad(cluster.bootstrap(), TOPIC, PARTITIONS, 2)) {
       load.awaitMore(2_000);
       for (int away : List.of(1, 2, 3)) {
-        awaitLeaders("all three lead evenly", PATIENCE, List.of(1, 2, 3));
+        awaitLeaders("leaders balanced across three brokers", TIMEOUT, List.of(1, 2, 3));
         cluster.broker(away).kill();
         List<Integer> left = IntStream.of(1, 2, 3).filter(b -> b != away).boxed().toList();
-        awaitLeaders("two lead evenly without " + away, Duration.ofSeconds(10), left);
+        awaitLeaders("leaders balanced without broker " + away, Duration.ofSeconds(10), left);
         cluster.broker(away).restart();
         cluster.broker(away).awaitReady();
       }
-      awaitLeaders("all three lead evenly again", PATIENCE, List.of(1, 2, 3));
+      awaitLeaders("leaders rebalanced across three brokers", TIMEOUT, List.of(1, 2, 3));
       load.awaitMore(500);
       load.close();
       assertThat(load.errors()).isEmpty();
@@ -224,90 +223,91 @@ class BalancingIT {
   }
 
   @Test
-  void brokersComeAndLeaveUnderLoadAndAllStaysEven() throws Exception {
+  void clusterStaysBalancedWhenBrokersJoinAndLeaveUnderLoad() throws Exception {
     start(3);
-    rehearse();
+    warmUp();
     try (var load = new SteadyLoad(cluster.bootstrap(), TOPIC, PARTITIONS, 2)) {
       load.awaitMore(4_000);
-      load.beginWindow();
+      load.startWindow();
       load.awaitMore(2_000);
       long quietMs = load.percentileMs(99);
 
-      load.beginWindow();
-      int fourth = cluster.join(folder, GRACE);
-      int made = awaitEven(List.of(1, 2, 3, 4));
-      tell("3 to 4 brokers", made, 45, load, quietMs);
-      load.beginWindow();
-      int fifth = cluster.join(folder, GRACE);
-      made = awaitEven(List.of(1, 2, 3, 4, 5));
-      tell("4 to 5 brokers", made, 36, load, quietMs);
-      load.beginWindow();
+      load.startWindow();
+      int fourth = cluster.join(directory, GRACE);
+      int made = awaitBalanced(List.of(1, 2, 3, 4));
+      reportAndVerify("3 to 4 brokers", made, 45, load, quietMs);
+      load.startWindow();
+      int fifth = cluster.join(directory, GRACE);
+      made = awaitBalanced(List.of(1, 2, 3, 4, 5));
+      reportAndVerify("4 to 5 brokers", made, 36, load, quietMs);
+      load.startWindow();
       decommission(fourth);
       decommission(fifth);
-      made = awaitEven(List.of(1, 2, 3));
-      tell("5 to 3 brokers", made, 72, load, quietMs);
+      made = awaitBalanced(List.of(1, 2, 3));
+      reportAndVerify("5 to 3 brokers", made, 72, load, quietMs);
 
       assertThat(cluster.broker(fourth).stop()).isZero();
       assertThat(cluster.broker(fifth).stop()).isZero();
       load.awaitMore(500);
       load.close();
       assertThat(load.errors()).isEmpty();
-      assertAllAreThere(load.acknowledged());
+      assertAllReadOnce(load.acknowledged());
     }
   }
 
-  private static void tell(String what, int made, int least, SteadyLoad load, long quietMs) {
+  private static void reportAndVerify(
+      String what, int made, int least, SteadyLoad load, long quietMs) {
     System.out.printf(
-        "%s: %d copies made, %d are the least; p99 %d ms, %d ms before; longest gap %d ms%n",
+        "%s: %d replicas moved (minimum %d); p99 %d ms (baseline %d ms); longest gap %d ms%n",
         what, made, least, load.percentileMs(99), quietMs, load.longestGapMs());
     assertThat(made).isLessThanOrEqualTo(least + least / 5);
     assertThat(load.errors()).isEmpty();
   }
 
   @Test
-  void whatABrokerKeptThatDiedForGoodIsMadeElsewhere() throws Exception {
+  void replicasOfPermanentlyLostBrokerAreRecreated() throws Exception {
     start(4);
     try (var load = new SteadyLoad(cluster.bootstrap(), TOPIC, PARTITIONS, 5)) {
       load.awaitMore(500);
       cluster.broker(4).kill();
-      int made = awaitEven(List.of(1, 2, 3));
+      int made = awaitBalanced(List.of(1, 2, 3));
 
       assertThat(made).isLessThanOrEqualTo(54);
       load.awaitMore(200);
       load.close();
       assertThat(load.errors()).isEmpty();
-      assertAllAreThere(load.acknowledged());
+      assertAllReadOnce(load.acknowledged());
     }
   }
 
   @Test
-  void aRollingRestartIsHardlyNoticed() throws Exception {
+  void rollingRestartPausesWritesForLessThanOneSecond() throws Exception {
     start(3);
     try (var load = new SteadyLoad(cluster.bootstrap(), TOPIC, PARTITIONS, 2)) {
       load.awaitMore(2_000);
       for (int node = 1; node <= 3; node++) {
-        load.beginWindow();
+        load.startWindow();
         assertThat(cluster.broker(node).stop()).isZero();
         long stoppingMs = load.longestGapMs();
         cluster.broker(node).restart();
         cluster.broker(node).awaitReady();
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .ignoreExceptions()
-            .until(() -> isEven(List.of(1, 2, 3)));
+            .until(() -> isBalanced(List.of(1, 2, 3)));
         System.out.printf(
-            "broker %d restarted: longest gap %d ms while it stopped, %d ms in all; p99 %d ms,"
-                + " longest %d ms%n",
+            "broker %d restarted: longest gap %d ms during shutdown, %d ms overall; p99 %d"
+                + " ms, max %d ms%n",
             node, stoppingMs, load.longestGapMs(), load.percentileMs(99), load.percentileMs(100));
         assertThat(load.longestGapMs()).isLessThan(1_000);
       }
       load.close();
       assertThat(load.errors()).isEmpty();
-      assertAllAreThere(load.acknowledged());
+      assertAllReadOnce(load.acknowledged());
     }
   }
 
-  private void assertAllAreThere(List<String> acknowledged) {
+  private void assertAllReadOnce(List<String> acknowledged) {
     Map<String, Object> config =
         Map.of(
             ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
@@ -321,9 +321,9 @@ class BalancingIT {
       List<TopicPartition> all =
           IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition(TOPIC, i)).toList();
       consumer.assign(all);
-      Map<TopicPartition, Long> ends = consumer.endOffsets(all, PATIENCE);
-      long until = System.nanoTime() + PATIENCE.toNanos();
-      while (all.stream().anyMatch(each -> consumer.position(each, PATIENCE) < ends.get(each))
+      Map<TopicPartition, Long> ends = consumer.endOffsets(all, TIMEOUT);
+      long until = System.nanoTime() + TIMEOUT.toNanos();
+      while (all.stream().anyMatch(each -> consumer.position(each, TIMEOUT) < ends.get(each))
           && System.nanoTime() < until) {
         consumer
             .poll(Duration.ofMillis(200))
@@ -334,7 +334,7 @@ class BalancingIT {
             });
       }
     }
-    // AssertJ's containsAll takes quadratic time, which is minutes for so many records.
+    // AssertJ's containsAll takes quadratic time, which is minutes for this many records.
     assertThat(acknowledged.stream().filter(value -> !read.contains(value))).isEmpty();
     assertThat(twice).isEmpty();
   }

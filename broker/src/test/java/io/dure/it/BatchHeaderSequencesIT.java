@@ -34,14 +34,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Changes the header fields that no batch checksum covers, base offset and leader epoch, in the
- * segments of broker 1. Consumers must still get each committed record at its offset. The periodic
- * scrub is off, so that only reads and recovery can find the change.
+ * Corrupts the header fields that the batch checksum does not cover (base offset and leader epoch)
+ * in the segments of broker 1. Consumers must still receive each committed record at its offset.
+ * Periodic scrubbing is disabled, so that only reads and recovery can detect the corruption.
  */
 @Timeout(180)
 @Tag("soak")
 class BatchHeaderSequencesIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int LENGTH_AT = 8;
   private static final int EPOCH_AT = 12;
   private static final int RECORDS = 101;
@@ -105,7 +105,8 @@ class BatchHeaderSequencesIT {
   }
 
   /**
-   * The followers are frozen first, as a leader rejects writes once it knows that they are gone.
+   * Appends a record on broker 1 only, then kills all brokers. The followers are frozen first,
+   * because a leader rejects writes once it detects that they are offline.
    */
   private static void appendOnFirstBrokerAloneAndKillAll(String topic) throws Exception {
     KafkaProducer<String, String> producer = producer();
@@ -115,7 +116,7 @@ class BatchHeaderSequencesIT {
       cluster.broker(3).freeze();
       Future<RecordMetadata> alone = producer.send(new ProducerRecord<>(topic, "alone"));
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () -> ReplicaFiles.values(cluster.data(1).resolve(topic + "-0")).contains("alone"));
       assertThat(alone).isNotDone();
@@ -172,7 +173,7 @@ class BatchHeaderSequencesIT {
       consumer.assign(List.of(partition));
       consumer.seek(partition, from);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInSameThread()
           .until(() -> {
             consumer
@@ -187,10 +188,10 @@ class BatchHeaderSequencesIT {
   private static void awaitLeadershipOfFirstBroker(String topic) {
     try (Admin admin = cluster.admin()) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(() -> {
-            // The result is an error for a partition that needs no election or cannot have it yet.
+            // The result contains an error if the election is not needed or not yet possible.
             admin
                 .electLeaders(ElectionType.PREFERRED, Set.of(new TopicPartition(topic, 0)))
                 .partitions()

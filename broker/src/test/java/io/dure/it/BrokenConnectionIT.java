@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a consumer keeps its partitions if its connections break for a moment, for example
- * because a proxy restarts.
+ * Tests that a consumer keeps its partitions if its connections are briefly interrupted, for
+ * example by a proxy restart.
  */
 class BrokenConnectionIT {
   private static final String VICTIM = "victim";
 
   /** Records the partitions that a consumer lost. */
-  private static final class Losses implements ConsumerRebalanceListener {
+  private static final class LostPartitions implements ConsumerRebalanceListener {
     final List<String> all = new ArrayList<>();
 
     @Override
@@ -46,7 +46,8 @@ class BrokenConnectionIT {
     }
   }
 
-  private static KafkaConsumer<String, String> consumer(int port, String name, Losses losses) {
+  private static KafkaConsumer<String, String> consumer(
+      int port, String name, LostPartitions losses) {
     var consumer =
         new KafkaConsumer<>(
             Map.<String, Object>of(
@@ -75,27 +76,28 @@ class BrokenConnectionIT {
   }
 
   @Test
-  void itKeepsItsPartitions(@TempDir Path folder) throws Exception {
-    int door = FreePorts.next();
-    try (var cluster = ClusterFork.start(1, folder, "advertised.listeners=127.0.0.1:" + door);
-        var proxy = new CuttingProxy(door, cluster.port(1), VICTIM)) {
+  void consumerKeepsPartitionsAfterBriefDisconnect(@TempDir Path directory) throws Exception {
+    int proxyPort = FreePorts.next();
+    try (var cluster =
+            ClusterFork.start(1, directory, "advertised.listeners=127.0.0.1:" + proxyPort);
+        var proxy = new DisconnectingProxy(proxyPort, cluster.port(1), VICTIM)) {
       try (var admin = cluster.admin()) {
         admin
             .createTopics(List.of(new NewTopic("t", 4, (short) 1)))
             .all()
             .get(20, TimeUnit.SECONDS);
       }
-      var losses = new Losses();
-      try (var victim = consumer(door, VICTIM, losses);
-          var other = consumer(door, "other", new Losses())) {
+      var losses = new LostPartitions();
+      try (var victim = consumer(proxyPort, VICTIM, losses);
+          var other = consumer(proxyPort, "other", new LostPartitions())) {
         var both = List.of(victim, other);
         poll(30_000, both, () -> victim.assignment().size() == 2 && other.assignment().size() == 2);
         assertThat(victim.assignment()).hasSize(2);
         losses.all.clear();
 
-        proxy.cut();
+        proxy.block();
         poll(1_500, both, () -> false);
-        proxy.mend();
+        proxy.unblock();
         poll(8_000, both, () -> false);
 
         assertThat(losses.all).isEmpty();

@@ -18,13 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests three brokers of which two do not reach each other, while the controller reaches both. */
+/**
+ * Tests a three-broker cluster in which two brokers cannot reach each other, but both can reach the
+ * controller.
+ */
 @Timeout(420)
 class BrokenLinkIT {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void itIsNamedByTheCommandsAndForgottenWhenItWorksAgain() throws Exception {
+  void brokenLinkIsReportedUntilItIsRestored() throws Exception {
     List<Integer> ports = FreePorts.next(3);
     List<BrokerFork> brokers = new ArrayList<>();
     try (var links = new BrokerLinks(ports)) {
@@ -34,7 +37,7 @@ class BrokenLinkIT {
               .collect(Collectors.joining(","));
       for (int node = 1; node <= 3; node++) {
         List<String> own = List.of("--cluster", founders, "--advertise", links.address(node));
-        brokers.add(BrokerFork.start(node, ports.get(node - 1), folder, own));
+        brokers.add(BrokerFork.start(node, ports.get(node - 1), directory, own));
       }
       brokers.forEach(BrokerFork::awaitReady);
       int controller = controller(links.address(1));
@@ -42,10 +45,10 @@ class BrokenLinkIT {
           IntStream.rangeClosed(1, 3).filter(node -> node != controller).boxed().toList();
       int one = others.get(0);
       int two = others.get(1);
-      // The commands ask a broker at one end of the link, which asks the other one through the
+      // The commands query a broker at one end of the link, which queries the other end through the
       // controller.
-      String asked = links.address(one);
-      assertThat(DureProcess.run(asked, "", "status", "-o", "json").out())
+      String bootstrap = links.address(one);
+      assertThat(DureProcess.run(bootstrap, "", "status", "-o", "json").out())
           .contains("\"brokenLinks\":[]");
 
       links.hold(one, two);
@@ -53,17 +56,21 @@ class BrokenLinkIT {
       await()
           .atMost(Duration.ofSeconds(60))
           .untilAsserted(() ->
-              assertThat(DureProcess.run(asked, "", "status").out())
-                  .contains("brokers %d and %d do not reach each other".formatted(one, two)));
-      String doctor = DureProcess.run(asked, "", "doctor", "--language", "en").out();
+              assertThat(DureProcess.run(bootstrap, "", "status").out())
+                  .contains(
+                      "brokers %d and %d have been unable to reach each other"
+                          .formatted(one, two)));
+      String doctor = DureProcess.run(bootstrap, "", "doctor", "--language", "en").out();
       assertThat(doctor)
-          .contains("Brokers %d, %d do not reach each other".formatted(one, two), "firewall");
+          .contains(
+              "Brokers %d, %d have been unable to reach each other".formatted(one, two),
+              "firewall");
 
       links.mend();
       await()
           .atMost(Duration.ofSeconds(60))
           .untilAsserted(() ->
-              assertThat(DureProcess.run(asked, "", "status", "-o", "json").out())
+              assertThat(DureProcess.run(bootstrap, "", "status", "-o", "json").out())
                   .contains("\"brokenLinks\":[]"));
     } finally {
       for (BrokerFork broker : brokers) {

@@ -30,29 +30,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Broker settings that tools read and alter: the replication factor and the key store. */
+/**
+ * Tests broker settings that tools describe and alter: the replication factor and the key store.
+ */
 @Timeout(300)
 class BrokerConfigsIT {
   private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
   private static final String KEYSTORE = "listener.name.ssl.ssl.keystore.location";
   private static final List<Integer> PORTS = FreePorts.next(2);
 
-  @TempDir static Path folder;
-  private static CertificateAuthority authority;
+  @TempDir static Path directory;
+  private static CertificateAuthority ca;
   private static BrokerFork broker;
   private static Admin admin;
 
   @BeforeAll
   static void start() throws Exception {
-    authority = CertificateAuthority.create(folder, "ca");
-    authority.issue("broker", 30);
-    var settings = new HashMap<>(authority.settings("broker"));
+    ca = CertificateAuthority.create(directory, "ca");
+    ca.issue("broker", 30);
+    var settings = new HashMap<>(ca.settings("broker"));
     settings.put(
         "listeners",
         "PLAINTEXT://127.0.0.1:%d,SSL://127.0.0.1:%d".formatted(PORTS.get(0), PORTS.get(1)));
     List<String> arguments = new ArrayList<>();
     settings.forEach((key, value) -> arguments.addAll(List.of("-c", key + "=" + value)));
-    broker = BrokerFork.start(1, PORTS.getFirst(), folder, arguments);
+    broker = BrokerFork.start(1, PORTS.getFirst(), directory, arguments);
     broker.awaitReady();
     admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + PORTS.getFirst()));
   }
@@ -79,28 +81,28 @@ class BrokerConfigsIT {
   }
 
   @Test
-  void settingTheSameKeyStoreReloadsItAtOnce() throws Exception {
-    Path file = authority.file("broker");
+  void settingTheSameKeyStoreReloadsItImmediately() throws Exception {
+    Path file = ca.file("broker");
     byte[] first = Files.readAllBytes(file);
-    Certificate before = presented();
+    Certificate before = presentedCertificate();
 
-    authority.issue("broker", 60);
+    ca.issue("broker", 60);
     set(file);
-    Certificate renewed = presented();
+    Certificate renewed = presentedCertificate();
     assertThat(renewed).isNotEqualTo(before);
 
     Files.writeString(file, "not a key");
     assertThatThrownBy(() -> set(file)).hasCauseInstanceOf(InvalidConfigurationException.class);
-    assertThat(presented()).isEqualTo(renewed);
+    assertThat(presentedCertificate()).isEqualTo(renewed);
 
     Files.write(file, first);
     assertThat(replace(file)).isZero();
-    assertThat(presented()).isEqualTo(before);
+    assertThat(presentedCertificate()).isEqualTo(before);
   }
 
   @Test
   void anotherKeyStorePathIsRejected() {
-    assertThatThrownBy(() -> set(folder.resolve("other.pem")))
+    assertThatThrownBy(() -> set(directory.resolve("other.pem")))
         .hasCauseInstanceOf(InvalidRequestException.class);
   }
 
@@ -122,15 +124,16 @@ class BrokerConfigsIT {
     var request = new AlterConfigsRequestData();
     request.resources().add(resource);
     try (var connection = new RawConnection(PORTS.getFirst())) {
-      var response = (AlterConfigsResponseData) connection.ask(ApiKeys.ALTER_CONFIGS, 1, request);
+      var response =
+          (AlterConfigsResponseData) connection.sendAndReceive(ApiKeys.ALTER_CONFIGS, 1, request);
       return response.responses().getFirst().errorCode();
     }
   }
 
-  private static Certificate presented() throws Exception {
+  private static Certificate presentedCertificate() throws Exception {
     try (var socket =
         (SSLSocket)
-            ClientContext.of(authority.trusting())
+            ClientContext.of(ca.trusting())
                 .getSocketFactory()
                 .createSocket("127.0.0.1", PORTS.get(1))) {
       return socket.getSession().getPeerCertificates()[0];

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A broker of the build under test, across the runs of its process. Not thread-safe. */
+/** A broker of the build under test, which can be restarted in a new process. Not thread-safe. */
 public final class BrokerFork {
   private static final Duration READY_WITHIN = Duration.ofSeconds(120);
   private static final Duration STOPPED_WITHIN = Duration.ofSeconds(10);
@@ -23,37 +23,37 @@ public final class BrokerFork {
     this.process = BrokerProcess.start(command, log);
   }
 
-  public static BrokerFork start(int node, int port, Path folder, List<String> membership) {
+  public static BrokerFork start(int node, int port, Path directory, List<String> membership) {
     List<String> arguments = new ArrayList<>(List.of("--node", Integer.toString(node)));
     arguments.addAll(membership); // later arguments take precedence
-    return start("node" + node, port, folder, arguments);
+    return start("node" + node, port, directory, arguments);
   }
 
-  /** Starts a broker without a node id. {@code name} is the name of its folder. */
-  static BrokerFork start(String name, int port, Path folder, List<String> arguments) {
-    return start(List.of(), name, port, folder, arguments);
+  /** Starts a broker without a broker ID. {@code name} is the name of its data directory. */
+  static BrokerFork start(String name, int port, Path directory, List<String> arguments) {
+    return start(List.of(), name, port, directory, arguments);
   }
 
-  /** As above, with flags of the JVM. */
+  /** Starts a broker without a broker ID, with additional JVM flags. */
   static BrokerFork start(
-      List<String> flags, String name, int port, Path folder, List<String> arguments) {
+      List<String> flags, String name, int port, Path directory, List<String> arguments) {
     List<String> program = new ArrayList<>(Launcher.broker());
     program.addAll(1, flags);
-    BrokerCommand command = BrokerCommand.of(program, "127.0.0.1:" + port, folder.resolve(name));
-    return new BrokerFork(command.withArguments(arguments), folder.resolve(name + ".log"));
+    BrokerCommand command = BrokerCommand.of(program, "127.0.0.1:" + port, directory.resolve(name));
+    return new BrokerFork(command.withArguments(arguments), directory.resolve(name + ".log"));
   }
 
   public void awaitReady() {
     process.awaitReady(READY_WITHIN);
   }
 
-  /** Waits until the broker serves clients or ends; returns whether it serves. */
-  boolean serves() {
+  /** Waits until the broker is ready or exits; returns whether it is ready. */
+  boolean awaitReadyOrExit() {
     return process.awaitReadyOrExit(READY_WITHIN).isPresent();
   }
 
-  /** Returns the node id that the broker reports. */
-  int number() {
+  /** Returns the broker ID from the ready line. */
+  int brokerId() {
     return Integer.parseInt(
         process.awaitReady(READY_WITHIN).replaceFirst(".*node=(\\d+) .*", "$1"));
   }
@@ -67,7 +67,7 @@ public final class BrokerFork {
     process.freeze();
   }
 
-  void wake() {
+  void resume() {
     process.thaw();
   }
 
@@ -75,7 +75,7 @@ public final class BrokerFork {
     return process.isAlive();
   }
 
-  public String lastWords() {
+  public String logTail() {
     return process.logTail();
   }
 
@@ -83,11 +83,11 @@ public final class BrokerFork {
     process.kill();
   }
 
-  /** Waits until the process ends by itself; returns the exit status. */
-  int awaitEnd() {
+  /** Waits until the process exits; returns the exit status. */
+  int awaitExit() {
     return process
         .awaitExitOrKill(READY_WITHIN)
-        .orElseThrow(() -> new AssertionError("it does not end: " + lastWords()));
+        .orElseThrow(() -> new AssertionError("the broker did not exit: " + logTail()));
   }
 
   public void restart() {
@@ -95,9 +95,9 @@ public final class BrokerFork {
   }
 
   /**
-   * @param prefix a command that replaces itself by the broker's, from now on
+   * @param prefix a wrapper command that execs the broker, for this and all later starts
    */
-  void restartBy(List<String> prefix) {
+  void restartWithWrapper(List<String> prefix) {
     wrapper = prefix;
     restart();
   }

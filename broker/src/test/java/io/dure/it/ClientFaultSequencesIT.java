@@ -47,11 +47,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fault sequences that need no damaged disk, on broker processes with unmodified Java clients. */
+/**
+ * Tests fault sequences without disk corruption, using broker processes and unmodified Java
+ * clients.
+ */
 @Timeout(420)
 @Tag("soak")
 class ClientFaultSequencesIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   /** Five brokers whose links can be interrupted, shared by the tests. */
   @Nested
@@ -61,19 +64,19 @@ class ClientFaultSequencesIT {
     private static final int PARTITIONS = 12;
 
     private final List<BrokerFork> brokers = new ArrayList<>();
-    private Path folder;
+    private Path directory;
     private BrokerLinks links;
     private Admin admin;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws IOException {
-      this.folder = folder;
+    void start(@TempDir Path directory) throws IOException {
+      this.directory = directory;
       List<Integer> ports = FreePorts.next(NODES.size());
       links = new BrokerLinks(ports);
       for (int node : NODES) {
         List<String> arguments =
             List.of("--cluster", addresses(links, NODES), "--advertise", links.address(node));
-        brokers.add(BrokerFork.start(node, ports.get(node - 1), folder, arguments));
+        brokers.add(BrokerFork.start(node, ports.get(node - 1), directory, arguments));
       }
       brokers.forEach(BrokerFork::awaitReady);
       admin = Admin.create(client(addresses(links, NODES), Map.of()));
@@ -104,13 +107,13 @@ class ClientFaultSequencesIT {
       admin.incrementalAlterConfigs(Map.of(cluster, List.of(change))).all().get();
     }
 
-    private void cut(int one, int other) {
+    private void partitionLink(int one, int other) {
       links.hold(one, other);
       links.hold(other, one);
     }
 
     @Test
-    void consumerIsNotToldOfTruncationByBrokerWithOldMetadata() throws Exception {
+    void brokerWithStaleMetadataDoesNotReportTruncationToConsumer() throws Exception {
       int controller = controller();
       List<Integer> replicas = new ArrayList<>(NODES);
       replicas.sort(Comparator.comparing(node -> node == controller));
@@ -120,8 +123,8 @@ class ClientFaultSequencesIT {
       write(addresses(links, NODES), "stale", 0, 10);
       drain(controller, AlterConfigOp.OpType.APPEND); // the follower must reach the next leader
 
-      NODES.forEach(node -> cut(leader, node));
-      cut(follower, controller);
+      NODES.forEach(node -> partitionLink(leader, node));
+      partitionLink(follower, controller);
       links.hold(BrokerLinks.CLIENT, leader);
       links.hold(BrokerLinks.CLIENT, follower);
       write(links.address(controller), "stale", 10, 20);
@@ -155,7 +158,7 @@ class ClientFaultSequencesIT {
             poll,
             () -> consumer.partitionsFor("stale").getFirst().leader().id() == leader);
         for (int i = 0; i < 30; i++) {
-          poll.run(); // throws LogTruncationException if the old leader denies the new epoch
+          poll.run(); // throws LogTruncationException if the old leader rejects the new epoch
         }
 
         links.mend();
@@ -183,7 +186,7 @@ class ClientFaultSequencesIT {
             var entry = new ConfigEntry("min.insync.replicas", change % 2 == 0 ? "3" : "2");
             var operation = new AlterConfigOp(entry, AlterConfigOp.OpType.SET);
             admin.incrementalAlterConfigs(Map.of(topic, List.of(operation))).all().get();
-            Thread.sleep(300); // the pace of the elections
+            Thread.sleep(300); // paces the elections
           }
         } finally {
           done.set(true);
@@ -225,13 +228,13 @@ class ClientFaultSequencesIT {
         links.hold(leader, BrokerLinks.CLIENT);
         Future<RecordMetadata> unanswered = producer.send(record("retried", 1));
         for (int follower : replicas.subList(1, 3)) {
-          Path replica = folder.resolve("node" + follower).resolve("retried-0");
+          Path replica = directory.resolve("node" + follower).resolve("retried-0");
           until("the batch is replicated", () -> ReplicaFiles.values(replica).contains("v1"));
         }
         brokers.get(leader - 1).freeze();
         try {
           until(
-              "the producer knows the new leader",
+              "the producer has discovered the new leader",
               () -> producer.partitionsFor("retried").getFirst().leader().id() != leader);
           for (int i = 2; i < 12; i++) {
             producer.send(record("retried", i)).get();
@@ -243,22 +246,23 @@ class ClientFaultSequencesIT {
           assertThat(producer.send(record("retried", 12)).get().offset()).isEqualTo(12);
         } finally {
           producer.close(Duration.ZERO);
-          brokers.get(leader - 1).wake();
+          brokers.get(leader - 1).resume();
         }
       }
     }
   }
 
   @Test
-  void copyFromTimeAsOnlyVoterLosesNoAcknowledgedRecord(@TempDir Path folder) throws Exception {
+  void restoringSingleVoterBackupLosesNoAcknowledgedRecord(@TempDir Path directory)
+      throws Exception {
     List<Integer> ports = FreePorts.next(3);
     List<BrokerFork> brokers = new ArrayList<>();
-    Path data = folder.resolve("node1");
-    Path copy = folder.resolve("copy");
+    Path data = directory.resolve("node1");
+    Path copy = directory.resolve("copy");
     try (var links = new BrokerLinks(ports);
         Admin admin = Admin.create(client(addresses(links, List.of(1, 2, 3)), Map.of()))) {
       BrokerFork first =
-          BrokerFork.start(1, ports.get(0), folder, List.of("--advertise", links.address(1)));
+          BrokerFork.start(1, ports.get(0), directory, List.of("--advertise", links.address(1)));
       brokers.add(first);
       first.awaitReady();
       create(admin, "t", List.of(1));
@@ -269,13 +273,13 @@ class ClientFaultSequencesIT {
       for (int node = 2; node <= 3; node++) {
         List<String> arguments =
             List.of("--join", links.address(1), "--advertise", links.address(node));
-        brokers.add(BrokerFork.start(node, ports.get(node - 1), folder, arguments));
+        brokers.add(BrokerFork.start(node, ports.get(node - 1), directory, arguments));
       }
       brokers.forEach(BrokerFork::awaitReady);
       var replicas = Optional.of(new NewPartitionReassignment(List.of(1, 2, 3)));
       admin.alterPartitionReassignments(Map.of(new TopicPartition("t", 0), replicas)).all().get();
       until(
-          "all three brokers vote and have a replica",
+          "all three brokers are voters and have a replica",
           () ->
               admin.describeMetadataQuorum().quorumInfo().get().voters().size() == 3
                   && admin.listPartitionReassignments().reassignments().get().isEmpty());
@@ -292,8 +296,8 @@ class ClientFaultSequencesIT {
           ExecutorService thread = Executors.newSingleThreadExecutor()) {
         Future<RecordMetadata> sent = thread.submit(() -> producer.send(record("t", 20)).get());
         until(
-            "broker 1 has reported what it waits for",
-            () -> sent.isDone() || first.lastWords().contains("still waiting for a response"));
+            "broker 1 has logged what it is waiting for",
+            () -> sent.isDone() || first.logTail().contains("still waiting for a response"));
         assertThat(sent).as("a write before the other brokers have responded").isNotDone();
 
         links.mend();
@@ -304,12 +308,13 @@ class ClientFaultSequencesIT {
           "broker 1 has caught up",
           () -> ReplicaFiles.values(data.resolve("t-0")).equals(values(0, 21)));
 
-      // Without --join the copy knows no other broker, and stops when one of them connects.
+      // Without --join, the restored broker knows no other broker, and stops when one connects to
+      // it.
       first.stop();
       copyTree(copy, data);
       first.restart();
-      assertThat(first.awaitEnd()).isEqualTo(1);
-      assertThat(first.lastWords()).contains("has diverged from the cluster");
+      assertThat(first.awaitExit()).isEqualTo(1);
+      assertThat(first.logTail()).contains("has diverged from the cluster");
       assertThat(data.resolve("diverged")).exists();
     } finally {
       for (BrokerFork broker : brokers) {
@@ -330,13 +335,13 @@ class ClientFaultSequencesIT {
   }
 
   private static void until(String what, Callable<Boolean> condition) {
-    await(what).atMost(PATIENCE).ignoreExceptions().until(condition);
+    await(what).atMost(TIMEOUT).ignoreExceptions().until(condition);
   }
 
-  /** Fails at once if {@code poll} throws. */
+  /** Polls until the condition is true; fails immediately if {@code poll} throws. */
   private static void pollUntil(String what, Runnable poll, Callable<Boolean> condition) {
     await(what)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInSameThread()
         .until(() -> {
           poll.run();

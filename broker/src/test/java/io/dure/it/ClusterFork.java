@@ -10,32 +10,32 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** A cluster of brokers 1 to n, each in a process of its own, on free ports of this machine. */
+/** A cluster of brokers 1 to n, each in a separate process, on free local ports. */
 public final class ClusterFork implements AutoCloseable {
-  private final Path folder;
+  private final Path directory;
   private final List<Integer> ports;
   private final List<BrokerFork> brokers = new ArrayList<>();
 
-  private ClusterFork(Path folder, List<Integer> ports) {
-    this.folder = folder;
+  private ClusterFork(Path directory, List<Integer> ports) {
+    this.directory = directory;
     this.ports = new ArrayList<>(ports);
   }
 
   /**
-   * @param settings of each broker, as key=value; {node} is replaced by its node id, {port} by its
-   *     port
+   * @param settings the settings of each broker, as key=value; {node} is replaced by its broker ID,
+   *     {port} by its port
    */
-  public static ClusterFork start(int count, Path folder, String... settings) {
-    return start(false, count, folder, settings);
+  public static ClusterFork start(int count, Path directory, String... settings) {
+    return start(false, count, directory, settings);
   }
 
-  /** Starts a cluster whose founders are given as ID@HOST:PORT instead of HOST:PORT. */
-  static ClusterFork startWithIds(int count, Path folder, String... settings) {
-    return start(true, count, folder, settings);
+  /** Starts a cluster whose founding members are listed as ID@HOST:PORT instead of HOST:PORT. */
+  static ClusterFork startWithIds(int count, Path directory, String... settings) {
+    return start(true, count, directory, settings);
   }
 
-  private static ClusterFork start(boolean ids, int count, Path folder, String... settings) {
-    var cluster = new ClusterFork(folder, FreePorts.next(count));
+  private static ClusterFork start(boolean ids, int count, Path directory, String... settings) {
+    var cluster = new ClusterFork(directory, FreePorts.next(count));
     List<String> membership = new ArrayList<>();
     if (count > 1) {
       List<String> founders =
@@ -54,7 +54,7 @@ public final class ClusterFork implements AutoCloseable {
           membership.stream()
               .map(it -> it.replace("{node}", number).replace("{port}", port))
               .toList();
-      cluster.brokers.add(BrokerFork.start(node, cluster.port(node), folder, own));
+      cluster.brokers.add(BrokerFork.start(node, cluster.port(node), directory, own));
     }
     try {
       cluster.brokers.forEach(BrokerFork::awaitReady);
@@ -65,8 +65,8 @@ public final class ClusterFork implements AutoCloseable {
     return cluster;
   }
 
-  /** Adds a broker to the cluster; returns its node id. */
-  public int join(Path folder, String... settings) {
+  /** Adds a broker to the cluster; returns its ID. */
+  public int join(Path directory, String... settings) {
     List<String> membership = new ArrayList<>(List.of("--join", bootstrap()));
     for (String setting : settings) {
       membership.addAll(List.of("-c", setting));
@@ -74,7 +74,7 @@ public final class ClusterFork implements AutoCloseable {
     ports.addAll(FreePorts.next(1));
     int node = ports.size();
     membership.replaceAll(it -> it.replace("{port}", Integer.toString(port(node))));
-    brokers.add(BrokerFork.start(node, port(node), folder, membership));
+    brokers.add(BrokerFork.start(node, port(node), directory, membership));
     brokers.getLast().awaitReady();
     return node;
   }
@@ -91,9 +91,9 @@ public final class ClusterFork implements AutoCloseable {
     return String.join(",", ports.stream().map(port -> "127.0.0.1:" + port).toList());
   }
 
-  /** The data folder of a broker. */
+  /** Returns the data directory of a broker. */
   Path data(int node) {
-    return folder.resolve("node" + node);
+    return directory.resolve("node" + node);
   }
 
   /** Returns an Admin client for all brokers. */

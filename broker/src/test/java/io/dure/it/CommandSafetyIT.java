@@ -3,7 +3,7 @@ package io.dure.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.it.DureProcess.Said;
+import io.dure.it.DureProcess.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that commands neither skip records nor create something from a mistyped name unnoticed. */
+/** Tests that commands do not silently skip records or create resources from mistyped names. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class CommandSafetyIT {
@@ -64,39 +64,39 @@ class CommandSafetyIT {
   }
 
   @AfterAll
-  void stopIt() {
+  void stopCluster() {
     admin.close();
     cluster.close();
   }
 
   @Test
   void consumeToAFullDeviceFailsAndCommitsNothing() throws Exception {
-    Said said = shell("dure consume shop.orders -g full -e > /dev/full");
+    Result result = shell("dure consume shop.orders -g full -e > /dev/full");
 
-    assertThat(said.status()).isEqualTo(1);
-    assertThat(said.errors()).contains("cannot write to standard output");
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.errors()).contains("cannot write to standard output");
     assertThat(committed("full")).isEmpty();
   }
 
   @Test
   void consumeCommitsTheWholeLinesBeforeAFailedWrite() throws Exception {
-    Said said = shell("ulimit -f 33; dure consume shop.orders -g limited -e > limited.txt");
+    Result result = shell("ulimit -f 33; dure consume shop.orders -g limited -e > limited.txt");
 
-    assertThat(said.status()).isEqualTo(1);
+    assertThat(result.status()).isEqualTo(1);
     assertThat(committed("limited")).contains(Files.size(directory.resolve("limited.txt")) / 10);
   }
 
   @Test
-  void consumeDoesNotCommitWhatAClosedPipeHasDiscarded() throws Exception {
-    Said said = shell("dure consume shop.orders -g head -e | head -2");
+  void consumeDoesNotCommitRecordsDiscardedByClosedPipe() throws Exception {
+    Result result = shell("dure consume shop.orders -g head -e | head -2");
 
-    assertThat(said).isEqualTo(new Said(1, "000000000\n000000001\n", ""));
+    assertThat(result).isEqualTo(new Result(1, "000000000\n000000001\n", ""));
     assertThat(committed("head")).isEmpty();
   }
 
   @Test
-  void consumeOfAnIdleTopicEndsWhenThePipeIsClosed() throws Exception {
-    assertThat(shell("dure consume raw | head -c 1")).isEqualTo(new Said(1, "a", ""));
+  void consumeOfIdleTopicExitsWhenPipeIsClosed() throws Exception {
+    assertThat(shell("dure consume raw | head -c 1")).isEqualTo(new Result(1, "a", ""));
   }
 
   @Test
@@ -112,18 +112,18 @@ class CommandSafetyIT {
 
   @Test
   void produceInAScriptWarnsAndCreatesTheTopic() throws Exception {
-    Said said = shell("echo a | dure produce shop.ordres");
+    Result result = shell("echo a | dure produce shop.ordres");
 
-    assertThat(said.status()).isZero();
-    assertThat(said.out()).isEqualTo("1 record acknowledged\n");
-    assertThat(said.errors())
+    assertThat(result.status()).isZero();
+    assertThat(result.out()).isEqualTo("1 record acknowledged\n");
+    assertThat(result.errors())
         .startsWith("warning: topic shop.ordres does not exist. Did you mean shop.orders?");
     assertThat(topics()).contains("shop.ordres");
   }
 
   @Test
-  void produceOnATerminalCreatesTheTopicOnlyAfterYes() throws Exception {
-    Said declined = shell("printf '\\na\\n' | dure produce asked", ALL_TERMINALS);
+  void produceOnTerminalCreatesTopicOnlyAfterConfirmation() throws Exception {
+    Result declined = shell("printf '\\na\\n' | dure produce asked", ALL_TERMINALS);
     assertThat(declined.status()).isEqualTo(1);
     assertThat(declined.errors()).contains("Create topic asked? [y/N]", "--create");
     assertThat(topics()).doesNotContain("asked");
@@ -133,23 +133,23 @@ class CommandSafetyIT {
   }
 
   @Test
-  void produceWithCreateNeitherAsksNorWarns() throws Exception {
+  void produceWithCreateNeitherPromptsNorWarns() throws Exception {
     assertThat(shell("dure produce wanted --create -m @raw.bin", ALL_TERMINALS))
-        .isEqualTo(new Said(0, "1 record acknowledged\n", ""));
+        .isEqualTo(new Result(0, "1 record acknowledged\n", ""));
   }
 
   @Test
   void resetToATimeInMillisecondsChangesNothing() throws Exception {
     commit("behind", 7);
 
-    Said said = shell("dure group reset behind --topic shop.orders --to 1798273228000");
+    Result result = shell("dure group reset behind --topic shop.orders --to 1798273228000");
 
-    assertThat(said.status()).isEqualTo(1);
+    assertThat(result.status()).isEqualTo(1);
     assertThat(committed("behind")).contains(7L);
   }
 
   @Test
-  void resetOfAMistypedGroupAsksOnATerminalAndWarnsInAScript() throws Exception {
+  void resetOfMistypedGroupPromptsOnTerminalAndWarnsInScript() throws Exception {
     commit("billing", 7);
     String reset = "dure group reset biling --topic shop.orders --to 3 < /dev/null";
 
@@ -162,7 +162,7 @@ class CommandSafetyIT {
   }
 
   @Test
-  void dryRunShowsTheChangeAndThatMembersPreventIt() throws Exception {
+  void dryRunShowsNewOffsetsAndWarnsAboutActiveMembers() throws Exception {
     commit("active", 7);
     var bytes = new ByteArrayDeserializer();
     Map<String, Object> settings =
@@ -177,14 +177,14 @@ class CommandSafetyIT {
       member.subscribe(List.of(ORDERS.topic()));
       assertThat(member.poll(Duration.ofSeconds(60))).isNotEmpty();
 
-      Said said = shell("dure group reset active --topic shop.orders --to latest --dry-run");
+      Result result = shell("dure group reset active --topic shop.orders --to latest --dry-run");
 
-      assertThat(said.out()).containsPattern("shop.orders-0 +5000 +7 +4993 +0");
-      assertThat(said.errors()).contains("the reset would be rejected");
+      assertThat(result.out()).containsPattern("shop.orders-0 +5000 +7 +4993 +0");
+      assertThat(result.errors()).contains("the reset would be rejected");
     }
   }
 
-  private Said shell(String script) throws Exception {
+  private Result shell(String script) throws Exception {
     return shell(script, "");
   }
 
@@ -193,7 +193,7 @@ class CommandSafetyIT {
    *
    * @param terminals the file descriptors that the launcher would report as terminals
    */
-  private Said shell(String script, String terminals) throws Exception {
+  private Result shell(String script, String terminals) throws Exception {
     List<String> dure = new ArrayList<>(Launcher.command());
     dure.add(1, "-Ddure.terminals=" + terminals);
     String prelude =
@@ -201,7 +201,7 @@ class CommandSafetyIT {
             .formatted(cluster.bootstrap());
     List<String> command = new ArrayList<>(List.of("bash", "-c", prelude + script, "bash"));
     command.addAll(dure);
-    return DureProcess.ended(
+    return DureProcess.awaitResult(
         new ProcessBuilder(command).directory(directory.toFile()).start(), script, 90);
   }
 

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that coordinators keep their state after most of their log was compacted and they were
- * killed: offsets and generations of groups, transactional ids, and an open transaction.
+ * Tests that coordinators retain their state when they are killed after most of their log has been
+ * compacted: group offsets and generations, transactional IDs, and an open transaction.
  */
 @Tag("soak")
 class CompactedCoordinatorsIT {
@@ -44,7 +44,8 @@ class CompactedCoordinatorsIT {
   private static final int ROUNDS = 30;
 
   /**
-   * Settings for a single partition of each kind of coordinator, so that one kill moves them all.
+   * Settings with one partition per internal topic, so that killing one broker moves all groups or
+   * all transactions.
    */
   private static final String[] SETTINGS = {
     "offsets.topic.num.partitions=1",
@@ -53,8 +54,9 @@ class CompactedCoordinatorsIT {
   };
 
   @Test
-  void groupsAndTransactionsGoOnAfterCompactionAndAKill(@TempDir Path folder) throws Exception {
-    try (ClusterFork cluster = ClusterFork.start(3, folder, SETTINGS);
+  void groupsAndTransactionsSurviveCompactionAndCoordinatorFailure(@TempDir Path directory)
+      throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(3, directory, SETTINGS);
         Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
         var idle = producer(cluster, "idle");
         var open = producer(cluster, "open")) {
@@ -63,8 +65,8 @@ class CompactedCoordinatorsIT {
       idle.initTransactions();
       write(idle, "before");
       commit(readers, 0);
-      tuned(admin, OFFSETS);
-      tuned(admin, TRANSACTIONS);
+      enableFastCompaction(admin, OFFSETS);
+      enableFastCompaction(admin, TRANSACTIONS);
       for (int round = 1; round <= ROUNDS; round++) {
         commit(readers, round);
         write(idle, "round " + round);
@@ -118,7 +120,7 @@ class CompactedCoordinatorsIT {
         (group, reader) -> reader.commitSync(offsets(group, round), Duration.ofSeconds(30)));
   }
 
-  /** Returns one consumer for each group. It reads nothing, and only commits. */
+  /** Returns one consumer for each group. The consumers only commit offsets and do not fetch. */
   private static Map<String, KafkaConsumer<String, String>> readers(ClusterFork cluster) {
     Map<String, KafkaConsumer<String, String>> readers = new HashMap<>();
     for (String group : GROUPS) {
@@ -146,10 +148,10 @@ class CompactedCoordinatorsIT {
   }
 
   /**
-   * Makes segments small and compacts them at once. They are rolled by time, as the smallest size
-   * is 1 MiB.
+   * Configures small segments and immediate compaction. Segments are rolled by time, because the
+   * minimum segment size is 1 MiB.
    */
-  private static void tuned(Admin admin, String topic) throws Exception {
+  private static void enableFastCompaction(Admin admin, String topic) throws Exception {
     Collection<AlterConfigOp> changes =
         Stream.of(
                 new ConfigEntry("segment.ms", "200"),
@@ -215,7 +217,7 @@ class CompactedCoordinatorsIT {
       consumer.seekToBeginning(all);
       Map<TopicPartition, Long> ends = consumer.endOffsets(all);
       List<String> values = new ArrayList<>();
-      Awaitility.await("all that is committed")
+      Awaitility.await("all committed records")
           .atMost(Duration.ofSeconds(30))
           .until(() -> {
             consumer.poll(Duration.ofMillis(200)).forEach(each -> values.add(each.value()));

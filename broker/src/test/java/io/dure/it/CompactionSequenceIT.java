@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A replica that missed an abort marker and a tombstone for longer than {@code delete.retention.ms}
- * serves the same committed records as the others: after it was offline, and after its directory
- * was restored from that time.
+ * Tests that a replica that missed an abort marker and a tombstone for longer than {@code
+ * delete.retention.ms} serves the same committed records as the other replicas, both after being
+ * offline and after its directory is restored from an old backup.
  */
 @Tag("soak")
 class CompactionSequenceIT {
@@ -110,7 +110,10 @@ class CompactionSequenceIT {
         });
   }
 
-  /** Compaction may replace a file while it is read. */
+  /**
+   * Waits for the condition and ignores I/O errors, because compaction may replace a file while it
+   * is being read.
+   */
   private static void await(String what, Callable<Boolean> condition) {
     Awaitility.await(what)
         .atMost(Duration.ofSeconds(60))
@@ -160,7 +163,7 @@ class CompactionSequenceIT {
         });
   }
 
-  /** The last value of each key, as a {@code read_committed} consumer gets it. */
+  /** Returns the last value of each key, as seen by a {@code read_committed} consumer. */
   private static Map<String, String> readCommitted(ClusterFork cluster) {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", cluster.address(1), "isolation.level", "read_committed");

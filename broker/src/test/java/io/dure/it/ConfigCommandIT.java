@@ -16,37 +16,37 @@ class ConfigCommandIT {
   private ClusterFork cluster;
 
   @BeforeAll
-  void startOneBroker(@TempDir Path folder) throws Exception {
-    cluster = ClusterFork.start(1, folder);
+  void startOneBroker(@TempDir Path directory) throws Exception {
+    cluster = ClusterFork.start(1, directory);
     dure("topic", "create", "orders");
   }
 
   @AfterAll
-  void stopIt() {
+  void stopCluster() {
     cluster.close();
   }
 
-  private DureProcess.Said dure(String... args) throws Exception {
+  private DureProcess.Result dure(String... args) throws Exception {
     return DureProcess.run(cluster.bootstrap(), "", args);
   }
 
   @Test
-  void everySettingIsListedWithItsDefaultAndWhatItDoes() throws Exception {
+  void listShowsDefaultAndDescriptionOfEverySetting() throws Exception {
     String all = dure("config", "list").out();
 
     assertThat(all)
-        .contains("settings of a topic", "settings of a broker", "settings of a group")
-        .contains("settings of a client-metrics")
-        .containsPattern("cleanup.policy +delete +any time +\\S+")
-        .containsPattern("listeners +\\S* +at the start +Where this node listens")
-        .containsPattern("interval.ms +300000 +any time +How often clients push");
+        .contains("topic settings", "broker settings", "group settings")
+        .contains("client-metrics settings")
+        .containsPattern("cleanup.policy +delete +dynamic +\\S+")
+        .containsPattern("listeners +\\S* +read-only +The addresses on which this broker listens")
+        .containsPattern("interval.ms +300000 +dynamic +The interval at which clients push");
     assertThat(dure("config", "list", "group", "-o", "json").out())
         .startsWith("{\"group\":[{\"key\":\"consumer.assignment.interval.ms\",\"default\":\"");
   }
 
   @Test
-  void whatIsSetIsInForceUntilItIsUnset() throws Exception {
-    DureProcess.Said set =
+  void overrideIsEffectiveUntilUnset() throws Exception {
+    DureProcess.Result set =
         dure(
             "config",
             "set",
@@ -69,7 +69,7 @@ class ConfigCommandIT {
   }
 
   @Test
-  void brokersGroupsAndSubscriptionsAreSetToo() throws Exception {
+  void brokerGroupAndSubscriptionSettingsCanBeOverridden() throws Exception {
     assertThat(dure("config", "set", "broker", "all", "log.retention.ms=7000").errors()).isEmpty();
     assertThat(dure("config", "set", "broker", "1", "log.retention.ms=8000").errors()).isEmpty();
     assertThat(dure("config", "set", "group", "g", "consumer.session.timeout.ms=50000").errors())
@@ -89,22 +89,24 @@ class ConfigCommandIT {
   }
 
   @Test
-  void whatCannotBeDoneIsToldWithWhatToDo() throws Exception {
+  void invalidArgumentsAreReportedWithHints() throws Exception {
     assertThat(dure("config", "set", "topic", "nosuch", "retention.ms=1").errors())
         .contains("no such topic: nosuch", "./dure topic list");
     assertThat(dure("config", "set", "topic", "orders", "retention=1").errors())
-        .contains("a topic has no setting retention (perhaps ", "retention.bytes")
+        .contains("unknown topic setting retention (did you mean ", "retention.bytes")
         .contains("./dure config list topic");
     assertThat(dure("config", "set", "topic", "orders", "retention.ms=soon").errors())
-        .contains("Not a number", "Nothing was changed");
+        .contains("Expected an integer", "No changes were made");
     assertThat(dure("config", "set", "broker", "1", "node.id=5").errors())
-        .contains("Cannot update these configs dynamically", "start it again");
+        .contains("Cannot update these configs dynamically", "restart the broker");
     assertThat(dure("config", "set", "topic", "orders", "retention.ms").errors())
-        .contains("KEY=VALUE, not retention.ms");
-    assertThat(dure("config", "describe", "broker", "x").errors()).contains("its number, or all");
+        .contains("expected KEY=VALUE, but got retention.ms");
+    assertThat(dure("config", "describe", "broker", "x").errors())
+        .contains("expected a broker ID or 'all'");
     assertThat(dure("config", "describe", "user", "x").errors())
-        .contains("topic, broker, group or client-metrics, not user");
+        .contains(
+            "invalid resource type 'user'; valid types: topic, broker, group, client-metrics");
     assertThat(dure("config", "set", "broker", "7", "log.retention.ms=1").errors())
-        .contains("no broker 7 is running; those that are: 1");
+        .contains("broker 7 is not running; running brokers: 1");
   }
 }

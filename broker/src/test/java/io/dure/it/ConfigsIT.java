@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests changes of settings in a running cluster by an unmodified client. */
+/** Tests dynamic configuration changes in a running cluster with an unmodified client. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConfigsIT {
   private static final ConfigResource ALL_BROKERS =
@@ -41,8 +41,8 @@ class ConfigsIT {
   private Admin admin;
 
   @BeforeAll
-  void start(@TempDir Path folder) {
-    cluster = ClusterFork.start(3, folder);
+  void start(@TempDir Path directory) {
+    cluster = ClusterFork.start(3, directory);
     admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
   }
 
@@ -68,7 +68,7 @@ class ConfigsIT {
   }
 
   @Test
-  void aLimitForAllBrokersHoldsAtOnceAndGoesAgain() throws Exception {
+  void clusterWideLimitAppliesImmediatelyAndCanBeRemoved() throws Exception {
     admin
         .createTopics(List.of(new NewTopic("sized", 3, (short) 3)))
         .all()
@@ -100,7 +100,7 @@ class ConfigsIT {
         .until(() -> producer.send(record).get(60, TimeUnit.SECONDS).hasOffset());
   }
 
-  private boolean isAnsweredBy(int broker) {
+  private boolean isReachable(int broker) {
     Map<String, Object> config =
         Map.of(
             "bootstrap.servers",
@@ -117,20 +117,20 @@ class ConfigsIT {
   }
 
   @Test
-  void howManyConnectionsABrokerTakesChangesWhileItRuns() throws Exception {
+  void maxConnectionsCanBeChangedAtRuntime() throws Exception {
     var third = new ConfigResource(ConfigResource.Type.BROKER, "3");
-    assertThat(isAnsweredBy(3)).isTrue();
+    assertThat(isReachable(3)).isTrue();
 
     alter(third, OpType.SET, "max.connections", "0");
-    Awaitility.await().until(() -> !isAnsweredBy(3));
-    assertThat(isAnsweredBy(2)).isTrue();
+    Awaitility.await().until(() -> !isReachable(3));
+    assertThat(isReachable(2)).isTrue();
 
     alter(third, OpType.DELETE, "max.connections", "");
-    Awaitility.await().until(() -> isAnsweredBy(3));
+    Awaitility.await().until(() -> isReachable(3));
   }
 
   @Test
-  void wrongValuesAreRefusedWithTheReason() {
+  void invalidValueIsRejectedWithReason() {
     assertThatThrownBy(() -> alter(ALL_BROKERS, OpType.SET, "log.retention.ms", "soon"))
         .isInstanceOf(ExecutionException.class)
         .hasCauseInstanceOf(InvalidRequestException.class)
@@ -138,7 +138,7 @@ class ConfigsIT {
   }
 
   @Test
-  void levelsOfFeaturesAreToldAndMoved() throws Exception {
+  void featureLevelsAreDescribedAndUpdatesAreValidated() throws Exception {
     FeatureMetadata features = admin.describeFeatures().featureMetadata().get(30, TimeUnit.SECONDS);
     assertThat(features.finalizedFeatures().get("transaction.version").maxVersionLevel())
         .isEqualTo((short) 2);

@@ -38,10 +38,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console's suggested ACL commands and its quotas, with a real broker and real clients. */
+/**
+ * Tests the console's suggested ACL commands and its quota enforcement, with a real broker and real
+ * clients.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsoleGuardsIT {
-  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final HttpClient http = HttpClient.newHttpClient();
 
@@ -119,10 +122,10 @@ class ConsoleGuardsIT {
   void deniedConsumerSucceedsAfterTheSuggestedCommands() throws Exception {
     produce("admin");
     try (var consumer = consumer()) {
-      assertThatThrownBy(() -> consumer.poll(SOON)).isInstanceOf(AuthorizationException.class);
-      // The request for the coordinator may still be in flight when that for the topic has failed.
+      assertThatThrownBy(() -> consumer.poll(TIMEOUT)).isInstanceOf(AuthorizationException.class);
+      // The FindCoordinator request may still be in flight when the request for the topic fails.
       await()
-          .atMost(SOON)
+          .atMost(TIMEOUT)
           .pollInSameThread()
           .until(() -> {
             Throwable _ = catchThrowable(() -> consumer.poll(Duration.ofMillis(100)));
@@ -136,7 +139,7 @@ class ConsoleGuardsIT {
 
     try (var consumer = consumer()) {
       await()
-          .atMost(SOON)
+          .atMost(TIMEOUT)
           .pollInSameThread()
           .until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
       consumer.commitSync();
@@ -144,7 +147,7 @@ class ConsoleGuardsIT {
   }
 
   @Test
-  void quotasOfAUserHoldInTheConsole() throws Exception {
+  void userQuotasApplyToConsoleRequests() throws Exception {
     var user = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "heavy"));
     var limits = List.of(new Op("producer_byte_rate", 100.0), new Op("consumer_byte_rate", 100.0));
     admin.alterClientQuotas(List.of(new ClientQuotaAlteration(user, limits))).all().get();
@@ -154,7 +157,8 @@ class ConsoleGuardsIT {
     assertThat(send(request("/api/messages", "heavy").POST(write)).statusCode()).isEqualTo(200);
     assertThat(send(request("/api/messages", "heavy").POST(write)).statusCode()).isEqualTo(429);
     assertThat(send(request(read, "heavy")).statusCode()).isEqualTo(200);
-    assertThat(send(request(read, "heavy")).body()).contains("consumer_byte_rate of User:heavy");
+    assertThat(send(request(read, "heavy")).body())
+        .contains("consumer_byte_rate quota of User:heavy");
     assertThat(send(request(read, "admin")).statusCode()).isEqualTo(200);
     assertThat(send(request("/metrics", "admin")).body())
         .contains(
@@ -197,7 +201,8 @@ class ConsoleGuardsIT {
               .formatted(command.substring("./dure".length()), cluster.bootstrap());
       List<String> shell = new ArrayList<>(List.of("sh", "-c", script, adminFile.toString()));
       shell.addAll(Launcher.command());
-      SecureFork.done(DureProcess.ended(new ProcessBuilder(shell).start(), command, 90));
+      SecureFork.assertSuccess(
+          DureProcess.awaitResult(new ProcessBuilder(shell).start(), command, 90));
     }
     return commands;
   }
@@ -210,6 +215,6 @@ class ConsoleGuardsIT {
   }
 
   private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    return http.send(request.timeout(SOON).build(), BodyHandlers.ofString());
+    return http.send(request.timeout(TIMEOUT).build(), BodyHandlers.ofString());
   }
 }

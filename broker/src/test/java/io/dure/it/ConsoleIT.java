@@ -39,8 +39,8 @@ class ConsoleIT {
   private ClusterFork cluster;
 
   @BeforeAll
-  void start(@TempDir Path folder) {
-    cluster = ClusterFork.start(3, folder, "console=127.0.0.1:0");
+  void start(@TempDir Path directory) {
+    cluster = ClusterFork.start(3, directory, "console=127.0.0.1:0");
   }
 
   @AfterAll
@@ -76,12 +76,12 @@ class ConsoleIT {
 
   @Test
   @Order(1)
-  void aTopicIsMadeWrittenAndReadThroughAnyNode() throws Exception {
+  void topicIsCreatedWrittenAndReadThroughAnyBroker() throws Exception {
     assertThat(get(1, "/health/ready").statusCode()).isEqualTo(200);
     assertThat(post(2, "/api/topics", Map.of("topic", "orders", "partitions", "6")).statusCode())
         .isEqualTo(200);
     assertThat(post(2, "/api/topics", Map.of("topic", "orders")).body())
-        .contains("TOPIC_ALREADY_EXISTS");
+        .contains("Topic 'orders' already exists");
     await()
         .atMost(Duration.ofSeconds(10))
         .until(() -> get(1, "/api/map").body().contains("\"orders\""));
@@ -116,7 +116,7 @@ class ConsoleIT {
 
   @Test
   @Order(2)
-  void aGroupsLagIsKnownAtEveryNodeInRecordsAndSeconds() throws Exception {
+  void everyBrokerReportsGroupLagInRecordsAndSeconds() throws Exception {
     Map<String, Object> settings = new HashMap<>();
     settings.put("bootstrap.servers", cluster.bootstrap());
     settings.put("group.id", "billing");
@@ -139,7 +139,7 @@ class ConsoleIT {
 
   @Test
   @Order(3)
-  void aDeathIsSeenWithinASecondAndNamedWithItsRemedy() throws Exception {
+  void brokerFailureIsDetectedQuicklyAndReportedAsFinding() throws Exception {
     await()
         .atMost(Duration.ofSeconds(20))
         .until(() -> get(1, "/api/pulse").body().contains("\"behind\":0,\"moving\":0"));
@@ -154,7 +154,7 @@ class ConsoleIT {
             assertThat(get(1, "/api/pulse").body())
                 .contains("\"kind\":\"BROKER_AWAY\"")
                 .contains("\"kind\":\"LEADER_DIED\""));
-    System.out.println("seen after ms: " + (System.nanoTime() - killedNs) / 1_000_000);
+    System.out.println("failure detected after ms: " + (System.nanoTime() - killedNs) / 1_000_000);
     await()
         .atMost(Duration.ofSeconds(10))
         .untilAsserted(() ->
@@ -173,14 +173,14 @@ class ConsoleIT {
 
   @Test
   @Order(4)
-  void withoutAMajorityReadingGoesOnAndChangesSayWhyNot() throws Exception {
+  void withoutMajorityReadsSucceedAndWritesAreRejected() throws Exception {
     cluster.broker(2).kill();
     cluster.broker(3).kill();
 
     await()
         .atMost(Duration.ofSeconds(20))
         .untilAsserted(() ->
-            assertThat(get(1, "/health/ready").body()).contains("no leader of the metadata log"));
+            assertThat(get(1, "/health/ready").body()).contains("no metadata leader is reachable"));
     assertThat(get(1, "/health/ready").statusCode()).isEqualTo(503);
     assertThat(get(1, "/health/live").statusCode()).isEqualTo(200);
     await()

@@ -32,14 +32,12 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that the consoles of a cluster with users ask for the same logins, and keep to its rules.
- */
+/** Tests that the consoles of a cluster authenticate the cluster's users and enforce its ACLs. */
 class ConsoleLoginIT {
   private static final String LOGIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"admin\""
           + " password=\"secret\"";
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final HttpClient client = HttpClient.newHttpClient();
 
@@ -56,11 +54,11 @@ class ConsoleLoginIT {
   }
 
   @Test
-  void theUsersOfTheClusterAreThoseOfItsConsoles(@TempDir Path folder) throws Exception {
+  void consolesUseClusterCredentialsAndAcls(@TempDir Path directory) throws Exception {
     try (ClusterFork cluster =
             ClusterFork.start(
                 2,
-                folder,
+                directory,
                 "console=127.0.0.1:0",
                 "listeners=SASL_PLAINTEXT://127.0.0.1:{port}",
                 "sasl.enabled.mechanisms=PLAIN",
@@ -109,7 +107,7 @@ class ConsoleLoginIT {
           .get();
 
       await()
-          .atMost(SOON)
+          .atMost(TIMEOUT)
           .until(() -> get(other, "/api/topics", "ann").body().contains("\"orders\""));
       assertThat(get(other, "/api/topics", "ann").body()).doesNotContain("secrets");
       assertThat(get(other, "/api/records?topic=orders", "ann").statusCode()).isEqualTo(200);
@@ -127,14 +125,14 @@ class ConsoleLoginIT {
                   .POST(BodyPublishers.ofString("user=ann&password=secret")));
       String cookie = login.headers().firstValue("Set-Cookie").orElseThrow().replaceAll(";.*", "");
       assertThat(pulse(one, cookie)).isEqualTo(200);
-      assertThat(pulse(other, cookie)).isEqualTo(401); // a session is known at one broker only
+      assertThat(pulse(other, cookie)).isEqualTo(401); // a session is valid on one broker only
 
       admin
           .alterUserScramCredentials(
               List.of(new UserScramCredentialDeletion("ann", ScramMechanism.SCRAM_SHA_512)))
           .all()
           .get();
-      await().atMost(SOON).until(() -> pulse(one, cookie) == 401);
+      await().atMost(TIMEOUT).until(() -> pulse(one, cookie) == 401);
     }
   }
 

@@ -49,7 +49,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests groups of the new protocol (KIP-848) with unmodified clients and three broker processes.
+ * Tests groups that use the consumer protocol (KIP-848), with unmodified clients and three broker
+ * processes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("soak")
@@ -65,23 +66,23 @@ class ConsumerGroupsIT {
 
   private final List<Member> members = new ArrayList<>();
 
-  /** The owner of each partition, as the members themselves report it. */
+  /** The owner of each partition, as reported by the members. */
   private final Owners owners = new Owners();
 
   @BeforeAll
-  void startThreeBrokers(@TempDir Path folder) {
-    cluster = ClusterFork.start(3, folder);
+  void startThreeBrokers(@TempDir Path directory) {
+    cluster = ClusterFork.start(3, directory);
     admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()));
   }
 
   @AfterAll
-  void stopThem() {
+  void stopCluster() {
     admin.close(Duration.ofSeconds(1));
     cluster.close();
   }
 
   @AfterEach
-  void membersLeave() throws Exception {
+  void stopMembers() throws Exception {
     members.forEach(m -> m.stopped = true);
     for (Member member : members) {
       member.stop();
@@ -100,7 +101,7 @@ class ConsumerGroupsIT {
       for (TopicPartition partition : partitions) {
         String other = of.put(partition, member);
         if (other != null && !other.equals(member)) {
-          conflicts.add(partition + " is " + other + "'s and " + member + "'s");
+          conflicts.add(partition + " is owned by both " + other + " and " + member);
         }
       }
     }
@@ -129,7 +130,7 @@ class ConsumerGroupsIT {
     }
   }
 
-  /** A consumer with its own thread, which commits what it has read. */
+  /** A consumer that runs on a separate thread and commits the records that it has read. */
   private final class Member implements ConsumerRebalanceListener {
     final String name;
     final KafkaConsumer<String, String> consumer;
@@ -166,9 +167,9 @@ class ConsumerGroupsIT {
     }
 
     /**
-     * Polls once. Until its join is answered, the client's poll spins (KAFKA-20253, KAFKA-21010),
-     * and a hundred such clients leave the brokers little CPU time. So a member without partitions
-     * sleeps outside of its poll.
+     * Polls once. The client's poll spins until it receives the join response (KAFKA-20253,
+     * KAFKA-21010), and a hundred such clients leave little CPU time for the brokers. A member
+     * without partitions therefore sleeps outside of poll.
      */
     private void poll() throws InterruptedException {
       boolean reads = !consumer.assignment().isEmpty();
@@ -191,7 +192,7 @@ class ConsumerGroupsIT {
     void stop() throws InterruptedException {
       stopped = true;
       thread.join(TimeUnit.SECONDS.toMillis(20));
-      assertThat(thread.isAlive()).as(name + " stops").isFalse();
+      assertThat(thread.isAlive()).as(name + " is still running").isFalse();
       assertThat(failure).as(name + "'s failure").isEmpty();
     }
 
@@ -261,33 +262,33 @@ class ConsumerGroupsIT {
             assertThat(condition.getAsBoolean()).as("%s; owners %s", what, owners.of).isTrue());
   }
 
-  private boolean spread(int partitions, int consumers) {
+  private boolean isEvenlyAssigned(int partitions, int consumers) {
     Map<String, Integer> sizes = owners.sizes();
     return owners.size() == partitions
         && sizes.size() == Math.min(consumers, partitions)
         && sizes.values().stream().allMatch(s -> s >= partitions / consumers);
   }
 
-  private ConsumerGroupDescription described(String group) throws Exception {
+  private ConsumerGroupDescription describeGroup(String group) throws Exception {
     return admin.describeConsumerGroups(List.of(group)).all().get().get(group);
   }
 
   @Test
-  void membersShareAndReadEverythingOnce() throws Exception {
+  void membersSharePartitionsAndConsumeAllRecords() throws Exception {
     create("shared", 6);
     produce("shared", 6, 600);
     Member a = join("a", config("share"), "shared");
-    await("one has all", () -> spread(6, 1));
+    await("one member owns all partitions", () -> isEvenlyAssigned(6, 1));
     Member b = join("b", config("share"), "shared");
     Member c = join("c", config("share"), "shared");
-    await("three share", () -> spread(6, 3));
-    await("all is read", () -> a.read.get() + b.read.get() + c.read.get() >= 600);
-    assertThat(described("share").groupState()).isEqualTo(GroupState.STABLE);
-    assertThat(described("share").type()).isEqualTo(GroupType.CONSUMER);
-    assertThat(described("share").members()).hasSize(3);
+    await("three members own partitions", () -> isEvenlyAssigned(6, 3));
+    await("all records are consumed", () -> a.read.get() + b.read.get() + c.read.get() >= 600);
+    assertThat(describeGroup("share").groupState()).isEqualTo(GroupState.STABLE);
+    assertThat(describeGroup("share").type()).isEqualTo(GroupType.CONSUMER);
+    assertThat(describeGroup("share").members()).hasSize(3);
     b.stop();
     members.remove(b);
-    await("two share", () -> spread(6, 2));
+    await("two members own partitions", () -> isEvenlyAssigned(6, 2));
     assertThat(
             admin.listGroups().all().get().stream()
                 .filter(g -> g.groupId().equals("share"))
@@ -300,27 +301,27 @@ class ConsumerGroupsIT {
         admin.listConsumerGroupOffsets("share").partitionsToOffsetAndMetadata().get();
     assertThat(committed.values().stream().mapToLong(OffsetAndMetadata::offset).sum())
         .isEqualTo(600);
-    assertThat(described("share").groupState()).isEqualTo(GroupState.EMPTY);
+    assertThat(describeGroup("share").groupState()).isEqualTo(GroupState.EMPTY);
     admin.deleteConsumerGroups(List.of("share")).all().get();
     assertThat(admin.listGroups().all().get().stream().map(GroupListing::groupId))
         .doesNotContain("share");
   }
 
   @Test
-  void aTopicThatGrowsOrMatchesIsReadByItself() throws Exception {
+  void patternSubscriptionPicksUpNewTopicsAndPartitions() throws Exception {
     create("re-1", 2);
     var member = new Member("r", consumer(config("pattern")));
     member.consumer.subscribe(new SubscriptionPattern("re-.*"), member);
     member.thread.start();
     members.add(member);
-    await("the first", () -> owners.size() == 2);
+    await("the first topic is assigned", () -> owners.size() == 2);
     create("re-2", 3);
-    await("another topic", () -> owners.size() == 5);
+    await("the new topic is assigned", () -> owners.size() == 5);
     admin.createPartitions(Map.of("re-1", NewPartitions.increaseTo(4))).all().get();
-    await("more partitions", () -> owners.size() == 7);
+    await("the new partitions are assigned", () -> owners.size() == 7);
     admin.deleteTopics(List.of("re-2")).all().get();
     await(
-        "one less",
+        "the deleted topic is unassigned",
         () -> {
           owners.of.keySet().removeIf(p -> p.topic().equals("re-2"));
           return owners.size() == 4;
@@ -329,7 +330,7 @@ class ConsumerGroupsIT {
   }
 
   @Test
-  void aStaticMemberComesBackToItsPartitions() throws Exception {
+  void rejoiningStaticMemberKeepsItsPartitions() throws Exception {
     create("fixed", 4);
     Map<String, Object> first = config("static");
     first.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, "one");
@@ -337,13 +338,13 @@ class ConsumerGroupsIT {
     second.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, "two");
     Member one = join("one", first, "fixed");
     join("two", second, "fixed");
-    await("both share", () -> spread(4, 2));
+    await("both members own partitions", () -> isEvenlyAssigned(4, 2));
     Set<TopicPartition> before = partitionsOf("one");
     one.stopWithoutLeaving();
     members.remove(one);
     assertThat(owners.size()).isEqualTo(2);
     join("one", first, "fixed");
-    await("back", () -> spread(4, 2));
+    await("the static member has rejoined", () -> isEvenlyAssigned(4, 2));
     assertThat(partitionsOf("one")).isEqualTo(before);
   }
 
@@ -358,39 +359,40 @@ class ConsumerGroupsIT {
   }
 
   @Test
-  void aGroupGoesFromClassicToConsumerAndBackWhileItReads() throws Exception {
+  void groupIsUpgradedAndDowngradedWhileConsuming() throws Exception {
     create("rolling", 12);
     var old = new ArrayList<Member>();
     for (int i = 0; i < 4; i++) {
       old.add(join("old" + i, classicConfig("roll"), "rolling"));
     }
-    await("classic", () -> spread(12, 4));
+    await("the classic members own all partitions", () -> isEvenlyAssigned(12, 4));
     produce("rolling", 12, 1_200);
     var fresh = new ArrayList<Member>();
     for (int i = 0; i < 4; i++) {
       fresh.add(join("new" + i, config("roll"), "rolling"));
       old.get(i).stop();
       members.remove(old.get(i));
-      await("step " + i, () -> spread(12, 4));
+      await("upgrade step " + i, () -> isEvenlyAssigned(12, 4));
     }
-    assertThat(described("roll").type()).isEqualTo(GroupType.CONSUMER);
+    assertThat(describeGroup("roll").type()).isEqualTo(GroupType.CONSUMER);
     var again = new ArrayList<Member>();
     for (int i = 0; i < 4; i++) {
       again.add(join("back" + i, classicConfig("roll"), "rolling"));
       fresh.get(i).stop();
       members.remove(fresh.get(i));
-      await("step back " + i, () -> spread(12, 4));
+      await("downgrade step " + i, () -> isEvenlyAssigned(12, 4));
     }
-    assertThat(described("roll").type()).isEqualTo(GroupType.CLASSIC);
+    assertThat(describeGroup("roll").type()).isEqualTo(GroupType.CLASSIC);
     var all = new ArrayList<>(old);
     all.addAll(fresh);
     all.addAll(again);
-    await("all is read", () -> all.stream().mapToLong(m -> m.read.get()).sum() >= 1_200);
+    await(
+        "all records are consumed", () -> all.stream().mapToLong(m -> m.read.get()).sum() >= 1_200);
   }
 
-  /** No member loses more partitions than have to move. */
+  /** Also verifies that no member loses more partitions than necessary. */
   @Test
-  void aHundredMembersSettleQuicklyAfterEachChange() throws Exception {
+  void hundredMembersStabilizeQuicklyAfterEachChange() throws Exception {
     create("wide", 300);
     Map<String, Object> config = config("hundred");
     config.remove(ConsumerConfig.AUTO_COMMIT_INTERVAL_MS_CONFIG);
@@ -398,30 +400,32 @@ class ConsumerGroupsIT {
     for (int i = 0; i < 100; i++) {
       join("m" + i, config, "wide");
     }
-    await("all share", () -> spread(300, 100));
-    tell("a hundred joined", startNs);
+    await("all members own partitions", () -> isEvenlyAssigned(300, 100));
+    printRebalanceTime("100 members joined", startNs);
     Map<TopicPartition, String> before = Map.copyOf(owners.of);
     startNs = System.nanoTime();
     Member leaver = members.removeLast();
     leaver.stop();
-    await("99 share", () -> owners.size() == 300 && owners.sizes().size() == 99);
-    tell("one left", startNs);
+    await("99 members own partitions", () -> owners.size() == 300 && owners.sizes().size() == 99);
+    printRebalanceTime("one member left", startNs);
     assertThat(before.entrySet().stream().filter(e -> !e.getValue().equals(leaver.name)))
-        .as("nobody else's partition moved")
+        .as("partitions of the remaining members")
         .allMatch(e -> e.getValue().equals(owners.of.get(e.getKey())));
     startNs = System.nanoTime();
     join("late", config, "wide");
-    await("100 share", () -> spread(300, 100));
-    tell("one joined", startNs);
+    await("100 members own partitions", () -> isEvenlyAssigned(300, 100));
+    printRebalanceTime("one member joined", startNs);
   }
 
-  /** The session would last 45 s, but the closed connection shortens it. */
+  /**
+   * The session timeout is 45 s, but the member is removed sooner because its connection is closed.
+   */
   @Test
-  void whatAKilledConsumerHadIsSoonReadByOthers() throws Exception {
+  void partitionsOfKilledConsumerAreReassignedBeforeSessionTimeout() throws Exception {
     create("dying", 6);
     join("a", config("dies"), "dying");
     join("b", config("dies"), "dying");
-    List<String> command = Launcher.fromClasses("io.dure.it.LoneConsumer", "-Xmx256m");
+    List<String> command = Launcher.fromClasses(ConsumerProcess.class.getName(), "-Xmx256m");
     command.addAll(List.of(cluster.bootstrap(), "dies", "dying"));
     Process killed =
         new ProcessBuilder(command)
@@ -429,31 +433,31 @@ class ConsumerGroupsIT {
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
     try {
-      await("the two have given it its share", () -> owners.size() == 4);
+      await("the third member is assigned its partitions", () -> owners.size() == 4);
     } finally {
       killed.destroyForcibly();
     }
     long startNs = System.nanoTime();
-    await("the others have it all", () -> spread(6, 2));
-    tell("one was killed", startNs);
+    await("the surviving members own all partitions", () -> isEvenlyAssigned(6, 2));
+    printRebalanceTime("one member was killed", startNs);
     assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isLessThan(Duration.ofSeconds(20));
   }
 
-  private static void tell(String what, long startNs) {
+  private static void printRebalanceTime(String what, long startNs) {
     long tookMs = (System.nanoTime() - startNs) / 1_000_000;
-    System.out.println(what + ": settled after " + tookMs + " ms");
+    System.out.println(what + ": stable after " + tookMs + " ms");
   }
 
   @Test
-  void theGroupSurvivesItsCoordinator() throws Exception {
+  void groupSurvivesCoordinatorFailure() throws Exception {
     create("moved", 6);
     join("a", config("survive"), "moved");
     join("b", config("survive"), "moved");
-    await("both share", () -> spread(6, 2));
-    int coordinator = described("survive").coordinator().id();
+    await("both members own partitions", () -> isEvenlyAssigned(6, 2));
+    int coordinator = describeGroup("survive").coordinator().id();
     cluster.broker(coordinator).kill();
     join("c", config("survive"), "moved");
-    await("three share", () -> spread(6, 3));
+    await("three members own partitions", () -> isEvenlyAssigned(6, 3));
     cluster.broker(coordinator).restart();
     cluster.broker(coordinator).awaitReady();
   }

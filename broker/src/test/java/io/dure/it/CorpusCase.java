@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One file of the operator corpus; its README describes the format. */
+/** A case file of the operator corpus. The README of the corpus describes the format. */
 final class CorpusCase {
-  /** The ports of Kafka's examples, with the host in front of them if there is one. */
+  /** Matches the ports used in Kafka's examples, with the preceding host name if present. */
   private static final Pattern PORT = Pattern.compile("(?:([\\w.-]+):)?\\b([1-4]?909\\d|9080)\\b");
 
-  /** The lines of one container, with those of {@code [all]} first, and its files by path. */
+  /** The lines of one container, preceded by the lines of {@code [all]}, and its files by path. */
   record Service(String name, List<String> lines, Map<String, StringBuilder> files) {
-    /** Returns the arguments of all lines that begin with the word. */
+    /** Returns the arguments of all lines that start with the given keyword. */
     List<String> all(String word) {
       return lines.stream()
           .filter(line -> line.startsWith(word + " "))
@@ -66,15 +66,16 @@ final class CorpusCase {
     return services;
   }
 
-  /** The loopback address that stands for a container's or the machine's own. */
+  /** Returns the loopback address that represents a container or the host machine. */
   String address(String host) {
     int index = services.stream().map(Service::name).toList().indexOf(host);
     return "127.0.0." + (index + 2);
   }
 
   /**
-   * Replaces the usual ports with free ones. The containers share one network, so each has its own
-   * replacements; those of {@code localhost} belong to the machine if there are several containers.
+   * Replaces the standard ports with free ports. The containers share one network, so each has
+   * separate replacements. If there are several containers, the ports of {@code localhost} belong
+   * to the host machine.
    */
   String withFreePorts(Service reader, String text) {
     return PORT.matcher(text)

@@ -25,7 +25,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 
-/** One connection to a listener. Unlike a Kafka client, it never follows an advertised address. */
+/**
+ * A single connection to a listener. Unlike a Kafka client, it never follows an advertised address.
+ */
 final class CorpusClient implements AutoCloseable {
   private final RawConnection connection;
 
@@ -46,13 +48,13 @@ final class CorpusClient implements AutoCloseable {
                     .createSocket(host, port));
   }
 
-  /** Throws {@link IOException} if the broker rejects the login. */
-  void logIn(String mechanism, String user, String password) throws Exception {
+  /** Authenticates with SASL; throws {@link IOException} if the broker rejects the credentials. */
+  void authenticateAs(String mechanism, String user, String password) throws Exception {
     SaslHandshakeResponseData handshake =
-        connection.ask(
+        connection.sendAndReceive(
             ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism(mechanism));
     if (handshake.errorCode() != 0) {
-      throw new IllegalStateException("the listener offers " + handshake.mechanisms());
+      throw new IllegalStateException("the enabled mechanisms are " + handshake.mechanisms());
     }
     if (mechanism.equals("PLAIN")) {
       authenticate(("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8));
@@ -78,7 +80,7 @@ final class CorpusClient implements AutoCloseable {
 
   private byte[] authenticate(byte[] token) throws IOException {
     SaslAuthenticateResponseData response =
-        connection.ask(
+        connection.sendAndReceive(
             ApiKeys.SASL_AUTHENTICATE, 2, new SaslAuthenticateRequestData().setAuthBytes(token));
     if (response.errorCode() != 0) {
       throw new IOException(response.errorMessage());
@@ -87,10 +89,11 @@ final class CorpusClient implements AutoCloseable {
   }
 
   private MetadataResponseData metadata() throws IOException {
-    return connection.ask(ApiKeys.METADATA, 12, new MetadataRequestData().setTopics(null));
+    return connection.sendAndReceive(
+        ApiKeys.METADATA, 12, new MetadataRequestData().setTopics(null));
   }
 
-  /** Returns {@code ID@HOST:PORT} of all brokers, with commas. */
+  /** Returns a comma-separated list of {@code ID@HOST:PORT} for all brokers. */
   String brokers() throws IOException {
     return metadata().brokers().stream()
         .sorted(Comparator.comparingInt(broker -> broker.nodeId()))
@@ -98,7 +101,7 @@ final class CorpusClient implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /** Returns {@code NAME:PARTITIONS:REPLICAS} of all topics, with commas. */
+  /** Returns a comma-separated list of {@code NAME:PARTITIONS:REPLICAS} for all topics. */
   String topics() throws IOException {
     return metadata().topics().stream()
         .filter(topic -> !topic.isInternal())
@@ -112,7 +115,7 @@ final class CorpusClient implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /** Returns {@code KEY=VALUE} of all settings of a broker, given by its id, or of a topic. */
+  /** Returns {@code KEY=VALUE} for all settings of a broker (specified by its ID) or a topic. */
   List<String> settings(String name) throws IOException {
     var type = name.matches("\\d+") ? ConfigResource.Type.BROKER : ConfigResource.Type.TOPIC;
     var resource =
@@ -121,7 +124,7 @@ final class CorpusClient implements AutoCloseable {
             .setResourceName(name)
             .setConfigurationKeys(null);
     DescribeConfigsResponseData response =
-        connection.ask(
+        connection.sendAndReceive(
             ApiKeys.DESCRIBE_CONFIGS,
             4,
             new DescribeConfigsRequestData().setResources(List.of(resource)));

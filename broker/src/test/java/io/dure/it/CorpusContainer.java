@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /**
- * Runs the image's own scripts in a directory that stands for a container's file system. Names are
- * resolved from a hosts file only, so no name server is contacted.
+ * Runs the image's scripts in a directory that represents a container's file system. Host names are
+ * resolved from a hosts file only, so no DNS server is contacted.
  */
 final class CorpusContainer {
   static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -112,7 +112,9 @@ final class CorpusContainer {
     Files.writeString(path(path), text);
   }
 
-  /** A process with the container's environment and nothing of the test's. */
+  /**
+   * Returns a process builder with the container's environment and none of the test's variables.
+   */
   private ProcessBuilder inContainer(List<String> command) {
     var builder = new ProcessBuilder(command).directory(path("/var/lib/dure").toFile());
     Map<String, String> environment = builder.environment();
@@ -133,7 +135,7 @@ final class CorpusContainer {
     return Path.of(root + absolute);
   }
 
-  /** Replaces {@code $ROOT} and the usual ports. */
+  /** Replaces {@code $ROOT} and the standard ports. */
   String expand(String text) {
     return corpusCase.withFreePorts(service, text).replace("$ROOT", root.toString());
   }
@@ -143,8 +145,8 @@ final class CorpusContainer {
   }
 
   /** Runs a command as {@code docker exec} would. */
-  DureProcess.Said exec(String command) throws Exception {
-    return DureProcess.ended(
+  DureProcess.Result exec(String command) throws Exception {
+    return DureProcess.awaitResult(
         inContainer(List.of("sh", "-c", command)).start(), command, (int) TIMEOUT.toSeconds());
   }
 

@@ -32,31 +32,31 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests a cluster of three nodes in which one disk comes back with less than it had. No
- * acknowledged record is lost, whatever the order in which the nodes start, and the node copies
- * what it lacks by itself.
+ * Tests a three-broker cluster in which one disk has lost data. No acknowledged record is lost,
+ * regardless of the order in which the brokers start, and the affected broker replicates the
+ * missing data automatically.
  */
 @Timeout(240)
 @Tag("soak")
 class DamagedDiskIT {
-  /** Time limit until every replica is complete, while all nodes run. */
-  private static final Duration WHOLE_WITHIN = Duration.ofSeconds(30);
+  /** The time limit for all replicas to become complete while all brokers are running. */
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * How long two nodes that must not elect a leader are left alone. If they wrongly could, they
-   * would take less time.
+   * The time for which two brokers that must not elect a leader run without the third. An incorrect
+   * election would complete within this time.
    */
-  private static final Duration ALONE = Duration.ofSeconds(3);
+  private static final Duration ELECTION_WAIT = Duration.ofSeconds(3);
 
-  /** The file with the replicas' epochs, which exists once a node has started. */
-  private static final String MEMORY = "replica-states";
+  /** The file that stores the replicas' epochs. It exists once a broker has started. */
+  private static final String REPLICA_STATES_FILE = "replica-states";
 
   private static final int RECORDS = 100;
 
   /** The number of records deleted from the start of a log. */
   private static final int DELETED = 10;
 
-  /** Enough records to stop a node while it copies them. */
+  /** Enough records that a broker can be stopped while it is replicating them. */
   private static final int LONG_RECORDS = 400;
 
   private static final int LONG_RECORD_BYTES = 20_000;
@@ -68,17 +68,17 @@ class DamagedDiskIT {
   /** The cluster that a successful test leaves running for the next one. */
   private static Optional<ClusterFork> shared = Optional.empty();
 
-  private boolean taken;
+  private boolean clusterInUse;
 
   @AfterEach
-  void killThemAfterAFailure() {
-    if (taken) {
-      killThem();
+  void stopClusterAfterFailure() {
+    if (clusterInUse) {
+      stopCluster();
     }
   }
 
   @AfterAll
-  static void killThem() {
+  static void stopCluster() {
     shared.ifPresent(ClusterFork::close);
     shared = Optional.empty();
   }
@@ -87,47 +87,50 @@ class DamagedDiskIT {
    * Returns the shared cluster, whose replicas are all complete. If the test fails, the cluster is
    * not reused.
    */
-  private ClusterFork take() throws IOException {
+  private ClusterFork acquireCluster() throws IOException {
     if (shared.isEmpty()) {
       shared = Optional.of(ClusterFork.start(3, Files.createTempDirectory(home, "shared")));
     }
-    taken = true;
+    clusterInUse = true;
     return shared.get();
   }
 
-  /** Damage to a partition or to the metadata on the disk of a stopped node. */
+  /** Damage to a partition or to the metadata on the disk of a stopped broker. */
   private enum Damage {
     NO_TOPIC_ID {
       @Override
-      void to(Path node, Path partition, String record) throws IOException {
+      void apply(Path node, Path partition, String record) throws IOException {
         Files.delete(partition.resolve("partition.metadata"));
       }
     },
-    NO_FOLDER {
+    NO_DIRECTORY {
       @Override
-      void to(Path node, Path partition, String record) throws IOException {
+      void apply(Path node, Path partition, String record) throws IOException {
         ReplicaFiles.delete(partition);
       }
     },
-    /** In a batch before valid ones, and after the recovery point, as the node was killed. */
+    /**
+     * Corrupts a batch that precedes valid batches. It is above the recovery point, because the
+     * broker was killed.
+     */
     FLIPPED_BIT {
       @Override
-      void to(Path node, Path partition, String record) throws IOException {
+      void apply(Path node, Path partition, String record) throws IOException {
         ReplicaFiles.flipBitIn(partition, record);
       }
     },
-    /** In a log that no longer starts at offset 0. */
+    /** Deletes the recovery points of a log whose start offset is greater than 0. */
     NO_RECOVERY_POINTS(Map.of("segment.ms", "1")) {
       @Override
-      void to(Path node, Path partition, String record) throws IOException {
+      void apply(Path node, Path partition, String record) throws IOException {
         Files.delete(partition.resolve("recovery-checkpoint-0"));
         Files.delete(partition.resolve("recovery-checkpoint-1"));
       }
     },
-    /** In the record that created the topic. */
+    /** Corrupts the metadata record that created the topic. */
     FLIPPED_BIT_IN_METADATA {
       @Override
-      void to(Path node, Path partition, String record) throws IOException {
+      void apply(Path node, Path partition, String record) throws IOException {
         ReplicaFiles.flipBitIn(
             node.resolve(ReplicaFiles.METADATA), record.substring(0, record.indexOf(':')));
       }
@@ -145,10 +148,10 @@ class DamagedDiskIT {
     }
 
     /**
-     * @param record the value of a record in the middle of the partition; it begins with the
-     *     topic's name
+     * @param record the value of a record in the middle of the partition; it starts with the topic
+     *     name
      */
-    abstract void to(Path node, Path partition, String record) throws IOException;
+    abstract void apply(Path node, Path partition, String record) throws IOException;
 
     String topic() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -156,13 +159,14 @@ class DamagedDiskIT {
   }
 
   /**
-   * Two nodes continue without the third. Then all are stopped, and one of the two is damaged. It
-   * starts together with the third, which lacks the last record. The complete node starts later.
+   * Two brokers continue without the third. Then both are stopped, and one of them is damaged. The
+   * damaged broker restarts together with the third, which is missing the last record. The broker
+   * with the complete replica restarts later.
    */
   @ParameterizedTest
   @EnumSource
-  void aDamagedReplicaDoesNotCountAsComplete(Damage damage) throws Exception {
-    ClusterFork cluster = take();
+  void damagedReplicaIsNotTreatedAsComplete(Damage damage) throws Exception {
+    ClusterFork cluster = acquireCluster();
     String topic = damage.topic();
     int behind = controller(cluster);
     int complete = behind % 3 + 1;
@@ -173,38 +177,39 @@ class DamagedDiskIT {
       cluster.create(topic, List.of(behind, complete, damaged), damage.settings);
       records.write(topic, RECORDS);
       if (damage == Damage.NO_RECOVERY_POINTS) {
-        moveStart(cluster, topic, partition);
-        records.forgetFirst(topic, DELETED);
+        advanceLogStartOffset(cluster, topic, partition);
+        records.removeFirst(topic, DELETED);
       }
       cluster.broker(behind).stop();
       records.write(
           topic,
-          1); // both replicas are needed for the acknowledgement, so both have joined the next
-      // epoch
+          1); // the acknowledgment requires both replicas, so both have joined the next epoch
       cluster.broker(complete).stop();
       cluster.broker(damaged).kill();
-      damage.to(node, partition, records.values(topic).get(RECORDS / 2));
+      damage.apply(node, partition, records.values(topic).get(RECORDS / 2));
 
       cluster.broker(damaged).restart();
       cluster.broker(behind).restart();
-      leaveAlone(cluster, topic, damaged, behind);
+      awaitPossibleElection(cluster, topic, damaged, behind);
       cluster.broker(complete).restart();
 
-      assertWhole(cluster, records);
+      assertRecovered(cluster, records);
     }
-    taken = false;
+    clusterInUse = false;
   }
 
   /**
-   * A founder with a new, empty disk must not vote with the little that it has: neither with the
-   * node that was away, nor while it copies.
+   * A founding member with a new, empty disk must not vote based on its partial log, either
+   * together with the broker that was offline or while it is catching up.
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aReplacedDiskIsFilledBeforeItCounts(boolean foundersHaveIds) throws Exception {
-    Path folder = Files.createTempDirectory(home, "replaced");
+  void brokerWithReplacedDiskCatchesUpBeforeVoting(boolean foundersHaveIds) throws Exception {
+    Path directory = Files.createTempDirectory(home, "replaced");
     try (ClusterFork cluster =
-            foundersHaveIds ? ClusterFork.startWithIds(3, folder) : ClusterFork.start(3, folder);
+            foundersHaveIds
+                ? ClusterFork.startWithIds(3, directory)
+                : ClusterFork.start(3, directory);
         var records = new AcknowledgedRecords(cluster.bootstrap())) {
       cluster.create("orders", List.of(1, 2, 3), Map.of());
       records.write("orders", RECORDS);
@@ -213,25 +218,29 @@ class DamagedDiskIT {
       cluster.broker(3).stop();
       ReplicaFiles.delete(cluster.data(3));
 
-      // With a single other node it cannot find out what it had promised, so it waits for the
-      // third.
+      // One other broker is not enough to recover its previous votes, so it waits for the third.
       cluster.broker(3).restart();
-      await().atMost(WHOLE_WITHIN).until(() -> Files.exists(cluster.data(3).resolve(MEMORY)));
+      await()
+          .atMost(RECOVERY_TIMEOUT)
+          .until(() -> Files.exists(cluster.data(3).resolve(REPLICA_STATES_FILE)));
       cluster.broker(3).freeze();
       cluster.broker(1).kill();
       cluster.broker(2).restart();
-      cluster.broker(3).wake();
-      leaveAlone(cluster, "orders", 2, 3);
+      cluster.broker(3).resume();
+      awaitPossibleElection(cluster, "orders", 2, 3);
       cluster.broker(1).restart();
 
-      assertWhole(cluster, records);
+      assertRecovered(cluster, records);
     }
   }
 
-  /** The complete node starts last, and is the only one that knows one of the topics. */
+  /**
+   * The broker with the complete data starts last, and only its metadata contains one of the
+   * topics.
+   */
   @Test
-  void anEmptyDiskAndAnOldOneDecideNothing() throws Exception {
-    ClusterFork cluster = take();
+  void emptyAndStaleBrokersDoNotFormQuorum() throws Exception {
+    ClusterFork cluster = acquireCluster();
     try (var records = new AcknowledgedRecords(cluster.bootstrap())) {
       cluster.create("invoices", List.of(1, 2, 3), Map.of());
       records.write("invoices", RECORDS);
@@ -245,49 +254,50 @@ class DamagedDiskIT {
 
       cluster.broker(2).restart();
       cluster.broker(3).restart();
-      leaveAlone(cluster, "invoices", 2, 3);
+      awaitPossibleElection(cluster, "invoices", 2, 3);
       cluster.broker(1).restart();
 
-      assertWhole(cluster, records);
+      assertRecovered(cluster, records);
     }
-    taken = false;
+    clusterInUse = false;
   }
 
   /**
-   * Returns when these nodes lead the topic's partition, or after a time in which they could have.
+   * Waits until these brokers elect a leader for the topic's partition, or until they have had
+   * enough time to do so.
    */
-  private static void leaveAlone(ClusterFork cluster, String topic, int... nodes) {
+  private static void awaitPossibleElection(ClusterFork cluster, String topic, int... nodes) {
     Set<Integer> both = IntStream.of(nodes).boxed().collect(Collectors.toSet());
     Admin admin = cluster.admin();
     try {
       await()
-          .atMost(ALONE)
+          .atMost(ELECTION_WAIT)
           .ignoreExceptions()
           .until(() -> {
             TopicPartitionInfo partition = partitions(admin, Set.of(topic)).getFirst();
-            // Until they have elected a leader, they report the state before they were stopped.
+            // Until they elect a leader, the brokers report the state from before the shutdown.
             return partition.leader() != null
                 && partition.isr().stream().map(Node::id).collect(Collectors.toSet()).equals(both);
           });
-    } catch (ConditionTimeoutException nobodyLeads) {
-      // This is expected.
+    } catch (ConditionTimeoutException expected) {
+      // Expected: no leader was elected.
     } finally {
-      admin.close(Duration.ZERO); // unanswered requests would delay it for a minute
+      admin.close(Duration.ZERO); // pending requests would delay the close by a minute
     }
   }
 
   /**
-   * Checks that every replica becomes complete by itself, that each acknowledged record is read
-   * once, and that it is on every disk.
+   * Verifies that every replica becomes complete automatically, and that each acknowledged record
+   * is read exactly once and is stored on every replica.
    */
-  private static void assertWhole(ClusterFork cluster, AcknowledgedRecords records)
+  private static void assertRecovered(ClusterFork cluster, AcknowledgedRecords records)
       throws Exception {
     for (int node = 1; node <= 3; node++) {
       cluster.broker(node).awaitReady();
     }
     try (Admin admin = cluster.admin()) {
       await("all replicas in sync")
-          .atMost(WHOLE_WITHIN)
+          .atMost(RECOVERY_TIMEOUT)
           .ignoreExceptions()
           .until(() ->
               partitions(admin, admin.listTopics(WITH_INTERNAL).names().get()).stream()
@@ -299,7 +309,7 @@ class DamagedDiskIT {
                 .map(node -> cluster.data(node.id()).resolve(topic + "-0"))
                 .toList();
         await()
-            .atMost(WHOLE_WITHIN)
+            .atMost(RECOVERY_TIMEOUT)
             .untilAsserted(() -> records.assertEachIsOnDisk(topic, replicas));
       }
     }
@@ -319,9 +329,9 @@ class DamagedDiskIT {
   }
 
   /**
-   * Deletes the first records, and waits until their segment is deleted from a replica's folder.
+   * Deletes the first records, and waits until their segment is deleted from a replica's directory.
    */
-  private static void moveStart(ClusterFork cluster, String topic, Path partition)
+  private static void advanceLogStartOffset(ClusterFork cluster, String topic, Path partition)
       throws Exception {
     Path first = ReplicaFiles.segments(partition).getFirst();
     try (Admin admin = cluster.admin()) {
@@ -331,6 +341,6 @@ class DamagedDiskIT {
           .all()
           .get(20, TimeUnit.SECONDS);
     }
-    await().atMost(WHOLE_WITHIN).until(() -> !Files.exists(first));
+    await().atMost(RECOVERY_TIMEOUT).until(() -> !Files.exists(first));
   }
 }

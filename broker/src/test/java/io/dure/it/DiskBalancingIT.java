@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that large partitions on one broker's disk are spread over the cluster. */
+/** Tests that large partitions on one broker's disk are redistributed across the cluster. */
 @Tag("soak")
 class DiskBalancingIT {
   private static final String TOPIC = "photos";
@@ -35,14 +35,14 @@ class DiskBalancingIT {
   private static final int LIGHT_MB = 5;
 
   /**
-   * Leaders first report their sizes, and the controller then checks them three times, half a
-   * minute apart.
+   * The leaders first report their partition sizes, and the controller then checks them three times
+   * at 30 s intervals.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(240);
+  private static final Duration TIMEOUT = Duration.ofSeconds(240);
 
   @TempDir
   @SuppressWarnings("NullAway.Init")
-  Path folder;
+  Path directory;
 
   @SuppressWarnings("NullAway.Init")
   private ClusterFork cluster;
@@ -51,13 +51,13 @@ class DiskBalancingIT {
   private Admin admin;
 
   @AfterEach
-  void killThem() {
+  void stopCluster() {
     admin.close(Duration.ZERO);
     cluster.close();
   }
 
   private void start() throws Exception {
-    cluster = ClusterFork.start(3, folder);
+    cluster = ClusterFork.start(3, directory);
     admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()));
     admin
         .createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))
@@ -66,7 +66,7 @@ class DiskBalancingIT {
   }
 
   /** Returns the broker of each partition, by partition number. */
-  private List<Integer> places() throws Exception {
+  private List<Integer> brokersByPartition() throws Exception {
     return admin
         .describeTopics(List.of(TOPIC))
         .allTopicNames()
@@ -99,22 +99,23 @@ class DiskBalancingIT {
     }
   }
 
-  private static Map<Integer, Integer> megabytes(List<Integer> places, List<Integer> sizes) {
+  private static Map<Integer, Integer> megabytes(
+      List<Integer> brokersByPartition, List<Integer> sizes) {
     Map<Integer, Integer> sums = new HashMap<>();
     for (int i = 0; i < PARTITIONS; i++) {
-      sums.merge(places.get(i), sizes.get(i), Integer::sum);
+      sums.merge(brokersByPartition.get(i), sizes.get(i), Integer::sum);
     }
     return sums;
   }
 
-  private static int count(List<Integer> places, int broker) {
-    return (int) places.stream().filter(each -> each == broker).count();
+  private static int count(List<Integer> brokersByPartition, int broker) {
+    return (int) brokersByPartition.stream().filter(each -> each == broker).count();
   }
 
   @Test
-  void whatIsHeavyOnOneBrokerIsSpread() throws Exception {
+  void largePartitionsOnOneBrokerAreRedistributed() throws Exception {
     start();
-    List<Integer> before = places();
+    List<Integer> before = brokersByPartition();
     List<Integer> sizes = new ArrayList<>();
     for (int i = 0; i < PARTITIONS; i++) {
       sizes.add(before.get(i) == 1 ? HEAVY_MB : LIGHT_MB);
@@ -124,19 +125,19 @@ class DiskBalancingIT {
 
     long startedNs = System.nanoTime();
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
         .ignoreExceptions()
         .until(() ->
-            megabytes(places(), sizes).get(1) <= 3 * HEAVY_MB
+            megabytes(brokersByPartition(), sizes).get(1) <= 3 * HEAVY_MB
                 && admin
                     .listPartitionReassignments()
                     .reassignments()
                     .get(5, TimeUnit.SECONDS)
                     .isEmpty());
-    List<Integer> then = places();
+    List<Integer> then = brokersByPartition();
     System.out.printf(
-        "evened after %d s: %s, before %s%n",
+        "balanced after %d s: %s, previously %s%n",
         (System.nanoTime() - startedNs) / 1_000_000_000,
         megabytes(then, sizes),
         megabytes(before, sizes));

@@ -32,35 +32,39 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sequences with one faulty disk, on real broker processes. With three brokers, each ends with the
- * worst restart order: the damaged broker and a stale one start before the intact one.
+ * Tests fault sequences with one faulty disk on real broker processes. Each three-broker sequence
+ * ends with the worst restart order: the damaged broker and a stale broker start before the intact
+ * broker.
  */
 @Timeout(300)
 @Tag("soak")
 class DiskFaultSequencesIT {
-  /** The wait for a missing replica would hide the loss that these sequences provoke. */
+  /**
+   * Disables the wait for a missing replica, which would hide the data loss that these sequences
+   * try to cause.
+   */
   private static final String NO_WAIT = "unclean.restart.wait.ms=0";
 
   private static final int INTACT = 1;
   private static final int DAMAGED = 2;
   private static final int STALE = 3;
   private static final String TOPIC = "t";
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  /** Longer than the two seconds after which a replica stores its durable end. */
+  /** Longer than the two seconds after which a replica stores its durable end offset. */
   private static final Duration DURABLE_END_STORED = Duration.ofSeconds(3);
 
-  /** Time enough for two running brokers to elect a leader, if they wrongly may. */
+  /** Long enough for two running brokers to elect a leader, if they were incorrectly allowed to. */
   private static final Duration ELECTION = Duration.ofSeconds(3);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private List<TopicPartition> partitions = List.of();
   private final List<String> acknowledged = new ArrayList<>();
 
   @Test
   void singleBrokerReplaysJournalAfterRemountWithoutReboot() throws Throwable {
-    try (var volume = LoopVolume.mount(folder);
+    try (var volume = LoopVolume.mount(directory);
         var cluster = ClusterFork.start(1, volume.path(), NO_WAIT)) {
       createTopic(cluster, 30, 1);
       produce(cluster, 20);
@@ -69,16 +73,16 @@ class DiskFaultSequencesIT {
       volume.remount();
       cluster.broker(1).restart();
 
-      assertNothingIsLost(cluster);
+      assertNoRecordIsLost(cluster);
     }
   }
 
   @Test
   void replicaReplaysJournalAfterRemountWithoutReboot() throws Throwable {
-    try (var volume = LoopVolume.mount(folder)) {
+    try (var volume = LoopVolume.mount(directory)) {
       Path data = Files.createDirectory(volume.path().resolve("data"));
-      Files.createSymbolicLink(folder.resolve("node" + DAMAGED), data);
-      try (var cluster = ClusterFork.start(3, folder, NO_WAIT)) {
+      Files.createSymbolicLink(directory.resolve("node" + DAMAGED), data);
+      try (var cluster = ClusterFork.start(3, directory, NO_WAIT)) {
         createTopic(cluster, 30, 3);
         stop(cluster, STALE);
         produce(cluster, 20);
@@ -88,14 +92,14 @@ class DiskFaultSequencesIT {
         volume.remount();
 
         restartInWorstOrder(cluster);
-        assertNothingIsLost(cluster);
+        assertNoRecordIsLost(cluster);
       }
     }
   }
 
   @Test
   void zeroedSectorInReplicaStatesLosesNoRecord() throws Exception {
-    try (var cluster = ClusterFork.start(3, folder, NO_WAIT)) {
+    try (var cluster = ClusterFork.start(3, directory, NO_WAIT)) {
       Path states = cluster.data(DAMAGED).resolve("replica-states");
       createTopic(cluster, 30, 3);
       restart(cluster, DAMAGED);
@@ -110,15 +114,15 @@ class DiskFaultSequencesIT {
       ReplicaFiles.zeroSector(states, nextSector);
 
       restartInWorstOrder(cluster);
-      assertNothingIsLost(cluster);
+      assertNoRecordIsLost(cluster);
     }
   }
 
   @Test
   void restoredPartitionDirectoryIsDetectedRightAfterJoiningAnEpoch() throws Exception {
-    try (var cluster = ClusterFork.start(3, folder, NO_WAIT)) {
+    try (var cluster = ClusterFork.start(3, directory, NO_WAIT)) {
       Path partition = cluster.data(DAMAGED).resolve(TOPIC + "-0");
-      Path backup = folder.resolve("backup");
+      Path backup = directory.resolve("backup");
       createTopic(cluster, 1, 3);
       produce(cluster, 5);
       stop(cluster, DAMAGED);
@@ -134,7 +138,7 @@ class DiskFaultSequencesIT {
       cluster.broker(DAMAGED).restart();
       await("a later epoch is joined")
           .pollInterval(Duration.ofMillis(10))
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> ReplicaFiles.storedState(cluster.data(DAMAGED), id).joinedEpoch() > joined);
       cluster.broker(DAMAGED).kill();
       cluster.broker(INTACT).kill();
@@ -143,14 +147,14 @@ class DiskFaultSequencesIT {
       Files.move(backup, partition);
 
       restartInWorstOrder(cluster);
-      assertNothingIsLost(cluster);
+      assertNoRecordIsLost(cluster);
     }
   }
 
   /** With this many partitions, most logs are not flushed until long after their last append. */
   @Test
   void batchesRemovedFromSegmentsAreRestoredFromJournal() throws Exception {
-    try (var cluster = ClusterFork.start(3, folder, NO_WAIT)) {
+    try (var cluster = ClusterFork.start(3, directory, NO_WAIT)) {
       createTopic(cluster, 300, 3);
       stop(cluster, STALE);
       produce(cluster, 12);
@@ -162,7 +166,7 @@ class DiskFaultSequencesIT {
       }
 
       restartInWorstOrder(cluster);
-      assertNothingIsLost(cluster);
+      assertNoRecordIsLost(cluster);
     }
   }
 
@@ -195,11 +199,11 @@ class DiskFaultSequencesIT {
     awaitInSync(cluster, replicas);
   }
 
-  /** Waits until every partition has a leader and exactly so many replicas in sync. */
+  /** Waits until every partition has a leader and exactly the given number of in-sync replicas. */
   private void awaitInSync(ClusterFork cluster, int replicas) {
     try (Admin admin = cluster.admin()) {
       await(replicas + " replicas in sync")
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(() ->
               describe(admin).stream()
@@ -220,7 +224,7 @@ class DiskFaultSequencesIT {
     }
   }
 
-  /** Appends so many batches of one record to every partition. */
+  /** Appends the given number of single-record batches to every partition. */
   private void produce(ClusterFork cluster, int batches) throws Exception {
     Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap());
     try (var producer =
@@ -239,19 +243,19 @@ class DiskFaultSequencesIT {
     }
   }
 
-  private void assertNothingIsLost(ClusterFork cluster) {
+  private void assertNoRecordIsLost(ClusterFork cluster) {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", cluster.bootstrap(), "auto.offset.reset", "earliest");
     try (var consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       long total = (long) partitions.size() * acknowledged.size();
-      Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, PATIENCE);
+      Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, TIMEOUT);
       assertThat(ends.values().stream().mapToLong(Long::longValue).sum()).isEqualTo(total);
       consumer.assign(partitions);
       Map<Integer, List<String>> read = new HashMap<>();
       await("all records are read")
           .pollInSameThread()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> {
             for (var record : consumer.poll(Duration.ofMillis(200))) {
               read.computeIfAbsent(record.partition(), _ -> new ArrayList<>()).add(record.value());

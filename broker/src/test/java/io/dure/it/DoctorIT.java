@@ -18,24 +18,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that {@code dure doctor} names each problem of broken set-ups, with its remedy. */
+/** Tests that {@code dure doctor} reports each problem of a broken setup, with a remedy. */
 class DoctorIT {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
-  private record Said(int status, String out) {
-    boolean names(String code) {
+  private record DoctorResult(int status, String out) {
+    boolean hasFinding(String code) {
       return out.contains("\"code\":\"" + code + "\"");
     }
   }
 
-  private static Said doctor(String bootstrap, String... more) throws Exception {
+  private static DoctorResult doctor(String bootstrap, String... more) throws Exception {
     List<String> command = new ArrayList<>(Launcher.command());
     command.addAll(List.of("doctor", "-b", bootstrap, "-o", "json"));
     command.addAll(List.of("--language", "en", "--timeout", "5000"));
     command.addAll(List.of(more));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    DureProcess.Said said = DureProcess.ended(process, "doctor", 60);
-    return new Said(said.status(), said.out());
+    DureProcess.Result result = DureProcess.awaitResult(process, "doctor", 60);
+    return new DoctorResult(result.status(), result.out());
   }
 
   private static ServerSocket listen() throws IOException {
@@ -43,34 +43,34 @@ class DoctorIT {
   }
 
   @Test
-  void aHealthyClusterHasNothingWrongAndTheProbeComesBack() throws Exception {
-    try (ClusterFork cluster = ClusterFork.start(3, folder)) {
-      Said said = doctor(cluster.bootstrap(), "--probe", "probes");
+  void healthyClusterPassesChecksAndProbe() throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(3, directory)) {
+      DoctorResult result = doctor(cluster.bootstrap(), "--probe", "probes");
 
-      assertThat(said.out()).contains("write and read probes");
-      assertThat(said.status()).as(said.out()).isZero();
+      assertThat(result.out()).contains("write and read probes");
+      assertThat(result.status()).as(result.out()).isZero();
     }
   }
 
   @Test
-  void aNameThatNobodyKnows() throws Exception {
-    Said said = doctor("no-such-host.invalid:9092");
+  void unresolvableBootstrapHostIsReported() throws Exception {
+    DoctorResult result = doctor("no-such-host.invalid:9092");
 
-    assertThat(said.names("BOOTSTRAP_UNRESOLVED")).as(said.out()).isTrue();
-    assertThat(said.out()).contains("/etc/hosts");
-    assertThat(said.status()).isEqualTo(1);
+    assertThat(result.hasFinding("BOOTSTRAP_UNRESOLVED")).as(result.out()).isTrue();
+    assertThat(result.out()).contains("/etc/hosts");
+    assertThat(result.status()).isEqualTo(1);
   }
 
   @Test
-  void aPortWhereNobodyListens() throws Exception {
-    Said said = doctor("127.0.0.1:" + FreePorts.next());
+  void closedBootstrapPortIsReported() throws Exception {
+    DoctorResult result = doctor("127.0.0.1:" + FreePorts.next());
 
-    assertThat(said.names("BOOTSTRAP_REFUSED")).as(said.out()).isTrue();
-    assertThat(said.out()).contains("./dure start");
+    assertThat(result.hasFinding("BOOTSTRAP_REFUSED")).as(result.out()).isTrue();
+    assertThat(result.out()).contains("./dure start");
   }
 
   @Test
-  void aPortOfAnotherProgram() throws Exception {
+  void nonKafkaPortIsReported() throws Exception {
     try (ServerSocket web = listen()) {
       Thread.ofVirtual()
           .start(() -> {
@@ -79,36 +79,37 @@ class DoctorIT {
                   .getOutputStream()
                   .write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             } catch (IOException closed) {
-              // The test has ended.
+              // The test has finished.
             }
           });
-      Said said = doctor("127.0.0.1:" + web.getLocalPort());
+      DoctorResult result = doctor("127.0.0.1:" + web.getLocalPort());
 
-      assertThat(said.names("BOOTSTRAP_NOT_KAFKA")).as(said.out()).isTrue();
+      assertThat(result.hasFinding("BOOTSTRAP_NOT_KAFKA")).as(result.out()).isTrue();
     }
   }
 
   @Test
-  void somethingThatTakesConnectionsAndSaysNothing() throws Exception {
+  void unresponsiveServerIsReported() throws Exception {
     try (ServerSocket mute = listen()) {
-      Said said = doctor("127.0.0.1:" + mute.getLocalPort());
+      DoctorResult result = doctor("127.0.0.1:" + mute.getLocalPort());
 
-      assertThat(said.names("METADATA_SILENT")).as(said.out()).isTrue();
+      assertThat(result.hasFinding("METADATA_SILENT")).as(result.out()).isTrue();
     }
   }
 
   @Test
-  void aFounderThatWaitsForTheOthers() throws Exception {
+  void brokerWaitingForFoundingMembersIsReported() throws Exception {
     int port = FreePorts.next();
     String others = "127.0.0.1:" + FreePorts.next() + ",127.0.0.1:" + FreePorts.next();
     BrokerFork lonely =
-        BrokerFork.start(1, port, folder, List.of("--cluster", "127.0.0.1:" + port + "," + others));
+        BrokerFork.start(
+            1, port, directory, List.of("--cluster", "127.0.0.1:" + port + "," + others));
     try {
       await().atMost(Duration.ofSeconds(20)).until(() -> accepts(port));
-      Said said = doctor("127.0.0.1:" + port);
+      DoctorResult result = doctor("127.0.0.1:" + port);
 
-      assertThat(said.names("METADATA_SILENT")).as(said.out()).isTrue();
-      assertThat(said.out()).contains("without a majority");
+      assertThat(result.hasFinding("METADATA_SILENT")).as(result.out()).isTrue();
+      assertThat(result.out()).contains("unable to reach a majority");
     } finally {
       lonely.kill();
     }
@@ -123,41 +124,41 @@ class DoctorIT {
   }
 
   @Test
-  void anAdvertisedAddressWhereNobodyAnswers() throws Exception {
-    Said said = advertised("127.0.0.1:" + FreePorts.next());
+  void unreachableAdvertisedAddressIsReported() throws Exception {
+    DoctorResult result = doctorWithAdvertisedAddress("127.0.0.1:" + FreePorts.next());
 
-    assertThat(said.names("ADDRESS_SILENT")).as(said.out()).isTrue();
-    assertThat(said.out()).contains("--advertise");
+    assertThat(result.hasFinding("ADDRESS_SILENT")).as(result.out()).isTrue();
+    assertThat(result.out()).contains("--advertise");
   }
 
   @Test
-  void anAdvertisedNameThatClientsDoNotKnow() throws Exception {
-    Said said = advertised("broker-1.internal.invalid:9092");
+  void unresolvableAdvertisedHostIsReported() throws Exception {
+    DoctorResult result = doctorWithAdvertisedAddress("broker-1.internal.invalid:9092");
 
-    assertThat(said.names("ADDRESS_UNRESOLVED")).as(said.out()).isTrue();
+    assertThat(result.hasFinding("ADDRESS_UNRESOLVED")).as(result.out()).isTrue();
   }
 
   @Test
-  void anAdvertisedAddressOfAnotherCluster() throws Exception {
-    Path elsewhere = Files.createDirectories(folder.resolve("other"));
+  void advertisedAddressOfDifferentClusterIsReported() throws Exception {
+    Path elsewhere = Files.createDirectories(directory.resolve("other"));
     try (ClusterFork other = ClusterFork.start(1, elsewhere)) {
-      Said said = advertised(other.bootstrap());
+      DoctorResult result = doctorWithAdvertisedAddress(other.bootstrap());
 
-      assertThat(said.names("ADDRESS_OF_ANOTHER")).as(said.out()).isTrue();
-      assertThat(said.out()).contains("another cluster");
+      assertThat(result.hasFinding("ADDRESS_OF_ANOTHER")).as(result.out()).isTrue();
+      assertThat(result.out()).contains("a different cluster");
     }
   }
 
-  private Said advertised(String address) throws Exception {
+  private DoctorResult doctorWithAdvertisedAddress(String address) throws Exception {
     int port = FreePorts.next();
-    Path own = folder.resolve("one");
+    Path own = directory.resolve("one");
     Files.createDirectories(own);
     BrokerFork broker = BrokerFork.start(1, port, own, List.of("--advertise", address));
     try {
       broker.awaitReady();
-      Said said = doctor("127.0.0.1:" + port);
-      assertThat(said.status()).isEqualTo(1);
-      return said;
+      DoctorResult result = doctor("127.0.0.1:" + port);
+      assertThat(result.status()).isEqualTo(1);
+      return result;
     } finally {
       broker.kill();
     }
@@ -165,34 +166,35 @@ class DoctorIT {
 
   @Test
   @Tag("soak")
-  void oneOfThreeIsAwayThenTwoThenTheLastIsFrozen() throws Exception {
-    try (ClusterFork cluster = ClusterFork.start(3, folder)) {
+  void offlineBrokerLostQuorumAndFrozenBrokerAreReported() throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(3, directory)) {
       await()
           .atMost(Duration.ofSeconds(60))
           .untilAsserted(() -> {
-            Said whole = doctor(cluster.bootstrap(), "--probe", "orders");
+            DoctorResult whole = doctor(cluster.bootstrap(), "--probe", "orders");
             assertThat(whole.status()).as(whole.out()).isZero();
           });
 
       cluster.broker(2).kill();
-      Said one = doctor(cluster.address(1));
-      assertThat(one.names("BROKER_AWAY")).as(one.out()).isTrue();
-      assertThat(one.names("MAJORITY_AT_RISK")).as(one.out()).isTrue();
+      DoctorResult one = doctor(cluster.address(1));
+      assertThat(one.hasFinding("BROKER_AWAY")).as(one.out()).isTrue();
+      assertThat(one.hasFinding("MAJORITY_AT_RISK")).as(one.out()).isTrue();
       assertThat(one.out()).contains("Broker 2");
 
       cluster.broker(3).kill();
       await()
           .atMost(Duration.ofSeconds(60))
           .untilAsserted(() -> {
-            Said two = doctor(cluster.address(1));
+            DoctorResult two = doctor(cluster.address(1));
             assertThat(two.status()).isEqualTo(1);
-            assertThat(two.names("NO_CONTROLLER")).as(two.out()).isTrue();
-            assertThat(two.out()).doesNotContain("LINK_"); // they are dead, so no link is broken
+            assertThat(two.hasFinding("NO_CONTROLLER")).as(two.out()).isTrue();
+            assertThat(two.out())
+                .doesNotContain("LINK_"); // the brokers are offline, so no broken link is reported
           });
 
       cluster.broker(1).freeze();
-      Said frozen = doctor(cluster.address(1));
-      assertThat(frozen.names("METADATA_SILENT")).as(frozen.out()).isTrue();
+      DoctorResult frozen = doctor(cluster.address(1));
+      assertThat(frozen.hasFinding("METADATA_SILENT")).as(frozen.out()).isTrue();
     }
   }
 }

@@ -10,45 +10,53 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Runs {@code dure} commands in processes of their own. */
+/** Runs {@code dure} commands in separate processes. */
 final class DureProcess {
   private static final long WAIT_S = 90;
 
-  record Said(int status, String out, String errors) {}
+  record Result(int status, String out, String errors) {}
 
   private DureProcess() {}
 
   /**
    * @param input the standard input of the command
    */
-  static Said run(String bootstrap, String input, String... args) throws Exception {
-    List<String> patient = new ArrayList<>(List.of(args));
-    patient.addAll(List.of("--timeout", "25000"));
-    return runAsTyped(bootstrap, input, patient.toArray(String[]::new));
+  static Result run(String bootstrap, String input, String... args) throws Exception {
+    List<String> withTimeout = new ArrayList<>(List.of(args));
+    withTimeout.addAll(List.of("--timeout", "25000"));
+    return runWithDefaultTimeout(bootstrap, input, withTimeout.toArray(String[]::new));
   }
 
-  /** As {@link #run}, with the timeouts that people get. */
-  static Said runAsTyped(String bootstrap, String input, String... args) throws Exception {
+  /** Like {@link #run}, but with the default timeouts. */
+  static Result runWithDefaultTimeout(String bootstrap, String input, String... args)
+      throws Exception {
     return runIn(Path.of(""), bootstrap, input, args);
   }
 
-  /** As {@link #runAsTyped}, in a folder, where commands may find a client file. */
-  static Said runIn(Path folder, String bootstrap, String input, String... args) throws Exception {
+  /**
+   * Like {@link #runWithDefaultTimeout}, but in the given working directory, where commands may
+   * find a client file.
+   */
+  static Result runIn(Path directory, String bootstrap, String input, String... args)
+      throws Exception {
     List<String> command = new ArrayList<>(Launcher.command());
     command.addAll(List.of(args));
     command.addAll(List.of("-b", bootstrap));
     Process process =
-        new ProcessBuilder(command).directory(folder.toAbsolutePath().toFile()).start();
+        new ProcessBuilder(command).directory(directory.toAbsolutePath().toFile()).start();
     try (var in = process.getOutputStream()) {
       in.write(input.getBytes(StandardCharsets.UTF_8));
     } catch (IOException closedEarly) {
-      // A command that does not read its input may have ended already.
+      // A command that does not read its input may have already exited.
     }
-    return ended(process, String.join(" ", args), WAIT_S);
+    return awaitResult(process, String.join(" ", args), WAIT_S);
   }
 
-  /** Waits until the process ends, with a time limit, and reads both of its output streams. */
-  static Said ended(Process process, String what, long withinS) throws InterruptedException {
+  /**
+   * Waits with a timeout for the process to exit, and reads its standard output and standard error.
+   */
+  static Result awaitResult(Process process, String what, long withinS)
+      throws InterruptedException {
     var out = CompletableFuture.supplyAsync(() -> textOf(process.getInputStream()));
     var errors = CompletableFuture.supplyAsync(() -> textOf(process.getErrorStream()));
     boolean over = process.waitFor(withinS, TimeUnit.SECONDS);
@@ -56,9 +64,9 @@ final class DureProcess {
       process
           .toHandle()
           .destroyForcibly(); // Process.destroyForcibly would close the streams that are being read
-      throw new AssertionError(what + " does not end; it said " + out.join() + errors.join());
+      throw new AssertionError(what + " did not exit; output: " + out.join() + errors.join());
     }
-    return new Said(process.exitValue(), out.join(), errors.join());
+    return new Result(process.exitValue(), out.join(), errors.join());
   }
 
   private static String textOf(InputStream stream) {

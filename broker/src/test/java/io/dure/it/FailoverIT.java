@@ -36,21 +36,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests what clients see when broker processes are killed. Time limits are long, as the machine may
- * be busy.
+ * Tests client behavior when broker processes are killed. The timeouts are generous, because the
+ * machine may be busy.
  */
 @Tag("soak")
 class FailoverIT {
   private static final String TOPIC = "orders";
   private static final Duration SETTLED = Duration.ofMillis(700);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @SuppressWarnings("NullAway.Init")
   private ClusterFork cluster;
 
   @BeforeEach
-  void startThreeBrokers(@TempDir Path folder) throws Exception {
-    cluster = ClusterFork.start(3, folder);
+  void startThreeBrokers(@TempDir Path directory) throws Exception {
+    cluster = ClusterFork.start(3, directory);
     try (Admin admin = admin()) {
       admin
           .createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3)))
@@ -60,7 +60,7 @@ class FailoverIT {
   }
 
   @AfterEach
-  void killThem() {
+  void stopCluster() {
     cluster.close();
   }
 
@@ -95,8 +95,8 @@ class FailoverIT {
   }
 
   /**
-   * @param knownEnd the offset at which to stop; if empty, the consumer asks for the end, which
-   *     needs a majority
+   * @param knownEnd the offset at which to stop; if empty, the consumer requests the end offset,
+   *     which requires a majority
    */
   private List<String> read(String bootstrap, OptionalLong knownEnd) {
     Map<String, Object> config = new HashMap<>();
@@ -108,10 +108,9 @@ class FailoverIT {
       var partition = new TopicPartition(TOPIC, 0);
       consumer.assign(List.of(partition));
       long end =
-          knownEnd.orElseGet(
-              () -> consumer.endOffsets(List.of(partition), PATIENCE).get(partition));
-      long until = System.nanoTime() + PATIENCE.toNanos();
-      while (consumer.position(partition, PATIENCE) < end && System.nanoTime() < until) {
+          knownEnd.orElseGet(() -> consumer.endOffsets(List.of(partition), TIMEOUT).get(partition));
+      long until = System.nanoTime() + TIMEOUT.toNanos();
+      while (consumer.position(partition, TIMEOUT) < end && System.nanoTime() < until) {
         consumer.poll(Duration.ofMillis(200)).forEach(record -> values.add(record.value()));
       }
     }
@@ -119,7 +118,7 @@ class FailoverIT {
   }
 
   /**
-   * Sends numbers in order, about 500 a second, until it is closed, and records which were
+   * Sends consecutive numbers, about 500 per second, until it is closed, and records which were
    * acknowledged.
    */
   private final class Load implements AutoCloseable {
@@ -127,14 +126,14 @@ class FailoverIT {
     private final Queue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
     private final Queue<Exception> errors = new ConcurrentLinkedQueue<>();
     private final Thread sender = Thread.ofVirtual().unstarted(this::send);
-    private volatile boolean ended;
+    private volatile boolean stopped;
 
     private Load() {
       sender.start();
     }
 
     private void send() {
-      for (int i = 0; !ended; i++) {
+      for (int i = 0; !stopped; i++) {
         int number = i;
         producer.send(
             new ProducerRecord<>(TOPIC, Integer.toString(i)),
@@ -155,15 +154,15 @@ class FailoverIT {
 
     private void awaitMore(int count) {
       int target = acknowledged.size() + count;
-      Awaitility.await().atMost(PATIENCE).until(() -> acknowledged.size() >= target);
+      Awaitility.await().atMost(TIMEOUT).until(() -> acknowledged.size() >= target);
     }
 
     @Override
     public void close() throws InterruptedException {
-      ended = true;
+      stopped = true;
       sender.join();
       producer.flush();
-      producer.close(PATIENCE);
+      producer.close(TIMEOUT);
     }
   }
 
@@ -174,7 +173,7 @@ class FailoverIT {
   }
 
   @Test
-  void aKilledLeaderCostsNoErrorNoRecordAndNoOrder() throws Exception {
+  void leaderFailureCausesNoErrorsLossOrReordering() throws Exception {
     var load = new Load();
     try (load) {
       for (int round = 0; round < 2; round++) {
@@ -192,7 +191,7 @@ class FailoverIT {
   }
 
   @Test
-  void allKilledAtOnceLoseNothingThatWasAcknowledged() throws Exception {
+  void killingAllBrokersLosesNoAcknowledgedRecord() throws Exception {
     var load = new Load();
     try (load) {
       load.awaitMore(500);
@@ -212,14 +211,14 @@ class FailoverIT {
   }
 
   @Test
-  void withOneOfThreeLeftWritesAreRefusedAndReadsGoOnUntilOneIsBack() throws Exception {
+  void minorityServesReadsAndRejectsWritesUntilMajorityReturns() throws Exception {
     try (KafkaProducer<String, String> producer = producer(cluster.bootstrap(), Map.of())) {
       for (int i = 0; i < 100; i++) {
         producer.send(new ProducerRecord<>(TOPIC, Integer.toString(i))).get();
       }
     }
-    // A record is acknowledged once two replicas have it. The third, on the broker that survives,
-    // may be a flush behind.
+    // A record is acknowledged once two replicas have it. The third replica, on the surviving
+    // broker, may be one flush behind.
     Thread.sleep(SETTLED.toMillis());
     cluster.broker(1).kill();
     cluster.broker(2).kill();
@@ -244,7 +243,7 @@ class FailoverIT {
       }
     }
     assertThat(read(survivor, OptionalLong.of(100))).hasSize(100);
-    // For all that the survivor knows, the others may have committed more records.
+    // The surviving broker cannot rule out that the other brokers have committed more records.
     try (Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, survivor))) {
       var end = Map.of(new TopicPartition(TOPIC, 0), OffsetSpec.latest());
       var options = new ListOffsetsOptions().timeoutMs(3_000);

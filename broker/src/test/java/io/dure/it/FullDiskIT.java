@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a broker on a volume of 64 MB that becomes full. Skipped if this user may not mount a file
+ * Tests a broker whose 64 MB volume fills up. Skipped if the current user cannot mount a file
  * system.
  */
 @Timeout(420)
@@ -41,7 +41,7 @@ class FullDiskIT {
   private static final int RECORD_BYTES = 100_000;
   private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static byte[] record(int number) {
     return ByteBuffer.allocate(RECORD_BYTES).putInt(0, number).array();
@@ -61,8 +61,8 @@ class FullDiskIT {
   }
 
   @Test
-  void recordsWaitUntilThereIsRoomAndNothingAcknowledgedIsLost() throws Exception {
-    try (var volume = SmallVolume.mount(folder.resolve("volume"), "64m");
+  void writesResumeAfterSpaceIsFreedWithoutDataLoss() throws Exception {
+    try (var volume = SmallVolume.mount(directory.resolve("volume"), "64m");
         ClusterFork cluster = ClusterFork.start(1, volume.path());
         Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
         KafkaProducer<byte[], byte[]> producer = producer(cluster.bootstrap())) {
@@ -77,8 +77,8 @@ class FullDiskIT {
       List<Integer> acknowledged = new ArrayList<>();
       Future<RecordMetadata> waiting = fill(cluster.broker(1), producer, acknowledged);
       assertThat(acknowledged).as("most of the volume is used").hasSizeGreaterThan(400);
-      assertThat(read(cluster.bootstrap(), 0)).as("reads go on").isEqualTo(acknowledged);
-      DureProcess.Said doctor = DureProcess.run(cluster.bootstrap(), "", "doctor", "-o", "json");
+      assertThat(read(cluster.bootstrap(), 0)).as("reads continue").isEqualTo(acknowledged);
+      DureProcess.Result doctor = DureProcess.run(cluster.bootstrap(), "", "doctor", "-o", "json");
       assertThat(doctor.out()).contains("\"code\":\"DISK_LOW\"", "disk.reserve.bytes");
       assertThat(doctor.status()).isEqualTo(1);
       assertThat(DureProcess.run(cluster.bootstrap(), "", "status").out())
@@ -93,20 +93,23 @@ class FullDiskIT {
       acknowledged.add(acknowledged.size());
       assertThat(read(cluster.bootstrap(), kept))
           .isEqualTo(acknowledged.subList(kept, acknowledged.size()));
-      assertThat(cluster.broker(1).lastWords()).doesNotContain("this node stops");
+      assertThat(cluster.broker(1).logTail()).doesNotContain("fatal error");
     }
   }
 
-  /** Sends records one by one until one is not acknowledged, and returns its future. */
+  /**
+   * Sends records one at a time until one is not acknowledged, and returns the future of that
+   * record.
+   */
   private static Future<RecordMetadata> fill(
       BrokerFork broker, KafkaProducer<byte[], byte[]> producer, List<Integer> acknowledged)
       throws Exception {
     for (int number = 0; ; number++) {
-      assertThat(number).as("64 MB hold no more").isLessThan(700);
+      assertThat(number).as("records written to a 64 MB volume").isLessThan(700);
       Future<RecordMetadata> sent =
           producer.send(new ProducerRecord<>("orders", 0, null, record(number)));
       while (!isAcknowledged(sent)) {
-        if (broker.lastWords().contains("the disk is nearly full")) {
+        if (broker.logTail().contains("the disk is nearly full")) {
           return sent;
         }
       }
@@ -143,8 +146,8 @@ class FullDiskIT {
   }
 
   @Test
-  void whereNoFileCanBeMadeThoughThereAreBytesTheInodesAreNamed() throws Exception {
-    try (var volume = SmallVolume.mount(folder.resolve("volume"), "64m,nr_inodes=10");
+  void inodeExhaustionIsReportedAsFullDisk() throws Exception {
+    try (var volume = SmallVolume.mount(directory.resolve("volume"), "64m,nr_inodes=10");
         FileDisk disk = FileDisk.open(volume.path().resolve("data"))) {
       assertThatThrownBy(() -> IntStream.range(0, 10).forEach(i -> disk.open("f" + i).close()))
           .isInstanceOfSatisfying(DiskException.class, full -> assertThat(full.isFull()).isTrue())

@@ -16,21 +16,21 @@ class GroupCommandIT {
   private ClusterFork cluster;
 
   @BeforeAll
-  void startOneBroker(@TempDir Path folder) {
-    cluster = ClusterFork.start(1, folder);
+  void startOneBroker(@TempDir Path directory) {
+    cluster = ClusterFork.start(1, directory);
   }
 
   @AfterAll
-  void stopIt() {
+  void stopCluster() {
     cluster.close();
   }
 
-  private DureProcess.Said dure(String input, String... args) throws Exception {
+  private DureProcess.Result dure(String input, String... args) throws Exception {
     return DureProcess.run(cluster.bootstrap(), input, args);
   }
 
   @Test
-  void aGroupIsListedWithItsLagSetBackAndDeleted() throws Exception {
+  void groupIsListedWithLagThenResetAndDeleted() throws Exception {
     dure("", "topic", "create", "orders", "-p", "1");
     dure("a\nb\nc\n", "produce", "orders");
     dure("", "consume", "orders", "-g", "billing", "--to-end");
@@ -40,25 +40,26 @@ class GroupCommandIT {
         .isEqualTo(
             "[{\"id\":\"billing\",\"state\":\"Empty\",\"type\":\"Classic\",\"members\":0,\"lag\":1}]");
 
-    DureProcess.Said reset =
+    DureProcess.Result reset =
         dure("", "group", "reset", "billing", "--topic", "orders", "--to", "earliest");
 
     assertThat(reset.status()).isZero();
     assertThat(dure("", "group", "describe", "billing").out())
         .contains("lag 4")
-        .containsPattern("orders-0 +0 +4 +4 +nobody");
+        .containsPattern("orders-0 +0 +4 +4 +unassigned");
     assertThat(dure("", "group", "delete", "billing").status()).isZero();
-    DureProcess.Said gone = dure("", "group", "describe", "billing");
+    DureProcess.Result gone = dure("", "group", "describe", "billing");
     assertThat(gone.status()).isEqualTo(1);
     assertThat(gone.errors()).contains("no such group: billing", "./dure group list");
   }
 
   @Test
-  void aPlaceThatIsNoneIsRefusedWithThoseThereAre() throws Exception {
-    DureProcess.Said refused =
+  void invalidResetPositionIsRejectedWithValidOptions() throws Exception {
+    DureProcess.Result rejected =
         dure("", "group", "reset", "any", "--topic", "orders", "--to", "tomorrow");
 
-    assertThat(refused.status()).isEqualTo(1);
-    assertThat(refused.errors()).contains("earliest, latest, an offset, or a time", "tomorrow");
+    assertThat(rejected.status()).isEqualTo(1);
+    assertThat(rejected.errors())
+        .contains("earliest, latest, an offset, or a timestamp", "tomorrow");
   }
 }

@@ -31,22 +31,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests many members, groups and offsets on one broker. The measured times are printed. */
+/**
+ * Tests large numbers of members, groups and offsets on one broker, and prints the measured times.
+ */
 class GroupScaleIT {
   private static final int MEMBERS = 500;
   private static final int GROUPS = 10_000;
   private static final int OFFSETS_EACH = 10;
-  private static final int AHEAD = 100;
+  private static final int MAX_IN_FLIGHT = 100;
   private static final byte[] SUBSCRIPTION =
       new FieldWriter().int16(0).int32(1).string("t").int32(-1).toArray();
 
-  /** Much longer than it takes, as test machines are shared. */
-  private static final long PATIENCE_MS = 30_000;
+  /** Much longer than the expected duration, because test machines are shared. */
+  private static final long TIMEOUT_MS = 30_000;
 
   @Test
-  void fiveHundredMembersSettleInOneRebalance(@TempDir Path folder) throws Exception {
-    try (ClusterFork cluster = ClusterFork.start(1, folder)) {
-      awaitCoordinator(cluster.port(1), folder, cluster);
+  void fiveHundredMembersJoinInOneRebalance(@TempDir Path directory) throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(1, directory)) {
+      awaitCoordinator(cluster.port(1), directory, cluster);
       List<RawConnection> members = new ArrayList<>();
       for (int i = 0; i < MEMBERS; i++) {
         members.add(new RawConnection(cluster.port(1)));
@@ -57,25 +59,25 @@ class GroupScaleIT {
       }
       List<JoinGroupResponseData> joined = new ArrayList<>();
       for (RawConnection member : members) {
-        joined.add(member.answer(ApiKeys.JOIN_GROUP, 3));
+        joined.add(member.receive(ApiKeys.JOIN_GROUP, 3));
       }
       for (int i = 0; i < MEMBERS; i++) {
         members.get(i).send(ApiKeys.SYNC_GROUP, 2, sync(joined.get(i)));
       }
       int assigned = 0;
       for (RawConnection member : members) {
-        SyncGroupResponseData synced = member.answer(ApiKeys.SYNC_GROUP, 2);
+        SyncGroupResponseData synced = member.receive(ApiKeys.SYNC_GROUP, 2);
         assigned += synced.errorCode() == 0 && synced.assignment().length == 4 ? 1 : 0;
       }
       long ms = (System.nanoTime() - beganNs) / 1_000_000;
-      System.out.printf("%d members settled in %d ms%n", MEMBERS, ms);
+      System.out.printf("group of %d members stable after %d ms%n", MEMBERS, ms);
       for (RawConnection member : members) {
         member.close();
       }
 
       assertThat(joined).allMatch(j -> j.errorCode() == 0 && j.generationId() == 1);
       assertThat(assigned).isEqualTo(MEMBERS);
-      assertThat(ms).isLessThan(PATIENCE_MS);
+      assertThat(ms).isLessThan(TIMEOUT_MS);
     }
   }
 
@@ -113,10 +115,10 @@ class GroupScaleIT {
 
   @Test
   @Tag("soak")
-  void aHundredThousandOffsetsOfTenThousandGroupsAreThereSoonAfterAKill(@TempDir Path folder)
+  void offsetsOfTenThousandGroupsAreLoadedQuicklyAfterCrash(@TempDir Path directory)
       throws Exception {
-    try (ClusterFork cluster = ClusterFork.start(1, folder)) {
-      awaitCoordinator(cluster.port(1), folder, cluster);
+    try (ClusterFork cluster = ClusterFork.start(1, directory)) {
+      awaitCoordinator(cluster.port(1), directory, cluster);
       long beganNs = System.nanoTime();
       commitAll(cluster.port(1));
       System.out.printf(
@@ -132,9 +134,9 @@ class GroupScaleIT {
         awaitOffsets(cluster.port(1), "g" + group);
       }
       long ms = (System.nanoTime() - beganNs) / 1_000_000;
-      System.out.printf("ready after %d ms, all offsets told after %d ms%n", readyMs, ms);
+      System.out.printf("ready after %d ms, all offsets fetched after %d ms%n", readyMs, ms);
 
-      assertThat(ms).isLessThan(PATIENCE_MS);
+      assertThat(ms).isLessThan(TIMEOUT_MS);
     }
   }
 
@@ -142,11 +144,11 @@ class GroupScaleIT {
     try (var connection = new RawConnection(port)) {
       int answered = 0;
       for (int sent = 0; answered < GROUPS; ) {
-        while (sent < GROUPS && sent - answered < AHEAD) {
+        while (sent < GROUPS && sent - answered < MAX_IN_FLIGHT) {
           connection.send(ApiKeys.OFFSET_COMMIT, 8, commit("g" + sent));
           sent++;
         }
-        OffsetCommitResponseData response = connection.answer(ApiKeys.OFFSET_COMMIT, 8);
+        OffsetCommitResponseData response = connection.receive(ApiKeys.OFFSET_COMMIT, 8);
         assertThat(response.topics().getFirst().partitions()).allMatch(p -> p.errorCode() == 0);
         answered++;
       }
@@ -168,12 +170,12 @@ class GroupScaleIT {
   }
 
   private static void awaitOffsets(int port, String group) throws Exception {
-    long untilNs = System.nanoTime() + PATIENCE_MS * 1_000_000;
+    long untilNs = System.nanoTime() + TIMEOUT_MS * 1_000_000;
     while (System.nanoTime() < untilNs) {
       try (var connection = new RawConnection(port)) {
         var of = new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
         OffsetFetchResponseData response =
-            connection.ask(
+            connection.sendAndReceive(
                 ApiKeys.OFFSET_FETCH, 8, new OffsetFetchRequestData().setGroups(List.of(of)));
         var told = response.groups().getFirst();
         if (told.errorCode() == 0) {
@@ -181,30 +183,31 @@ class GroupScaleIT {
           return;
         }
       }
-      Thread.sleep(5); // between two polls, until the time limit
+      Thread.sleep(5); // poll interval
     }
-    throw new AssertionError("no offsets of " + group);
+    throw new AssertionError("no committed offsets for group " + group);
   }
 
   /** Creates the topic, and waits until the group coordinator is available. */
-  private static void awaitCoordinator(int port, Path folder, ClusterFork cluster)
+  private static void awaitCoordinator(int port, Path directory, ClusterFork cluster)
       throws Exception {
     try (Admin admin =
         Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()))) {
       admin.createTopics(List.of(new NewTopic("t", OFFSETS_EACH, (short) 1))).all().get();
     }
-    long untilNs = System.nanoTime() + PATIENCE_MS * 1_000_000;
+    long untilNs = System.nanoTime() + TIMEOUT_MS * 1_000_000;
     while (System.nanoTime() < untilNs) {
       try (var connection = new RawConnection(port)) {
-        connection.ask(ApiKeys.FIND_COORDINATOR, 3, new FindCoordinatorRequestData().setKey("x"));
+        connection.sendAndReceive(
+            ApiKeys.FIND_COORDINATOR, 3, new FindCoordinatorRequestData().setKey("x"));
         OffsetCommitResponseData response =
-            connection.ask(ApiKeys.OFFSET_COMMIT, 8, commit("first"));
+            connection.sendAndReceive(ApiKeys.OFFSET_COMMIT, 8, commit("first"));
         if (response.topics().getFirst().partitions().getFirst().errorCode() == 0) {
           return;
         }
       }
-      Thread.sleep(20); // between two polls, until the time limit
+      Thread.sleep(20); // poll interval
     }
-    throw new AssertionError("no coordinator in " + folder);
+    throw new AssertionError("no coordinator in " + directory);
   }
 }

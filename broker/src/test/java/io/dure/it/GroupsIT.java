@@ -62,26 +62,24 @@ class GroupsIT {
   private final List<Member> members = new ArrayList<>();
 
   @BeforeAll
-  void startThreeBrokers(@TempDir Path folder) {
-    cluster = ClusterFork.start(3, folder);
+  void startThreeBrokers(@TempDir Path directory) {
+    cluster = ClusterFork.start(3, directory);
     admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()));
   }
 
   @AfterAll
-  void stopThem() {
+  void stopCluster() {
     admin.close(Duration.ofSeconds(1));
     cluster.close();
   }
 
   @AfterEach
-  void membersLeave() {
+  void closeMembers() {
     members.forEach(m -> m.consumer.close(CloseOptions.timeout(Duration.ofSeconds(2))));
     members.clear();
   }
 
-  /**
-   * A consumer that counts changes of its partitions. The test's thread polls all members in turn.
-   */
+  /** A consumer that counts its assignment changes. The test thread polls all members in turn. */
   private static final class Member implements ConsumerRebalanceListener {
     final KafkaConsumer<String, String> consumer;
     final List<Integer> seen = new ArrayList<>();
@@ -150,7 +148,7 @@ class GroupsIT {
   private void pollUntil(BooleanSupplier done) {
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
     while (!done.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("in time").isLessThan(until);
+      assertThat(System.nanoTime()).as("condition is met before the deadline").isLessThan(until);
       members.forEach(Member::poll);
     }
   }
@@ -164,7 +162,7 @@ class GroupsIT {
   }
 
   @Test
-  void partitionsAreSharedAndSharedAnewWhenMembersComeAndGo() throws Exception {
+  void partitionsAreRebalancedWhenMembersJoinAndLeave() throws Exception {
     create("shared", 6);
     Member a = member("sharing", "shared", Map.of());
     pollUntil(() -> a.size() == 6);
@@ -181,7 +179,7 @@ class GroupsIT {
   }
 
   @Test
-  void nothingIsReadTwiceOrNotAtAllWhenWorkIsHandedOver() throws Exception {
+  void newMemberResumesFromCommittedOffsets() throws Exception {
     create("handed", 3);
     produce("handed", 0, 100);
     Member a = member("handing", "handed", Map.of());
@@ -204,7 +202,7 @@ class GroupsIT {
         StickyAssignor.class,
         CooperativeStickyAssignor.class
       })
-  void everyStrategyOfTheClientSharesAllPartitions(Class<?> assignor) throws Exception {
+  void everyClientAssignorAssignsAllPartitions(Class<?> assignor) throws Exception {
     String name = assignor.getSimpleName();
     create(name, 6);
     Map<String, Object> config =
@@ -223,7 +221,7 @@ class GroupsIT {
   }
 
   @Test
-  void cooperativeMembersKeepWhatTheyNeedNotGive() throws Exception {
+  void cooperativeRebalanceRevokesOnlyMovedPartitions() throws Exception {
     create("cooperative", 6);
     Map<String, Object> cooperative =
         Map.of(
@@ -239,7 +237,7 @@ class GroupsIT {
   }
 
   @Test
-  void aStaticMemberComesBackToItsPartitionsWithoutARebalance() throws Exception {
+  void staticMemberRejoinsWithoutRebalance() throws Exception {
     create("static", 4);
     Member a = member("statics", "static", Map.of(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, "a"));
     Member b = member("statics", "static", Map.of(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, "b"));
@@ -265,7 +263,7 @@ class GroupsIT {
   }
 
   @Test
-  void membersStayMembersWhenTheCoordinatorDies() throws Exception {
+  void coordinatorFailureDoesNotTriggerRebalance() throws Exception {
     create("surviving", 4);
     produce("surviving", 0, 40);
     Member a = member("survivors", "surviving", Map.of());
@@ -292,7 +290,7 @@ class GroupsIT {
   }
 
   @Test
-  void administratorsSeeAndMendGroups() throws Exception {
+  void adminClientDescribesAltersAndDeletesGroups() throws Exception {
     create("mended", 2);
     produce("mended", 0, 20);
     Member a = member("mending", "mended", Map.of());
@@ -307,7 +305,7 @@ class GroupsIT {
     assertThatThrownBy(() ->
             admin.deleteConsumerGroups(List.of("mending")).all().get(WAIT_S, TimeUnit.SECONDS))
         .hasCauseInstanceOf(GroupNotEmptyException.class);
-    membersLeave();
+    closeMembers();
 
     var first = new TopicPartition("mended", 0);
     assertThat(offsets("mending").get(first).metadata()).isEqualTo("why");

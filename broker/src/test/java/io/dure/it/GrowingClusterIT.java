@@ -31,25 +31,28 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that one broker grows to a cluster of three, and that the first one then leaves, while a
- * producer writes and a group reads. No record is lost, no client stops, and the voters change by
- * themselves.
+ * Tests growing a single broker to a three-broker cluster and then decommissioning the first
+ * broker, while a producer writes and a group consumes. No record is lost, no client fails, and the
+ * voter set changes automatically.
  */
 @Timeout(600)
 @Tag("soak")
 class GrowingClusterIT {
   private static final String TOPIC = "orders";
-  private static final String THREE_COPIES = "invoices";
+  private static final String THREE_REPLICA_TOPIC = "invoices";
   private static final String OFFSETS = "__consumer_offsets";
   private static final int PARTITIONS = 6;
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-  /** Clients retry for as long as it takes. A person would call a longer gap an outage. */
+  /**
+   * The longest acceptable pause in writes. Clients retry indefinitely, but a longer pause would
+   * count as an outage.
+   */
   private static final long LONGEST_GAP_MS = 10_000;
 
   @TempDir
   @SuppressWarnings("NullAway.Init")
-  Path folder;
+  Path directory;
 
   @SuppressWarnings("NullAway.Init")
   private ClusterFork cluster;
@@ -58,11 +61,11 @@ class GrowingClusterIT {
   private Admin admin;
 
   private final Set<String> read = ConcurrentHashMap.newKeySet();
-  private volatile boolean ended;
+  private volatile boolean stopped;
 
   @AfterEach
-  void killThem() {
-    ended = true;
+  void stopCluster() {
+    stopped = true;
     if (admin != null) {
       admin.close(Duration.ZERO);
     }
@@ -73,14 +76,14 @@ class GrowingClusterIT {
 
   private static ConditionFactory await() {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptions();
   }
 
   /**
-   * Creates a new client for the current brokers, as a client keeps the bootstrap addresses that it
-   * was given.
+   * Creates a new client for the current brokers, because a client keeps its initial bootstrap
+   * addresses.
    */
   private void connect() {
     if (admin != null) {
@@ -100,7 +103,7 @@ class GrowingClusterIT {
    * Returns whether each partition of the topic has its replicas on exactly these brokers, all in
    * sync.
    */
-  private boolean isOn(String topic, Set<Integer> brokers) throws Exception {
+  private boolean hasReplicasOn(String topic, Set<Integer> brokers) throws Exception {
     TopicDescription described =
         admin.describeTopics(List.of(topic)).allTopicNames().get(10, TimeUnit.SECONDS).get(topic);
     return described != null
@@ -113,7 +116,7 @@ class GrowingClusterIT {
     return nodes.stream().map(Node::id).collect(Collectors.toSet());
   }
 
-  /** Reads as a member of a group, and commits, until the test ends. */
+  /** Starts a thread that consumes and commits as a group member until the test finishes. */
   private Thread readAsGroup() {
     Map<String, Object> config =
         Map.of(
@@ -128,7 +131,7 @@ class GrowingClusterIT {
           try (var consumer =
               new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(TOPIC));
-            while (!ended) {
+            while (!stopped) {
               consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(record.value()));
               consumer.commitAsync();
             }
@@ -136,17 +139,17 @@ class GrowingClusterIT {
         });
   }
 
-  private void tell(String what, SteadyLoad load) {
+  private void reportAndVerify(String what, SteadyLoad load) {
     System.out.printf(
-        "%s: longest time without an acknowledgement %d ms%n", what, load.longestGapMs());
+        "%s: longest time without an acknowledgment %d ms%n", what, load.longestGapMs());
     assertThat(load.errors()).isEmpty();
     assertThat(load.longestGapMs()).isLessThan(LONGEST_GAP_MS);
-    load.beginWindow();
+    load.startWindow();
   }
 
   @Test
-  void oneBecomesThreeAndTheFirstLeavesWhileClientsGoOn() throws Exception {
-    cluster = ClusterFork.start(1, folder);
+  void clientsContinueWhileClusterGrowsAndFirstBrokerIsDecommissioned() throws Exception {
+    cluster = ClusterFork.start(1, directory);
     connect();
     admin
         .createTopics(List.of(new NewTopic(TOPIC, Optional.of(PARTITIONS), Optional.empty())))
@@ -155,45 +158,48 @@ class GrowingClusterIT {
     try (var load = new SteadyLoad(cluster.bootstrap(), TOPIC, PARTITIONS, 5)) {
       Thread reader = readAsGroup();
       load.awaitMore(300);
-      await().until(() -> !read.isEmpty() && isOn(OFFSETS, Set.of(1)));
+      await().until(() -> !read.isEmpty() && hasReplicasOn(OFFSETS, Set.of(1)));
       assertThat(voters()).containsExactly(1);
-      load.beginWindow();
+      load.startWindow();
 
-      assertThat(cluster.join(folder)).isEqualTo(2);
+      assertThat(cluster.join(directory)).isEqualTo(2);
       assertThat(voters()).containsExactly(1);
-      assertThat(cluster.join(folder)).isEqualTo(3);
+      assertThat(cluster.join(directory)).isEqualTo(3);
       connect();
       await().until(() -> voters().equals(Set.of(1, 2, 3)));
-      await().until(() -> isOn(TOPIC, Set.of(1, 2, 3)) && isOn(OFFSETS, Set.of(1, 2, 3)));
+      await()
+          .until(() ->
+              hasReplicasOn(TOPIC, Set.of(1, 2, 3)) && hasReplicasOn(OFFSETS, Set.of(1, 2, 3)));
       admin
-          .createTopics(List.of(new NewTopic(THREE_COPIES, 2, (short) 3)))
+          .createTopics(List.of(new NewTopic(THREE_REPLICA_TOPIC, 2, (short) 3)))
           .all()
           .get(30, TimeUnit.SECONDS);
       load.awaitMore(200);
-      tell("one broker became three", load);
+      reportAndVerify("grew from one broker to three", load);
 
-      DureProcess.Said said =
+      DureProcess.Result result =
           DureProcess.run(cluster.bootstrap(), "", "broker", "decommission", "1", "--no-wait");
-      assertThat(said.status()).as(said.out() + said.errors()).isZero();
-      await().until(() -> isOn(TOPIC, Set.of(2, 3)) && isOn(OFFSETS, Set.of(2, 3)));
-      await().until(() -> isOn(THREE_COPIES, Set.of(2, 3)));
+      assertThat(result.status()).as(result.out() + result.errors()).isZero();
+      await()
+          .until(() -> hasReplicasOn(TOPIC, Set.of(2, 3)) && hasReplicasOn(OFFSETS, Set.of(2, 3)));
+      await().until(() -> hasReplicasOn(THREE_REPLICA_TOPIC, Set.of(2, 3)));
       await().until(() -> voters().size() == 1 && !voters().contains(1));
-      tell("the first was emptied", load);
+      reportAndVerify("first broker decommissioned", load);
       assertThat(cluster.broker(1).stop()).isZero();
       await()
           .until(() ->
               ids(admin.describeCluster().nodes().get(10, TimeUnit.SECONDS)).equals(Set.of(2, 3)));
       load.awaitMore(200);
-      tell("the first was stopped and forgotten", load);
+      reportAndVerify("first broker stopped and unregistered", load);
 
-      int another = cluster.join(folder);
-      await().until(() -> isOn(THREE_COPIES, Set.of(2, 3, another)));
-      tell("another came", load);
+      int another = cluster.join(directory);
+      await().until(() -> hasReplicasOn(THREE_REPLICA_TOPIC, Set.of(2, 3, another)));
+      reportAndVerify("another broker joined", load);
 
       load.close();
       assertThat(load.errors()).isEmpty();
       await().until(() -> read.containsAll(load.acknowledged()));
-      ended = true;
+      stopped = true;
       reader.join(TimeUnit.SECONDS.toMillis(30));
       assertThat(reader.isAlive()).isFalse();
     }

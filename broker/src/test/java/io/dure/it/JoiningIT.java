@@ -11,58 +11,61 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests brokers that join without a configured node id. */
+/** Tests brokers that join without a configured broker ID. */
 @Timeout(180)
 class JoiningIT {
   @TempDir
   @SuppressWarnings("NullAway.Init")
-  Path folder;
+  Path directory;
 
   private final List<BrokerFork> brokers = new ArrayList<>();
 
   @AfterEach
-  void killThem() throws InterruptedException {
+  void stopBrokers() throws InterruptedException {
     for (BrokerFork broker : brokers) {
       broker.kill();
     }
   }
 
-  private BrokerFork started(BrokerFork broker) {
+  private BrokerFork track(BrokerFork broker) {
     brokers.add(broker);
     return broker;
   }
 
   @Test
-  void whoJoinsWithoutANumberGetsAFreeOneAndKeepsIt() throws Exception {
+  void brokerWithoutIdIsAssignedUnusedIdAndKeepsIt() throws Exception {
     List<Integer> ports = FreePorts.next(4);
     List<String> joining = List.of("--join", "127.0.0.1:" + ports.getFirst());
-    // It starts before there is a broker to ask.
-    BrokerFork early = started(BrokerFork.start("early", ports.get(1), folder, joining));
-    BrokerFork first = started(BrokerFork.start(7, ports.getFirst(), folder, List.of()));
-    assertThat(first.number()).isEqualTo(7);
-    assertThat(early.number()).isEqualTo(8);
+    // This broker starts before the cluster is running.
+    BrokerFork early = track(BrokerFork.start("early", ports.get(1), directory, joining));
+    BrokerFork first = track(BrokerFork.start(7, ports.getFirst(), directory, List.of()));
+    assertThat(first.brokerId()).isEqualTo(7);
+    assertThat(early.brokerId()).isEqualTo(8);
 
-    // Both join at the same time.
-    BrokerFork third = started(BrokerFork.start("third", ports.get(2), folder, joining));
-    BrokerFork fourth = started(BrokerFork.start("fourth", ports.get(3), folder, joining));
-    assertThat(List.of(third.number(), fourth.number())).containsExactlyInAnyOrder(9, 10);
+    // These two brokers join concurrently.
+    BrokerFork third = track(BrokerFork.start("third", ports.get(2), directory, joining));
+    BrokerFork fourth = track(BrokerFork.start("fourth", ports.get(3), directory, joining));
+    assertThat(List.of(third.brokerId(), fourth.brokerId())).containsExactlyInAnyOrder(9, 10);
 
-    int number = third.number();
+    int number = third.brokerId();
     third.kill();
     third.restart();
-    assertThat(third.number()).isEqualTo(number);
+    assertThat(third.brokerId()).isEqualTo(number);
   }
 
-  /** Two of the three members do not lead the metadata log, and only the leader sends that log. */
+  /**
+   * Only the metadata leader replicates the metadata log, and two of the three members are not the
+   * leader.
+   */
   @Test
-  void aBrokerJoinsThroughAnyOneMember() {
-    try (ClusterFork cluster = ClusterFork.start(3, folder)) {
+  void brokerCanJoinThroughAnyMember() {
+    try (ClusterFork cluster = ClusterFork.start(3, directory)) {
       List<Integer> ports = FreePorts.next(3);
       for (int member = 1; member <= 3; member++) {
         List<String> joining = List.of("--join", cluster.address(member));
         int port = ports.get(member - 1);
-        BrokerFork newcomer = started(BrokerFork.start("by" + member, port, folder, joining));
-        assertThat(newcomer.number()).isEqualTo(3 + member);
+        BrokerFork newcomer = track(BrokerFork.start("by" + member, port, directory, joining));
+        assertThat(newcomer.brokerId()).isEqualTo(3 + member);
       }
     }
   }

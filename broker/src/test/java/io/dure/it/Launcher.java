@@ -5,17 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The commands that start the broker and the command line. {@code ./dev it} passes the packaged
- * program with its start-up caches, with the flags of {@code ./dure}. Without it, for example in an
- * editor, the classes under test are started, which takes three times as long.
+ * The commands that start the broker and the CLI. {@code ./dev it} passes the packaged build with
+ * its startup caches and the JVM flags of {@code ./dure}. Otherwise, for example in an IDE, the
+ * compiled classes are started directly, which takes three times as long.
  */
 final class Launcher {
   private Launcher() {}
 
-  /** Returns the command that starts a broker, to which arguments can be added. */
+  /** Returns the command that starts a broker. Arguments can be appended. */
   static List<String> broker() {
     List<String> command = new ArrayList<>(of("dure.it.broker", "io.dure.server.Main", "-Xmx256m"));
-    // A test's broker lives for seconds: optimizing compilation would only compete with the test.
+    // Test brokers run for only seconds, so the optimizing compiler would only compete with the
+    // test for CPU.
     command.addAll(
         1,
         List.of(
@@ -23,17 +24,17 @@ final class Launcher {
     return command;
   }
 
-  /** Returns the command that starts the command line, to which arguments can be added. */
+  /** Returns the command that starts the CLI. Arguments can be appended. */
   static List<String> command() {
     return of("dure.it.command", "io.dure.cli.Main");
   }
 
   private static List<String> of(String property, String main, String... flags) {
-    String told = System.getProperty(property, "");
-    return told.isBlank() ? fromClasses(main, flags) : List.of(told.split("\\|"));
+    String configured = System.getProperty(property, "");
+    return configured.isBlank() ? fromClasses(main, flags) : List.of(configured.split("\\|"));
   }
 
-  /** Returns the command that starts a class from the tests' class path. */
+  /** Returns the command that starts a class from the test class path. */
   static List<String> fromClasses(String main, String... flags) {
     List<String> command =
         new ArrayList<>(

@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What programs and other brokers read does not depend on the language of a broker's system. */
+/** Tests that output for programs and other brokers does not depend on a broker's locale. */
 class LocaleIT {
-  /** A comma for the point, another i, and other digits. */
+  /** Locales with a decimal comma, a dotless i, and non-ASCII digits. */
   private static final List<String> LANGUAGES = List.of("de-DE", "tr-TR", "ar-EG");
 
   @Test
-  void brokersOfDifferentLanguagesUnderstandEachOther(@TempDir Path folder) throws Exception {
+  void brokersWithDifferentLocalesInteroperate(@TempDir Path directory) throws Exception {
     List<Integer> ports = FreePorts.next(LANGUAGES.size());
     List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
     List<BrokerFork> brokers = new ArrayList<>();
@@ -37,7 +37,7 @@ class LocaleIT {
                     "-Duser.country=" + locale.getCountry()),
                 "node" + (i + 1),
                 ports.get(i),
-                folder,
+                directory,
                 List.of(
                     "--node",
                     Integer.toString(i + 1),
@@ -63,7 +63,7 @@ class LocaleIT {
         broker.kill();
       }
     }
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       assertThat(files.map(file -> file.getFileName().toString()))
           .contains("00000000000000000000.log")
           .allMatch(name -> name.chars().allMatch(letter -> letter < 0x80));

@@ -19,28 +19,31 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * An ext4 file system in a file, which can lose all that is only in the page cache. The test is
- * skipped if this user may not mount one.
+ * An ext4 file system on a loop device, which can discard all data that is only in the page cache.
+ * The test is skipped if the current user cannot mount file systems.
  */
 record LoopVolume(Path image, Path path) implements AutoCloseable {
   private static final long BYTES = 8L << 30;
 
-  /** Linux's request to stop a file system at once, and its flag to write nothing before that. */
+  /**
+   * The Linux ioctl that shuts down a file system immediately, and its flag for not flushing
+   * anything first.
+   */
   private static final long EXT4_IOC_SHUTDOWN = 0x8004587DL;
 
   private static final int NO_LOG_FLUSH = 2;
 
-  static LoopVolume mount(Path folder) throws Exception {
-    var volume = new LoopVolume(folder.resolve("image"), folder.resolve("volume"));
+  static LoopVolume mount(Path directory) throws Exception {
+    var volume = new LoopVolume(directory.resolve("image"), directory.resolve("volume"));
     Files.createDirectories(volume.path);
     try (var sparse = new RandomAccessFile(volume.image.toFile(), "rw")) {
       sparse.setLength(BYTES);
     }
-    boolean may =
+    boolean mounted =
         run("unshare", "--mount", "true")
             && run("mkfs.ext4", "-q", volume.image.toString())
             && volume.mountImage();
-    assumeTrue(may, "skipped: this user may not mount a file system");
+    assumeTrue(mounted, "skipped: the current user cannot mount a file system");
     return volume;
   }
 
@@ -49,19 +52,25 @@ record LoopVolume(Path image, Path path) implements AutoCloseable {
   }
 
   /**
-   * Drops what was not written to the device, and mounts the file system again. No process may use
-   * it.
+   * Discards data that was not written to the device, and remounts the file system. It must not be
+   * in use by any process.
    */
   void remount() throws Throwable {
-    // The request would stop whatever file system has the path.
+    // The ioctl shuts down the file system that contains the path, so verify that it is the loop
+    // device.
     assertThat(Files.getAttribute(path, "unix:dev"))
         .isNotEqualTo(Files.getAttribute(image, "unix:dev"));
     shutDown();
-    assertThat(run("umount", path.toString()) && mountImage()).as("mounted again").isTrue();
+    assertThat(run("umount", path.toString()) && mountImage())
+        .as("the file system is remounted")
+        .isTrue();
   }
 
-  /** As {@link #remount}. Returns a prefix for commands that gives them another boot id. */
-  List<String> cutPower() throws Throwable {
+  /**
+   * Remounts like {@link #remount}, and returns a command prefix that runs a command with a new
+   * boot ID.
+   */
+  List<String> simulatePowerLoss() throws Throwable {
     remount();
     String bootId = UUID.randomUUID().toString();
     Path file = Files.writeString(image.resolveSibling(bootId), bootId + "\n");
@@ -80,10 +89,10 @@ record LoopVolume(Path image, Path path) implements AutoCloseable {
         function("ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS));
     MethodHandle close = function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     try (Arena memory = Arena.ofConfined()) {
-      int folder = (int) open.invoke(memory.allocateFrom(path.toString()), 0);
+      int directory = (int) open.invoke(memory.allocateFrom(path.toString()), 0);
       MemorySegment flags = memory.allocateFrom(JAVA_INT, NO_LOG_FLUSH);
-      int result = (int) ioctl.invoke(folder, EXT4_IOC_SHUTDOWN, flags);
-      assertThat((int) close.invoke(folder)).isZero();
+      int result = (int) ioctl.invoke(directory, EXT4_IOC_SHUTDOWN, flags);
+      assertThat((int) close.invoke(directory)).isZero();
       assertThat(result).as("the file system is shut down").isZero();
     }
   }

@@ -49,8 +49,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Loads a broker with a heap of 256 MB with at least ten times each share of the network side,
- * while another client keeps writing.
+ * Loads a broker that has a 256 MB heap with at least ten times the size of each network heap
+ * share, while another client keeps writing.
  */
 @Timeout(180)
 class MemoryBudgetIT {
@@ -59,7 +59,7 @@ class MemoryBudgetIT {
   private static final int TIMEOUT_MS = 120_000;
   private static final int GZIP = 1;
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
   private static ClusterFork cluster;
   private static int port;
 
@@ -69,7 +69,7 @@ class MemoryBudgetIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = ClusterFork.start(1, folder, "console=127.0.0.1:0");
+    cluster = ClusterFork.start(1, directory, "console=127.0.0.1:0");
     port = cluster.port(1);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
       admin
@@ -94,7 +94,7 @@ class MemoryBudgetIT {
   }
 
   @BeforeEach
-  void beginWriting() {
+  void startWriting() {
     byte[] request = produce("steady", 1, batch(100));
     writes =
         threads.submit(() -> {
@@ -104,7 +104,7 @@ class MemoryBudgetIT {
             do {
               assertThat(isWritten(exchange(socket, request))).isTrue();
               count++;
-              TimeUnit.MILLISECONDS.sleep(10); // the client's rate
+              TimeUnit.MILLISECONDS.sleep(10); // limits the client's request rate
             } while (writing.get());
           }
           return count;
@@ -112,10 +112,10 @@ class MemoryBudgetIT {
   }
 
   @AfterEach
-  void otherClientWasServedAndMemoryIsReleased() throws Exception {
+  void verifyOtherClientWasServedAndMemoryIsReleased() throws Exception {
     writing.set(false);
     try {
-      assertThat(cluster.broker(1).isAlive()).as(cluster.broker(1).lastWords()).isTrue();
+      assertThat(cluster.broker(1).isAlive()).as(cluster.broker(1).logTail()).isTrue();
       assertThat(writes.get()).isPositive();
     } finally {
       threads.shutdownNow();
@@ -142,7 +142,7 @@ class MemoryBudgetIT {
 
   @Test
   void clientsThatDoNotReadAreEvicted() throws Exception {
-    // Each response repeats the names, which are too long for topics, and has 1 MB.
+    // Each response is 1 MB, because it repeats the topic names, which are too long to be valid.
     var metadata = new MetadataRequestData().setAllowAutoTopicCreation(false);
     for (int i = 0; i < 33; i++) {
       metadata
@@ -196,7 +196,7 @@ class MemoryBudgetIT {
   }
 
   @Test
-  void invalidRecordsOfManyBatchesAreBoundedTogether() throws Exception {
+  void recordErrorsAreLimitedAcrossBatches() throws Exception {
     var builder = new BatchBuilder();
     for (int i = 0; i < 100; i++) {
       builder.add(Optional.empty(), Optional.of(new byte[0]), Long.MAX_VALUE / 2);
@@ -209,7 +209,7 @@ class MemoryBudgetIT {
   }
 
   @Test
-  void fetchesBeyondTheShareAreServedWithoutSessions() throws Exception {
+  void fetchesAreSessionlessWhenSessionMemoryIsExhausted() throws Exception {
     var topic = new FetchRequestData.FetchTopic().setTopic("absent");
     for (int i = 0; i < 5_000; i++) {
       topic.partitions().add(new FetchRequestData.FetchPartition().setPartition(i));
@@ -218,7 +218,7 @@ class MemoryBudgetIT {
     int sessions = 0;
     try (var client = new RawConnection(port)) {
       for (int i = 0; i < 80; i++) {
-        FetchResponseData response = client.ask(ApiKeys.FETCH, 12, fetch);
+        FetchResponseData response = client.sendAndReceive(ApiKeys.FETCH, 12, fetch);
         assertThat(response.responses().getFirst().partitions()).hasSize(5_000);
         sessions += response.sessionId() == 0 ? 0 : 1;
       }
@@ -251,7 +251,7 @@ class MemoryBudgetIT {
         .build();
   }
 
-  /** A request with the same batch for each of the first partitions of a topic. */
+  /** Returns a Produce request with the same batch for each of the first partitions of a topic. */
   private static byte[] produce(String name, int partitions, ByteBuffer batch) {
     var topic = new ProduceRequestData.TopicProduceData().setName(name);
     for (int i = 0; i < partitions; i++) {
@@ -264,7 +264,7 @@ class MemoryBudgetIT {
     return frame(ApiKeys.PRODUCE, PRODUCE_VERSION, request);
   }
 
-  @SuppressWarnings("ByteBufferBackingArray") // the frame fills its array
+  @SuppressWarnings("ByteBufferBackingArray") // the frame spans its entire backing array
   private static byte[] frame(ApiKeys api, short version, ApiMessage body) {
     return RequestFrame.encode(api, version, 1, "budget", body).array();
   }

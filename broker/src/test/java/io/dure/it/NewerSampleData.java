@@ -17,8 +17,8 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
 /**
- * What releases since e4e672d3 store in addition to {@link SampleData}: a credential, a quota, and
- * records that were acknowledged from the journal or from memory.
+ * The data that releases since e4e672d3 store in addition to {@link SampleData}: a credential, a
+ * quota, and records that were acknowledged from the journal or from memory.
  */
 final class NewerSampleData {
   private static final List<String> TOPICS = List.of("journaled", "replicated");
@@ -32,7 +32,10 @@ final class NewerSampleData {
 
   private NewerSampleData() {}
 
-  /** The broker must be killed right afterwards, while both logs have their unflushed marks. */
+  /**
+   * Stores the data. The broker must be killed immediately afterwards, while both logs are still
+   * marked as unflushed.
+   */
   static void store(String bootstrap) throws Exception {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
       var user = new UserScramCredentialUpsertion("alice", CREDENTIAL, "sample password");

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Starts every case of {@code src/test/resources/operator-corpus} through the image's entry point,
- * and checks the results that the case states. {@code -Dcorpus=REGEX} selects cases by name.
+ * Starts every case in {@code src/test/resources/operator-corpus} through the image's entry point,
+ * and verifies the case's expectations. {@code -Dcorpus=REGEX} selects cases by name.
  */
 @Timeout(300)
 @Tag("soak")
@@ -37,20 +37,23 @@ class OperatorCorpusIT {
       Pattern.compile("(\\S+):(\\d+)(?: (m?tls))?(?: (\\S+) (\\S+) (\\S+))? => (.*)");
 
   @TempDir static Path secrets;
-  private static CertificateAuthority authority;
+  private static CertificateAuthority ca;
 
   @TempDir Path home;
 
-  /** The certificate names only localhost, so it does not match any container's name. */
+  /**
+   * Creates the key stores. The certificate is valid only for localhost, so it does not match any
+   * container's host name.
+   */
   @BeforeAll
   static void createStores() throws Exception {
-    authority = CertificateAuthority.createWithKeytool(secrets, "ca");
-    KeyStore.PrivateKeyEntry broker = authority.issue("broker", 30);
-    String pem = Files.readString(authority.file("broker"));
+    ca = CertificateAuthority.createWithKeytool(secrets, "ca");
+    KeyStore.PrivateKeyEntry broker = ca.issue("broker", 30);
+    String pem = Files.readString(ca.file("broker"));
     int certificate = pem.indexOf("-----BEGIN CERTIFICATE");
     Files.writeString(secrets.resolve("keystore.key"), pem.substring(0, certificate));
     Files.writeString(secrets.resolve("keystore.pem"), pem.substring(certificate));
-    Files.copy(authority.certificate(), secrets.resolve("truststore.pem"));
+    Files.copy(ca.certificate(), secrets.resolve("truststore.pem"));
 
     char[] password = "store-secret".toCharArray();
     KeyStore keys = KeyStore.getInstance("JKS");
@@ -78,7 +81,7 @@ class OperatorCorpusIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("cases")
-  void startsOrIsRejectedAsTheCaseStates(String name) throws Exception {
+  void brokerStartsOrFailsAsExpected(String name) throws Exception {
     var corpusCase = new CorpusCase(CORPUS.resolve(name));
     List<CorpusContainer> containers = new ArrayList<>();
     try {
@@ -141,7 +144,7 @@ class OperatorCorpusIT {
   private static void checkCommand(CorpusContainer container, String expectation) throws Exception {
     String[] parts = expectation.split(" => ", 2);
     String[] result = parts[1].split(" ", 2);
-    DureProcess.Said said = container.exec(parts[0] + " 1>&2");
+    DureProcess.Result said = container.exec(parts[0] + " 1>&2");
     assertThat(said.status())
         .as("%s: %s", parts[0], said.errors())
         .isEqualTo(Integer.parseInt(result[0]));
@@ -175,10 +178,10 @@ class OperatorCorpusIT {
             corpusCase.address(parts.group(1)),
             Integer.parseInt(parts.group(2)),
             parts.group(3) == null ? "" : parts.group(3),
-            authority);
+            ca);
     try {
       if (parts.group(4) != null) {
-        client.logIn(parts.group(4), parts.group(5), parts.group(6));
+        client.authenticateAs(parts.group(4), parts.group(5), parts.group(6));
       }
       return client;
     } catch (IOException e) {
@@ -187,7 +190,10 @@ class OperatorCorpusIT {
     }
   }
 
-  /** A broker is ready before it has learned of all others. */
+  /**
+   * Retries the assertion, because a broker becomes ready before it has discovered all other
+   * brokers.
+   */
   private static void eventually(ThrowingRunnable assertion) {
     Awaitility.await()
         .pollDelay(Duration.ZERO)

@@ -27,18 +27,18 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a quota holds back the clients that it is for, and no others. */
+/** Tests that a quota throttles only the clients that it applies to. */
 class QuotasIT {
   private static final long RUN_NS = 4_000_000_000L;
   private static final TopicPartition PARTITION = new TopicPartition("measured", 0);
 
-  /** What a client has done in {@link #RUN_NS}. */
+  /** A client's results over {@link #RUN_NS}. */
   private record Run(long bytes, double longestWaitMs) {}
 
   @Test
-  void aLimitedClientIsSlowAndTheOthersKeepTheirSpeed(@TempDir Path folder) throws Exception {
+  void quotaThrottlesOnlyTheLimitedClient(@TempDir Path directory) throws Exception {
     try (ClusterFork cluster =
-        ClusterFork.start(1, folder, "console=127.0.0.1:0", "quota.window.num=1")) {
+        ClusterFork.start(1, directory, "console=127.0.0.1:0", "quota.window.num=1")) {
       String limits = "quota set --client-id slow --produce 20KB --consume 20KB";
       assertThat(DureProcess.run(cluster.bootstrap(), "", limits.split(" ")).status()).isZero();
       String topic = "topic create " + PARTITION.topic();
@@ -52,7 +52,7 @@ class QuotasIT {
       compare(slowReader.get(), freeReader);
 
       assertThat(DureProcess.run(cluster.bootstrap(), "", "doctor").out())
-          .contains("client-id slow uses more than its quota")
+          .contains("client-id slow exceeded its quota")
           .contains("./dure quota set --client-id slow --produce 40KB")
           .contains("./dure quota set --client-id slow --consume 40KB")
           .doesNotContain("client-id free");

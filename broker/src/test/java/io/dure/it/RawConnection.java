@@ -20,8 +20,8 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * Sends any request to one broker. A client library would not send some of them, such as a write to
- * a follower.
+ * Sends arbitrary requests to one broker, including requests that a client library would not send,
+ * such as a write to a follower.
  */
 public final class RawConnection implements AutoCloseable {
   private final Socket socket;
@@ -41,43 +41,43 @@ public final class RawConnection implements AutoCloseable {
   }
 
   /**
-   * Opens a connection as a user, by SASL's mechanism PLAIN.
+   * Opens a connection and authenticates with SASL/PLAIN.
    *
-   * @throws IOException if the broker refuses the user, too
+   * @throws IOException if the connection fails or the broker rejects the credentials
    */
   public static RawConnection login(int port, String user, String password) throws IOException {
     var connection = new RawConnection(port);
     SaslHandshakeResponseData offered =
-        connection.ask(
+        connection.sendAndReceive(
             ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
     if (offered.errorCode() == Errors.NONE.code()) {
       byte[] token = ("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8);
-      SaslAuthenticateResponseData answer =
-          connection.ask(
+      SaslAuthenticateResponseData receive =
+          connection.sendAndReceive(
               ApiKeys.SASL_AUTHENTICATE, 2, new SaslAuthenticateRequestData().setAuthBytes(token));
-      if (answer.errorCode() == Errors.NONE.code()) {
+      if (receive.errorCode() == Errors.NONE.code()) {
         return connection;
       }
     }
     connection.close();
-    throw new IOException("the broker refuses the user " + user);
+    throw new IOException("authentication failed for user " + user);
   }
 
-  public <R extends ApiMessage> R ask(ApiKeys api, int version, ApiMessage body)
+  public <R extends ApiMessage> R sendAndReceive(ApiKeys api, int version, ApiMessage body)
       throws IOException {
     send(api, version, body);
-    return answer(api, version);
+    return receive(api, version);
   }
 
-  /** Reads the next answer, which has to be to a request of this API and version. */
+  /** Reads the next response, which must be for a request with this API key and version. */
   @SuppressWarnings("unchecked")
-  public <R extends ApiMessage> R answer(ApiKeys api, int version) throws IOException {
+  public <R extends ApiMessage> R receive(ApiKeys api, int version) throws IOException {
     byte[] bytes = new byte[in.readInt()];
     in.readFully(bytes);
-    var answer = new ByteBufferAccessor(ByteBuffer.wrap(bytes));
-    new ResponseHeaderData(answer, api.responseHeaderVersion((short) version));
+    var receive = new ByteBufferAccessor(ByteBuffer.wrap(bytes));
+    new ResponseHeaderData(receive, api.responseHeaderVersion((short) version));
     ApiMessage response = api.messageType.newResponse();
-    response.read(answer, (short) version);
+    response.read(receive, (short) version);
     return (R) response;
   }
 
@@ -96,7 +96,7 @@ public final class RawConnection implements AutoCloseable {
     out.flush();
   }
 
-  /** Waits until the broker closes the connection; returns false if it sends something instead. */
+  /** Waits until the broker closes the connection; returns false if it sends data instead. */
   public boolean isClosedByBroker() throws IOException {
     return in.read() < 0;
   }

@@ -47,11 +47,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests moving replicas between four broker processes, under load and while brokers are killed. */
+/**
+ * Tests partition reassignment across four broker processes, under load and while brokers are
+ * killed.
+ */
 class ReassignmentIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 4;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @SuppressWarnings("NullAway.Init")
   private ClusterFork cluster;
@@ -60,8 +63,8 @@ class ReassignmentIT {
   private Admin admin;
 
   @BeforeEach
-  void startFourBrokers(@TempDir Path folder) throws Exception {
-    cluster = ClusterFork.start(4, folder);
+  void startFourBrokers(@TempDir Path directory) throws Exception {
+    cluster = ClusterFork.start(4, directory);
     admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()));
     Map<Integer, List<Integer>> replicas = new HashMap<>();
     for (int i = 0; i < PARTITIONS; i++) {
@@ -70,13 +73,13 @@ class ReassignmentIT {
     try {
       admin.createTopics(List.of(new NewTopic(TOPIC, replicas))).all().get(60, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
-      // The client repeats a request that takes long.
+      // The client retries a slow request, so the topic may already exist.
       assertThat(e).hasCauseInstanceOf(TopicExistsException.class);
     }
   }
 
   @AfterEach
-  void killThem() {
+  void stopCluster() {
     admin.close(Duration.ZERO);
     cluster.close();
   }
@@ -85,7 +88,7 @@ class ReassignmentIT {
     return new TopicPartition(TOPIC, index);
   }
 
-  private void move(int index, Integer... replicas) throws Exception {
+  private void reassign(int index, Integer... replicas) throws Exception {
     var wanted =
         replicas.length == 0
             ? Optional.<NewPartitionReassignment>empty()
@@ -96,15 +99,15 @@ class ReassignmentIT {
         .get(20, TimeUnit.SECONDS);
   }
 
-  private void awaitNothingMoves() {
+  private void awaitReassignmentsComplete() {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(() ->
             admin.listPartitionReassignments().reassignments().get(5, TimeUnit.SECONDS).isEmpty());
   }
 
-  private TopicPartitionInfo described(int index) throws Exception {
+  private TopicPartitionInfo describePartition(int index) throws Exception {
     return admin
         .describeTopics(List.of(TOPIC))
         .allTopicNames()
@@ -115,10 +118,12 @@ class ReassignmentIT {
   }
 
   private List<Integer> replicas(int index) throws Exception {
-    return described(index).replicas().stream().map(Node::id).toList();
+    return describePartition(index).replicas().stream().map(Node::id).toList();
   }
 
-  /** Sends numbers to all partitions in turn, and records how long each acknowledgement took. */
+  /**
+   * Sends numbers to all partitions round-robin, and records the latency of each acknowledgment.
+   */
   private final class Load implements AutoCloseable {
     private final KafkaProducer<String, String> producer =
         new KafkaProducer<>(
@@ -135,10 +140,10 @@ class ReassignmentIT {
     private final Queue<Long> tookMs = new ConcurrentLinkedQueue<>();
     private final Queue<Exception> errors = new ConcurrentLinkedQueue<>();
     private final Thread sender = Thread.ofVirtual().start(this::send);
-    private volatile boolean ended;
+    private volatile boolean stopped;
 
     private void send() {
-      for (int i = 0; !ended; i++) {
+      for (int i = 0; !stopped; i++) {
         String value = Integer.toString(i);
         long sentNs = System.nanoTime();
         producer.send(
@@ -161,7 +166,7 @@ class ReassignmentIT {
 
     private void awaitMore(int count) {
       int target = acknowledged.size() + count;
-      Awaitility.await().atMost(PATIENCE).until(() -> acknowledged.size() >= target);
+      Awaitility.await().atMost(TIMEOUT).until(() -> acknowledged.size() >= target);
     }
 
     private long percentile(int percent) {
@@ -171,10 +176,10 @@ class ReassignmentIT {
 
     @Override
     public void close() throws InterruptedException {
-      ended = true;
+      stopped = true;
       sender.join();
       producer.flush();
-      producer.close(PATIENCE);
+      producer.close(TIMEOUT);
     }
   }
 
@@ -191,9 +196,9 @@ class ReassignmentIT {
       for (int i = 0; i < PARTITIONS; i++) {
         List<String> values = new ArrayList<>();
         consumer.assign(List.of(partition(i)));
-        long end = consumer.endOffsets(List.of(partition(i)), PATIENCE).get(partition(i));
-        long until = System.nanoTime() + PATIENCE.toNanos();
-        while (consumer.position(partition(i), PATIENCE) < end && System.nanoTime() < until) {
+        long end = consumer.endOffsets(List.of(partition(i)), TIMEOUT).get(partition(i));
+        long until = System.nanoTime() + TIMEOUT.toNanos();
+        while (consumer.position(partition(i), TIMEOUT) < end && System.nanoTime() < until) {
           consumer.poll(Duration.ofMillis(200)).forEach(record -> values.add(record.value()));
         }
         all.add(values);
@@ -204,23 +209,23 @@ class ReassignmentIT {
 
   @Test
   @Tag("soak")
-  void allReplicasOfALoadedTopicMoveWhileABrokerIsKilled() throws Exception {
+  void reassignmentUnderLoadCompletesDespiteBrokerFailure() throws Exception {
     var load = new Load();
     try (load) {
       load.awaitMore(500);
       for (int i = 0; i < PARTITIONS; i++) {
-        move(i, 4, 1 + i % 3, 1 + (i + 1) % 3);
+        reassign(i, 4, 1 + i % 3, 1 + (i + 1) % 3);
       }
       cluster.broker(2).kill();
       load.awaitMore(300);
       cluster.broker(2).restart();
       cluster.broker(2).awaitReady();
       load.awaitMore(100);
-      awaitNothingMoves();
+      awaitReassignmentsComplete();
       // Reduce one partition to a single replica, and add a replica to another.
-      move(0, 3);
-      move(1, 2, 1, 3, 4);
-      awaitNothingMoves();
+      reassign(0, 3);
+      reassign(1, 2, 1, 3, 4);
+      awaitReassignmentsComplete();
       load.awaitMore(300);
     }
 
@@ -238,15 +243,15 @@ class ReassignmentIT {
     }
     assertThat(load.acknowledged.stream().filter(value -> !read.contains(value))).isEmpty();
     System.out.printf(
-        "moved under load: %d acknowledged, p50 %d ms, p99 %d ms, longest %d ms%n",
+        "reassigned under load: %d acknowledged, p50 %d ms, p99 %d ms, max %d ms%n",
         load.acknowledged.size(), load.percentile(50), load.percentile(99), load.percentile(100));
     assertThat(load.percentile(90)).isLessThan(2_000);
   }
 
   @Test
-  void aMoveWaitsForADeadBrokerAndCanBeCancelled() throws Exception {
+  void reassignmentToOfflineBrokerStaysPendingAndCanBeCanceled() throws Exception {
     cluster.broker(4).kill();
-    move(0, 1, 2, 3, 4);
+    reassign(0, 1, 2, 3, 4);
     var ongoing = admin.listPartitionReassignments().reassignments().get(20, TimeUnit.SECONDS);
     assertThat(ongoing).containsOnlyKeys(partition(0));
     assertThat(ongoing.get(partition(0)).replicas()).containsExactly(1, 2, 3, 4);
@@ -254,20 +259,21 @@ class ReassignmentIT {
     assertThat(ongoing.get(partition(0)).removingReplicas()).isEmpty();
     assertThat(replicas(0)).containsExactly(1, 2, 3, 4);
 
-    move(0);
+    reassign(0);
 
-    awaitNothingMoves();
+    awaitReassignmentsComplete();
     assertThat(replicas(0)).containsExactly(1, 2, 3);
-    assertThatThrownBy(() -> move(0)).hasCauseInstanceOf(NoReassignmentInProgressException.class);
+    assertThatThrownBy(() -> reassign(0))
+        .hasCauseInstanceOf(NoReassignmentInProgressException.class);
   }
 
   @Test
-  void whatMakesNoSenseIsRefusedAsKafkaDoes() {
-    assertThatThrownBy(() -> move(0, 1, 2, 99))
+  void invalidReassignmentsAreRejectedWithKafkaErrors() {
+    assertThatThrownBy(() -> reassign(0, 1, 2, 99))
         .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);
-    assertThatThrownBy(() -> move(0, 1, 1, 2))
+    assertThatThrownBy(() -> reassign(0, 1, 1, 2))
         .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);
-    assertThatThrownBy(() -> move(77, 1, 2, 3))
+    assertThatThrownBy(() -> reassign(77, 1, 2, 3))
         .hasCauseInstanceOf(UnknownTopicOrPartitionException.class);
     assertThatThrownBy(() ->
             admin
@@ -280,27 +286,27 @@ class ReassignmentIT {
   }
 
   @Test
-  void thePreferredReplicaLeadsWhenAsked() throws Exception {
+  void preferredReplicaBecomesLeaderAfterReordering() throws Exception {
     assertThatThrownBy(() ->
             admin
                 .electLeaders(ElectionType.PREFERRED, Set.of(partition(0)))
                 .all()
                 .get(20, TimeUnit.SECONDS))
         .hasCauseInstanceOf(ElectionNotNeededException.class);
-    move(0, 2, 1, 3);
-    awaitNothingMoves();
+    reassign(0, 2, 1, 3);
+    awaitReassignmentsComplete();
 
-    Awaitility.await().atMost(PATIENCE).until(() -> described(0).leader().id() == 2);
+    Awaitility.await().atMost(TIMEOUT).until(() -> describePartition(0).leader().id() == 2);
     assertThat(
             admin.electLeaders(ElectionType.PREFERRED, null).partitions().get(20, TimeUnit.SECONDS))
         .isEmpty();
   }
 
   @Test
-  void aBrokerThatIsNeededIsNotForgotten() {
+  void unregisteringLiveOrUnknownBrokerFails() {
     assertThatThrownBy(() -> admin.unregisterBroker(3).all().get(20, TimeUnit.SECONDS))
         .hasCauseInstanceOf(PolicyViolationException.class)
-        .hasMessageContaining("alive");
+        .hasMessageContaining("is still running");
     assertThatThrownBy(() -> admin.unregisterBroker(77).all().get(20, TimeUnit.SECONDS))
         .hasCauseInstanceOf(BrokerIdNotRegisteredException.class);
   }

@@ -21,15 +21,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code dure broker recover} with two of a partition's three brokers lost for good. */
+/**
+ * Tests {@code dure broker recover} after the permanent loss of two of a partition's three brokers.
+ */
 @Timeout(420)
 class RecoverIT {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void itTellsWhatMayBeLostAndDoesItOnlyWhenToldTo() throws Exception {
-    try (ClusterFork cluster = ClusterFork.start(3, folder)) {
-      cluster.join(folder);
+  void recoverReportsPossibleLossAndActsOnlyWhenConfirmed() throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(3, directory)) {
+      cluster.join(directory);
       String bootstrap = cluster.address(1) + "," + cluster.address(2);
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
         admin
@@ -46,12 +48,13 @@ class RecoverIT {
       await()
           .atMost(Duration.ofSeconds(120))
           .untilAsserted(() -> {
-            DureProcess.Said told = DureProcess.run(bootstrap, "", "broker", "recover");
-            assertThat(told.out())
-                .contains("orders-0", "3, 4", "Nothing was done", "--yes-lose-data")
-                .containsPattern("orders-0 +3 +away +- .*not known")
+            DureProcess.Result output = DureProcess.run(bootstrap, "", "broker", "recover");
+            assertThat(output.out())
+                .contains("orders-0", "3, 4", "No changes were made", "--yes-lose-data")
+                .containsPattern("orders-0 +3 +offline +- .*unknown")
                 .containsPattern(
-                    "orders-0 +1 +live +0 +0 .*complete; would lead, and is the longest");
+                    "orders-0 +1 +live +0 +0 .*complete; would become leader \\(longest"
+                        + " surviving replica\\)");
           });
       int best = wouldLead(bootstrap);
       assertThat(audit()).isEmpty();
@@ -59,7 +62,7 @@ class RecoverIT {
       await()
           .atMost(Duration.ofSeconds(120))
           .untilAsserted(() -> {
-            DureProcess.Said done =
+            DureProcess.Result done =
                 DureProcess.run(bootstrap, "", "broker", "recover", "orders", "--yes-lose-data");
             assertThat(done.status()).as(done.out() + done.errors()).isZero();
           });
@@ -70,13 +73,14 @@ class RecoverIT {
   }
 
   private static int wouldLead(String bootstrap) throws Exception {
-    String told = DureProcess.run(bootstrap, "", "broker", "recover", "orders", "-o", "json").out();
-    assertThat(told)
+    String output =
+        DureProcess.run(bootstrap, "", "broker", "recover", "orders", "-o", "json").out();
+    assertThat(output)
         .contains("\"done\":false", "{\"broker\":4,\"live\":false}", "\"lacking\":0")
         .contains(
             "{\"broker\":1,\"live\":true,\"complete\":true,\"flaw\":null,\"start\":0,\"end\":1,");
-    Matcher best = Pattern.compile("\"wouldLead\":(\\d)").matcher(told);
-    assertThat(best.find()).as(told).isTrue();
+    Matcher best = Pattern.compile("\"wouldLead\":(\\d)").matcher(output);
+    assertThat(best.find()).as(output).isTrue();
     return Integer.parseInt(best.group(1));
   }
 
@@ -108,7 +112,7 @@ class RecoverIT {
   private String audit() throws IOException {
     var text = new StringBuilder();
     for (int node = 1; node <= 2; node++) {
-      Path log = folder.resolve("node" + node).resolve("audit.log");
+      Path log = directory.resolve("node" + node).resolve("audit.log");
       text.append(Files.exists(log) ? Files.readString(log) : "");
     }
     return text.toString();

@@ -22,16 +22,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code dure recover-metadata} with two of three voters lost for good. */
+/** Tests {@code dure recover-metadata} after the permanent loss of two of three voters. */
 @Timeout(420)
 @Tag("soak")
 class RecoverMetadataIT {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void whoIsLeftGoesOnAloneAndWhoComesBackFollowsOrIsRefused() throws Exception {
+  void survivorBecomesOnlyVoterAndReturningBrokerIsRejectedUntilItFollows() throws Exception {
     var brokers = new ArrayList<BrokerFork>();
-    try (ClusterFork cluster = ClusterFork.start(3, folder)) {
+    try (ClusterFork cluster = ClusterFork.start(3, directory)) {
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
         admin
             .createTopics(List.of(new NewTopic("orders", 2, (short) 3)))
@@ -39,26 +39,27 @@ class RecoverMetadataIT {
             .get(60, TimeUnit.SECONDS);
       }
       produce(cluster.bootstrap(), "before");
-      assertThat(recover("node3").errors()).contains("in use by another node");
+      assertThat(recover("node3").errors()).contains("in use by another broker");
       cluster.close();
-      delete(folder.resolve("node1").resolve(ReplicaFiles.METADATA));
-      assertThat(recover("node1").out()).contains("its log: no records, 0 bytes; incomplete: ");
-      delete(folder.resolve("node1"));
-      byte[] untouched = Files.readAllBytes(folder.resolve("node3/meta.properties"));
+      delete(directory.resolve("node1").resolve(ReplicaFiles.METADATA));
+      assertThat(recover("node1").out())
+          .contains("metadata log: no records, 0 bytes; incomplete: ");
+      delete(directory.resolve("node1"));
+      byte[] untouched = Files.readAllBytes(directory.resolve("node3/meta.properties"));
 
       assertThat(recover("node3").out())
-          .contains("node 3 of cluster", "the voters are 1, 2, 3", "Nothing was changed")
+          .contains("broker 3 of cluster", "voters 1, 2, 3", "No changes were made")
           .containsPattern(
-              "its log: records \\d+ to \\d+, the last one of epoch \\d+, \\d+ bytes; complete");
+              "metadata log: offsets \\d+ to \\d+, last epoch \\d+, \\d+ bytes; complete");
       assertThat(recover("node3", "-o", "json").out())
           .startsWith("{\"node\":3,")
           .contains("\"topics\":1", "\"voters\":[1,2,3]")
           .endsWith("\"done\":false}" + System.lineSeparator());
-      assertThat(folder.resolve("node3/meta.properties")).hasBinaryContent(untouched);
+      assertThat(directory.resolve("node3/meta.properties")).hasBinaryContent(untouched);
 
-      DureProcess.Said said = recover("node3", "--yes-lose-data");
-      assertThat(said.status()).as(said.errors()).isZero();
-      String follow = said.out().replaceFirst("(?s).*--follow (\\S+) .*", "$1");
+      DureProcess.Result result = recover("node3", "--yes-lose-data");
+      assertThat(result.status()).as(result.errors()).isZero();
+      String follow = result.out().replaceFirst("(?s).*--follow (\\S+) .*", "$1");
       assertThat(follow).endsWith(",3@" + cluster.address(3));
       brokers.add(restart(cluster, 3));
       String left = cluster.address(3);
@@ -70,22 +71,24 @@ class RecoverMetadataIT {
       produce(left, "alone");
 
       BrokerFork old = restart(cluster, 2);
-      assertThat(old.awaitEnd()).isEqualTo(1);
-      // Both brokers notice the mismatch, and the first one to do so names itself first.
-      assertThat(old.lastWords())
+      assertThat(old.awaitExit()).isEqualTo(1);
+      // Both brokers detect the mismatch, so either may be listed first in the message.
+      assertThat(old.logTail())
           .contains(
-              "node 2 (" + cluster.address(2) + ")",
-              "node 3 (" + cluster.address(3) + ")",
+              "broker 2 (" + cluster.address(2) + ")",
+              "broker 3 (" + cluster.address(3) + ")",
               "belongs to cluster",
               "recover-metadata");
 
       assertThat(recover("node2", "--follow", follow, "--yes-lose-data").status()).isZero();
       brokers.add(restart(cluster, 2));
       brokers.getLast().awaitReady();
-      DureProcess.Said read = DureProcess.run(cluster.address(2), "", "consume", "orders", "-e");
+      DureProcess.Result read = DureProcess.run(cluster.address(2), "", "consume", "orders", "-e");
       assertThat(read.out().lines()).containsExactlyInAnyOrder("before", "alone");
-      assertThat(Files.readString(folder.resolve("node3/audit.log"))).contains("goes on alone");
-      assertThat(Files.readString(folder.resolve("node2/audit.log"))).contains("follows node 3");
+      assertThat(Files.readString(directory.resolve("node3/audit.log")))
+          .contains("as the only voter of new cluster");
+      assertThat(Files.readString(directory.resolve("node2/audit.log")))
+          .contains("to follow broker 3");
     } finally {
       for (BrokerFork broker : brokers) {
         broker.kill();
@@ -94,14 +97,14 @@ class RecoverMetadataIT {
   }
 
   private BrokerFork restart(ClusterFork cluster, int node) {
-    return BrokerFork.start(node, cluster.port(node), folder, List.of());
+    return BrokerFork.start(node, cluster.port(node), directory, List.of());
   }
 
-  private DureProcess.Said recover(String node, String... more) throws Exception {
+  private DureProcess.Result recover(String node, String... more) throws Exception {
     List<String> command = new ArrayList<>(Launcher.fromClasses("io.dure.server.RecoverMain"));
-    command.addAll(List.of("--data", folder.resolve(node).toString()));
+    command.addAll(List.of("--data", directory.resolve(node).toString()));
     command.addAll(List.of(more));
-    return DureProcess.ended(new ProcessBuilder(command).start(), "recover-metadata", 60);
+    return DureProcess.awaitResult(new ProcessBuilder(command).start(), "recover-metadata", 60);
   }
 
   private static void produce(String bootstrap, String value) throws Exception {

@@ -18,46 +18,48 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens data folders of released versions, one for each format. Their brokers were killed, so that
- * recovery has something to do, too.
+ * Opens data directories written by released versions, one for each format. Their brokers were
+ * killed, so that recovery is tested as well.
  */
 @Timeout(240)
 class ReleasedDataIT {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   /**
-   * @param release the commit that made the archive, by {@link SampleData}
+   * @param release the commit that created the archive with {@link SampleData}
    */
   @ParameterizedTest
   @ValueSource(strings = {"bcba24b", "e4e672d3"})
-  void allThatAReleaseHasStoredIsThere(String release) throws Exception {
+  void dataOfEarlierReleaseIsReadable(String release) throws Exception {
     Path archive = Path.of("src/test/resources/released", release + ".tar.gz").toAbsolutePath();
     assertThat(
-            new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", folder.toString())
+            new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", directory.toString())
                 .inheritIO()
                 .start()
                 .waitFor())
         .isZero();
     int port = FreePorts.next();
     String address = "127.0.0.1:" + port;
-    BrokerFork broker = BrokerFork.start(List.of(), "data", port, folder, keepingAll());
+    BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
     try {
       check(broker, address, release);
       broker.kill();
       broker.restart();
       check(broker, address, release);
-      Path copy = folder.resolve("data/replica-states.copy");
-      assertThat(copy).as("version 2 before the level is raised").doesNotExist();
+      Path copy = directory.resolve("data/replica-states.copy");
+      assertThat(copy).as("the version 2 file before the feature upgrade").doesNotExist();
 
-      raiseStorageVersion(address);
+      upgradeStorageVersion(address);
       await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(copy));
-      assertThat(folder.resolve("data/meta.properties")).content().startsWith("version=2\n");
+      assertThat(directory.resolve("data/meta.properties")).content().startsWith("version=2\n");
       broker.kill();
       broker.restart();
       check(broker, address, release);
       assertThat(broker.stop()).isZero();
-      assertThat(folder.resolve("data/clean-shutdown")).exists();
-      assertThat(folder.resolve("data.log")).content().doesNotContain("replica-states is damaged");
+      assertThat(directory.resolve("data/clean-shutdown")).exists();
+      assertThat(directory.resolve("data.log"))
+          .content()
+          .doesNotContain("replica-states is corrupt");
     } finally {
       broker.kill();
     }
@@ -71,7 +73,7 @@ class ReleasedDataIT {
     }
   }
 
-  private static void raiseStorageVersion(String address) throws Exception {
+  private static void upgradeStorageVersion(String address) throws Exception {
     var update = new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
       admin
@@ -81,8 +83,11 @@ class ReleasedDataIT {
     }
   }
 
-  /** The archives grow old, and offsets of groups without members with them. */
-  private static List<String> keepingAll() {
+  /**
+   * Returns arguments that disable expiration, because the offsets of empty groups would otherwise
+   * expire as the archives age.
+   */
+  private static List<String> withoutExpiration() {
     return List.of(
         "--node",
         "1",

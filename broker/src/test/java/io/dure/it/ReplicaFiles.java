@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 
-/** Reads, damages and deletes the files of a replica or of a whole node. */
+/** Reads, corrupts and deletes the files of a replica or of an entire broker. */
 final class ReplicaFiles {
-  /** The folder of the metadata log. */
+  /** The directory of the metadata log. */
   static final String METADATA = "__cluster_metadata-0";
 
-  /** The size of base offset and length, which the length does not include. */
+  /** The size of the base offset and length fields, which the batch length does not include. */
   private static final int BATCH_HEAD_BYTES = 12;
 
   private static final int LENGTH_AT = 8;
@@ -36,7 +36,7 @@ final class ReplicaFiles {
 
   private ReplicaFiles() {}
 
-  /** Returns the segments in a partition's folder, in offset order. */
+  /** Returns the segments in a partition's directory, in offset order. */
   static List<Path> segments(Path partition) throws IOException {
     try (Stream<Path> files = Files.list(partition)) {
       return files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
@@ -44,8 +44,8 @@ final class ReplicaFiles {
   }
 
   /**
-   * Returns the values of all records in a partition's folder, without the preallocated zeros after
-   * them.
+   * Returns the values of all records in a partition's directory, ignoring trailing preallocated
+   * zeros.
    */
   static List<String> values(Path partition) throws IOException {
     var values = new ArrayList<String>();
@@ -79,12 +79,12 @@ final class ReplicaFiles {
       if (at >= 0) {
         ByteBuffer flipped = ByteBuffer.allocate(1).put(0, (byte) (bytes[at] ^ 1));
         try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-          file.write(flipped, at); // in place, as the node may be running
+          file.write(flipped, at); // in place, because the broker may be running
         }
         return;
       }
     }
-    throw new AssertionError("no segment in " + partition + " holds " + text);
+    throw new AssertionError("no segment in " + partition + " contains " + text);
   }
 
   private static int indexOf(byte[] bytes, byte[] wanted) {
@@ -100,8 +100,8 @@ final class ReplicaFiles {
     return -1;
   }
 
-  /** Returns the files below a folder that contain {@code text}. */
-  static List<Path> holding(Path tree, String text) throws IOException {
+  /** Returns the files under a directory that contain {@code text}. */
+  static List<Path> filesContaining(Path tree, String text) throws IOException {
     var found = new ArrayList<Path>();
     try (Stream<Path> files = Files.walk(tree)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -122,7 +122,7 @@ final class ReplicaFiles {
     }
   }
 
-  /** Returns the number of the last sector of a file that is not all zeros. */
+  /** Returns the index of the last sector of a file that is not all zeros. */
   static int lastWrittenSector(Path file) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     int last = bytes.length - 1;

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests replacing the ten members of a group one by one, from the classic protocol to the new one
- * and back, while the group reads.
+ * Tests a rolling replacement of the ten members of a group, from the classic protocol to the
+ * consumer protocol and back, while the group is consuming.
  */
 class RollingProtocolIT {
   private static final String TOPIC = "rolled";
@@ -48,53 +48,51 @@ class RollingProtocolIT {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final long PRODUCED_EVERY_MS = 4;
 
-  private final Book book = new Book();
+  private final History history = new History();
 
-  /** Records what all members do, in order, and finds violations. */
-  private static final class Book {
+  /** Records the actions of all members in order, and detects violations. */
+  private static final class History {
     private final Map<Integer, String> owners = new HashMap<>();
     private final Map<Integer, Long> acknowledged = new HashMap<>();
     private final Map<Integer, Long> notBefore = new HashMap<>();
     private final Map<Integer, Set<Long>> read = new HashMap<>();
-    private final List<String> faults = new ArrayList<>();
-    private long again;
+    private final List<String> violations = new ArrayList<>();
+    private long redelivered;
 
-    /**
-     * Assigns partitions to a member. From now on it must read at or after the last acknowledged
-     * commit.
-     */
-    synchronized void takes(String member, Collection<TopicPartition> partitions) {
+    /** Records an assignment. The member must now read at or after the last acknowledged commit. */
+    synchronized void onAssigned(String member, Collection<TopicPartition> partitions) {
       for (TopicPartition p : partitions) {
         String other = owners.put(p.partition(), member);
         if (other != null && !other.equals(member)) {
-          faults.add(p + " is " + other + "'s and " + member + "'s");
+          violations.add(p + " is owned by both " + other + " and " + member);
         }
         notBefore.put(p.partition(), acknowledged.getOrDefault(p.partition(), 0L));
       }
     }
 
-    synchronized void gives(String member, Collection<TopicPartition> partitions) {
+    synchronized void onRevoked(String member, Collection<TopicPartition> partitions) {
       partitions.forEach(p -> owners.remove(p.partition(), member));
     }
 
-    synchronized void givesAll(String member) {
+    synchronized void onClosed(String member) {
       owners.values().removeIf(member::equals);
     }
 
-    synchronized void reads(String member, ConsumerRecord<String, String> record) {
+    synchronized void onRead(String member, ConsumerRecord<String, String> record) {
       int p = record.partition();
       if (!member.equals(owners.get(p))) {
-        faults.add(member + " reads " + p + ", which is " + owners.get(p) + "'s");
+        violations.add(member + " read partition " + p + ", which is owned by " + owners.get(p));
       }
       if (record.offset() < notBefore.getOrDefault(p, 0L)) {
-        faults.add(
+        violations.add(
             member
-                + " reads %d of %d, though its commit up to %d was acknowledged before"
+                + (" read offset %d of partition %d, although a commit of offset %d was already"
+                        + " acknowledged")
                     .formatted(record.offset(), p, notBefore.get(p)));
       }
       notBefore.put(p, record.offset() + 1);
       if (!read.computeIfAbsent(p, _ -> new HashSet<>()).add(record.offset())) {
-        again++;
+        redelivered++;
       }
     }
 
@@ -102,7 +100,7 @@ class RollingProtocolIT {
       offsets.forEach((p, o) -> acknowledged.merge(p.partition(), o.offset(), Math::max));
     }
 
-    synchronized boolean isEven() {
+    synchronized boolean isBalanced() {
       var sizes = new HashMap<String, Integer>();
       owners.values().forEach(member -> sizes.merge(member, 1, Integer::sum));
       return owners.size() == PARTITIONS
@@ -115,12 +113,12 @@ class RollingProtocolIT {
           .allMatch(e -> read.getOrDefault(e.getKey(), Set.of()).size() == e.getValue());
     }
 
-    synchronized List<String> faults() {
-      return List.copyOf(faults);
+    synchronized List<String> violations() {
+      return List.copyOf(violations);
     }
 
-    synchronized long again() {
-      return again;
+    synchronized long redelivered() {
+      return redelivered;
     }
 
     @Override
@@ -152,7 +150,7 @@ class RollingProtocolIT {
           ConsumerRecords<String, String> records = consumer.poll(POLL);
           var done = new HashMap<TopicPartition, OffsetAndMetadata>();
           for (ConsumerRecord<String, String> record : records) {
-            book.reads(name, record);
+            history.onRead(name, record);
             done.put(
                 new TopicPartition(record.topic(), record.partition()),
                 new OffsetAndMetadata(record.offset() + 1));
@@ -163,18 +161,21 @@ class RollingProtocolIT {
         failure = Optional.of(e);
       } finally {
         consumer.close();
-        book.givesAll(name);
+        history.onClosed(name);
       }
     }
 
-    /** Commits. Records without a commit may be read again by the next owner of the partition. */
+    /**
+     * Commits the offsets. Uncommitted records may be read again by the next owner of the
+     * partition.
+     */
     private void commit(Map<TopicPartition, OffsetAndMetadata> done) {
       if (done.isEmpty()) {
         return;
       }
       try {
         consumer.commitSync(done);
-        book.committed(done);
+        history.committed(done);
       } catch (CommitFailedException | RebalanceInProgressException | RetriableException _) {
         // At-least-once delivery allows this.
       }
@@ -182,23 +183,23 @@ class RollingProtocolIT {
 
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-      book.takes(name, partitions);
+      history.onAssigned(name, partitions);
     }
 
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-      book.gives(name, partitions);
+      history.onRevoked(name, partitions);
     }
 
     void stop() throws InterruptedException {
       stopped = true;
       thread.join(TimeUnit.SECONDS.toMillis(WAIT_S));
-      assertThat(thread.isAlive()).as(name + " stops").isFalse();
+      assertThat(thread.isAlive()).as(name + " is still running").isFalse();
       assertThat(failure).as(name + "'s failure").isEmpty();
     }
   }
 
-  /** Writes a record to each partition in turn, until it is stopped. */
+  /** Writes records to the partitions round-robin until it is stopped. */
   private static final class Load implements AutoCloseable {
     private final KafkaProducer<String, String> producer;
     private final Thread thread = new Thread(this::run, "load");
@@ -265,8 +266,8 @@ class RollingProtocolIT {
   }
 
   @Test
-  void tenMembersChangeTheProtocolAndBackWhileTheyRead(@TempDir Path folder) throws Exception {
-    try (ClusterFork cluster = ClusterFork.start(3, folder);
+  void rollingProtocolUpgradeAndDowngradeLosesNoRecords(@TempDir Path directory) throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(3, directory);
         Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
       String bootstrap = cluster.bootstrap();
       admin
@@ -278,7 +279,7 @@ class RollingProtocolIT {
         for (int i = 0; i < MEMBERS; i++) {
           members.add(new Member("old" + i, classicConfig(bootstrap)));
         }
-        await("ten of the classic protocol share", book::isEven);
+        await("ten classic members own all partitions", history::isBalanced);
 
         for (int i = 0; i < MEMBERS; i++) {
           replace(members, new Member("new" + i, consumerConfig(bootstrap)));
@@ -291,17 +292,19 @@ class RollingProtocolIT {
         assertThat(typeOf(admin)).isEqualTo(GroupType.CLASSIC);
 
         Map<Integer, Long> ends = load.stop();
-        await("all is read", () -> book.hasAllBelow(ends));
+        await("all records are consumed", () -> history.hasAllBelow(ends));
         System.out.println(
-            "of %d records %d were read again"
-                .formatted(ends.values().stream().mapToLong(Long::longValue).sum(), book.again()));
+            "%d records, %d redelivered"
+                .formatted(
+                    ends.values().stream().mapToLong(Long::longValue).sum(),
+                    history.redelivered()));
       } finally {
         members.forEach(m -> m.stopped = true);
         for (Member member : members) {
           member.stop();
         }
       }
-      assertThat(book.faults()).isEmpty();
+      assertThat(history.violations()).isEmpty();
     }
   }
 
@@ -310,7 +313,7 @@ class RollingProtocolIT {
     Member former = members.removeFirst();
     members.add(next);
     former.stop();
-    await(next.name + " in the place of " + former.name, book::isEven);
+    await(next.name + " replaces " + former.name, history::isBalanced);
   }
 
   private static GroupType typeOf(Admin admin) throws Exception {
@@ -322,6 +325,6 @@ class RollingProtocolIT {
         .pollInterval(Duration.ofMillis(50))
         .atMost(Duration.ofSeconds(WAIT_S))
         .untilAsserted(
-            () -> assertThat(condition.getAsBoolean()).as("%s; owners %s", what, book).isTrue());
+            () -> assertThat(condition.getAsBoolean()).as("%s; owners %s", what, history).isTrue());
   }
 }

@@ -1,10 +1,10 @@
 package io.dure.it;
 
-import static io.dure.it.SecureFork.done;
+import static io.dure.it.SecureFork.assertSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.net.tls.ClientContext;
-import io.dure.pki.SecurityFolder;
+import io.dure.pki.SecurityDirectory;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,63 +22,67 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates and passwords of a secure cluster change while clients write, read and come new. */
+/**
+ * Tests rotating the certificates and passwords of a secure cluster while clients produce, consume
+ * and connect.
+ */
 @Tag("soak")
 class RollingSecurityIT {
   private static final int PARTITIONS = 3;
   private static final int PAUSE_MS = 10;
 
-  /** A command runs for about this long, its start included. */
-  private static final int MOST_OF_A_STEP_MS = 800;
+  /** The approximate duration of a command, including its startup. */
+  private static final int STEP_DURATION_MS = 800;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @Test
-  void newCertificatesAndAnotherAdminPasswordCostNoClientAnError(@TempDir Path folder)
+  void rotatingCertificatesAndAdminPasswordCausesNoClientErrors(@TempDir Path directory)
       throws Exception {
-    try (SecureFork cluster = SecureFork.start(3, folder)) {
+    try (SecureFork cluster = SecureFork.start(3, directory)) {
       createTopic(cluster, "orders");
       createTopic(cluster, "audit");
       cluster.create("shop", "--read", "orders", "--write", "orders", "--group", "shop");
       String brokers = cluster.bootstrap(3);
       var shop = new SteadyLoad(brokers, cluster.settings("shop"), "orders", PARTITIONS, PAUSE_MS);
       var admin = new SteadyLoad(brokers, cluster.settings("admin"), "audit", PARTITIONS, PAUSE_MS);
-      var newcomers = new Newcomers(brokers, cluster.settings("shop"), "orders", PARTITIONS);
-      var orders = new SteadyReading(brokers, cluster.settings("shop"), "orders", "shop");
-      var audit = new SteadyReading(brokers, cluster.settings("admin"), "audit", "admin");
+      var shortLived =
+          new ShortLivedProducers(brokers, cluster.settings("shop"), "orders", PARTITIONS);
+      var orders = new SteadyConsumer(brokers, cluster.settings("shop"), "orders", "shop");
+      var audit = new SteadyConsumer(brokers, cluster.settings("admin"), "audit", "admin");
       try (orders;
           audit) {
         try (shop;
             admin;
-            newcomers) {
+            shortLived) {
           shop.awaitMore(100);
           admin.awaitMore(100);
-          newcomers.awaitMore(PARTITIONS);
+          shortLived.awaitMore(PARTITIONS);
           for (int n = 1; n <= 3; n++) {
             replaceCertificate(cluster, n);
-            newcomers.awaitMore(2 * PARTITIONS);
+            shortLived.awaitMore(2 * PARTITIONS);
           }
           changeAdminPassword(cluster, "--data", cluster.data(1).toString());
           changeAdminPassword(cluster, "--files", cluster.client("admin").getParent().toString());
-          newcomers.awaitMore(2 * PARTITIONS);
+          shortLived.awaitMore(2 * PARTITIONS);
           shop.awaitMore(100);
           admin.awaitMore(100);
         }
         orders.awaitAll(shop.acknowledged());
-        orders.awaitAll(newcomers.acknowledged());
+        orders.awaitAll(shortLived.acknowledged());
         audit.awaitAll(admin.acknowledged());
       }
       assertThat(shop.errors()).isEmpty();
       assertThat(admin.errors()).isEmpty();
-      assertThat(newcomers.errors()).isEmpty();
+      assertThat(shortLived.errors()).isEmpty();
       assertThat(orders.errors()).isEmpty();
       assertThat(audit.errors()).isEmpty();
     }
   }
 
   @Test
-  void anotherAuthorityCostsNoClientAnError(@TempDir Path folder) throws Exception {
-    try (SecureFork cluster = SecureFork.start(3, folder)) {
+  void rotatingCaCausesNoClientErrors(@TempDir Path directory) throws Exception {
+    try (SecureFork cluster = SecureFork.start(3, directory)) {
       createTopic(cluster, "orders");
       cluster.create("shop", "--read", "orders", "--write", "orders", "--group", "shop");
       Files.copy(cluster.client("shop"), cluster.client("late"));
@@ -90,68 +94,72 @@ class RollingSecurityIT {
       String second;
       try (before) {
         before.awaitMore(100);
-        aStepNeedsAllNodes(cluster);
+        assertStepRequiresAllBrokers(cluster);
         second = ca(cluster, "add").names().getLast();
-        done(cluster.dure("admin", "", "ca", "trust", cluster.client("shop").toString()));
+        assertSuccess(cluster.dure("admin", "", "ca", "trust", cluster.client("shop").toString()));
         before.awaitMore(100);
       }
 
       var load = new SteadyLoad(brokers, cluster.settings("shop"), "orders", PARTITIONS, PAUSE_MS);
-      var newcomers = new Newcomers(brokers, cluster.settings("shop"), "orders", PARTITIONS);
-      var reading = new SteadyReading(brokers, cluster.settings("shop"), "orders", "shop");
+      var shortLived =
+          new ShortLivedProducers(brokers, cluster.settings("shop"), "orders", PARTITIONS);
+      var reading = new SteadyConsumer(brokers, cluster.settings("shop"), "orders", "shop");
       try (reading) {
         try (load;
-            newcomers) {
-          newcomers.awaitMore(PARTITIONS);
+            shortLived) {
+          shortLived.awaitMore(PARTITIONS);
           assertThat(ca(cluster, "use", second).names()).containsExactly(second, first);
           for (int n = 1; n <= 3; n++) {
             assertThat(issuer(cluster, n)).endsWith(second);
           }
           assertThat(cluster.dure("late", "", "topic", "list").errors()).contains("TLS handshake");
-          newcomers.awaitMore(2 * PARTITIONS);
+          shortLived.awaitMore(2 * PARTITIONS);
           assertThat(ca(cluster, "drop", first).names()).containsExactly(second);
-          newcomers.awaitMore(2 * PARTITIONS);
+          shortLived.awaitMore(2 * PARTITIONS);
           cluster.restart(3);
-          newcomers.awaitMore(2 * PARTITIONS);
+          shortLived.awaitMore(2 * PARTITIONS);
           load.awaitMore(100);
         }
         reading.awaitAll(before.acknowledged());
         reading.awaitAll(load.acknowledged());
-        reading.awaitAll(newcomers.acknowledged());
+        reading.awaitAll(shortLived.acknowledged());
       }
       assertThat(before.errors()).isEmpty();
       assertThat(load.errors()).isEmpty();
-      assertThat(newcomers.errors()).isEmpty();
+      assertThat(shortLived.errors()).isEmpty();
       assertThat(reading.errors()).isEmpty();
 
-      String token = done(cluster.dure("admin", "", "token")).out().strip();
+      String token = assertSuccess(cluster.dure("admin", "", "token")).out().strip();
       cluster.add(4, "--join", cluster.address(1), "--token", token).awaitReady();
       assertThat(ca(cluster, "show").nodes()).isEqualTo(4);
     }
   }
 
-  /** At any moment of a step a broker may die; nobody is locked out, and the step is repeated. */
+  /**
+   * A broker may fail at any point of a step. No broker or client is locked out, and the step can
+   * be retried.
+   */
   @Test
-  void aBrokerThatDiesDuringAStepOfTheAuthoritiesComesBack(@TempDir Path folder) throws Exception {
-    try (SecureFork cluster = SecureFork.start(3, folder)) {
+  void brokerKilledDuringCaRotationRejoins(@TempDir Path directory) throws Exception {
+    try (SecureFork cluster = SecureFork.start(3, directory)) {
       createTopic(cluster, "orders");
       String first = ca(cluster, "show").names().getFirst();
-      interrupted(cluster, "add");
+      killBrokerDuringStep(cluster, "add");
       String second = ca(cluster, "add").names().getLast();
       assertThat(second).isNotEqualTo(first);
-      done(cluster.dure("admin", "", "ca", "trust", cluster.client("admin").toString()));
+      assertSuccess(cluster.dure("admin", "", "ca", "trust", cluster.client("admin").toString()));
 
-      interrupted(cluster, "use", second);
+      killBrokerDuringStep(cluster, "use", second);
       assertThat(ca(cluster, "use", second).names()).containsExactly(second, first);
-      interrupted(cluster, "drop", first);
+      killBrokerDuringStep(cluster, "drop", first);
 
       assertThat(ca(cluster, "drop", first).names()).containsExactly(second);
-      done(cluster.dure("admin", "a record\n", "produce", "orders"));
+      assertSuccess(cluster.dure("admin", "a record\n", "produce", "orders"));
     }
   }
 
-  /** Kills a broker while the step may be under way there, and starts it again. */
-  private static void interrupted(SecureFork cluster, String... step) throws Exception {
+  /** Kills a broker while the step may be in progress on it, and restarts the broker. */
+  private static void killBrokerDuringStep(SecureFork cluster, String... step) throws Exception {
     List<String> command = new ArrayList<>(List.of("ca"));
     command.addAll(List.of(step));
     CompletableFuture<Void> ended =
@@ -162,25 +170,25 @@ class RollingSecurityIT {
             throw new IllegalStateException(e);
           }
         });
-    Thread.sleep(ThreadLocalRandom.current().nextInt(MOST_OF_A_STEP_MS));
+    Thread.sleep(ThreadLocalRandom.current().nextInt(STEP_DURATION_MS));
     cluster.broker(3).kill();
     ended.get();
     cluster.broker(3).restart();
     cluster.broker(3).awaitReady();
   }
 
-  private static void aStepNeedsAllNodes(SecureFork cluster) throws Exception {
+  private static void assertStepRequiresAllBrokers(SecureFork cluster) throws Exception {
     cluster.broker(3).stop();
     assertThat(cluster.dure("admin", "", "ca", "add").errors())
-        .contains("nothing was changed", "does not answer");
+        .contains("nothing was changed", "did not respond");
     cluster.broker(3).restart();
     cluster.broker(3).awaitReady();
   }
 
   /**
-   * What {@code dure ca} has printed.
+   * The output of {@code dure ca}.
    *
-   * @param names of the authorities that nodes trust, that of their certificates first
+   * @param names the CAs that the brokers trust, starting with the issuer of their certificates
    */
   private record Trusted(int nodes, List<String> names) {}
 
@@ -188,7 +196,7 @@ class RollingSecurityIT {
     List<String> command = new ArrayList<>(List.of("ca"));
     command.addAll(List.of(step));
     command.addAll(List.of("-o", "json"));
-    String said = done(cluster.dure("admin", "", command.toArray(String[]::new))).out();
+    String said = assertSuccess(cluster.dure("admin", "", command.toArray(String[]::new))).out();
     List<String> nodes =
         Pattern.compile("\"trusts\": *\\[([^]]*)]")
             .matcher(said)
@@ -204,18 +212,22 @@ class RollingSecurityIT {
   }
 
   private static void createTopic(SecureFork cluster, String name) throws Exception {
-    done(cluster.dure("admin", "", "topic", "create", name, "-p", "" + PARTITIONS, "-r", "3"));
+    assertSuccess(
+        cluster.dure("admin", "", "topic", "create", name, "-p", "" + PARTITIONS, "-r", "3"));
   }
 
-  /** Has a broker's certificate renewed as the broker does it, and waits until it is in use. */
+  /**
+   * Renews a broker's certificate in the same way as the broker does, and waits until the new
+   * certificate is in use.
+   */
   private static void replaceCertificate(SecureFork cluster, int n) throws Exception {
     BigInteger before = certificate(cluster, n).getSerialNumber();
     assertThat(
-            SecurityFolder.in(cluster.data(n))
+            SecurityDirectory.in(cluster.data(n))
                 .renew(List.of("127.0.0." + n, "localhost", "another-name"), Instant.now()))
         .isTrue();
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> !certificate(cluster, n).getSerialNumber().equals(before));
   }
 
@@ -230,18 +242,21 @@ class RollingSecurityIT {
     }
   }
 
-  /** Changes it, and checks that only the new one opens new connections. */
+  /**
+   * Changes the admin password, and verifies that only the new password is accepted for new
+   * connections.
+   */
   private static void changeAdminPassword(SecureFork cluster, String... how) throws Exception {
     Path old = cluster.client("old");
     Files.deleteIfExists(old);
     Files.copy(cluster.client("admin"), old);
     String[] command = {"user", "password", "admin", how[0], how[1]};
     if (how[0].equals("--data")) {
-      done(DureProcess.run(cluster.address(1), "", command));
+      assertSuccess(DureProcess.run(cluster.address(1), "", command));
     } else {
-      done(cluster.dure("admin", "", command));
+      assertSuccess(cluster.dure("admin", "", command));
     }
-    done(cluster.dure("admin", "", "topic", "list"));
+    assertSuccess(cluster.dure("admin", "", "topic", "list"));
     assertThat(cluster.dure("old", "", "topic", "list").errors()).contains("Authentication failed");
   }
 }

@@ -26,11 +26,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 
 /**
- * Something of everything that a broker stores: records of every codec, a compacted topic, a
- * committed, an aborted and an open transaction, settings, and the offsets of both kinds of groups.
+ * A sample of every kind of data that a broker stores: records in every codec, a compacted topic, a
+ * committed, an aborted and an open transaction, settings, and the offsets of both group types.
  *
- * <p>The main program stores it with a released version, kills the broker, and packs its folder for
- * {@link ReleasedDataIT}: {@code SampleData DURE_FOLDER PORT ARCHIVE}.
+ * <p>The main method stores the data with a released version, kills the broker, and archives its
+ * data directory for {@link ReleasedDataIT}: {@code SampleData DURE_DIRECTORY PORT ARCHIVE}.
  */
 final class SampleData {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -38,7 +38,7 @@ final class SampleData {
   private static final int KEYS = 10;
   private static final int ROUNDS = 100;
 
-  /** Several segments are needed, as the last one is not compacted. */
+  /** Padding that fills several segments, because the active segment is not compacted. */
   private static final String FILL = "value ".repeat(500);
 
   private static final Duration WAIT = Duration.ofSeconds(60);
@@ -50,7 +50,7 @@ final class SampleData {
   private SampleData() {}
 
   public static void main(String[] args) throws Exception {
-    Path folder = Files.createTempDirectory("released-");
+    Path directory = Files.createTempDirectory("released-");
     Process broker =
         new ProcessBuilder(
                 args[0] + "/dure",
@@ -62,8 +62,8 @@ final class SampleData {
                 "--console",
                 "off",
                 "--data",
-                folder.resolve("data").toString())
-            .redirectError(folder.resolve("log").toFile())
+                directory.resolve("data").toString())
+            .redirectError(directory.resolve("log").toFile())
             .start();
     try {
       store("127.0.0.1:" + args[1]);
@@ -72,7 +72,7 @@ final class SampleData {
       broker.toHandle().destroyForcibly();
       broker.waitFor();
     }
-    new ProcessBuilder("tar", "--sparse", "-czf", args[2], "-C", folder.toString(), "data")
+    new ProcessBuilder("tar", "--sparse", "-czf", args[2], "-C", directory.toString(), "data")
         .inheritIO()
         .start()
         .waitFor();
@@ -138,7 +138,7 @@ final class SampleData {
     }
   }
 
-  /** The last one is left open, as by a producer that was killed. */
+  /** Runs three transactions. The last one is left open, as if its producer had been killed. */
   private static void transactions(String bootstrap) {
     KafkaProducer<String, String> producer = producer(bootstrap, transactional());
     producer.initTransactions();
@@ -162,7 +162,7 @@ final class SampleData {
 
   // ---- checking ----
 
-  /** Checks that all is there, and that the same programs go on with it. */
+  /** Verifies that all data is present, and that the same clients can continue to use it. */
   static void check(String bootstrap) throws Exception {
     List<ConsumerRecord<String, String>> plain = read(bootstrap, PLAIN, CODECS.size() * PER_CODEC);
     for (int i = 0; i < plain.size(); i++) {
@@ -218,7 +218,7 @@ final class SampleData {
     assertThat(values(read(bootstrap, TRANSACTIONS, 5)))
         .startsWith(committed.toArray(String[]::new));
     try (var producer = producer(bootstrap, transactional())) {
-      producer.initTransactions(); // aborts the open one
+      producer.initTransactions(); // aborts the open transaction
       producer.beginTransaction();
       producer.send(new ProducerRecord<>("transactions", "after the upgrade"));
       producer.commitTransaction();
@@ -233,7 +233,10 @@ final class SampleData {
     return records.stream().map(ConsumerRecord::value).toList();
   }
 
-  /** Reads what is committed, from the beginning, until there are at least so many records. */
+  /**
+   * Reads committed records from the beginning to the end, and waits for at least {@code least}
+   * records.
+   */
   static List<ConsumerRecord<String, String>> read(
       String bootstrap, TopicPartition partition, int least) {
     List<ConsumerRecord<String, String>> all = new ArrayList<>();

@@ -13,22 +13,22 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that records which a disk damages while its broker runs are found and repaired. No restart
- * would check them.
+ * Tests that records that are corrupted on disk while the broker is running are detected and
+ * repaired. A restart would not verify these records.
  */
 @Timeout(120)
 class ScrubIT {
-  private static final Duration MENDED_WITHIN = Duration.ofSeconds(30);
+  private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(30);
   private static final int RECORDS = 200;
 
   @TempDir static Path home;
 
   /**
-   * Damages a different record on every broker, so that the leader has to copy from a follower,
-   * too.
+   * Corrupts a different record on every broker, so that the leader must also be repaired from a
+   * follower.
    */
   @Test
-  void damageIsFoundAndMendedWithoutBeingAskedFor() throws Exception {
+  void corruptionIsDetectedAndRepairedAutomatically() throws Exception {
     try (ClusterFork cluster = ClusterFork.start(3, home, "log.scrub.interval.ms=500");
         var records = new AcknowledgedRecords(cluster.bootstrap())) {
       cluster.create("orders", List.of(1, 2, 3), Map.of());
@@ -48,8 +48,8 @@ class ScrubIT {
 
       for (int node = 1; node <= 3; node++) {
         Path replica = cluster.data(node).resolve("orders-0").resolve(segment.getFileName());
-        await("node " + node)
-            .atMost(MENDED_WITHIN)
+        await("broker " + node)
+            .atMost(REPAIR_TIMEOUT)
             .untilAsserted(() -> assertThat(Files.readAllBytes(replica)).isEqualTo(written));
       }
       records.assertEachIsReadOnce();

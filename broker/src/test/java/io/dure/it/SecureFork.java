@@ -2,7 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.it.DureProcess.Said;
+import io.dure.it.DureProcess.Result;
 import io.dure.test.FreePorts;
 import java.io.IOException;
 import java.io.Reader;
@@ -16,27 +16,27 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The brokers of a secure cluster, each in a process of its own: broker n listens at 127.0.0.n, and
- * has its data in the folder n. The first one makes the cluster. Not thread-safe.
+ * The brokers of a secure cluster, each in a separate process. Broker n listens on 127.0.0.n and
+ * uses the data directory n. The first broker creates the cluster. Not thread-safe.
  */
 final class SecureFork implements AutoCloseable {
   private static final String HOST = "127.0.0.";
 
-  private final Path folder;
+  private final Path directory;
   private final int port = FreePorts.next();
   private final List<BrokerFork> brokers = new ArrayList<>();
 
-  SecureFork(Path folder) {
-    this.folder = folder;
+  SecureFork(Path directory) {
+    this.directory = directory;
   }
 
   /** Starts a cluster of {@code count} brokers with {@code --secure} and a join token. */
-  static SecureFork start(int count, Path folder, String... more) throws Exception {
-    var cluster = new SecureFork(folder);
+  static SecureFork start(int count, Path directory, String... more) throws Exception {
+    var cluster = new SecureFork(directory);
     List<String> first = new ArrayList<>(List.of(more));
     first.add("--secure");
     cluster.add(1, first.toArray(String[]::new)).awaitReady();
-    String token = done(cluster.dure("admin", "", "token")).out().strip();
+    String token = assertSuccess(cluster.dure("admin", "", "token")).out().strip();
     for (int n = 2; n <= count; n++) {
       List<String> next = new ArrayList<>(List.of(more));
       next.addAll(List.of("--join", cluster.address(1), "--token", token));
@@ -46,11 +46,11 @@ final class SecureFork implements AutoCloseable {
     return cluster;
   }
 
-  /** Starts broker n, and does not wait for it. */
+  /** Starts broker n without waiting for it to become ready. */
   BrokerFork add(int n, String... more) {
     List<String> arguments = new ArrayList<>(List.of("--listen", address(n)));
     arguments.addAll(List.of(more));
-    BrokerFork broker = BrokerFork.start("" + n, port, folder, arguments);
+    BrokerFork broker = BrokerFork.start("" + n, port, directory, arguments);
     brokers.add(broker);
     return broker;
   }
@@ -60,9 +60,9 @@ final class SecureFork implements AutoCloseable {
   }
 
   /**
-   * Stops broker n and starts it with the same arguments.
+   * Restarts broker n with the same arguments.
    *
-   * @param more for this run only
+   * @param more additional arguments for this run only
    */
   void restart(int n, String... more) throws Exception {
     broker(n).stop();
@@ -74,20 +74,20 @@ final class SecureFork implements AutoCloseable {
     return HOST + n + ":" + port;
   }
 
-  /** The addresses of the first brokers. */
+  /** Returns the addresses of the first {@code count} brokers. */
   String bootstrap(int count) {
     return IntStream.rangeClosed(1, count).mapToObj(this::address).collect(Collectors.joining(","));
   }
 
   Path data(int n) {
-    return folder.resolve("" + n);
+    return directory.resolve("" + n);
   }
 
-  /** The client file of a user. */
+  /** Returns the client file of a user. */
   Path client(String user) {
     return user.equals("admin")
         ? data(1).resolve("client/admin.properties")
-        : folder.resolve(user + ".properties");
+        : directory.resolve(user + ".properties");
   }
 
   /** Returns the settings of a user's client file, for a client in this process. */
@@ -102,24 +102,24 @@ final class SecureFork implements AutoCloseable {
   }
 
   /** Runs a command as a user. */
-  Said dure(String user, String input, String... args) throws Exception {
+  Result dure(String user, String input, String... args) throws Exception {
     List<String> all = new ArrayList<>(List.of(args));
     all.addAll(List.of("--command-config", client(user).toString()));
     return DureProcess.run(address(1), input, all.toArray(String[]::new));
   }
 
-  /** Creates a user with rights, and its client file. */
-  void create(String user, String... rights) throws Exception {
+  /** Creates a user with the given permissions, and the user's client file. */
+  void create(String user, String... permissions) throws Exception {
     List<String> all = new ArrayList<>(List.of("user", "create", user));
-    all.addAll(List.of(rights));
-    all.addAll(List.of("--files", folder.toString()));
-    done(dure("admin", "", all.toArray(String[]::new)));
+    all.addAll(List.of(permissions));
+    all.addAll(List.of("--files", directory.toString()));
+    assertSuccess(dure("admin", "", all.toArray(String[]::new)));
   }
 
-  /** Fails unless a command did what it was to do. */
-  static Said done(Said said) {
-    assertThat(said.status()).as(said.out() + said.errors()).isZero();
-    return said;
+  /** Asserts that a command succeeded, and returns its result. */
+  static Result assertSuccess(Result result) {
+    assertThat(result.status()).as(result.out() + result.errors()).isZero();
+    return result;
   }
 
   @Override

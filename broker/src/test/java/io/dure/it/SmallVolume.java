@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A separate small file system. The test is skipped if this user may not mount one. */
+/**
+ * A small, separate file system. The test is skipped if the current user cannot mount file systems.
+ */
 record SmallVolume(Path path) implements AutoCloseable {
   static SmallVolume mount(Path path, String size) throws Exception {
     Files.createDirectories(path);
-    boolean may = run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", path.toString());
-    assumeTrue(may, "skipped: this user may not mount a file system");
+    boolean mounted = run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", path.toString());
+    assumeTrue(mounted, "skipped: the current user cannot mount a file system");
     return new SmallVolume(path);
   }
 

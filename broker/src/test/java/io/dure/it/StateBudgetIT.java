@@ -45,8 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A broker with a heap of 256 MB is offered ten times the state that each of its shares holds. It
- * rejects the excess, another client continues, and it restarts after kill -9.
+ * Sends a broker with a 256 MB heap ten times as much state as each of its heap shares allows. The
+ * broker must reject the excess, keep serving another client, and restart after SIGKILL.
  */
 @Tag("soak")
 class StateBudgetIT {
@@ -57,12 +57,12 @@ class StateBudgetIT {
   private final int port = FreePorts.next();
 
   @Test
-  void brokerSurvivesExcessOfEachKindAndRestarts(@TempDir Path folder) throws Exception {
+  void brokerSurvivesExcessOfEachKindAndRestarts(@TempDir Path directory) throws Exception {
     BrokerFork broker =
         BrokerFork.start(
             1,
             port,
-            folder,
+            directory,
             List.of(
                 "-c",
                 "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -78,7 +78,7 @@ class StateBudgetIT {
         transact(steady, 1);
         flood();
         transact(steady, 2);
-        assertThat(broker.lastWords())
+        assertThat(broker.logTail())
             .contains("\"producers\"", "\"groups\"", "\"transactions\"", "\"metadata\"");
 
         broker.kill();
@@ -107,7 +107,7 @@ class StateBudgetIT {
   }
 
   /** Writes a record and commits an offset in one transaction. */
-  @SuppressWarnings("removal") // the only way to name a group without a consumer
+  @SuppressWarnings("removal") // the only way to specify a group without a consumer
   private static void transact(KafkaProducer<String, String> producer, long offset)
       throws Exception {
     producer.beginTransaction();
@@ -174,14 +174,14 @@ class StateBudgetIT {
           connection.send(api, version, request.apply(i));
         }
         if (i >= ahead) {
-          errors.add(error.apply(connection.answer(api, version)));
+          errors.add(error.apply(connection.receive(api, version)));
         }
       }
     }
     return errors;
   }
 
-  /** One record of a new producer for each partition. */
+  /** Returns a request with one record from a new producer for each partition. */
   private static ApiMessage produce(int producer) {
     var record = new SimpleRecord(System.currentTimeMillis(), new byte[1]);
     MemoryRecords records =
@@ -198,7 +198,7 @@ class StateBudgetIT {
     return request;
   }
 
-  /** The offsets of a new group, each with 4,000 bytes of metadata. */
+  /** Returns an offset commit for a new group, with 4,000 bytes of metadata per offset. */
   private static ApiMessage commit(int group) {
     var topic = new OffsetCommitRequestData.OffsetCommitRequestTopic().setName("t");
     String metadata = "x".repeat(4_000);

@@ -13,11 +13,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 
 /**
- * Sends numbers to all partitions in turn at a steady rate, with acks=all, and records
- * acknowledgements, their times, and errors.
+ * Sends numbers to all partitions round-robin at a steady rate with acks=all, and records
+ * acknowledgments, latencies and errors.
  */
 final class SteadyLoad implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private final String topic;
   private final String key;
@@ -27,10 +27,10 @@ final class SteadyLoad implements AutoCloseable {
   private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
   private final Queue<Exception> errors = new ConcurrentLinkedQueue<>();
   private final Thread sender;
-  private volatile boolean ended;
+  private volatile boolean stopped;
 
   // Measurements of the current window.
-  private volatile Queue<Long> tookMs = new ConcurrentLinkedQueue<>();
+  private volatile Queue<Long> latenciesMs = new ConcurrentLinkedQueue<>();
   private volatile long lastNs = System.nanoTime();
   private volatile long longestGapNs;
 
@@ -39,7 +39,7 @@ final class SteadyLoad implements AutoCloseable {
   }
 
   /**
-   * @param security settings of the producer, for a cluster that is not open
+   * @param security the producer settings for a secure cluster
    */
   SteadyLoad(
       String bootstrap, Map<String, String> security, String topic, int partitions, long pauseMs) {
@@ -47,7 +47,7 @@ final class SteadyLoad implements AutoCloseable {
   }
 
   /**
-   * @param keyBytes makes the records larger
+   * @param keyBytes the key size, which makes the records larger
    */
   SteadyLoad(
       String bootstrap,
@@ -69,7 +69,7 @@ final class SteadyLoad implements AutoCloseable {
   }
 
   private void send() {
-    for (int i = 0; !ended; i++) {
+    for (int i = 0; !stopped; i++) {
       String value = Integer.toString(i);
       long sentNs = System.nanoTime();
       producer.send(
@@ -77,7 +77,7 @@ final class SteadyLoad implements AutoCloseable {
           (_, error) -> {
             if (error == null) {
               acknowledged.add(value);
-              noteAt(System.nanoTime(), sentNs);
+              recordLatency(System.nanoTime(), sentNs);
             } else {
               errors.add(error);
             }
@@ -91,26 +91,26 @@ final class SteadyLoad implements AutoCloseable {
   }
 
   /** Called only by the producer's thread. */
-  private void noteAt(long nowNs, long sentNs) {
-    tookMs.add((nowNs - sentNs) / 1_000_000);
+  private void recordLatency(long nowNs, long sentNs) {
+    latenciesMs.add((nowNs - sentNs) / 1_000_000);
     longestGapNs = Math.max(longestGapNs, nowNs - lastNs);
     lastNs = nowNs;
   }
 
-  void beginWindow() {
-    tookMs = new ConcurrentLinkedQueue<>();
+  void startWindow() {
+    latenciesMs = new ConcurrentLinkedQueue<>();
     lastNs = System.nanoTime();
     longestGapNs = 0;
   }
 
-  /** Returns the longest time without any acknowledgement since the window began. */
+  /** Returns the longest time without an acknowledgment in the current window. */
   long longestGapMs() {
     return Math.max(longestGapNs, System.nanoTime() - lastNs) / 1_000_000;
   }
 
-  /** Returns a percentile of the times from sending to acknowledgement since the window began. */
+  /** Returns a percentile of the acknowledgment latency in the current window. */
   long percentileMs(double percent) {
-    List<Long> sorted = tookMs.stream().sorted().toList();
+    List<Long> sorted = latenciesMs.stream().sorted().toList();
     return sorted.isEmpty()
         ? 0
         : sorted.get(Math.min(sorted.size() - 1, (int) (sorted.size() * percent / 100)));
@@ -118,7 +118,7 @@ final class SteadyLoad implements AutoCloseable {
 
   void awaitMore(int count) {
     int target = acknowledged.size() + count;
-    Awaitility.await().atMost(PATIENCE).until(() -> acknowledged.size() >= target);
+    Awaitility.await().atMost(TIMEOUT).until(() -> acknowledged.size() >= target);
   }
 
   List<String> acknowledged() {
@@ -131,9 +131,9 @@ final class SteadyLoad implements AutoCloseable {
 
   @Override
   public void close() throws InterruptedException {
-    ended = true;
+    stopped = true;
     sender.join();
     producer.flush();
-    producer.close(PATIENCE);
+    producer.close(TIMEOUT);
   }
 }

@@ -29,15 +29,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that Kafka's clients push their metrics as requested, and that the console shows them. */
 class TelemetryIT {
-  /** Matches one client in the answer of /api/clients. */
+  /** Matches one client in the response of /api/clients. */
   private static final Pattern CLIENT =
       Pattern.compile("\\{\"client\":\"([^\"]*)\".*?\"figures\":\\{[^}]*}}");
 
   private static final Duration WAIT = Duration.ofSeconds(5);
 
   @Test
-  void whatClientsPushIsShownByAnyConsole(@TempDir Path folder) throws Exception {
-    try (ClusterFork cluster = ClusterFork.start(2, folder, "console=127.0.0.1:0");
+  void pushedClientMetricsAreShownInEveryConsole(@TempDir Path directory) throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(2, directory, "console=127.0.0.1:0");
         Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
       var subscription = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "all");
       admin
@@ -65,8 +65,9 @@ class TelemetryIT {
               producer.send(new ProducerRecord<>("measured", new byte[10]));
               consumer.poll(Duration.ofMillis(200));
               shown.putAll(shown(cluster, 2));
-              return tells(shown.getOrDefault("it-writer", ""), "produceMs", "writtenPerSecond")
-                  && tells(shown.getOrDefault("it-reader", ""), "fetchMs", "readPerSecond");
+              return hasMetrics(
+                      shown.getOrDefault("it-writer", ""), "produceMs", "writtenPerSecond")
+                  && hasMetrics(shown.getOrDefault("it-reader", ""), "fetchMs", "readPerSecond");
             });
 
         String writer = shown.get("it-writer");
@@ -85,7 +86,8 @@ class TelemetryIT {
             .contains("\"instance\":\"" + consumer.clientInstanceId(WAIT) + "\"");
         assertThat(number(reader, "readPerSecond")).isPositive();
 
-        // No subscription matches this client, so it pushes nothing. Both consoles show the same.
+        // No subscription matches this client, so it pushes no metrics. Both consoles show the same
+        // clients.
         assertThat(other.clientInstanceId(WAIT)).isNotNull();
         assertThat(shown).doesNotContainKey("other");
         assertThat(shown(cluster, 1)).containsKeys("it-writer", "it-reader");
@@ -93,7 +95,7 @@ class TelemetryIT {
     }
   }
 
-  private static boolean tells(String client, String... figures) {
+  private static boolean hasMetrics(String client, String... figures) {
     return Stream.of(figures).allMatch(figure -> client.contains("\"" + figure + "\":"));
   }
 
@@ -103,7 +105,7 @@ class TelemetryIT {
     return Double.parseDouble(found.group(1));
   }
 
-  /** Returns what the console of this broker shows, by client id. */
+  /** Returns the clients that this broker's console shows, by client ID. */
   private static Map<String, String> shown(ClusterFork cluster, int broker) throws Exception {
     try (HttpClient http = HttpClient.newHttpClient()) {
       URI uri = URI.create(cluster.broker(broker).console() + "/api/clients?filter=");

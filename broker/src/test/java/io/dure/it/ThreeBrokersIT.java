@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests unmodified clients of the newest kafka-clients against three broker processes. */
+/** Tests the latest unmodified kafka-clients against three broker processes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ThreeBrokersIT {
   private static final long WAIT_S = 20;
@@ -70,18 +70,18 @@ class ThreeBrokersIT {
   private Admin admin;
 
   @BeforeAll
-  void startThreeBrokers(@TempDir Path folder) {
-    cluster = ClusterFork.start(3, folder);
-    admin = adminThrough(cluster.bootstrap());
+  void startThreeBrokers(@TempDir Path directory) {
+    cluster = ClusterFork.start(3, directory);
+    admin = adminFor(cluster.bootstrap());
   }
 
   @AfterAll
-  void stopThem() {
+  void stopCluster() {
     admin.close(Duration.ofSeconds(1));
     cluster.close();
   }
 
-  private static Admin adminThrough(String address) {
+  private static Admin adminFor(String address) {
     return Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, address));
   }
 
@@ -108,11 +108,10 @@ class ThreeBrokersIT {
   }
 
   /**
-   * Returns the topic as {@code through} describes it, once it has this many partitions. Each
-   * broker receives the controller's decisions by itself, so one that another client asks may be a
-   * moment behind.
+   * Waits until {@code through} describes the topic with the given partition count, and returns the
+   * description. Each broker receives metadata updates independently, so its view may briefly lag.
    */
-  private TopicDescription described(Admin through, String topic, int partitions) {
+  private TopicDescription awaitDescription(Admin through, String topic, int partitions) {
     return await(topic)
         .atMost(Duration.ofSeconds(WAIT_S))
         .ignoreExceptionsMatching(e -> e.getCause() instanceof UnknownTopicOrPartitionException)
@@ -149,30 +148,32 @@ class ThreeBrokersIT {
   }
 
   @Test
-  void describesTheSameClusterThroughEveryNode() throws Exception {
+  void everyBrokerDescribesTheSameCluster() throws Exception {
     Set<String> ids = new TreeSet<>();
     for (int node = 1; node <= 3; node++) {
-      try (Admin through = adminThrough(cluster.address(node))) {
-        var described = through.describeCluster();
-        ids.add(described.clusterId().get(WAIT_S, TimeUnit.SECONDS));
-        assertThat(described.nodes().get()).extracting(Node::id).containsExactlyInAnyOrder(1, 2, 3);
-        assertThat(described.controller().get().id()).isBetween(1, 3);
+      try (Admin through = adminFor(cluster.address(node))) {
+        var awaitDescription = through.describeCluster();
+        ids.add(awaitDescription.clusterId().get(WAIT_S, TimeUnit.SECONDS));
+        assertThat(awaitDescription.nodes().get())
+            .extracting(Node::id)
+            .containsExactlyInAnyOrder(1, 2, 3);
+        assertThat(awaitDescription.controller().get().id()).isBetween(1, 3);
       }
     }
     assertThat(ids).hasSize(1);
   }
 
   @Test
-  void dealsLeadersAndReplicasOutEvenly() throws Exception {
+  void leadersAndReplicasAreDistributedEvenly() throws Exception {
     create("spread", 6);
 
     Map<Integer, Integer> leaders = new TreeMap<>();
     Map<Integer, Integer> replicas = new TreeMap<>();
     for (int node = 1; node <= 3; node++) {
-      try (Admin through = adminThrough(cluster.address(node))) {
+      try (Admin through = adminFor(cluster.address(node))) {
         leaders.clear();
         replicas.clear();
-        for (TopicPartitionInfo partition : described(through, "spread", 6).partitions()) {
+        for (TopicPartitionInfo partition : awaitDescription(through, "spread", 6).partitions()) {
           leaders.merge(partition.leader().id(), 1, Integer::sum);
           partition.replicas().forEach(replica -> replicas.merge(replica.id(), 1, Integer::sum));
         }
@@ -184,7 +185,7 @@ class ThreeBrokersIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
-  void givesBackWhatWasProducedWithEveryCodec(String codec) throws Exception {
+  void producedRecordsAreConsumedWithEveryCodec(String codec) throws Exception {
     String topic = "codec-" + codec;
     create(topic, 3);
     try (KafkaProducer<String, String> producer =
@@ -212,7 +213,7 @@ class ThreeBrokersIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "1", "all"})
-  void takesRecordsWithEveryKindOfAcknowledgement(String acks) throws Exception {
+  void produceSucceedsWithEveryAcksSetting(String acks) throws Exception {
     String topic = "acks-" + acks;
     create(topic, 1);
     try (KafkaProducer<String, String> producer =
@@ -231,7 +232,7 @@ class ThreeBrokersIT {
   }
 
   @Test
-  void anIdempotentProducerGetsGaplessOffsetsInOrder() throws Exception {
+  void idempotentProducerGetsConsecutiveOffsets() throws Exception {
     create("idempotent", 1);
     List<Future<RecordMetadata>> sent = new ArrayList<>();
     try (KafkaProducer<String, String> producer =
@@ -249,7 +250,7 @@ class ThreeBrokersIT {
   }
 
   @Test
-  void aGroupCommitsAndGoesOnWhereItLeftOff() throws Exception {
+  void groupResumesFromCommittedOffsets() throws Exception {
     create("grouped", 3);
     try (KafkaProducer<String, String> producer = producer(Map.of())) {
       for (int i = 0; i < 300; i++) {
@@ -284,16 +285,17 @@ class ThreeBrokersIT {
   }
 
   @Test
-  void makesATopicWhenAProducerNamesIt() throws Exception {
+  void produceAutoCreatesTopic() throws Exception {
     try (KafkaProducer<String, String> producer = producer(Map.of())) {
       producer.send(new ProducerRecord<>("made-on-demand", "v")).get(WAIT_S, TimeUnit.SECONDS);
     }
 
-    assertThat(described(admin, "made-on-demand", 1).partitions().getFirst().replicas()).hasSize(3);
+    assertThat(awaitDescription(admin, "made-on-demand", 1).partitions().getFirst().replicas())
+        .hasSize(3);
   }
 
   @Test
-  void createsGrowsAndDeletesTopics() throws Exception {
+  void topicIsCreatedExpandedAndDeleted() throws Exception {
     create("grown", 1);
     assertThatThrownBy(() -> create("grown", 1)).hasCauseInstanceOf(TopicExistsException.class);
 
@@ -301,10 +303,10 @@ class ThreeBrokersIT {
         .createPartitions(Map.of("grown", NewPartitions.increaseTo(4)))
         .all()
         .get(WAIT_S, TimeUnit.SECONDS);
-    assertThat(described(admin, "grown", 4).partitions()).hasSize(4);
+    assertThat(awaitDescription(admin, "grown", 4).partitions()).hasSize(4);
 
     admin.deleteTopics(List.of("grown")).all().get(WAIT_S, TimeUnit.SECONDS);
-    await("gone")
+    await("the topic is deleted")
         .atMost(Duration.ofSeconds(WAIT_S))
         .untilAsserted(() ->
             assertThatThrownBy(() -> describe(admin, "grown"))
@@ -313,7 +315,7 @@ class ThreeBrokersIT {
   }
 
   @Test
-  void tellsOffsetsByTimeAndBothEnds() throws Exception {
+  void listOffsetsReturnsEarliestLatestAndTimestampOffsets() throws Exception {
     create("timed", 1);
     try (KafkaProducer<String, String> producer = producer(Map.of())) {
       for (int i = 0; i < 10; i++) {
@@ -339,7 +341,7 @@ class ThreeBrokersIT {
   }
 
   @Test
-  void tellsTheSettingsOfTopicsAndBrokersAndHoldsTheirLimits() throws Exception {
+  void configsAreDescribedAndMaxMessageBytesIsEnforced() throws Exception {
     admin
         .createTopics(
             List.of(
@@ -362,16 +364,17 @@ class ThreeBrokersIT {
   }
 
   @Test
-  void aFollowerAppendsAndHandsOutNothingAndNamesTheLeader() throws Exception {
+  void followerRejectsProduceAndFetchAndReturnsCurrentLeader() throws Exception {
     create("led", 1);
-    TopicDescription described = described(admin, "led", 1);
-    int leader = described.partitions().getFirst().leader().id();
+    TopicDescription awaitDescription = awaitDescription(admin, "led", 1);
+    int leader = awaitDescription.partitions().getFirst().leader().id();
     int follower = 1 + leader % 3;
 
     try (var connection = new RawConnection(cluster.port(follower))) {
       ProduceResponseData produced =
-          connection.ask(ApiKeys.PRODUCE, 13, produceOne(described.topicId()));
-      FetchResponseData fetched = connection.ask(ApiKeys.FETCH, 16, fetchOne(described.topicId()));
+          connection.sendAndReceive(ApiKeys.PRODUCE, 13, produceOne(awaitDescription.topicId()));
+      FetchResponseData fetched =
+          connection.sendAndReceive(ApiKeys.FETCH, 16, fetchOne(awaitDescription.topicId()));
 
       var toProducer = produced.responses().iterator().next().partitionResponses().getFirst();
       assertThat(toProducer.errorCode()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER.code());
@@ -417,7 +420,7 @@ class ThreeBrokersIT {
   }
 
   @Test
-  void aFailureThatNobodyWaitsForClosesTheConnection() throws Exception {
+  void failedProduceWithAcksZeroClosesConnection() throws Exception {
     try (var connection = new RawConnection(cluster.port(1))) {
       connection.send(ApiKeys.PRODUCE, 13, produceOne(new Uuid(9, 9)).setAcks((short) 0));
 

@@ -32,28 +32,30 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster whose brokers and clients use TLS, and one that changes to it while it runs. */
+/**
+ * Tests a cluster whose brokers and clients use TLS, and the migration of a running cluster to TLS.
+ */
 @Tag("soak")
 class TlsIT {
   private static final String TOPIC = "orders";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private static Path certificates;
-  private static CertificateAuthority ours;
-  private static CertificateAuthority others;
+  private static CertificateAuthority trustedCa;
+  private static CertificateAuthority untrustedCa;
 
   @BeforeAll
-  static void issue() throws Exception {
-    ours = CertificateAuthority.createWithKeytool(certificates, "ours");
-    ours.issue("broker", 30);
-    ours.issue("client", 30);
-    others = CertificateAuthority.createWithKeytool(certificates, "others");
-    others.issue("stranger", 30);
+  static void issueCertificates() throws Exception {
+    trustedCa = CertificateAuthority.createWithKeytool(certificates, "ours");
+    trustedCa.issue("broker", 30);
+    trustedCa.issue("client", 30);
+    untrustedCa = CertificateAuthority.createWithKeytool(certificates, "others");
+    untrustedCa.issue("stranger", 30);
   }
 
-  private static List<String> secured(String... more) {
+  private static List<String> tlsSettings(String... more) {
     List<String> settings = new ArrayList<>(List.of("listeners=SSL://127.0.0.1:{port}"));
-    ours.settings("broker").forEach((key, value) -> settings.add(key + "=" + value));
+    trustedCa.settings("broker").forEach((key, value) -> settings.add(key + "=" + value));
     settings.addAll(List.of(more));
     return settings;
   }
@@ -95,35 +97,37 @@ class TlsIT {
   }
 
   @Test
-  void recordsSurviveTheLeaderAndABrokerWithoutCertificateGetsNothing(@TempDir Path folder)
+  void recordsSurviveLeaderFailureAndUntrustedPeersAreDisconnected(@TempDir Path directory)
       throws Exception {
-    Map<String, String> client = client(ours.trusting());
-    try (var cluster = ClusterFork.start(3, folder, secured().toArray(String[]::new));
+    Map<String, String> client = client(trustedCa.trusting());
+    try (var cluster = ClusterFork.start(3, directory, tlsSettings().toArray(String[]::new));
         var records = new AcknowledgedRecords(cluster.bootstrap(), client);
         Admin admin = admin(cluster, client)) {
       create(admin);
       records.write(TOPIC, 500, "x".repeat(10_000));
 
       for (int node = 1; node <= 3; node++) {
-        assertHungUp(cluster.port(node), ours.trusting());
-        Map<String, String> stranger = new HashMap<>(others.settings("stranger"));
-        stranger.putAll(ours.trusting());
-        assertHungUp(cluster.port(node), stranger);
+        assertPeerIsDisconnected(cluster.port(node), trustedCa.trusting());
+        Map<String, String> stranger = new HashMap<>(untrustedCa.settings("stranger"));
+        stranger.putAll(trustedCa.trusting());
+        assertPeerIsDisconnected(cluster.port(node), stranger);
       }
       int leader = leader(admin);
       cluster.broker(leader).kill();
       records.write(TOPIC, 500);
       cluster.broker(leader).restart();
       cluster.broker(leader).awaitReady();
-      Awaitility.await().atMost(PATIENCE).until(() -> brokers(admin).equals(List.of(1, 2, 3)));
+      Awaitility.await().atMost(TIMEOUT).until(() -> brokers(admin).equals(List.of(1, 2, 3)));
       records.write(TOPIC, 500);
 
       records.assertEachIsReadOnce();
     }
   }
 
-  /** Says hello as a broker over TLS, and expects the connection to end without an answer. */
-  private static void assertHungUp(int port, Map<String, String> ssl) throws Exception {
+  /**
+   * Sends a peer handshake over TLS, and expects the connection to be closed without a response.
+   */
+  private static void assertPeerIsDisconnected(int port, Map<String, String> ssl) throws Exception {
     var hello =
         new PeerHello(
             new NodeId(9),
@@ -136,58 +140,59 @@ class TlsIT {
         (SSLSocket) ClientContext.of(ssl).getSocketFactory().createSocket("127.0.0.1", port)) {
       socket.setSoTimeout(10_000);
       socket.getOutputStream().write(hello.requestFrame().array());
-      assertThat(answer(socket)).isEqualTo(-1);
+      assertThat(readByte(socket)).isEqualTo(-1);
     }
   }
 
-  private static int answer(SSLSocket socket) throws IOException {
+  private static int readByte(SSLSocket socket) throws IOException {
     return socket.getInputStream().read();
   }
 
   @Test
-  void onlyWhoHasACertificateIsServedWhereItIsRequired(@TempDir Path folder) throws Exception {
-    String[] settings = secured("ssl.client.auth=required").toArray(String[]::new);
-    try (var cluster = ClusterFork.start(3, folder, settings);
-        Admin admin = admin(cluster, client(ours.settings("client")))) {
+  void requiredClientAuthRejectsClientsWithoutCertificate(@TempDir Path directory)
+      throws Exception {
+    String[] settings = tlsSettings("ssl.client.auth=required").toArray(String[]::new);
+    try (var cluster = ClusterFork.start(3, directory, settings);
+        Admin admin = admin(cluster, client(trustedCa.settings("client")))) {
       assertThat(brokers(admin)).containsExactly(1, 2, 3);
-      try (Admin without = admin(cluster, client(ours.trusting()))) {
+      try (Admin without = admin(cluster, client(trustedCa.trusting()))) {
         assertThatThrownBy(() -> brokers(without))
             .hasCauseInstanceOf(SslAuthenticationException.class);
       }
 
-      Path file = folder.resolve("client.properties");
+      Path file = directory.resolve("client.properties");
       StringBuilder text = new StringBuilder();
-      client(ours.settings("client"))
+      client(trustedCa.settings("client"))
           .forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
       Files.writeString(file, text);
       for (String command : List.of("status", "doctor")) {
-        DureProcess.Said said =
+        DureProcess.Result result =
             DureProcess.run(cluster.bootstrap(), "", command, "--command-config", file.toString());
-        assertThat(said.status()).as(said.out() + said.errors()).isZero();
+        assertThat(result.status()).as(result.out() + result.errors()).isZero();
       }
       assertThat(DureProcess.run(cluster.bootstrap(), "", "status").errors())
-          .contains("takes TLS only", "--command-config");
+          .contains("requires TLS", "--command-config");
 
-      cluster.join(folder, settings);
-      Awaitility.await().atMost(PATIENCE).until(() -> brokers(admin).size() == 4);
+      cluster.join(directory, settings);
+      Awaitility.await().atMost(TIMEOUT).until(() -> brokers(admin).size() == 4);
     }
   }
 
   @Test
-  void anOpenClusterChangesToTlsWithoutAPause(@TempDir Path folder) throws Exception {
-    try (var cluster = ClusterFork.start(3, folder)) {
+  void plaintextClusterMigratesToTlsWithoutDowntime(@TempDir Path directory) throws Exception {
+    try (var cluster = ClusterFork.start(3, directory)) {
       try (Admin admin = admin(cluster, Map.of())) {
         create(admin);
       }
       var open = new SteadyLoad(cluster.bootstrap(), TOPIC, 1, 5);
       open.awaitMore(100);
-      restartOneByOne(cluster, secured("ssl.allow.plaintext=true"));
+      rollingRestart(cluster, tlsSettings("ssl.allow.plaintext=true"));
       open.awaitMore(100);
-      Map<String, String> client = client(ours.trusting());
+      Map<String, String> client = client(trustedCa.trusting());
       try (var secure = new SteadyLoad(cluster.bootstrap(), client, TOPIC, 1, 5)) {
         secure.awaitMore(100);
         open.close();
-        restartOneByOne(cluster, secured());
+        rollingRestart(cluster, tlsSettings());
         secure.awaitMore(100);
         assertThat(secure.errors()).isEmpty();
       }
@@ -197,13 +202,14 @@ class TlsIT {
         assertThat(brokers(admin)).containsExactly(1, 2, 3);
       }
       try (var plain = new RawConnection(cluster.port(1))) {
-        assertThatThrownBy(() -> plain.ask(ApiKeys.METADATA, 9, new MetadataRequestData()))
+        assertThatThrownBy(
+                () -> plain.sendAndReceive(ApiKeys.METADATA, 9, new MetadataRequestData()))
             .isInstanceOf(IOException.class);
       }
     }
   }
 
-  private static void restartOneByOne(ClusterFork cluster, List<String> settings) throws Exception {
+  private static void rollingRestart(ClusterFork cluster, List<String> settings) throws Exception {
     for (int node = 1; node <= 3; node++) {
       List<String> arguments = new ArrayList<>();
       for (String setting : settings) {

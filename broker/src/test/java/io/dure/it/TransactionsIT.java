@@ -51,19 +51,19 @@ class TransactionsIT {
   private Admin admin;
 
   @BeforeAll
-  void startThreeBrokers(@TempDir Path folder) {
-    cluster = ClusterFork.start(3, folder);
+  void startThreeBrokers(@TempDir Path directory) {
+    cluster = ClusterFork.start(3, directory);
     admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()));
   }
 
   @AfterAll
-  void stopThem() {
+  void stopCluster() {
     admin.close(Duration.ofSeconds(1));
     cluster.close();
   }
 
   @Test
-  void whatIsCommittedIsReadAndWhatIsAbortedIsNot() throws Exception {
+  void readCommittedSkipsAbortedRecords() throws Exception {
     createTopic("mixed", 3);
     try (KafkaProducer<String, String> producer = producer("mixed", 60_000)) {
       producer.initTransactions();
@@ -92,7 +92,7 @@ class TransactionsIT {
   }
 
   @Test
-  void aSecondProducerFencesTheFirst() throws Exception {
+  void secondProducerFencesTheFirst() throws Exception {
     createTopic("fenced", 1);
     try (KafkaProducer<String, String> zombie = producer("fenced", 60_000);
         KafkaProducer<String, String> next = producer("fenced", 60_000)) {
@@ -112,7 +112,7 @@ class TransactionsIT {
   }
 
   @Test
-  void aTransactionThatLastsTooLongIsAbortedAndNoLongerInTheWay() throws Exception {
+  void timedOutTransactionIsAbortedAndUnblocksConsumers() throws Exception {
     createTopic("slow", 1);
     try (KafkaProducer<String, String> sleeper = producer("slow", 1_000);
         KafkaProducer<String, String> other = producer("other", 60_000)) {
@@ -123,7 +123,9 @@ class TransactionsIT {
       other.beginTransaction();
       other.send(new ProducerRecord<>("slow", "behind it")).get();
       other.commitTransaction();
-      await("the abort", () -> described("slow").state() == TransactionState.COMPLETE_ABORT);
+      await(
+          "the transaction is aborted",
+          () -> describeTransaction("slow").state() == TransactionState.COMPLETE_ABORT);
 
       assertThat(readCommitted("slow", 1, 1)).containsExactly("behind it");
       assertThatThrownBy(sleeper::commitTransaction).isInstanceOf(KafkaException.class);
@@ -131,13 +133,15 @@ class TransactionsIT {
   }
 
   @Test
-  void whoseTransactionLastedTooLongAbortsItAndGoesOn() throws Exception {
+  void producerCanAbortAndContinueAfterTransactionTimeout() throws Exception {
     createTopic("late", 1);
     try (KafkaProducer<String, String> late = producer("late", 3_000)) {
       late.initTransactions();
       late.beginTransaction();
       late.send(new ProducerRecord<>("late", "never to be seen")).get();
-      await("the abort", () -> described("late").state() == TransactionState.COMPLETE_ABORT);
+      await(
+          "the transaction is aborted",
+          () -> describeTransaction("late").state() == TransactionState.COMPLETE_ABORT);
 
       assertThatThrownBy(late.send(new ProducerRecord<>("late", "too late"))::get)
           .hasCauseInstanceOf(InvalidProducerEpochException.class);
@@ -151,19 +155,19 @@ class TransactionsIT {
   }
 
   @Test
-  void peopleCanSeeTransactions() throws Exception {
+  void ongoingTransactionIsDescribedAndListed() throws Exception {
     createTopic("seen", 2);
     try (KafkaProducer<String, String> producer = producer("seen-id", 60_000)) {
       producer.initTransactions();
       producer.beginTransaction();
       producer.send(new ProducerRecord<>("seen", 1, null, "x")).get();
-      TransactionDescription ongoing = described("seen-id");
+      TransactionDescription ongoing = describeTransaction("seen-id");
 
       assertThat(ongoing.state()).isEqualTo(TransactionState.ONGOING);
       assertThat(ongoing.topicPartitions()).containsExactly(new TopicPartition("seen", 1));
       assertThat(ongoing.transactionTimeoutMs()).isEqualTo(60_000);
-      // Each broker lists by itself, and coordinators may be returning to one that a test has
-      // killed.
+      // Each broker lists only its own transactions, and coordinators may be moving back to a
+      // broker that another test has killed.
       Awaitility.await()
           .untilAsserted(() ->
               assertThat(admin.listTransactions().all().get())
@@ -175,50 +179,50 @@ class TransactionsIT {
   }
 
   /**
-   * Runs consume, transform and produce in one transaction per batch. The process is killed and
-   * replaced by a new one that repeats the aborted work, while brokers are killed in turn and
+   * Runs consume-transform-produce with one transaction per batch. The processor is repeatedly
+   * replaced by a new instance that redoes the aborted work, while brokers are killed in turn and
    * fenced producers keep writing.
    */
   @Test
-  void everyInputComesOutOnceWhileBrokersAndProcessesDie() throws Exception {
+  void processingIsExactlyOnceDespiteBrokerAndProcessorFailures() throws Exception {
     int inputs = 240;
     createTopic("in", 4);
     createTopic("out", 4);
-    try (KafkaProducer<String, String> producer = plain()) {
+    try (KafkaProducer<String, String> producer = nonTransactionalProducer()) {
       for (int i = 0; i < inputs; i++) {
         producer.send(new ProducerRecord<>("in", i % 4, null, "i" + i));
       }
     }
     var random = new Random(7);
-    List<Link> zombies = new ArrayList<>();
+    List<Processor> zombies = new ArrayList<>();
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(45);
     int done = 0;
     int kills = 0;
-    Link link = new Link(cluster.bootstrap());
+    Processor processor = new Processor(cluster.bootstrap());
     while (done < inputs && System.nanoTime() < deadlineNs) {
-      int copied = link.copySome(random);
+      int copied = processor.copyBatch(random);
       if (copied < 0) {
-        link.close();
-        link = new Link(cluster.bootstrap());
+        processor.close();
+        processor = new Processor(cluster.bootstrap());
         continue;
       }
       done += copied;
       if (done > 50 * (kills + 1) && kills < 3) {
         kills++;
         int victim = kills;
-        zombies.add(link);
-        link.beginAndLeaveOpen();
+        zombies.add(processor);
+        processor.beginAndLeaveOpen();
         cluster.broker(victim).kill();
-        link = new Link(cluster.bootstrap());
-        link.copySome(random);
+        processor = new Processor(cluster.bootstrap());
+        processor.copyBatch(random);
         cluster.broker(victim).restart();
         cluster.broker(victim).awaitReady();
-        zombies.forEach(Link::tryToCommit);
+        zombies.forEach(Processor::tryToCommit);
       }
       done = (int) committed();
     }
-    zombies.forEach(Link::close);
-    link.close();
+    zombies.forEach(Processor::close);
+    processor.close();
 
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < inputs; i++) {
@@ -239,13 +243,13 @@ class TransactionsIT {
         .sum();
   }
 
-  /** One instance of the process that copies. The test's thread runs them all. */
-  private final class Link {
+  /** One instance of the processor that copies records. All instances run on the test thread. */
+  private final class Processor {
     private final KafkaProducer<String, String> producer = producer("chain", 30_000);
     private final KafkaConsumer<String, String> consumer;
     private boolean begun;
 
-    Link(String bootstrap) {
+    Processor(String bootstrap) {
       consumer =
           new KafkaConsumer<>(
               consumerConfig(bootstrap, Map.of(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 20)),
@@ -263,8 +267,11 @@ class TransactionsIT {
               consumer.seek(partition, offset == null ? 0 : offset.offset()));
     }
 
-    /** Returns how many inputs were copied; -1 if this instance cannot continue. */
-    int copySome(Random random) {
+    /**
+     * Copies one batch; returns the number of records copied, or -1 if this instance cannot
+     * continue.
+     */
+    int copyBatch(Random random) {
       try {
         ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(300));
         if (records.isEmpty()) {
@@ -320,7 +327,7 @@ class TransactionsIT {
     }
   }
 
-  // ---- shared by the tests
+  // ---- helpers
 
   private void createTopic(String name, int partitions) throws Exception {
     admin
@@ -329,7 +336,7 @@ class TransactionsIT {
         .get(WAIT_S, TimeUnit.SECONDS);
   }
 
-  private TransactionDescription described(String id) {
+  private TransactionDescription describeTransaction(String id) {
     try {
       return admin.describeTransactions(List.of(id)).description(id).get(WAIT_S, TimeUnit.SECONDS);
     } catch (Exception e) {
@@ -348,7 +355,7 @@ class TransactionsIT {
     return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
   }
 
-  private KafkaProducer<String, String> plain() {
+  private KafkaProducer<String, String> nonTransactionalProducer() {
     return new KafkaProducer<>(
         Map.of(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()),
         new StringSerializer(),

@@ -48,8 +48,8 @@ class TxnOffsetsIT {
   private Admin admin;
 
   @BeforeAll
-  void startThreeBrokers(@TempDir Path folder) throws Exception {
-    cluster = ClusterFork.start(3, folder);
+  void startThreeBrokers(@TempDir Path directory) throws Exception {
+    cluster = ClusterFork.start(3, directory);
     admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()));
     admin
         .createTopics(
@@ -62,7 +62,7 @@ class TxnOffsetsIT {
   }
 
   @AfterAll
-  void stopThem() {
+  void stopCluster() {
     admin.close(Duration.ofSeconds(1));
     cluster.close();
   }
@@ -100,8 +100,8 @@ class TxnOffsetsIT {
   }
 
   /**
-   * Returns the offset as a consumer sees it. It waits while an open transaction may change the
-   * offset.
+   * Returns the committed offset as seen by a consumer, which waits while an open transaction may
+   * change it.
    */
   private long committed(String group) {
     try (var consumer = consumer(group, "read")) {
@@ -111,7 +111,10 @@ class TxnOffsetsIT {
     }
   }
 
-  /** Returns the offset as an Admin client sees it: the committed one, without waiting. */
+  /**
+   * Returns the committed offset as seen by an Admin client, which does not wait for open
+   * transactions.
+   */
   private long committedNow(String group) throws Exception {
     OffsetAndMetadata offset =
         admin
@@ -123,7 +126,7 @@ class TxnOffsetsIT {
   }
 
   @Test
-  void offsetsCountWithTheirTransactionAndOnlyThen() throws Exception {
+  void offsetsAreVisibleOnlyAfterTransactionCommits() throws Exception {
     var group = new ConsumerGroupMetadata("counting");
     try (var producer = producer("counting")) {
       producer.beginTransaction();
@@ -146,7 +149,7 @@ class TxnOffsetsIT {
   }
 
   @Test
-  void anOpenTransactionSurvivesTheGroupsCoordinator() throws Exception {
+  void openTransactionSurvivesGroupCoordinatorFailure() throws Exception {
     var group = new ConsumerGroupMetadata("surviving");
     try (var producer = producer("surviving")) {
       producer.beginTransaction();
@@ -170,15 +173,15 @@ class TxnOffsetsIT {
   }
 
   @Test
-  void aZombiesOffsetsNeverCount() throws Exception {
+  void offsetsOfFencedProducerAreDiscarded() throws Exception {
     var group = new ConsumerGroupMetadata("haunted");
     try (var zombie = producer("haunted")) {
       zombie.beginTransaction();
       zombie.sendOffsetsToTransaction(at(3), group);
-      try (var heir = producer("haunted")) {
-        heir.beginTransaction();
-        heir.sendOffsetsToTransaction(at(4), group);
-        heir.commitTransaction();
+      try (var successor = producer("haunted")) {
+        successor.beginTransaction();
+        successor.sendOffsetsToTransaction(at(4), group);
+        successor.commitTransaction();
         assertThatThrownBy(
                 () -> {
                   zombie.sendOffsetsToTransaction(at(99), group);
@@ -192,11 +195,12 @@ class TxnOffsetsIT {
   }
 
   /**
-   * Each input is copied once, whatever fails, as its offset is part of the output's transaction.
+   * Each input is copied exactly once despite failures, because its offset is committed in the same
+   * transaction as the output.
    */
   @Test
   @Tag("soak")
-  void everyInputComesOutOnceWhileBrokersAreKilledInTurn() throws Exception {
+  void processingIsExactlyOnceWhileBrokersAreKilledInTurn() throws Exception {
     int inputs = 600;
     try (var source = producer("")) {
       IntStream.range(0, inputs)
@@ -207,9 +211,11 @@ class TxnOffsetsIT {
     int done = 0;
     long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(4 * WAIT_S);
     while (done < inputs) {
-      assertThat(System.nanoTime()).as("in time, %d done", done).isLessThan(untilNs);
-      // Each round is a new instance of the program. The transaction that the previous one left
-      // open is aborted.
+      assertThat(System.nanoTime())
+          .as("finished before the deadline (%d records copied)", done)
+          .isLessThan(untilNs);
+      // Each round is a new instance of the application. Any transaction left open by the previous
+      // instance is aborted.
       try (var producer = producer("copying");
           var consumer = consumer("copying", "in")) {
         for (int batch = 0; batch < 8 && done < inputs; batch++) {

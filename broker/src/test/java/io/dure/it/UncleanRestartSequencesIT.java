@@ -20,25 +20,25 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Faults that no disk can reveal, on real brokers: an election after an unclean stop waits for the
- * broker that has the records. The steps share one cluster, as starting brokers takes most of the
- * time.
+ * Tests data loss that cannot be detected from the disk, on real brokers: after an unclean
+ * shutdown, the election waits for the broker that has the records. The steps share one cluster,
+ * because starting brokers takes most of the time.
  */
 @Timeout(300)
 @Tag("soak")
 class UncleanRestartSequencesIT {
-  private static final String WAITS = "(unclean.restart.wait.ms)";
+  private static final String ELECTION_WAIT_MESSAGE = "(unclean.restart.wait.ms)";
 
   private static final String INCOMPLETE = "is incomplete";
 
-  /** Larger than a journal entry, so that the segment has the only copy on its broker. */
+  /** Larger than a journal entry, so that the broker stores the record only in the segment. */
   private static final String LARGE = "x".repeat(200_000);
 
   @TempDir Path home;
 
   @Test
   void electionWaitsOnlyIfAcknowledgedRecordsAreAtRisk() throws Exception {
-    // A step that waited in vain would exceed its time limit.
+    // A step that waits unnecessarily exceeds its timeout.
     try (var cluster = ClusterFork.start(3, home, "unclean.restart.wait.ms=600000");
         var records = new AcknowledgedRecords(cluster.bootstrap())) {
       cluster.create("t", List.of(1, 2, 3), Map.of());
@@ -60,7 +60,7 @@ class UncleanRestartSequencesIT {
     cluster.broker(2).awaitReady();
 
     records.write("t", 1);
-    assertThat(logLines(WAITS)).isZero();
+    assertThat(logLines(ELECTION_WAIT_MESSAGE)).isZero();
     cluster.broker(1).restart();
   }
 
@@ -71,14 +71,14 @@ class UncleanRestartSequencesIT {
     Path copy = home.resolve("copy");
     cluster.broker(2).freeze();
     copy(cluster.data(2), copy);
-    cluster.broker(2).wake();
+    cluster.broker(2).resume();
     records.write("t", 100);
     cluster.broker(2).kill();
     cluster.broker(1).kill();
     ReplicaFiles.delete(cluster.data(2));
     Files.move(copy, cluster.data(2));
 
-    startSoundBrokerLast(cluster, records);
+    startIntactBrokerLast(cluster, records);
   }
 
   private void damageInLastWritesLosesNoRecord(ClusterFork cluster, AcknowledgedRecords records)
@@ -90,22 +90,22 @@ class UncleanRestartSequencesIT {
     cluster.broker(1).kill();
     zeroSectorOfLargeRecord(ReplicaFiles.segments(cluster.data(2).resolve("t-0")).getLast());
 
-    startSoundBrokerLast(cluster, records);
+    startIntactBrokerLast(cluster, records);
   }
 
   /**
-   * Broker 1 starts when 2 and 3, which both lack records, have reported their wait. Broker 2
-   * reports an incomplete replica instead if it happened to store the end of its log just before it
-   * was killed.
+   * Starts broker 1 after brokers 2 and 3, which are both missing records, have logged that they
+   * are waiting. If broker 2 stored its log end offset just before it was killed, it logs an
+   * incomplete replica instead.
    */
-  private void startSoundBrokerLast(ClusterFork cluster, AcknowledgedRecords records)
+  private void startIntactBrokerLast(ClusterFork cluster, AcknowledgedRecords records)
       throws Exception {
-    long before = logLines(WAITS) + logLines(INCOMPLETE);
+    long before = logLines(ELECTION_WAIT_MESSAGE) + logLines(INCOMPLETE);
     cluster.broker(2).restart();
     cluster.broker(3).restart();
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> logLines(WAITS) + logLines(INCOMPLETE) > before);
+        .until(() -> logLines(ELECTION_WAIT_MESSAGE) + logLines(INCOMPLETE) > before);
 
     cluster.broker(1).restart();
 

@@ -2,7 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.it.DureProcess.Said;
+import io.dure.it.DureProcess.Result;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code dure user} and {@code dure acl} as processes, with brokers that check rights. */
+/** Tests {@code dure user} and {@code dure acl} as processes, against brokers that enforce ACLs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UsersIT {
   private static final String LOGIN =
@@ -27,18 +27,18 @@ class UsersIT {
           + " username=\"admin\" password=\"secret\"";
 
   @SuppressWarnings("NullAway.Init")
-  private Path folder;
+  private Path directory;
 
   @SuppressWarnings("NullAway.Init")
   private ClusterFork cluster;
 
   @BeforeAll
   void startBrokersWithOneAdministrator(@TempDir Path shared) throws Exception {
-    folder = shared;
+    directory = shared;
     cluster =
         ClusterFork.start(
             3,
-            folder,
+            directory,
             "listeners=SASL_PLAINTEXT://127.0.0.1:{port}",
             "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512",
             "sasl.mechanism.inter.broker.protocol=PLAIN",
@@ -46,7 +46,7 @@ class UsersIT {
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "super.users=User:admin");
     Files.writeString(
-        folder.resolve("admin.properties"),
+        directory.resolve("admin.properties"),
         """
         security.protocol=SASL_PLAINTEXT
         sasl.mechanism=PLAIN
@@ -58,31 +58,31 @@ class UsersIT {
   }
 
   @AfterAll
-  void stopThem() {
+  void stopCluster() {
     cluster.close();
   }
 
-  private Said as(String user, String... command) throws Exception {
+  private Result as(String user, String... command) throws Exception {
     return input("", user, command);
   }
 
-  /** Runs a command with an input and the client file of a user. */
-  private Said input(String input, String user, String... command) throws Exception {
+  /** Runs a command with the given standard input and a user's client file. */
+  private Result input(String input, String user, String... command) throws Exception {
     List<String> words = new ArrayList<>(List.of(command));
-    words.addAll(List.of("--command-config", folder.resolve(user + ".properties").toString()));
+    words.addAll(List.of("--command-config", directory.resolve(user + ".properties").toString()));
     return DureProcess.run(cluster.bootstrap(), input, words.toArray(String[]::new));
   }
 
-  private Said create(String name, String... rights) throws Exception {
+  private Result create(String name, String... permissions) throws Exception {
     List<String> words = new ArrayList<>(List.of("user", "create", name));
-    words.addAll(List.of(rights));
-    words.addAll(List.of("--files", folder.toString()));
+    words.addAll(List.of(permissions));
+    words.addAll(List.of("--files", directory.toString()));
     return as("admin", words.toArray(String[]::new));
   }
 
   @Test
-  void aUserMayDoWhatItWasCreatedForAndNothingElse() throws Exception {
-    Said created = create("billing", "--read", "orders", "pay-*", "--group", "billing");
+  void createdUserHasOnlyGrantedPermissions() throws Exception {
+    Result created = create("billing", "--read", "orders", "pay-*", "--group", "billing");
     assertThat(created.errors()).isEmpty();
     assertThat(created.out())
         .contains(
@@ -98,21 +98,22 @@ class UsersIT {
     assertThat(input("4\n", "billing", "produce", "orders").errors())
         .contains(
             "Not authorized to access topics: [orders]", "./dure acl add billing --write orders\n");
-    assertThat(as("billing", "acl", "list").errors()).contains("An administrator may do that");
-    assertThat(as("billing", "doctor").out()).contains("Only the connection was checked");
+    assertThat(as("billing", "acl", "list").errors())
+        .contains("This operation requires an administrator");
+    assertThat(as("billing", "doctor").out()).contains("Only connectivity was checked");
 
     assertThat(as("admin", "acl", "list", "--topic", "pay-1").out())
-        .containsPattern("billing +read +topic pay-\\* +anywhere")
-        .contains("super users may do everything: admin")
+        .containsPattern("billing +read +topic pay-\\* +any\\b")
+        .contains("super users (all permissions): admin")
         .doesNotContain("group");
-    assertThat(create("billing").errors()).contains("is there already", "./dure user password");
+    assertThat(create("billing").errors()).contains("already exists", "./dure user password");
   }
 
   @Test
-  void kafkasClientsTakeTheClientFile() throws Exception {
+  void kafkaConsumerAcceptsClientFile() throws Exception {
     create("reports", "--read", "orders", "--group", "reports-*");
     var settings = new Properties();
-    try (Reader file = Files.newBufferedReader(folder.resolve("reports.properties"))) {
+    try (Reader file = Files.newBufferedReader(directory.resolve("reports.properties"))) {
       settings.load(file);
     }
     settings.setProperty("group.id", "reports-daily");
@@ -132,34 +133,35 @@ class UsersIT {
   }
 
   @Test
-  void theRuleThatDecidesIsTold() throws Exception {
+  void aclCheckReportsDecidingAcl() throws Exception {
     as("admin", "acl", "add", "audit", "--read", "orders");
-    String[] question = {"acl", "check", "audit", "read", "topic", "orders"};
-    assertThat(as("admin", question).out()).startsWith("yes, by the rule: audit may read topic");
+    String[] request = {"acl", "check", "audit", "read", "topic", "orders"};
+    assertThat(as("admin", request).out()).startsWith("allowed by ACL: audit may read topic");
 
     assertThat(as("admin", "acl", "add", "*", "--deny", "all", "topic", "orders", "--from", "::1"))
-        .satisfies(said -> assertThat(said.out()).startsWith("every user may do nothing with"));
-    assertThat(as("admin", question).out()).contains("from 0:0:0:0:0:0:0:1: no, by the rule");
+        .satisfies(said ->
+            assertThat(said.out()).startsWith("all users may not perform any operation on"));
+    assertThat(as("admin", request).out()).contains("from 0:0:0:0:0:0:0:1: denied by ACL");
 
     assertThat(as("admin", "acl", "add", "audit", "--read", "orders").out())
-        .contains("audit may read topic orders (as before)");
+        .contains("audit may read topic orders (unchanged)");
     assertThat(as("admin", "acl", "remove", "audit", "--read", "orders").status()).isZero();
-    Said denied = as("admin", question);
+    Result denied = as("admin", request);
     assertThat(denied.status()).isOne();
     assertThat(denied.out())
-        .contains("no, as no rule allows it", "./dure acl add audit read topic orders");
+        .contains("denied: no ACL allows this operation", "./dure acl add audit read topic orders");
     assertThat(as("admin", "acl", "remove", "audit", "--read", "orders").errors())
-        .contains("no such rule");
+        .contains("no such ACL");
   }
 
   @Test
-  void aNewPasswordReplacesTheOldOneAndADeletedUserLeavesNoRights() throws Exception {
+  void passwordChangeInvalidatesOldPasswordAndUserDeletionRemovesAcls() throws Exception {
     create("ledger", "--write", "orders");
-    Path file = folder.resolve("ledger.properties");
+    Path file = directory.resolve("ledger.properties");
     String before = Files.readString(file);
-    Files.writeString(folder.resolve("old.properties"), before);
+    Files.writeString(directory.resolve("old.properties"), before);
     String[] change = {
-      "user", "password", "ledger", "--password-file", "-", "--files", folder.toString()
+      "user", "password", "ledger", "--password-file", "-", "--files", directory.toString()
     };
 
     assertThat(input("it's \"new\"\n", "admin", change).errors()).isEmpty();
@@ -168,18 +170,19 @@ class UsersIT {
     assertThat(as("ledger", "topic", "list").out()).contains("orders");
     assertThat(as("old", "topic", "list").errors()).contains("./dure user password NAME");
 
-    assertThat(as("ledger", "user", "delete", "ledger").errors()).contains("logged in as ledger");
-    assertThat(as("admin", "user", "delete", "ledger").out()).contains("ledger, with 1 right");
+    assertThat(as("ledger", "user", "delete", "ledger").errors())
+        .contains("cannot delete ledger, because you are authenticated as that user");
+    assertThat(as("admin", "user", "delete", "ledger").out()).contains("deleted ledger and 1 ACL");
     assertThat(as("ledger", "topic", "list").errors()).contains("Authentication failed");
     assertThat(as("admin", "user", "show", "ledger").errors()).contains("no such user: ledger");
     assertThat(as("admin", "acl", "list").out()).doesNotContain("ledger");
   }
 
   @Test
-  void whoDoesNotLogInIsToldHow() throws Exception {
+  void commandWithoutCredentialsExplainsHowToAuthenticate() throws Exception {
     assertThat(DureProcess.run(cluster.bootstrap(), "", "status").errors())
-        .contains("wants a login", "--command-config FILE");
+        .contains("requires authentication", "--command-config FILE");
     assertThat(DureProcess.run(cluster.bootstrap(), "", "doctor").out())
-        .contains("does not let this client in: it wants a login");
+        .contains("failed: authentication is required");
   }
 }

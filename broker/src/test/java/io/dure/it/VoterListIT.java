@@ -24,14 +24,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clusters that are configured with Kafka's {@code controller.quorum.voters}, all on one host. */
+/**
+ * Tests clusters that are configured with Kafka's {@code controller.quorum.voters}, all on one
+ * host.
+ */
 @Timeout(300)
 @Tag("soak")
 class VoterListIT {
   private static final String TOPIC = "orders";
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final List<Integer> brokerPorts = FreePorts.next(7);
   private final List<Integer> voterPorts = FreePorts.next(4);
   private final Map<Integer, BrokerFork> nodes = new TreeMap<>();
@@ -44,7 +47,7 @@ class VoterListIT {
   }
 
   @Test
-  void votersFoundOneClusterThatSurvivesAnEmptyDirectory() throws Exception {
+  void votersFormOneClusterAndVoterWithEmptyDirectoryRejoins() throws Exception {
     List.of(3, 1, 2).forEach(node -> start(node, "broker,controller", 3));
     awaitBrokers(1, 2, 3);
 
@@ -77,7 +80,7 @@ class VoterListIT {
   }
 
   @Test
-  void controllerOnlyNodesHoldNoReplicasAndAreNotListedToClients() throws Exception {
+  void controllerOnlyNodesHostNoReplicasAndAreHiddenFromClients() throws Exception {
     List.of(4, 5, 6).forEach(node -> start(node, "broker", 3));
     List.of(1, 2, 3).forEach(node -> start(node, "controller", 3));
     awaitBrokers(4, 5, 6);
@@ -87,7 +90,8 @@ class VoterListIT {
         var records = new AcknowledgedRecords(address(5), Map.of())) {
       records.write(TOPIC, 100);
       records.assertEachIsReadOnce();
-      assertThat(DureProcess.run(address(4), "", "doctor").out()).doesNotContain("no controller");
+      assertThat(DureProcess.run(address(4), "", "doctor").out())
+          .doesNotContain("no controller", "without a controller");
       assertThat(admin.describeCluster().controller().get().id()).isIn(4, 5, 6);
       assertThat(admin.describeTopics(List.of(TOPIC)).allTopicNames().get().get(TOPIC).partitions())
           .allSatisfy(partition ->
@@ -96,7 +100,7 @@ class VoterListIT {
   }
 
   @Test
-  void foundersWithDifferentPasswordsExitWithTheCause() throws Exception {
+  void votersWithDifferentPasswordsExitWithError() throws Exception {
     for (int node = 1; node <= 2; node++) {
       start(
           node,
@@ -109,9 +113,9 @@ class VoterListIT {
     }
 
     for (BrokerFork node : nodes.values()) {
-      assertThat(node.awaitEnd()).isEqualTo(1);
-      assertThat(node.lastWords())
-          .contains("dure: cannot connect to the node at", "same username and password");
+      assertThat(node.awaitExit()).isEqualTo(1);
+      assertThat(node.logTail())
+          .contains("dure: cannot connect to the broker at", "same username and password");
     }
   }
 
@@ -138,12 +142,12 @@ class VoterListIT {
     settings.addAll(List.of(more));
     List<String> arguments = new ArrayList<>();
     settings.forEach(setting -> arguments.addAll(List.of("-c", setting)));
-    nodes.put(node, BrokerFork.start(node, brokerPorts.get(node), folder, arguments));
+    nodes.put(node, BrokerFork.start(node, brokerPorts.get(node), directory, arguments));
   }
 
   private void restartEmpty(int node) throws Exception {
     nodes.get(node).kill();
-    Files.move(folder.resolve("node" + node), folder.resolve("lost" + node));
+    Files.move(directory.resolve("node" + node), directory.resolve("lost" + node));
     nodes.get(node).restart();
     nodes.get(node).awaitReady();
   }
@@ -170,7 +174,7 @@ class VoterListIT {
   }
 
   private String clusterId(int node) throws Exception {
-    return Files.readAllLines(folder.resolve("node" + node).resolve("meta.properties")).stream()
+    return Files.readAllLines(directory.resolve("node" + node).resolve("meta.properties")).stream()
         .filter(line -> line.matches("cluster.id=.+"))
         .findFirst()
         .orElseThrow();

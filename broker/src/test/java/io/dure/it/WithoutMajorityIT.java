@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that people type when two of three brokers are dead. */
+/** Tests commands when two of three brokers are offline. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WithoutMajorityIT {
   @SuppressWarnings("NullAway.Init")
   private ClusterFork cluster;
 
   @BeforeAll
-  void killTwoOfThree(@TempDir Path folder) throws Exception {
-    cluster = ClusterFork.start(3, folder);
+  void killTwoOfThree(@TempDir Path directory) throws Exception {
+    cluster = ClusterFork.start(3, directory);
     dure("topic", "create", "orders", "-p", "6");
     cluster.broker(2).kill();
     cluster.broker(3).kill();
@@ -29,35 +29,38 @@ class WithoutMajorityIT {
   }
 
   @AfterAll
-  void stopTheLast() {
+  void stopCluster() {
     cluster.close();
   }
 
-  private DureProcess.Said dure(String... args) throws Exception {
-    return DureProcess.runAsTyped(cluster.address(1), "", args);
+  private DureProcess.Result dure(String... args) throws Exception {
+    return DureProcess.runWithDefaultTimeout(cluster.address(1), "", args);
   }
 
   @Test
-  void theStatusTellsWhoIsAwayAndWhatHasNoLeader() throws Exception {
-    DureProcess.Said said = dure("status");
+  void statusReportsOfflineBrokersAndMissingController() throws Exception {
+    DureProcess.Result result = dure("status");
 
-    assertThat(said.out())
-        .contains("controller none", "no controller", "broker 2 is away", "broker 3 is away");
-    assertThat(said.status()).isEqualTo(1);
+    assertThat(result.out())
+        .contains("controller none", "no controller", "broker 2 is offline", "broker 3 is offline");
+    assertThat(result.status()).isEqualTo(1);
   }
 
   @Test
-  void theDoctorNamesTheCauseAndTheRemedy() throws Exception {
-    assertThat(dure("doctor").out()).contains("No controller", "2 of the brokers 1, 2, 3 have to");
+  void doctorReportsMissingControllerAndRemedy() throws Exception {
+    assertThat(dure("doctor").out())
+        .contains(
+            "The cluster has no controller",
+            "(brokers 1, 2, 3) needs 2 running and connected voters");
   }
 
   @Test
-  void whereTheReplicasOfATopicAreIsShown() throws Exception {
+  void topicDescribeStillListsPartitions() throws Exception {
     assertThat(dure("topic", "describe", "orders").out()).contains("orders-5");
   }
 
   @Test
-  void whatNeedsAMajorityNamesTheBrokersThatDoNotAnswer() throws Exception {
+  void commandsThatRequireMajorityListUnresponsiveBrokers() throws Exception {
     for (String[] command :
         new String[][] {
           {"topic", "create", "other"},
@@ -66,11 +69,11 @@ class WithoutMajorityIT {
           {"group", "list"},
           {"config", "set", "topic", "orders", "retention.ms=1000"}
         }) {
-      DureProcess.Said said = dure(command);
+      DureProcess.Result result = dure(command);
 
-      assertThat(said.status()).as(String.join(" ", command)).isEqualTo(1);
-      assertThat(said.errors())
-          .contains("2 of 3 brokers do not answer: 2 at " + cluster.address(2));
+      assertThat(result.status()).as(String.join(" ", command)).isEqualTo(1);
+      assertThat(result.errors())
+          .contains("no response from 2 of 3 brokers: 2 at " + cluster.address(2));
     }
   }
 }

@@ -18,18 +18,21 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** A log knows below which offset it may lack tombstones and markers, and copies accordingly. */
+/**
+ * Tests that a log tracks the offset below which tombstones and markers may be purged, and
+ * replicates accordingly.
+ */
 class PurgeGuardTest {
-  private static final String FOLDER = "t-0";
+  private static final String DIRECTORY = "t-0";
 
-  /** Each batch gets a segment of its own, and compaction merges none. */
+  /** Each batch gets a separate segment, and compaction does not merge segments. */
   private static final LogSettings SETTINGS =
       LogSettings.DEFAULT
           .withSegmentBytes(100)
-          .withCleaning(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0));
+          .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0));
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
-  private final PartitionLog log = PartitionLog.open(disk, FOLDER, SETTINGS);
+  private final PartitionLog log = PartitionLog.open(disk, DIRECTORY, SETTINGS);
 
   private static BatchBuilder batch(String key, Optional<String> value) {
     return new BatchBuilder()
@@ -89,14 +92,15 @@ class PurgeGuardTest {
   void purgedEndSurvivesPowerLossAndTheLossOfEitherRecoveryPoint() {
     for (int lost = 0; lost < 2; lost++) {
       var own = new SimDisk(new SimRng(lost));
-      assertThat(PartitionLog.open(own, FOLDER, SETTINGS).purgeGuard().prepareCopy(1, 7)).isTrue();
+      assertThat(PartitionLog.open(own, DIRECTORY, SETTINGS).purgeGuard().prepareCopy(1, 7))
+          .isTrue();
       own.crash();
-      own.lose(FOLDER + "/recovery-checkpoint-" + lost);
+      own.lose(DIRECTORY + "/recovery-checkpoint-" + lost);
 
-      PartitionLog reopened = PartitionLog.open(own, FOLDER, SETTINGS);
+      PartitionLog reopened = PartitionLog.open(own, DIRECTORY, SETTINGS);
 
       assertThat(reopened.purgeGuard().purgedEnd()).isEqualTo(7);
-      assertThat(reopened.lacks()).isEmpty();
+      assertThat(reopened.incompleteReason()).isEmpty();
     }
   }
 
@@ -130,7 +134,7 @@ class PurgeGuardTest {
     assertThat(log.purgeGuard().prepareCopy(1, 10)).isTrue();
     put("key");
 
-    log.purgeGuard().onLeads();
+    log.purgeGuard().onBecomeLeader();
 
     assertThat(log.purgeGuard().purgedEnd()).isEqualTo(1);
   }
@@ -143,7 +147,7 @@ class PurgeGuardTest {
     compact(Long.MAX_VALUE);
     compact(Long.MAX_VALUE);
     assertThat(log.purgeGuard().purgedEnd()).isGreaterThan(1);
-    PartitionLog follower = PartitionLog.open(new SimDisk(new SimRng(2)), FOLDER, SETTINGS);
+    PartitionLog follower = PartitionLog.open(new SimDisk(new SimRng(2)), DIRECTORY, SETTINGS);
 
     ByteBuffer producers = log.producersAtStart();
     follower.resetTo(1, producers);

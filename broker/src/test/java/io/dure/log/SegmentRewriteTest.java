@@ -17,23 +17,23 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A damaged segment that was compacted is rewritten with the records of another replica. */
+/** Tests that a damaged compacted segment is rewritten with the records of another replica. */
 class SegmentRewriteTest {
-  private static final String FOLDER = "orders-0";
-  private static final String SEGMENT = FOLDER + "/00000000000000000000.log";
+  private static final String DIRECTORY = "orders-0";
+  private static final String SEGMENT = DIRECTORY + "/00000000000000000000.log";
   private static final int BATCHES = 12;
   private static final LogSettings SETTINGS =
       LogSettings.DEFAULT
           .withSegmentBytes(2_000)
-          .withCleaning(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0));
+          .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0));
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final PartitionLog log = written(disk);
   private final PartitionLog other = written(new SimDisk(new SimRng(2)));
 
-  /** Each batch has a key that all have, and one of its own. */
+  /** Returns a log in which each batch has one shared key and one unique key. */
   private static PartitionLog written(SimDisk disk) {
-    PartitionLog log = PartitionLog.open(disk, FOLDER, SETTINGS);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, SETTINGS);
     for (int i = 0; i < BATCHES; i++) {
       var batch = new BatchBuilder();
       batch.add(bytes("all"), Optional.of(new byte[200]), i);
@@ -73,7 +73,7 @@ class SegmentRewriteTest {
         scrub.work().ifPresent(found::add);
       }
     }
-    found.forEach(damage -> assertThat(log.repair().noteDamage(damage)).isTrue());
+    found.forEach(damage -> assertThat(log.repair().recordDamage(damage)).isTrue());
     return found;
   }
 
@@ -81,10 +81,10 @@ class SegmentRewriteTest {
     ByteBuffer records =
         other
             .repair()
-            .asCompacted(log.repair().neededFrom(damage), damage.end())
+            .readAsCompacted(log.repair().neededFrom(damage), damage.end())
             .orElseThrow()
             .bytes();
-    assertThat(log.repair().mending(damage, records)).isEmpty();
+    assertThat(log.repair().prepareRepair(damage, records)).isEmpty();
     return log.repair().patch(damage, records).orElseThrow();
   }
 
@@ -104,7 +104,7 @@ class SegmentRewriteTest {
   }
 
   @Test
-  void allDamagedStretchesOfASegmentAreReplacedTogether() {
+  void allDamagedRangesOfASegmentAreReplacedTogether() {
     compact();
     List<String> before = ownKeys();
     int size = disk.contents(SEGMENT).length;
@@ -112,8 +112,8 @@ class SegmentRewriteTest {
     assertThat(damages).hasSize(2);
 
     List<SegmentRewrite.Patch> patches = damages.stream().map(this::patch).toList();
-    assertThat(log.repair().rewriting(patches.subList(0, 1))).isEmpty();
-    SegmentRewrite rewrite = log.repair().rewriting(patches).orElseThrow();
+    assertThat(log.repair().prepareRewrite(patches.subList(0, 1))).isEmpty();
+    SegmentRewrite rewrite = log.repair().prepareRewrite(patches).orElseThrow();
     rewrite.run();
     assertThat(log.repair().replace(rewrite)).isTrue();
 
@@ -121,17 +121,17 @@ class SegmentRewriteTest {
     assertThat(ownKeys()).isEqualTo(before).hasSize(BATCHES);
   }
 
-  /** An empty batch stands for the deleted offsets, and there is no room for it in place. */
+  /** An empty batch represents the deleted offsets, and it does not fit in place. */
   @Test
-  void offsetsThatWereDeletedAreNotNeeded() {
+  void deletedOffsetsAreNotRequiredForRepair() {
     compact();
     log.moveStart(2);
-    List<Damage> damages = damaged(70, 150); // in the first batch and in the second one
+    List<Damage> damages = damaged(70, 150); // in the first and the second batch
     assertThat(damages).hasSize(1);
     assertThat(log.repair().neededFrom(damages.getFirst())).isEqualTo(2);
 
     SegmentRewrite rewrite =
-        log.repair().rewriting(List.of(patch(damages.getFirst()))).orElseThrow();
+        log.repair().prepareRewrite(List.of(patch(damages.getFirst()))).orElseThrow();
     rewrite.run();
 
     assertThat(log.repair().replace(rewrite)).isTrue();

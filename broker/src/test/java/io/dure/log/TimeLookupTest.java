@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Records found by their timestamps. */
+/** Tests record lookup by timestamp. */
 class TimeLookupTest {
   private static final String TIME_INDEX = "orders-0/00000000000000000000.timeindex";
   private static final int TIME_ENTRY_BYTES = 12;
@@ -40,14 +40,14 @@ class TimeLookupTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("io.dure.log.format.HostileBatches#all")
-  void aLookupByTimeFindsTheBatchByItsHeader(String what, ByteBuffer hostile) {
+  void timestampLookupUsesHeaderOfUnreadableBatch(String description, ByteBuffer hostile) {
     append(LogFixture.batch(2, 10, 1_000));
     int records = BatchFormat.count(hostile, 0);
     append(hostile);
     append(LogFixture.batch(1, 10, 3_000));
 
     assertThat(log.firstAtOrAfter(1_500, log.endOffset()).orElseThrow().timestampMs())
-        .as(what)
+        .as(description)
         .isEqualTo(HostileBatches.NEWEST_MS);
     assertThat(log.firstAtOrAfter(1_500, log.endOffset()).orElseThrow().offset())
         .isBetween(2L, 2L + records - 1);
@@ -77,7 +77,7 @@ class TimeLookupTest {
   }
 
   @Test
-  void theFirstBatchThatCannotBeUnpackedIsReportedOnce() {
+  void firstUnreadableBatchIsReportedOnce() {
     append(HostileBatches.notGzip());
     append(HostileBatches.notGzip());
     assertThat(log.takeUnreadable()).isEmpty();
@@ -90,7 +90,7 @@ class TimeLookupTest {
   }
 
   @Test
-  void aHeaderWithTooLargeATimestampLeadsToTheEndOfItsBatch() {
+  void inflatedHeaderTimestampResolvesToLastOffsetOfBatch() {
     ByteBuffer batch = batch(1_000, 1_001);
     BatchFormat.correctMaxTimestamp(batch, 0, 5_000);
     append(batch);
@@ -101,7 +101,7 @@ class TimeLookupTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void theLargestTimestampIsOneOfTheRecordsThatAreLeft(boolean together) {
+  void maxTimestampIgnoresDeletedRecords(boolean together) {
     if (together) {
       append(batch(5_000, 1_000, 2_000));
     } else {
@@ -121,7 +121,7 @@ class TimeLookupTest {
   }
 
   @Test
-  void theFirstOfSeveralRecordsWithTheLargestTimestampIsFound() {
+  void maxTimestampReturnsFirstMatchingRecord() {
     append(batch(7_000, 1_000));
     append(batch(2_000, 5_000, 5_000));
     append(batch(5_000));

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compaction of a log with batches whose records cannot be unpacked. */
+/** Tests compaction of a log with batches whose records cannot be decompressed. */
 class UnreadableCompactionTest {
   private final PartitionLog log =
       PartitionLog.open(
@@ -23,7 +23,7 @@ class UnreadableCompactionTest {
           "orders-0",
           LogSettings.DEFAULT
               .withSegmentBytes(300_000)
-              .withCleaning(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0)));
+              .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0)));
 
   private Compaction compact() {
     log.appendAsLeader(LogFixture.batch(2, 200_000, 3_000), 1, 0);
@@ -43,13 +43,13 @@ class UnreadableCompactionTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("io.dure.log.format.HostileBatches#all")
-  void theyStayAsTheyAre(String what, ByteBuffer hostile) {
+  void unreadableBatchIsRetainedUnchanged(String description, ByteBuffer hostile) {
     log.appendAsLeader(LogFixture.batch(2, 10, 1_000), 1, 0);
     ByteBuffer stored = log.appendAsLeader(hostile, 1, 0).records().bytes().duplicate();
 
     Compaction compaction = compact();
 
-    assertThat(compaction.failure()).as(what).isEmpty();
+    assertThat(compaction.failure()).as(description).isEmpty();
     assertThat(compaction.isComplete()).isTrue();
     assertThat(compaction.unreadable())
         .hasValueSatisfying(b -> assertThat(b.offset()).isEqualTo(2));
@@ -60,7 +60,7 @@ class UnreadableCompactionTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("io.dure.log.format.HostileBatches#all")
-  void thoseOfAnAbortedTransactionGo(String what, ByteBuffer hostile) {
+  void unreadableBatchOfAbortedTransactionIsRemoved(String description, ByteBuffer hostile) {
     int records = BatchFormat.count(hostile, 0);
     LogFixture.transactional(hostile, 7, 0, 0);
     log.appendAsLeader(hostile, 1, 0);
@@ -70,7 +70,7 @@ class UnreadableCompactionTest {
     compact();
 
     ByteBuffer left = log.readSpan(0, 1, log.endOffset()).bytes();
-    assertThat(BatchFormat.count(left, 0)).as(what).isZero();
+    assertThat(BatchFormat.count(left, 0)).as(description).isZero();
     assertThat(BatchFormat.endOffset(left, 0)).isGreaterThanOrEqualTo(records);
   }
 }

@@ -21,7 +21,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** An image after its records, its differences to another one, and its snapshot. */
+/** Tests how an image applies records, computes deltas and round-trips through a snapshot. */
 class ClusterImageTest {
   private static final NodeId ONE = new NodeId(1);
   private static final NodeId TWO = new NodeId(2);
@@ -64,7 +64,7 @@ class ClusterImageTest {
   }
 
   @Test
-  void settingsAndLevelsOutliveASnapshot() {
+  void snapshotPreservesSettingsAndFeatureLevels() {
     ClusterImage image =
         twoTopics()
             .apply(
@@ -92,7 +92,7 @@ class ClusterImageTest {
   }
 
   @Test
-  void whatBrokersSupportAndHowManyCopiesWereAskedForOutlivesASnapshot() {
+  void snapshotPreservesSupportedFeaturesAndRequestedReplicationFactor() {
     List<FeatureRange> supported = List.of(new FeatureRange("group.version", 0, 1));
     PartitionId partition = new PartitionId(id(1), 2);
     ClusterImage image =
@@ -117,11 +117,11 @@ class ClusterImageTest {
     assertThat(read.broker(ONE).orElseThrow().features()).isEqualTo(supported);
     assertThat(read.broker(ONE).orElseThrow())
         .matches(it -> it.controllerOnly() && it.recordedInDirectory());
-    assertThat(read.partition(partition).orElseThrow().askedCopies()).isEqualTo(3);
+    assertThat(read.partition(partition).orElseThrow().requestedReplicationFactor()).isEqualTo(3);
   }
 
   @Test
-  void aDifferenceTellsWhetherBrokersSettingsChanged() {
+  void deltaReportsBrokerConfigChanges() {
     ClusterImage before = twoTopics();
     ClusterImage broker =
         before.apply(List.of(set(ConfigResource.ALL_BROKERS, "log.retention.ms", "5")), 100);
@@ -136,7 +136,7 @@ class ClusterImageTest {
   }
 
   @Test
-  void topicsAndBrokersComeInOrderAndAreFoundByNameAndId() {
+  void topicsAndBrokersAreSortedAndFoundByNameAndId() {
     ClusterImage image = twoTopics();
 
     assertThat(image.topics()).extracting(TopicImage::name).containsExactly("a", "b");
@@ -150,21 +150,21 @@ class ClusterImageTest {
   }
 
   @Test
-  void aTopicThatIsNotKnownIsMissingByNameAndById() {
+  void hiddenTopicIsMissingByNameAndById() {
     ClusterImage image = twoTopics();
 
-    ClusterImage known = image.showing(topic -> !topic.name().equals("b"));
+    ClusterImage known = image.filterTopics(topic -> !topic.name().equals("b"));
 
     assertThat(known.topics()).extracting(TopicImage::name).containsExactly("a");
     assertThat(known.topic("b")).isEmpty();
     assertThat(known.topic(id(1))).isEmpty();
     assertThat(known.partitionCount())
         .isEqualTo(known.topics().iterator().next().partitions().size());
-    assertThat(image.showing(_ -> true)).isSameAs(image);
+    assertThat(image.filterTopics(_ -> true)).isSameAs(image);
   }
 
   @Test
-  void changingOnePartitionLeavesEverythingElseShared() {
+  void partitionChangeSharesUnchangedState() {
     ClusterImage before = twoTopics();
     PartitionId changed = new PartitionId(id(1), 1);
 
@@ -182,7 +182,7 @@ class ClusterImageTest {
   }
 
   @Test
-  void topicMadeAnewUnderItsNameIsRemovedAndAdded() {
+  void recreatedTopicIsRemovedAndAddedInDelta() {
     ClusterImage before = twoTopics();
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new MetadataRecord.TopicDeleted(id(1)));
@@ -197,7 +197,7 @@ class ClusterImageTest {
   }
 
   @Test
-  void lostLeaderLeavesTheEpochStanding() {
+  void leaderLossKeepsEpoch() {
     PartitionId partition = new PartitionId(id(1), 0);
     ClusterImage image =
         twoTopics().apply(List.of(new MetadataRecord.LeaderLost(partition, 0)), 20);
@@ -207,7 +207,7 @@ class ClusterImageTest {
   }
 
   @Test
-  void recordsThatDoNotFitAreABugOfOurs() {
+  void inconsistentRecordsFailInvariantCheck() {
     ClusterImage image = twoTopics();
     PartitionId partition = new PartitionId(id(1), 0);
 
@@ -227,7 +227,7 @@ class ClusterImageTest {
   }
 
   @Test
-  void snapshotBringsBackTheSameImage() {
+  void snapshotRoundTripsImage() {
     PartitionId lost = new PartitionId(id(1), 0);
     PartitionId inSync = new PartitionId(id(1), 1);
     ClusterImage image =
@@ -257,7 +257,7 @@ class ClusterImageTest {
   }
 
   @Test
-  void damagedOrNewerSnapshotIsRefused() {
+  void damagedOrNewerSnapshotIsRejected() {
     byte[] snapshot = ImageSnapshot.write(twoTopics());
     Random random = new Random(1);
     for (int i = 0; i < 300; i++) {
@@ -275,12 +275,12 @@ class ClusterImageTest {
     ByteBuffer.wrap(newer).putInt(newer.length - 4, (int) crc.getValue());
     assertThatThrownBy(() -> ImageSnapshot.read(newer))
         .isInstanceOf(MetadataFormatException.class)
-        .hasMessageContaining("older version of the program")
+        .hasMessageContaining("newer release")
         .matches(e -> ((MetadataFormatException) e).isOfLaterRelease());
   }
 
   @Test
-  void commitQuorumIsAMajorityOrTheHigherMinimum() {
+  void commitQuorumIsMaxOfMajorityAndMinInsyncReplicas() {
     TopicImage plain = twoTopics().topic("a").orElseThrow();
     TopicImage strict =
         twoTopics()

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Metadata records as bytes. */
+/** Tests the serialization of metadata records. */
 class MetadataCodecTest {
   private static final TopicId TOPIC =
       new TopicId(new UUID(0x0102030405060708L, 0x090a0b0c0d0e0f10L));
@@ -40,8 +40,8 @@ class MetadataCodecTest {
           AclOperation.ALL,
           PermissionType.DENY);
 
-  /** Clients of any user without quotas of its own that call themselves "app". */
-  private static final QuotaEntity BOTH =
+  /** The quota entity for the default user and the client ID "app". */
+  private static final QuotaEntity USER_AND_CLIENT_ID =
       QuotaEntity.of(
           Map.of(
               QuotaEntity.Kind.CLIENT_ID, Optional.of("app"),
@@ -91,10 +91,10 @@ class MetadataCodecTest {
           new MetadataRecord.EpochOpened(PARTITION, 7),
           new MetadataRecord.TargetSet(PARTITION, List.of(new NodeId(4), new NodeId(1))),
           new MetadataRecord.TargetSet(PARTITION, List.of()),
-          new MetadataRecord.PlacedByHand(PARTITION, true),
-          new MetadataRecord.PlacedByHand(PARTITION, false),
-          new MetadataRecord.CopiesByDefault(TOPIC, true),
-          new MetadataRecord.CopiesByDefault(TOPIC, false),
+          new MetadataRecord.ManuallyAssigned(PARTITION, true),
+          new MetadataRecord.ManuallyAssigned(PARTITION, false),
+          new MetadataRecord.DefaultReplicationFactorSet(TOPIC, true),
+          new MetadataRecord.DefaultReplicationFactorSet(TOPIC, false),
           new MetadataRecord.ReplicationFactorRequested(PARTITION, 4),
           new MetadataRecord.LeaderLost(PARTITION, 7),
           new MetadataRecord.InSyncChanged(PARTITION, 7, Set.of(new NodeId(1), new NodeId(3))),
@@ -121,15 +121,17 @@ class MetadataCodecTest {
               Optional.of(new ScramCredential("c2FsdA==", "c3RvcmVk", "c2VydmVy", 8_192))),
           new MetadataRecord.ScramCredentialChanged(
               "ann", ScramMechanism.SHA_256, Optional.empty()),
-          new MetadataRecord.QuotaChanged(BOTH, "producer_byte_rate", Optional.of(1024.5)),
-          new MetadataRecord.QuotaChanged(BOTH, "producer_byte_rate", Optional.empty()),
+          new MetadataRecord.QuotaChanged(
+              USER_AND_CLIENT_ID, "producer_byte_rate", Optional.of(1024.5)),
+          new MetadataRecord.QuotaChanged(
+              USER_AND_CLIENT_ID, "producer_byte_rate", Optional.empty()),
           new MetadataRecord.JoinTokenChanged(
               new JoinTokenImage("id", 1L << 41, JoinTokenImage.UNLIMITED, 2, true, "User:ann")),
           new MetadataRecord.JoinTokenRemoved("id"),
           new MetadataRecord.VotersChanged(List.of(new NodeId(1), new NodeId(3))));
 
   @Test
-  void everyKindHasAnExample() {
+  void everyRecordTypeHasExample() {
     assertThat(ONE_OF_EACH.stream().<Class<?>>map(Object::getClass))
         .containsAll(
             Arrays.stream(MetadataRecord.class.getDeclaredClasses())
@@ -138,7 +140,7 @@ class MetadataCodecTest {
   }
 
   @Test
-  void kindsThatTheFirstReleaseCannotReadRequireALevel() {
+  void recordTypesAddedAfterFirstReleaseRequireFeatureLevel() {
     Set<Integer> first =
         Set.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 30, 31, 32, 33, 34, 40);
     assertThat(ONE_OF_EACH)
@@ -148,16 +150,16 @@ class MetadataCodecTest {
   }
 
   @Test
-  void everyRecordComesBackAsItWas() {
+  void everyRecordRoundTrips() {
     for (MetadataRecord record : ONE_OF_EACH) {
       assertThat(MetadataCodec.decode(ByteBuffer.wrap(MetadataCodec.encode(record))))
           .isEqualTo(record);
     }
   }
 
-  /** Bytes on disk must stay readable, so these change only together with a new version. */
+  /** Stored records must remain readable, so these bytes may change only with a new version. */
   @Test
-  void bytesOnDiskAreThese() {
+  void serializedFormatIsStable() {
     assertThat(
             hex(
                 new MetadataRecord.LeaderAppointed(
@@ -238,7 +240,7 @@ class MetadataCodecTest {
   }
 
   @Test
-  void bytesOfSecurityRecordsAreThese() {
+  void serializedFormatOfSecurityRecordsIsStable() {
     String denied = "03" + "03" + "0167" + "06557365723a2a" + "012a" + "02" + "02";
     assertThat(hex(new MetadataRecord.AclCreated(DENIED))).isEqualTo("3200" + denied);
     assertThat(hex(new MetadataRecord.AclDeleted(DENIED))).isEqualTo("3300" + denied);
@@ -249,7 +251,7 @@ class MetadataCodecTest {
                     ScramMechanism.SHA_256,
                     Optional.of(new ScramCredential("b", "c", "d", 4_096)))))
         .isEqualTo("3400" + "0161" + "01" + "01" + "0162" + "0163" + "0164" + "8020");
-    assertThat(hex(new MetadataRecord.QuotaChanged(BOTH, "k", Optional.of(1.0))))
+    assertThat(hex(new MetadataRecord.QuotaChanged(USER_AND_CLIENT_ID, "k", Optional.of(1.0))))
         .isEqualTo(
             "3500" + "02" + "0100" + "0201" + "03617070" + "016b" + "01" + "3ff0000000000000");
   }
@@ -281,11 +283,11 @@ class MetadataCodecTest {
     assertThat(decoded("3701" + "0161" + "01" + "07" + "00000002" + "abcd"))
         .isEqualTo(new MetadataRecord.JoinTokenRemoved("a"));
     assertThatThrownBy(() -> decoded("3702" + "0161" + "00"))
-        .hasMessageContaining("older version of the program");
+        .hasMessageContaining("requires a newer release");
   }
 
   @Test
-  void flagsOfARegistrationAreStoredAsEntriesAfterItsFeatures() {
+  void registrationFlagsAreStoredAfterFeatures() {
     var feature = new FeatureRange("f", 1, 2);
     var flagged =
         new MetadataRecord.BrokerRegistered(
@@ -329,7 +331,7 @@ class MetadataCodecTest {
   }
 
   @Test
-  void recordsOfTheFutureAreRefused() {
+  void unknownVersionOrTypeIsRejected() {
     byte[] newerVersion = MetadataCodec.encode(new MetadataRecord.ProducerIdsAllocated(1));
     newerVersion[1] = 1;
     byte[] unknownKind = MetadataCodec.encode(new MetadataRecord.ProducerIdsAllocated(1));
@@ -337,18 +339,18 @@ class MetadataCodecTest {
 
     assertThatThrownBy(() -> MetadataCodec.decode(ByteBuffer.wrap(newerVersion)))
         .isInstanceOf(MetadataFormatException.class)
-        .hasMessageContaining("older version of the program");
+        .hasMessageContaining("requires a newer release");
     assertThatThrownBy(() -> MetadataCodec.decode(ByteBuffer.wrap(unknownKind)))
         .isInstanceOf(MetadataFormatException.class);
   }
 
   @Test
-  void cutOrLongerRecordsAreRefused() {
+  void truncatedOrPaddedRecordsAreRejected() {
     for (MetadataRecord record : ONE_OF_EACH) {
       byte[] bytes = MetadataCodec.encode(record);
       for (int length = 0; length < bytes.length; length++) {
-        byte[] cut = Arrays.copyOf(bytes, length);
-        assertThatThrownBy(() -> MetadataCodec.decode(ByteBuffer.wrap(cut)))
+        byte[] truncated = Arrays.copyOf(bytes, length);
+        assertThatThrownBy(() -> MetadataCodec.decode(ByteBuffer.wrap(truncated)))
             .isInstanceOf(MetadataFormatException.class);
       }
       byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);

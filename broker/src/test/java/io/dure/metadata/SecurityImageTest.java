@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** ACLs, credentials and quotas in the image of the cluster, and in its snapshots. */
+/** Tests ACLs, credentials and quotas in the cluster image and in its snapshots. */
 class SecurityImageTest {
   private static final ScramCredential CREDENTIAL =
       new ScramCredential("c2FsdA==", "c3RvcmVk", "c2VydmVy", 4_096);
@@ -44,7 +44,7 @@ class SecurityImageTest {
   }
 
   @Test
-  void whatIsStoredOutlivesASnapshotAndWhatWasRemovedStaysRemoved() {
+  void snapshotPreservesAdditionsAndRemovals() {
     ClusterImage image =
         image(
             new MetadataRecord.AclCreated(acl("a")),
@@ -76,7 +76,7 @@ class SecurityImageTest {
   }
 
   @Test
-  void anAclTwiceOrRemovedWithoutBeingThereIsABugOfOurs() {
+  void duplicateOrMissingAclFailsInvariantCheck() {
     ClusterImage image = image(new MetadataRecord.AclCreated(acl("a")));
 
     assertThatThrownBy(() -> image.apply(List.of(new MetadataRecord.AclCreated(acl("a"))), 2))
@@ -86,7 +86,7 @@ class SecurityImageTest {
   }
 
   @Test
-  void secretsAreInNoText() {
+  void toStringOmitsSecrets() {
     assertThat(credential("ann", ScramMechanism.SHA_256).toString())
         .doesNotContain("c2FsdA==")
         .doesNotContain("c3RvcmVk")

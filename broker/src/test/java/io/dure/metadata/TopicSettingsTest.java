@@ -12,21 +12,21 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The settings that a topic may have. */
+/** Tests the validation and resolution of topic settings. */
 class TopicSettingsTest {
-  private static Optional<String> refusal(String name, String value) {
-    return TopicSettings.refusal(Map.of(name, Optional.of(value)), 3);
+  private static Optional<String> rejection(String name, String value) {
+    return TopicSettings.rejection(Map.of(name, Optional.of(value)), 3);
   }
 
   @Test
-  void everyDefaultIsAValueThatMayBeSet() {
+  void everyDefaultIsValid() {
     for (Setting<?> setting : Settings.of(Scope.TOPIC)) {
       assertThat(setting.rejection(setting.defaultValue())).as(setting.key()).isEmpty();
     }
   }
 
   @Test
-  void theNearestValueIsInForce() {
+  void mostSpecificValueIsEffective() {
     NodeId one = new NodeId(1);
     NodeId two = new NodeId(2);
     ClusterImage image =
@@ -39,79 +39,79 @@ class TopicSettingsTest {
             2);
     Map<String, String> started = Map.of("log.retention.ms", "4", "message.max.bytes", "5");
 
-    TopicSettings own = TopicSettings.inForce(Map.of("retention.ms", "1"), image, one, started);
+    TopicSettings own = TopicSettings.effective(Map.of("retention.ms", "1"), image, one, started);
     assertThat(own.get(TopicKeys.RETENTION_MS)).isEqualTo(1);
     assertThat(own.layers(TopicKeys.RETENTION_MS).stream().map(TopicSettings.Layer::value))
         .containsExactly("1", "2", "3", "4", "604800000");
     assertThat(own.layers(TopicKeys.RETENTION_MS).stream().map(TopicSettings.Layer::source))
         .containsExactly(TopicSettings.Source.values());
-    TopicSettings onOne = TopicSettings.inForce(Map.of(), image, one, started);
+    TopicSettings onOne = TopicSettings.effective(Map.of(), image, one, started);
     assertThat(onOne.get(TopicKeys.RETENTION_MS)).isEqualTo(2);
-    TopicSettings onTwo = TopicSettings.inForce(Map.of(), image, two, started);
+    TopicSettings onTwo = TopicSettings.effective(Map.of(), image, two, started);
     assertThat(onTwo.get(TopicKeys.RETENTION_MS)).isEqualTo(3);
     assertThat(onTwo.get(TopicKeys.MAX_MESSAGE_BYTES)).isEqualTo(5);
     assertThat(onTwo.get(TopicKeys.SEGMENT_BYTES)).isEqualTo(1 << 30);
-    TopicSettings elsewhere = TopicSettings.inForce(Map.of(), ClusterImage.EMPTY, two, started);
+    TopicSettings elsewhere = TopicSettings.effective(Map.of(), ClusterImage.EMPTY, two, started);
     assertThat(elsewhere.get(TopicKeys.RETENTION_MS)).isEqualTo(4);
   }
 
   @Test
-  void segmentsMayBeTinyWhereATestAsksForIt() {
-    assertThat(refusal("segment.bytes", "1000")).isPresent();
-    assertThat(refusal("internal.segment.bytes", "1000")).isEmpty();
+  void internalSettingAllowsTinySegments() {
+    assertThat(rejection("segment.bytes", "1000")).isPresent();
+    assertThat(rejection("internal.segment.bytes", "1000")).isEmpty();
 
     TopicSettings tiny = TopicSettings.of(Map.of("internal.segment.bytes", "1000"));
     assertThat(tiny.segmentBytes()).isEqualTo(1_000);
-    assertThat(tiny.shown()).hasSize(Settings.of(Scope.TOPIC).size() + 1);
+    assertThat(tiny.visibleSettings()).hasSize(Settings.of(Scope.TOPIC).size() + 1);
     TopicSettings usual = TopicSettings.of(Map.of("segment.bytes", "2000000"));
     assertThat(usual.segmentBytes()).isEqualTo(2_000_000);
-    assertThat(usual.shown()).hasSameSizeAs(Settings.of(Scope.TOPIC));
+    assertThat(usual.visibleSettings()).hasSameSizeAs(Settings.of(Scope.TOPIC));
   }
 
   @Test
-  void ownSettingsCountBeforeDefaults() {
+  void overridesTakePrecedenceOverDefaults() {
     TopicSettings settings = TopicSettings.of(Map.of("retention.ms", "60000"));
 
     assertThat(settings.get(TopicKeys.RETENTION_MS)).isEqualTo(60_000);
-    assertThat(settings.isOwn(TopicKeys.RETENTION_MS)).isTrue();
+    assertThat(settings.isOverridden(TopicKeys.RETENTION_MS)).isTrue();
     assertThat(settings.get(TopicKeys.SEGMENT_BYTES)).isEqualTo(1 << 30);
-    assertThat(settings.isOwn(TopicKeys.SEGMENT_BYTES)).isFalse();
+    assertThat(settings.isOverridden(TopicKeys.SEGMENT_BYTES)).isFalse();
   }
 
   @Test
-  void unknownNamesAndWrongValuesAreRefusedWithTheReason() {
-    assertThat(refusal("no.such.setting", "1"))
+  void unknownNamesAndInvalidValuesAreRejectedWithReason() {
+    assertThat(rejection("no.such.setting", "1"))
         .contains("Unknown topic config name: no.such.setting");
-    assertThat(refusal("retention.ms", "soon"))
+    assertThat(rejection("retention.ms", "soon"))
         .contains("Invalid value soon for configuration retention.ms: Not a number of type LONG");
-    assertThat(refusal("retention.ms", "-2"))
+    assertThat(rejection("retention.ms", "-2"))
         .contains("Invalid value -2 for configuration retention.ms: Value must be at least -1");
-    assertThat(refusal("max.message.bytes", "3000000000"))
+    assertThat(rejection("max.message.bytes", "3000000000"))
         .contains(
             "Invalid value 3000000000 for configuration max.message.bytes: Not a number of type INT");
-    assertThat(refusal("min.cleanable.dirty.ratio", "1.5"))
+    assertThat(rejection("min.cleanable.dirty.ratio", "1.5"))
         .contains(
             "Invalid value 1.5 for configuration min.cleanable.dirty.ratio: Value must be no more than 1.0");
-    assertThat(refusal("min.cleanable.dirty.ratio", "NaN")).isPresent();
-    assertThat(refusal("preallocate", "maybe")).isPresent();
-    assertThat(refusal("cleanup.policy", "delete,shred")).isPresent();
-    assertThat(refusal("compression.type", "rar")).isPresent();
-    assertThat(TopicSettings.refusal(Map.of("retention.ms", Optional.empty()), 3)).isPresent();
+    assertThat(rejection("min.cleanable.dirty.ratio", "NaN")).isPresent();
+    assertThat(rejection("preallocate", "maybe")).isPresent();
+    assertThat(rejection("cleanup.policy", "delete,shred")).isPresent();
+    assertThat(rejection("compression.type", "rar")).isPresent();
+    assertThat(TopicSettings.rejection(Map.of("retention.ms", Optional.empty()), 3)).isPresent();
   }
 
   @Test
-  void legalValuesAreTaken() {
-    assertThat(refusal("cleanup.policy", "compact, delete")).isEmpty();
-    assertThat(refusal("compression.type", "zstd")).isEmpty();
-    assertThat(refusal("preallocate", "TRUE")).isEmpty();
-    assertThat(refusal("retention.ms", "-1")).isEmpty();
-    assertThat(refusal("min.insync.replicas", "3")).isEmpty();
+  void validValuesAreAccepted() {
+    assertThat(rejection("cleanup.policy", "compact, delete")).isEmpty();
+    assertThat(rejection("compression.type", "zstd")).isEmpty();
+    assertThat(rejection("preallocate", "TRUE")).isEmpty();
+    assertThat(rejection("retention.ms", "-1")).isEmpty();
+    assertThat(rejection("min.insync.replicas", "3")).isEmpty();
   }
 
   @Test
-  void settingsThatContradictEachOtherOrTheTopicAreRefused() {
+  void inconsistentSettingsAreRejected() {
     assertThat(
-            TopicSettings.refusal(
+            TopicSettings.rejection(
                 Map.of(
                     "min.compaction.lag.ms",
                     Optional.of("10"),
@@ -119,7 +119,7 @@ class TopicSettingsTest {
                     Optional.of("5")),
                 3))
         .isPresent();
-    assertThat(refusal("remote.storage.enable", "true")).isPresent();
-    assertThat(refusal("min.insync.replicas", "4")).isPresent();
+    assertThat(rejection("remote.storage.enable", "true")).isPresent();
+    assertThat(rejection("min.insync.replicas", "4")).isPresent();
   }
 }

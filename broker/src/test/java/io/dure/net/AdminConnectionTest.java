@@ -18,17 +18,17 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
-/** Frames of the admin API on a client's connection. */
+/** Tests admin API frames on a client connection. */
 class AdminConnectionTest {
   private static final class Echo implements RequestSink {
     @Override
     public void dispatch(Request request, Responder responder) {
-      responder.hangUp("unexpected");
+      responder.closeConnection("unexpected");
     }
 
     @Override
     public void dispatchAdmin(ClientCall.Admin request, Responder.Admin responder) {
-      responder.answer(AdminFrame.Response.of(request.body()));
+      responder.respond(AdminFrame.Response.of(request.body()));
     }
 
     @Override
@@ -43,7 +43,7 @@ class AdminConnectionTest {
   }
 
   @Test
-  void requestsUpToTheLimitAreServedAndALargerOneClosesTheConnection() throws Exception {
+  void requestAboveSizeLimitClosesConnection() throws Exception {
     try (var server = new ToyServer(1, 0, 1, NetSettings.defaults());
         var socket = new Socket("127.0.0.1", server.port())) {
       server.open(new Echo());

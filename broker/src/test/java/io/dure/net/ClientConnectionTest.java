@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Client connections: responses in order, limits, malformed requests. */
+/** Tests client connections: response order, limits and malformed requests. */
 @Timeout(30)
 class ClientConnectionTest {
   private static final NetSettings SMALL = new NetSettings(1 << 20, 4 << 20, 600_000, 100, 1 << 20);
@@ -58,7 +58,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void anUnmodifiedAdminClientIsAnswered() throws Exception {
+  void kafkaAdminClientDescribesCluster() throws Exception {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + server.port()))) {
       assertThat(admin.describeCluster().clusterId().get(10, TimeUnit.SECONDS)).isEqualTo("toy");
       assertThat(admin.describeCluster().nodes().get(10, TimeUnit.SECONDS)).hasSize(1);
@@ -66,7 +66,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void anUnmodifiedProducerFindsItsPartitions() {
+  void kafkaProducerFetchesMetadata() {
     Map<String, Object> config =
         Map.of("bootstrap.servers", "127.0.0.1:" + server.port(), "enable.idempotence", "false");
     try (var producer =
@@ -76,16 +76,16 @@ class ClientConnectionTest {
   }
 
   @Test
-  void produceRequestsOfOneConnectionRunConcurrentlyAndAreAnsweredInOrder() throws Exception {
+  void produceRequestsRunConcurrentlyWithOrderedResponses() throws Exception {
     try (var client = new RawClient(server.port())) {
       for (int i = 0; i < 20; i++) {
         client.send(ApiKeys.PRODUCE, 9, i, new ProduceRequestData());
       }
       await().atMost(Duration.ofSeconds(5)).until(() -> handlers.waiting.size() == 20);
 
-      List<ToyHandlers.Waiting> taken = new ArrayList<>(handlers.waiting);
-      for (ToyHandlers.Waiting each : taken.reversed()) {
-        each.responder().answer(new ProduceResponseData());
+      List<ToyHandlers.PendingRequest> taken = new ArrayList<>(handlers.waiting);
+      for (ToyHandlers.PendingRequest each : taken.reversed()) {
+        each.responder().respond(new ProduceResponseData());
       }
 
       for (int i = 0; i < 20; i++) {
@@ -96,7 +96,7 @@ class ClientConnectionTest {
 
   /** A request that overtook a waiting fetch could get a state older than the fetch's response. */
   @Test
-  void otherRequestsStartWhenTheOnesBeforeThemAreAnswered() throws Exception {
+  void otherRequestsStartAfterEarlierRequestsComplete() throws Exception {
     try (var client = new RawClient(server.port())) {
       client.send(ApiKeys.PRODUCE, 9, 1, new ProduceRequestData());
       client.send(ApiKeys.FIND_COORDINATOR, 0, 2, new FindCoordinatorRequestData().setKey("k"));
@@ -104,11 +104,11 @@ class ClientConnectionTest {
       client.send(ApiKeys.METADATA, 9, 4, new MetadataRequestData());
 
       for (ApiKeys next : List.of(ApiKeys.PRODUCE, ApiKeys.FIND_COORDINATOR, ApiKeys.PRODUCE)) {
-        ToyHandlers.Waiting only = handlers.waiting.poll(5, TimeUnit.SECONDS);
+        ToyHandlers.PendingRequest only = handlers.waiting.poll(5, TimeUnit.SECONDS);
         assertThat(only.request().api()).isEqualTo(next);
         assertThat(handlers.waiting.poll(50, TimeUnit.MILLISECONDS)).isNull();
         only.responder()
-            .answer(
+            .respond(
                 next == ApiKeys.PRODUCE
                     ? new ProduceResponseData()
                     : new FindCoordinatorResponseData().setHost("h").setPort(1));
@@ -121,29 +121,29 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aWaitingFetchIsAnsweredEarlyIfARequestThatMayNotWaitIsBehindIt() throws Exception {
+  void delayedFetchCompletesEarlyWhenUrgentRequestIsQueued() throws Exception {
     try (var client = new RawClient(server.port())) {
-      var patient = new FetchRequestData().setMaxWaitMs(60_000);
-      client.send(ApiKeys.FETCH, 12, 1, patient);
+      var longPoll = new FetchRequestData().setMaxWaitMs(60_000);
+      client.send(ApiKeys.FETCH, 12, 1, longPoll);
       client.send(ApiKeys.METADATA, 9, 2, new MetadataRequestData());
       assertThat(client.receive().getInt()).isEqualTo(1);
       assertThat(client.receive().getInt()).isEqualTo(2);
 
-      client.send(ApiKeys.FETCH, 12, 3, patient);
-      client.send(ApiKeys.FETCH, 12, 4, patient.duplicate().setSessionId(7).setSessionEpoch(-1));
+      client.send(ApiKeys.FETCH, 12, 3, longPoll);
+      client.send(ApiKeys.FETCH, 12, 4, longPoll.duplicate().setSessionId(7).setSessionEpoch(-1));
       assertThat(client.receive().getInt()).isEqualTo(3);
     }
     try (var client = new RawClient(server.port())) {
-      var patient = new FetchRequestData().setMaxWaitMs(60_000);
-      client.send(ApiKeys.FETCH, 12, 1, patient);
-      client.send(ApiKeys.FETCH, 12, 2, patient);
+      var longPoll = new FetchRequestData().setMaxWaitMs(60_000);
+      client.send(ApiKeys.FETCH, 12, 1, longPoll);
+      client.send(ApiKeys.FETCH, 12, 2, longPoll);
       client.socket.setSoTimeout(200);
       assertThatThrownBy(client::receive).isInstanceOf(SocketTimeoutException.class);
     }
   }
 
   @Test
-  void theRequestsInFlightAreLimited() throws Exception {
+  void inFlightRequestsAreLimited() throws Exception {
     try (var client = new RawClient(server.port())) {
       int sent = NetSettings.IN_FLIGHT + 50;
       for (int i = 0; i < sent; i++) {
@@ -155,9 +155,9 @@ class ClientConnectionTest {
           .until(() -> handlers.waiting.size() == NetSettings.IN_FLIGHT);
 
       for (int i = 0; i < sent; i++) {
-        ToyHandlers.Waiting next = handlers.waiting.poll(5, TimeUnit.SECONDS);
+        ToyHandlers.PendingRequest next = handlers.waiting.poll(5, TimeUnit.SECONDS);
         assertThat(next).isNotNull();
-        next.responder().answer(new ProduceResponseData());
+        next.responder().respond(new ProduceResponseData());
       }
 
       for (int i = 0; i < sent; i++) {
@@ -167,23 +167,23 @@ class ClientConnectionTest {
   }
 
   @Test
-  void anApiVersionsRequestFromTheFutureIsAnsweredInVersionZero() throws Exception {
+  void unsupportedApiVersionsRequestGetsVersionZeroResponse() throws Exception {
     try (var client = new RawClient(server.port())) {
       ByteBuffer frame = ByteBuffer.allocate(100).putShort((short) 18).putShort((short) 99);
       frame.putInt(7).putShort((short) -1).put((byte) 0).put((byte) 0).flip();
       client.out.writeInt(frame.remaining());
       client.out.write(frame.array(), 0, frame.remaining());
 
-      ByteBuffer answer = client.receive();
-      assertThat(answer.getInt()).isEqualTo(7);
-      var body = new ApiVersionsResponseData(new ByteBufferAccessor(answer), (short) 0);
+      ByteBuffer response = client.receive();
+      assertThat(response.getInt()).isEqualTo(7);
+      var body = new ApiVersionsResponseData(new ByteBufferAccessor(response), (short) 0);
       assertThat(body.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
       assertThat(body.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion()).isEqualTo((short) 5);
     }
   }
 
   @Test
-  void manySmallRequestsInOnePacketAreAllAnswered() throws Exception {
+  void manySmallRequestsInOneWriteAllGetResponses() throws Exception {
     try (var client = new RawClient(server.port())) {
       var bytes = new ByteArrayOutputStream();
       var out = new DataOutputStream(bytes);
@@ -216,43 +216,43 @@ class ClientConnectionTest {
     try (var good = new RawClient(server.port())) {
       try (var bad = new RawClient(server.port())) {
         bad.out.write("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        assertThat(bad.isHungUp()).isTrue();
+        assertThat(bad.isDisconnected()).isTrue();
       }
       try (var bad = new RawClient(server.port())) {
         bad.out.writeInt(SMALL.maxFrameBytes() + 1);
-        assertThat(bad.isHungUp()).isTrue();
+        assertThat(bad.isDisconnected()).isTrue();
       }
       try (var bad = new RawClient(server.port())) {
         bad.out.writeInt(-5);
-        assertThat(bad.isHungUp()).isTrue();
+        assertThat(bad.isDisconnected()).isTrue();
       }
       try (var bad = new RawClient(server.port())) {
         bad.out.writeInt(3);
         bad.out.write(new byte[3]);
-        assertThat(bad.isHungUp()).isTrue();
+        assertThat(bad.isDisconnected()).isTrue();
       }
       try (var unknownApi = new RawClient(server.port())) {
         unknownApi.out.writeInt(12);
         unknownApi.out.write(ByteBuffer.allocate(12).putShort((short) 999).array());
-        assertThat(unknownApi.isHungUp()).isTrue();
+        assertThat(unknownApi.isDisconnected()).isTrue();
       }
       try (var oldProduce = new RawClient(server.port())) {
         oldProduce.out.writeInt(12);
         oldProduce.out.write(new byte[12]);
-        assertThat(oldProduce.isHungUp()).isTrue();
+        assertThat(oldProduce.isDisconnected()).isTrue();
       }
       try (var truncated = new RawClient(server.port())) {
         truncated.out.writeInt(1000);
         truncated.out.write(new byte[10]);
         truncated.socket.shutdownOutput();
-        assertThat(truncated.isHungUp()).isTrue();
+        assertThat(truncated.isDisconnected()).isTrue();
       }
       try (var malformed = new RawClient(server.port())) {
         ByteBuffer frame = ByteBuffer.allocate(14).putShort((short) 3).putShort((short) 1);
         frame.putInt(7).putShort((short) -1).putInt(1_000_000_000);
         malformed.out.writeInt(14);
         malformed.out.write(frame.array());
-        assertThat(malformed.isHungUp()).isTrue();
+        assertThat(malformed.isDisconnected()).isTrue();
       }
       good.send(ApiKeys.METADATA, 9, 5, new MetadataRequestData());
       assertThat(good.receive().getInt()).isEqualTo(5);
@@ -260,7 +260,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void announcingLargeRequestsTakesNoMemoryFromOthers() throws Exception {
+  void largeSizePrefixAloneReservesNoMemory() throws Exception {
     var idlers = new ArrayList<RawClient>();
     try (var good = new RawClient(server.port())) {
       for (int i = 0; i < 20; i++) {
@@ -288,36 +288,36 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aRequestMayCloseTheConnectionAfterTheResponsesBeforeIt() throws Exception {
+  void connectionClosesAfterEarlierResponsesAreSent() throws Exception {
     try (var client = new RawClient(server.port())) {
       client.send(ApiKeys.PRODUCE, 9, 1, new ProduceRequestData());
       client.send(ApiKeys.PRODUCE, 9, 2, new ProduceRequestData());
       await().atMost(Duration.ofSeconds(5)).until(() -> handlers.waiting.size() == 2);
-      List<ToyHandlers.Waiting> taken = new ArrayList<>(handlers.waiting);
-      taken.get(1).responder().hangUp("the test says so");
-      taken.get(0).responder().answer(new ProduceResponseData());
+      List<ToyHandlers.PendingRequest> taken = new ArrayList<>(handlers.waiting);
+      taken.get(1).responder().closeConnection("closed by the test");
+      taken.get(0).responder().respond(new ProduceResponseData());
 
       assertThat(client.receive().getInt()).isEqualTo(1);
-      assertThat(client.isHungUp()).isTrue();
+      assertThat(client.isDisconnected()).isTrue();
     }
   }
 
   @Test
-  void noRequestStartsBehindOneThatClosesTheConnection() throws Exception {
+  void queuedRequestDoesNotStartAfterDisconnect() throws Exception {
     try (var client = new RawClient(server.port())) {
       client.send(ApiKeys.PRODUCE, 9, 1, new ProduceRequestData());
       client.send(ApiKeys.FIND_COORDINATOR, 0, 2, new FindCoordinatorRequestData().setKey("k"));
-      handlers.waiting.poll(5, TimeUnit.SECONDS).responder().hangUp("the test says so");
+      handlers.waiting.poll(5, TimeUnit.SECONDS).responder().closeConnection("closed by the test");
 
-      assertThat(client.isHungUp()).isTrue();
+      assertThat(client.isDisconnected()).isTrue();
       assertThat(handlers.waiting).isEmpty();
     }
   }
 
   @Test
-  void aConnectionClosedBeforeTheBrokerIsOpenLeavesNothingBehind() throws Exception {
-    var hasty = new NetSettings(1 << 20, 8L << 20, 500, 100, 1L << 20);
-    try (var early = new ToyServer(2, 0, 1, hasty);
+  void connectionClosedBeforeBrokerOpensReleasesResources() throws Exception {
+    var shortIdleTimeout = new NetSettings(1 << 20, 8L << 20, 500, 100, 1L << 20);
+    try (var early = new ToyServer(2, 0, 1, shortIdleTimeout);
         var client = new RawClient(early.port())) {
       client.send(ApiKeys.METADATA, 9, 5, new MetadataRequestData());
       await()
@@ -327,15 +327,15 @@ class ClientConnectionTest {
       await()
           .atMost(Duration.ofSeconds(5))
           .until(() -> early.peers.inbound().waitingForSink() == 0);
-      assertThat(client.isHungUp()).isTrue();
+      assertThat(client.isDisconnected()).isTrue();
       assertThat(early.peers.inbound().memory().usedBytes()).isZero();
     }
   }
 
   @Test
-  void clientsThatUseAllConnectionsLeaveRoomForPeers() throws Exception {
-    var narrow = new NetSettings(1 << 20, 8L << 20, 600_000, 2, 1L << 20);
-    try (var crowded = new ToyServer(2, 0, 1, narrow);
+  void peersCanConnectWhenClientConnectionLimitIsReached() throws Exception {
+    var twoConnections = new NetSettings(1 << 20, 8L << 20, 600_000, 2, 1L << 20);
+    try (var crowded = new ToyServer(2, 0, 1, twoConnections);
         var other = new ToyServer(3, 0, 1, SMALL);
         var first = new RawClient(crowded.port());
         var second = new RawClient(crowded.port());
@@ -346,7 +346,7 @@ class ClientConnectionTest {
       assertThat(first.receive().getInt()).isEqualTo(1);
       assertThat(second.receive().getInt()).isEqualTo(2);
       third.send(ApiKeys.METADATA, 9, 3, new MetadataRequestData());
-      assertThat(third.isHungUp()).isTrue();
+      assertThat(third.isDisconnected()).isTrue();
 
       other.peers.dial(crowded.endpoint());
 

@@ -4,47 +4,47 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** When a waiting fetch is answered early. */
+/** Tests when a delayed fetch is completed early. */
 class ConnectionEventsTest {
   private static final int TEN_SECONDS = 10_000;
 
   private final ConnectionEvents connectionEvents = new ConnectionEvents(_ -> 0, () -> {});
   private int early;
 
-  /** Sends a fetch and another request behind it. */
-  private boolean isAnsweredEarly(long nowMs) {
+  /** Sends a fetch followed by another request, and returns whether the fetch completed early. */
+  private boolean sendFetchAndCheckEarlyCompletion(long nowMs) {
     int before = early;
     connectionEvents.whenAwaited(() -> early++);
-    connectionEvents.awaited(nowMs);
-    connectionEvents.onAnswered();
+    connectionEvents.onRequestBlocked(nowMs);
+    connectionEvents.onAllCompleted();
     return early > before;
   }
 
   @Test
-  void aFewRequestsInSuccessionAreAllAnsweredEarly() {
+  void shortBurstOfRequestsCompletesEveryFetchEarly() {
     for (int i = 0; i < 3; i++) {
-      assertThat(isAnsweredEarly(i)).isTrue();
+      assertThat(sendFetchAndCheckEarlyCompletion(i)).isTrue();
     }
   }
 
-  /** kafka-clients 2.8 asks like this for the metadata of a deleted topic. */
+  /** kafka-clients 2.8 requests the metadata of a deleted topic at this rate. */
   @Test
-  void tenRequestsASecondGetOneEarlyAnswerInFiveSeconds() {
+  void earlyCompletionsAreLimitedToOnePerFiveSeconds() {
     for (long now = -TEN_SECONDS; now < 0; now += 100) {
-      isAnsweredEarly(now);
+      sendFetchAndCheckEarlyCompletion(now);
     }
     early = 0;
 
     for (long now = 0; now < TEN_SECONDS; now += 100) {
-      isAnsweredEarly(now);
+      sendFetchAndCheckEarlyCompletion(now);
     }
 
     assertThat(early).isEqualTo(2);
   }
 
   @Test
-  void aFetchEndsWithItsConnectionAlsoWithoutEarlyAnswersLeft() {
-    while (isAnsweredEarly(0)) {}
+  void disconnectCompletesFetchEvenWhenLimitIsReached() {
+    while (sendFetchAndCheckEarlyCompletion(0)) {}
     connectionEvents.whenAwaited(() -> early++);
     early = 0;
 

@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A connection whose client does not come to the end of its login is closed. */
+/** Tests that a connection is closed if its client does not complete authentication. */
 class ConnectionLoginTest {
   private final List<String> closed = new ArrayList<>();
   private final List<ByteBuffer> freed = new ArrayList<>();
@@ -38,7 +38,7 @@ class ConnectionLoginTest {
   @SuppressWarnings("NullAway.Init")
   private ConnectionLogin login;
 
-  private final class Now implements Clock {
+  private final class TestClock implements Clock {
     @Override
     public long nowMs() {
       return nowMs;
@@ -55,8 +55,8 @@ class ConnectionLoginTest {
     }
   }
 
-  /** Has the test run the tasks. */
-  private final class Tasks implements Loop {
+  /** A loop that queues its tasks for the test to run. */
+  private final class QueueingLoop implements Loop {
     @Override
     public void execute(Runnable task) {
       tasks.add(task);
@@ -76,18 +76,18 @@ class ConnectionLoginTest {
 
   private record NoPeers() implements InboundConnections.PeerStreams {
     @Override
-    public PeerHello.Answer onHello(PeerHello hello, Connection connection) {
+    public PeerHello.Response onHello(PeerHello hello, Connection connection) {
       throw new AssertionError(hello.toString());
     }
 
     @Override
-    public PeerHello.Answer.Refusal onOtherVersion(short version) {
+    public PeerHello.Response.Rejection onOtherVersion(short version) {
       throw new AssertionError(version);
     }
 
     @Override
-    public void onJoin(String token, String host, Consumer<JoinRequest.Answer> done) {
-      throw new AssertionError("a join token");
+    public void onJoin(String token, String host, Consumer<JoinRequest.Response> done) {
+      throw new AssertionError("unexpected join request");
     }
 
     @Override
@@ -106,7 +106,7 @@ class ConnectionLoginTest {
     }
 
     @Override
-    public void onLoggedIn(Session session) {}
+    public void onAuthenticated(Session session) {}
 
     @Override
     public void free(ByteBuffer frame) {
@@ -139,11 +139,11 @@ class ConnectionLoginTest {
         new InboundConnections(
             NetSettings.defaults(),
             new MemoryAccounts(MemoryBudget.ofHeap(1 << 30)),
-            new Now(),
+            new TestClock(),
             new BrokerSecurity(listener, Optional.empty()),
             new NoPeers());
     var sockets = new SocketLoop();
-    sockets.attach(new Tasks());
+    sockets.attach(new QueueingLoop());
     var host = new Host();
     login =
         new ConnectionLogin(
@@ -155,18 +155,18 @@ class ConnectionLoginTest {
             host);
   }
 
-  private static ByteBuffer refusedApiVersions() {
+  private static ByteBuffer rejectedApiVersions() {
     var request = new ApiVersionsRequestData().setClientSoftwareName("not a name");
     return RequestFrame.encode(ApiKeys.API_VERSIONS, (short) 3, 1, "", request);
   }
 
   @Test
-  void whoSaysNothingForTenSecondsIsClosed() {
+  void unauthenticatedConnectionIsClosedAfterTenIdleSeconds() {
     nowMs = NetSettings.LOGIN_MS;
     login.check();
     assertThat(closed).isEmpty();
 
-    login.takes(refusedApiVersions());
+    login.tryHandle(rejectedApiVersions());
     nowMs += NetSettings.LOGIN_MS;
     login.check();
     assertThat(closed).isEmpty();
@@ -176,9 +176,9 @@ class ConnectionLoginTest {
     assertThat(closed).hasSize(1);
   }
 
-  /** Otherwise many large tokens could wait for the threads that check them. */
+  /** Otherwise many large tokens could queue up for the threads that verify them. */
   @Test
-  void aTokenUsesMemoryUntilItIsChecked() throws Exception {
+  void tokenHoldsMemoryUntilVerified() throws Exception {
     ByteBuffer handshake =
         RequestFrame.encode(
             ApiKeys.SASL_HANDSHAKE,
@@ -186,10 +186,10 @@ class ConnectionLoginTest {
             1,
             "",
             new SaslHandshakeRequestData().setMechanism("PLAIN"));
-    login.takes(handshake);
+    login.tryHandle(handshake);
     assertThat(freed).hasSize(1);
 
-    login.takes(ByteBuffer.wrap("\0alice\0wrong".getBytes(StandardCharsets.UTF_8)));
+    login.tryHandle(ByteBuffer.wrap("\0alice\0wrong".getBytes(StandardCharsets.UTF_8)));
     assertThat(login.isBusy()).isTrue();
     Runnable next = tasks.take();
     assertThat(freed).hasSize(1);
@@ -198,10 +198,10 @@ class ConnectionLoginTest {
   }
 
   @Test
-  void whoNeverComesToTheLoginIsClosed() {
+  void connectionThatNeverStartsAuthenticationIsClosed() {
     for (int i = 0; closed.isEmpty(); i++) {
       assertThat(i).isLessThan(100);
-      login.takes(refusedApiVersions());
+      login.tryHandle(rejectedApiVersions());
     }
   }
 }

@@ -48,19 +48,22 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Connections to a listener that asks for logins: of clients, of brokers, and of others. */
+/**
+ * Tests connections from clients, brokers and unknown peers to a listener that requires
+ * authentication.
+ */
 @Timeout(60)
 class LoginConnectionTest {
   private static final NetSettings SETTINGS =
       new NetSettings(1 << 20, 4 << 20, 600_000, 100, 8 << 20);
 
-  @TempDir private static Path folder;
-  private static CertificateAuthority authority;
+  @TempDir private static Path directory;
+  private static CertificateAuthority ca;
 
   @BeforeAll
   static void issue() throws Exception {
-    authority = CertificateAuthority.create(folder, "ours");
-    authority.issue("broker", 30);
+    ca = CertificateAuthority.create(directory, "ours");
+    ca.issue("broker", 30);
   }
 
   private static Accounts accounts() throws Exception {
@@ -70,16 +73,17 @@ class LoginConnectionTest {
         .store(ScramMechanism.SHA_512, "bob", "builder", 16_384);
   }
 
-  private static ToyServer server(int node, Accounts accounts, Optional<BrokerRights> rights)
-      throws Exception {
-    return server(node, Optional.empty(), accounts.logins(), rights);
+  private static ToyServer server(
+      int node, Accounts accounts, Optional<BrokerAuthorizer> permissions) throws Exception {
+    return server(node, Optional.empty(), accounts.logins(), permissions);
   }
 
   private static ToyServer server(
-      int node, Optional<Tls> tls, Logins logins, Optional<BrokerRights> rights) throws Exception {
+      int node, Optional<Tls> tls, Logins logins, Optional<BrokerAuthorizer> permissions)
+      throws Exception {
     var listener = new ListenerSecurity(tls, Optional.of(logins), true);
     return new ToyServer(
-        node, 0, 1, SETTINGS, Optional.empty(), new BrokerSecurity(listener, rights));
+        node, 0, 1, SETTINGS, Optional.empty(), new BrokerSecurity(listener, permissions));
   }
 
   private static ToyServer serving(Accounts accounts) throws Exception {
@@ -94,8 +98,8 @@ class LoginConnectionTest {
 
   // ---- unmodified clients
 
-  private static String askedBy(String mechanism, String user, String password, ToyServer server)
-      throws Exception {
+  private static String describeClusterId(
+      String mechanism, String user, String password, ToyServer server) throws Exception {
     try (Admin admin = Admin.create(client(mechanism, user, password, server))) {
       return admin.describeCluster().clusterId().get(10, TimeUnit.SECONDS);
     }
@@ -119,20 +123,20 @@ class LoginConnectionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"})
-  void anUnmodifiedClientLogsIn(String mechanism) throws Exception {
+  void kafkaClientAuthenticates(String mechanism) throws Exception {
     try (var server = serving(accounts())) {
-      assertThat(askedBy(mechanism, "bob", "builder", server)).isEqualTo("toy");
+      assertThat(describeClusterId(mechanism, "bob", "builder", server)).isEqualTo("toy");
       for (String user : List.of("bob", "nobody")) {
-        assertThatThrownBy(() -> askedBy(mechanism, user, "wrong", server))
+        assertThatThrownBy(() -> describeClusterId(mechanism, user, "wrong", server))
             .hasRootCauseInstanceOf(SaslAuthenticationException.class);
       }
     }
   }
 
   @Test
-  void anUnmodifiedClientIsToldWhichMechanismsThereAre() throws Exception {
+  void unsupportedMechanismErrorListsEnabledMechanisms() throws Exception {
     try (var server = serving(accounts().only(Mechanism.PLAIN))) {
-      assertThatThrownBy(() -> askedBy("SCRAM-SHA-256", "bob", "builder", server))
+      assertThatThrownBy(() -> describeClusterId("SCRAM-SHA-256", "bob", "builder", server))
           .hasRootCauseInstanceOf(UnsupportedSaslMechanismException.class)
           .hasMessageContaining("PLAIN");
     }
@@ -148,7 +152,7 @@ class LoginConnectionTest {
   }
 
   @Test
-  void requestsMayFollowALoginWithoutWaitingForIt() throws Exception {
+  void requestsMayBePipelinedAfterAuthentication() throws Exception {
     try (var server = server(1, accounts(), Optional.empty());
         var client = new RawClient(server.port())) {
       var handlers = new ToyHandlers(server.port());
@@ -165,7 +169,7 @@ class LoginConnectionTest {
   }
 
   @Test
-  void aLoginWaitsForTheTurnOfItsConnection() throws Exception {
+  void authenticationWaitsForConnectionThrottle() throws Exception {
     try (var server = server(1, accounts(), Optional.empty());
         var client = new RawClient(server.port())) {
       var handlers = new ToyHandlers(server.port());
@@ -180,28 +184,28 @@ class LoginConnectionTest {
   }
 
   @Test
-  void whoHasNotLoggedInGetsNothing() throws Exception {
+  void unauthenticatedRequestClosesConnection() throws Exception {
     try (var server = serving(accounts())) {
       try (var client = new RawClient(server.port())) {
         client.send(ApiKeys.METADATA, 9, 1, new MetadataRequestData());
-        assertThat(client.isHungUp()).isTrue();
+        assertThat(client.isDisconnected()).isTrue();
       }
       try (var client = new RawClient(server.port())) {
         sendLogin(client, "alice", "wrong");
         client.send(ApiKeys.METADATA, 9, 3, new MetadataRequestData());
         assertThat(client.receive().getInt()).isEqualTo(1);
         assertThat(client.receive().getInt()).isEqualTo(2);
-        assertThat(client.isHungUp()).isTrue();
+        assertThat(client.isDisconnected()).isTrue();
       }
     }
   }
 
   @Test
-  void requestsAreSmallBeforeTheLoginAndMayBeLargeAfterwards() throws Exception {
+  void requestSizeIsLimitedUntilAuthenticated() throws Exception {
     try (var server = serving(accounts())) {
       try (var client = new RawClient(server.port())) {
         client.out.writeInt((512 << 10) + 1);
-        assertThat(client.isHungUp()).isTrue();
+        assertThat(client.isDisconnected()).isTrue();
       }
       try (var client = new RawClient(server.port())) {
         sendLogin(client, "alice", "wonder");
@@ -222,13 +226,13 @@ class LoginConnectionTest {
   }
 
   @Test
-  void theMemoryOfRequestsIsGivenBackHoweverALoginEnds() throws Exception {
-    Tls tls = Tls.of(new TlsSettings(authority.settings("broker"), false));
+  void requestMemoryIsReleasedForEveryAuthenticationOutcome() throws Exception {
+    Tls tls = Tls.of(new TlsSettings(ca.settings("broker"), false));
     try (var server = server(1, Optional.of(tls), accounts().logins(), Optional.empty())) {
       server.open(new ToyHandlers(server.port()));
       InboundConnections inbound = server.peers.inbound();
       for (String password : List.of("wonder", "wrong")) {
-        try (var client = secure(server, authority.trusting())) {
+        try (var client = secure(server, ca.trusting())) {
           client.send(ApiKeys.API_VERSIONS, 0, 0, new ApiVersionsRequestData());
           sendLogin(client, "alice", password);
           client.send(ApiKeys.METADATA, 8, 3, new MetadataRequestData());
@@ -237,7 +241,7 @@ class LoginConnectionTest {
           }
         }
       }
-      for (Map<String, String> ssl : List.of(authority.settings("broker"), authority.trusting())) {
+      for (Map<String, String> ssl : List.of(ca.settings("broker"), ca.trusting())) {
         try (var client = secure(server, ssl)) {
           client.out.write(hello().requestFrame().array());
           client.in.read();
@@ -247,10 +251,10 @@ class LoginConnectionTest {
           client.in.read();
         }
       }
-      server.listener.allow(0); // now only brokers may be added
-      try (var client = secure(server, authority.trusting())) {
+      server.listener.setMaxConnections(0); // only brokers may connect now
+      try (var client = secure(server, ca.trusting())) {
         client.send(ApiKeys.API_VERSIONS, 0, 0, new ApiVersionsRequestData());
-        assertThat(client.isHungUp()).isTrue();
+        assertThat(client.isDisconnected()).isTrue();
       }
       soon()
           .untilAsserted(() -> {
@@ -260,16 +264,16 @@ class LoginConnectionTest {
     }
   }
 
-  /** The server has one event loop, which all its connections share. */
+  /** The server has a single event loop that all connections share. */
   @Test
-  void aFailureIsAnsweredLateAndHoldsUpNobodyElse() throws Exception {
-    try (var server = serving(accounts().answerFailuresAfter(3_000));
+  void failureResponseIsDelayedWithoutBlockingOtherConnections() throws Exception {
+    try (var server = serving(accounts().withFailureDelay(3_000));
         var wrong = new RawClient(server.port())) {
       long startNs = System.nanoTime();
       sendLogin(wrong, "alice", "wrong");
       wrong.receive();
 
-      assertThat(askedBy("PLAIN", "alice", "wonder", server)).isEqualTo("toy");
+      assertThat(describeClusterId("PLAIN", "alice", "wonder", server)).isEqualTo("toy");
       assertThat(wrong.in.available()).isZero();
       wrong.receive();
       // Timers count whole milliseconds.
@@ -279,8 +283,8 @@ class LoginConnectionTest {
   }
 
   @Test
-  void aSessionEndsUnlessTheClientLogsInAgainOnTheSameConnection() throws Exception {
-    try (var server = serving(accounts().renewWithin(1_500));
+  void sessionExpiresUnlessClientReauthenticates() throws Exception {
+    try (var server = serving(accounts().withMaxSession(1_500));
         var client = new RawClient(server.port())) {
       sendLogin(client, "alice", "wonder");
       for (int renewals = 0; renewals < 2; renewals++) {
@@ -306,15 +310,15 @@ class LoginConnectionTest {
     }
   }
 
-  private static long lifetimeMs(ByteBuffer answer) {
-    answer.getInt(); // correlation id
-    return new SaslAuthenticateResponseData(new ByteBufferAccessor(answer), (short) 1)
+  private static long lifetimeMs(ByteBuffer response) {
+    response.getInt(); // correlation ID
+    return new SaslAuthenticateResponseData(new ByteBufferAccessor(response), (short) 1)
         .sessionLifetimeMs();
   }
 
   @Test
-  void anUnmodifiedClientRenewsItsSessionByItself() throws Exception {
-    try (var server = server(1, accounts().renewWithin(1_500), Optional.empty());
+  void kafkaClientReauthenticatesAutomatically() throws Exception {
+    try (var server = server(1, accounts().withMaxSession(1_500), Optional.empty());
         Admin admin = Admin.create(client("SCRAM-SHA-256", "bob", "builder", server))) {
       var handlers = new ToyHandlers(server.port());
       server.open(handlers);
@@ -322,7 +326,9 @@ class LoginConnectionTest {
       while (System.nanoTime() < untilNs) {
         assertThat(admin.describeCluster().clusterId().get(10, TimeUnit.SECONDS)).isEqualTo("toy");
       }
-      assertThat(handlers.clients).as("one to find the broker, one to ask it").hasSize(2);
+      assertThat(handlers.clients)
+          .as("one bootstrap connection and one broker connection")
+          .hasSize(2);
     }
   }
 
@@ -344,7 +350,7 @@ class LoginConnectionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"})
-  void brokersLogInAtEachOther(String name) throws Exception {
+  void brokersAuthenticateToEachOther(String name) throws Exception {
     Mechanism mechanism = Mechanism.find(name).orElseThrow();
     try (var one = server(1, withBrokers(mechanism, "broker"), Optional.empty());
         var two = server(2, withBrokers(mechanism, "broker"), Optional.empty());
@@ -360,7 +366,7 @@ class LoginConnectionTest {
   }
 
   @Test
-  void aHelloNeedsTheLoginOfABroker() throws Exception {
+  void helloRequiresBrokerCredentials() throws Exception {
     try (var server = server(1, withBrokers(Mechanism.PLAIN, "broker"), Optional.empty())) {
       server.open(new ToyHandlers(server.port()));
       for (String user : List.of("", "alice", "broker")) {
@@ -372,10 +378,10 @@ class LoginConnectionTest {
           }
           client.out.write(hello().requestFrame().array());
           if (user.equals("broker")) {
-            assertThat(PeerHello.readAnswer(client.receive()))
-                .isInstanceOf(PeerHello.Answer.Welcome.class);
+            assertThat(PeerHello.readResponse(client.receive()))
+                .isInstanceOf(PeerHello.Response.Welcome.class);
           } else {
-            assertThat(client.isHungUp()).as(user).isTrue();
+            assertThat(client.isDisconnected()).as(user).isTrue();
             assertThat(server.events).isEmpty();
           }
         }
@@ -384,10 +390,12 @@ class LoginConnectionTest {
   }
 
   @Test
-  void withAccessListsOnlyWhomTheyAllowMayBeABroker() throws Exception {
-    BrokerRights alice =
+  void aclsDetermineWhichPrincipalsMayActAsBrokers() throws Exception {
+    BrokerAuthorizer alice =
         (principal, host) ->
-            principal.equals("User:alice") ? BrokerRights.Answer.YES : BrokerRights.Answer.NO;
+            principal.equals("User:alice")
+                ? BrokerAuthorizer.Decision.ALLOWED
+                : BrokerAuthorizer.Decision.DENIED;
     try (var server = server(1, withBrokers(Mechanism.PLAIN, "broker"), Optional.of(alice))) {
       server.open(new ToyHandlers(server.port()));
       try (var client = new RawClient(server.port())) {
@@ -395,51 +403,51 @@ class LoginConnectionTest {
         client.receive();
         client.receive();
         client.out.write(hello().requestFrame().array());
-        assertThat(PeerHello.readAnswer(client.receive()))
-            .isInstanceOf(PeerHello.Answer.Welcome.class);
+        assertThat(PeerHello.readResponse(client.receive()))
+            .isInstanceOf(PeerHello.Response.Welcome.class);
       }
       try (var client = new RawClient(server.port())) {
         sendLogin(client, "broker", "between us");
         client.receive();
         client.receive();
         client.out.write(hello().requestFrame().array());
-        assertThat(client.isHungUp()).isTrue();
+        assertThat(client.isDisconnected()).isTrue();
       }
     }
   }
 
   @Test
-  void aBrokerWithATrustedCertificateNeedsNoLogin() throws Exception {
-    Tls tls = Tls.of(new TlsSettings(authority.settings("broker"), false));
+  void brokerWithTrustedCertificateNeedsNoSasl() throws Exception {
+    Tls tls = Tls.of(new TlsSettings(ca.settings("broker"), false));
     try (var one = server(1, Optional.of(tls), accounts().logins(), Optional.empty());
         var two = server(2, Optional.of(tls), accounts().logins(), Optional.empty())) {
       one.peers.dial(two.endpoint());
       soon().until(() -> one.events.contains("connected 2") && two.events.contains("met 1"));
 
       two.open(new ToyHandlers(two.port()));
-      try (var client = secure(two, authority.settings("broker"))) {
+      try (var client = secure(two, ca.settings("broker"))) {
         client.send(ApiKeys.METADATA, 8, 1, new MetadataRequestData());
         assertThat(client.receive().getInt()).isEqualTo(1);
       }
-      try (var client = secure(two, authority.trusting())) {
+      try (var client = secure(two, ca.trusting())) {
         client.send(ApiKeys.METADATA, 8, 1, new MetadataRequestData());
-        assertThat(client.isHungUp()).isTrue();
+        assertThat(client.isDisconnected()).isTrue();
       }
     }
   }
 
   @Test
-  void aNewNodeShowsItsTokenInsteadOfALoginAndGetsNothingElse() throws Exception {
-    Tls tls = Tls.of(new TlsSettings(authority.settings("broker"), false));
+  void joinTokenReplacesSaslOnlyForJoinRequest() throws Exception {
+    Tls tls = Tls.of(new TlsSettings(ca.settings("broker"), false));
     try (var server = server(1, Optional.of(tls), accounts().logins(), Optional.empty())) {
-      try (var early = secure(server, authority.trusting())) { // before it takes requests
+      try (var early = secure(server, ca.trusting())) { // before the server accepts requests
         early.out.write(JoinRequest.requestFrame("valid").array());
-        assertThat(JoinRequest.readAnswer(early.receive()))
-            .isEqualTo(new JoinRequest.Answer.Accepted("the authority"));
+        assertThat(JoinRequest.readResponse(early.receive()))
+            .isEqualTo(new JoinRequest.Response.Accepted("the CA"));
       }
       server.open(new ToyHandlers(server.port()));
       for (String token : List.of("valid", "old")) {
-        try (var client = secure(server, authority.trusting())) {
+        try (var client = secure(server, ca.trusting())) {
           ByteBuffer join = JoinRequest.requestFrame(token);
           ByteBuffer metadata =
               RequestFrame.encode(ApiKeys.METADATA, (short) 8, 1, "", new MetadataRequestData());
@@ -450,7 +458,7 @@ class LoginConnectionTest {
                   .put(metadata)
                   .array());
           client.receive();
-          assertThat(client.isHungUp()).as(token).isTrue();
+          assertThat(client.isDisconnected()).as(token).isTrue();
         }
       }
     }

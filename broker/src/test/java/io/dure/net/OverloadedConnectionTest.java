@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Client connections of a broker with a heap of 256 MiB and 4 MiB for requests. */
+/** Tests client connections to a broker with a 256 MiB heap and 4 MiB for requests. */
 @Timeout(60)
 class OverloadedConnectionTest {
   private static final int LARGE_BYTES = 5 << 20;
@@ -78,7 +78,7 @@ class OverloadedConnectionTest {
       sendLarge(large, LARGE_BYTES);
 
       assertThat(large.receive().getInt()).isEqualTo(7);
-      assertThat(stalled.isHungUp()).isTrue();
+      assertThat(stalled.isDisconnected()).isTrue();
       assertThat(server.memory.evictions(REQUESTS)).isOne();
     }
   }
@@ -98,12 +98,12 @@ class OverloadedConnectionTest {
   }
 
   @Test
-  void requestThatDoesNotFitBesideTheStateIsRejected() throws Exception {
+  void requestLargerThanRemainingHeapIsRejected() throws Exception {
     server.memory.add(GROUPS, 100 << 20);
     try (var client = new RawClient(server.port())) {
       client.out.writeInt(100 << 20);
 
-      assertThat(client.isHungUp()).isTrue();
+      assertThat(client.isDisconnected()).isTrue();
       assertThat(server.memory.rejections(REQUESTS)).isOne();
     }
   }
@@ -113,27 +113,27 @@ class OverloadedConnectionTest {
     try (var client = new RawClient(server.port())) {
       client.send(ApiKeys.FIND_COORDINATOR, 4, 1, keys(900_000));
 
-      assertThat(client.isHungUp()).isTrue();
+      assertThat(client.isDisconnected()).isTrue();
       assertThat(server.memory.rejections(REQUESTS)).isOne();
     }
   }
 
   @Test
-  void requestsWithManyFieldsAreServedInTurn() throws Exception {
+  void requestsWithManyFieldsAreServedSequentially() throws Exception {
     try (var first = new RawClient(server.port());
         var second = new RawClient(server.port())) {
       first.send(ApiKeys.FIND_COORDINATOR, 4, 1, keys(30_000));
-      ToyHandlers.Waiting running = handlers.waiting.poll(10, TimeUnit.SECONDS);
+      ToyHandlers.PendingRequest running = handlers.waiting.poll(10, TimeUnit.SECONDS);
       second.send(ApiKeys.FIND_COORDINATOR, 4, 2, keys(30_000));
       await().atMost(Duration.ofSeconds(10)).until(server.peers.inbound().memory()::hasWaiters);
       assertThat(handlers.waiting).isEmpty();
 
-      running.responder().answer(new FindCoordinatorResponseData());
+      running.responder().respond(new FindCoordinatorResponseData());
       handlers
           .waiting
           .poll(10, TimeUnit.SECONDS)
           .responder()
-          .answer(new FindCoordinatorResponseData());
+          .respond(new FindCoordinatorResponseData());
 
       assertThat(first.receive().getInt()).isEqualTo(1);
       assertThat(second.receive().getInt()).isEqualTo(2);
@@ -150,10 +150,10 @@ class OverloadedConnectionTest {
           .waiting
           .poll(10, TimeUnit.SECONDS)
           .responder()
-          .answer(
+          .respond(
               new FindCoordinatorResponseData().setCoordinators(Collections.nCopies(1_200, entry)));
 
-      assertThat(client.isHungUp()).isTrue();
+      assertThat(client.isDisconnected()).isTrue();
       assertThat(server.memory.rejections(RESPONSES)).isOne();
     }
   }

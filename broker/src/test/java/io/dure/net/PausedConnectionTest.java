@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Connections of clients that have to wait for their quotas. */
+/** Tests connections of clients that are throttled by their quotas. */
 @Timeout(30)
 class PausedConnectionTest {
   private static final NetSettings SETTINGS =
@@ -25,7 +25,7 @@ class PausedConnectionTest {
   }
 
   @Test
-  void theAnswerComesAtOnceAndTheNextRequestIsTakenAfterThePause() throws Exception {
+  void responseIsImmediateAndNextRequestIsThrottled() throws Exception {
     var handlers = new PausingHandlers(600);
     try (var server = new ToyServer(1, 0, 1, SETTINGS);
         var client = new RawClient(server.port());
@@ -38,15 +38,15 @@ class PausedConnectionTest {
       assertThat(other.receive().getInt()).isEqualTo(3);
       assertThat(client.receive().getInt()).isEqualTo(2);
 
-      List<Long> takenNs = List.copyOf(handlers.takenNs());
+      List<Long> takenNs = List.copyOf(handlers.receivedNs());
       assertThat(ms(takenNs.get(2) - takenNs.get(0))).isGreaterThanOrEqualTo(599);
       assertThat(takenNs.get(1)).isLessThan(takenNs.get(2));
     }
   }
 
   /**
-   * Sends requests of 30 kB without reading the answers, and checks that the server reads few of
-   * them before the pause and keeps none.
+   * Sends requests of 30 kB without reading the responses, and checks that the server reads only a
+   * few of them before the pause and retains none.
    */
   static void flood(RawClient client, ToyServer server, PausingHandlers handlers) {
     Thread.ofVirtual()
@@ -65,16 +65,16 @@ class PausedConnectionTest {
         .during(Duration.ofMillis(500))
         .atMost(Duration.ofSeconds(10))
         .until(() -> {
-          int taken = handlers.takenNs().size();
+          int taken = handlers.receivedNs().size();
           return taken > 0
               && taken == before.getAndSet(taken)
-              && server.peers.inbound().memory().takenBytes() == 0;
+              && server.peers.inbound().memory().acquiredBytes() == 0;
         });
     assertThat(before.get()).isLessThan(30);
   }
 
   @Test
-  void aClientThatSendsAllTheSameIsNotReadAndTakesNoMemory() throws Exception {
+  void throttledClientIsNotReadAndUsesNoMemory() throws Exception {
     var handlers = new PausingHandlers(20_000);
     try (var server = new ToyServer(1, 0, 1, SETTINGS);
         var client = new RawClient(server.port())) {
@@ -84,7 +84,7 @@ class PausedConnectionTest {
   }
 
   @Test
-  void theFirstRequestOfAConnectionWaitsForItsTurnButNoBrokerDoes() throws Exception {
+  void connectionThrottleDelaysClientsButNotBrokers() throws Exception {
     try (var server = new ToyServer(1, 0, 1, SETTINGS);
         var other = new ToyServer(2, 0, 1, SETTINGS);
         var client = new RawClient(server.port())) {

@@ -10,11 +10,12 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Answers produce requests at once, and pauses the connection after each.
+ * A request sink that responds to produce requests immediately and pauses the connection after
+ * each.
  *
- * @param takenNs when the requests arrived here
+ * @param receivedNs the arrival time of each request, in nanoseconds
  */
-record PausingHandlers(long pauseMs, Queue<Long> takenNs) implements RequestSink {
+record PausingHandlers(long pauseMs, Queue<Long> receivedNs) implements RequestSink {
   PausingHandlers(long pauseMs) {
     this(pauseMs, new ConcurrentLinkedQueue<>());
   }
@@ -26,8 +27,8 @@ record PausingHandlers(long pauseMs, Queue<Long> takenNs) implements RequestSink
 
   @Override
   public void dispatch(Request request, Responder responder) {
-    takenNs.add(System.nanoTime());
+    receivedNs.add(System.nanoTime());
     request.signals().pause(pauseMs);
-    responder.answer(new ProduceResponseData());
+    responder.respond(new ProduceResponseData());
   }
 }

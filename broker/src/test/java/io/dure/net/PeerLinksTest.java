@@ -23,7 +23,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Connections between two brokers, over real sockets. */
+/** Tests connections between two brokers over real sockets. */
 @Timeout(30)
 class PeerLinksTest {
   private static final NetSettings SETTINGS =
@@ -31,7 +31,7 @@ class PeerLinksTest {
   private static final NodeId TWO = new NodeId(2);
 
   @Test
-  void messagesArriveInTheirOrder() throws Exception {
+  void messagesArriveInOrder() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var two = new ToyServer(2, 0, 2, SETTINGS)) {
       one.peers.dial(two.endpoint());
@@ -47,7 +47,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void largeMessagesArriveWhole() throws Exception {
+  void largeMessagesArriveIntact() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var two = new ToyServer(2, 0, 1, SETTINGS)) {
       one.peers.dial(two.endpoint());
@@ -66,7 +66,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void theEndOfAProcessIsNoticedAtOnceAndTheNextOneIsConnected() throws Exception {
+  void peerExitIsDetectedImmediatelyAndRestartedPeerReconnects() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS)) {
       int port;
       try (var two = new ToyServer(2, 0, 1, SETTINGS)) {
@@ -86,7 +86,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void afterGreetingAgainBothSidesAreConnectedAndNeitherCountsAsGone() throws Exception {
+  void repeatedHandshakeReconnectsWithoutReportingPeerDown() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var two = new ToyServer(2, 0, 1, SETTINGS)) {
       one.peers.dial(two.endpoint());
@@ -94,7 +94,7 @@ class PeerLinksTest {
       one.events.clear();
       two.events.clear();
 
-      one.peers.greetAnew();
+      one.peers.repeatHandshake();
 
       soon().until(() -> one.events.contains("connected 2") && two.events.contains("met 1"));
       assertThat(one.events).contains("met 2").doesNotContain("gone 2");
@@ -102,7 +102,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void theQueueOfAPeerThatDoesNotReadIsLimited() throws Exception {
+  void sendQueueOfStalledPeerIsLimited() throws Exception {
     try (var frozen = new ServerSocket();
         var one = new ToyServer(1, 0, 1, SETTINGS)) {
       frozen.bind(new InetSocketAddress("127.0.0.1", 0));
@@ -121,7 +121,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void afterFramesWereDroppedThePeerCountsAsConnectedAnew() throws Exception {
+  void droppedFramesAreReportedAsReconnect() throws Exception {
     try (var slow = new ServerSocket();
         var one = new ToyServer(1, 0, 1, SETTINGS)) {
       slow.bind(new InetSocketAddress("127.0.0.1", 0));
@@ -130,7 +130,8 @@ class PeerLinksTest {
         socket.getOutputStream().write(welcome());
         soon().until(() -> one.events.contains("connected 2"));
         var large = new PeerMessage.ControllerRequest(1, ByteBuffer.allocate(100_000));
-        // Before the sends: the socket's buffer may take the whole queue while they are made.
+        // Clear the events first, because the socket buffer may absorb the whole queue during the
+        // sends.
         one.events.clear();
         for (int i = 0; i < 1000; i++) {
           one.peers.send(TWO, List.of(large));
@@ -141,7 +142,7 @@ class PeerLinksTest {
               try {
                 socket.getInputStream().transferTo(OutputStream.nullOutputStream());
               } catch (IOException e) {
-                // the test is over
+                // the test has finished
               }
             });
 
@@ -151,7 +152,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aConnectionWithoutProgressIsReplaced() throws Exception {
+  void stalledConnectionIsReplaced() throws Exception {
     try (var frozen = new ServerSocket();
         var one = new ToyServer(1, 0, 1, SETTINGS)) {
       frozen.bind(new InetSocketAddress("127.0.0.1", 0));
@@ -175,7 +176,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void nodesOfDifferentClustersRefuseEachOther() throws Exception {
+  void nodesOfDifferentClustersRejectEachOther() throws Exception {
     UUID first = UUID.randomUUID();
     UUID second = UUID.randomUUID();
     try (var one = new ToyServer(1, 0, 1, SETTINGS, Optional.of(first));
@@ -193,49 +194,49 @@ class PeerLinksTest {
   }
 
   @Test
-  void aBrokerWithAnotherProtocolVersionGetsBothVersions() throws Exception {
+  void handshakeVersionMismatchReportsBothVersions() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var socket = new java.net.Socket("localhost", one.port())) {
       ByteBuffer hello = one.hello.requestFrame();
       hello.putShort(6, (short) 77);
       socket.getOutputStream().write(hello.array());
       var in = new java.io.DataInputStream(socket.getInputStream());
-      byte[] answer = new byte[in.readInt()];
-      in.readFully(answer);
+      byte[] response = new byte[in.readInt()];
+      in.readFully(response);
 
       assertThat(in.read()).as("closed").isNegative();
-      ByteBuffer frame = ByteBuffer.wrap(answer);
-      assertThat(PeerHello.readAnswer(frame.duplicate()))
+      ByteBuffer frame = ByteBuffer.wrap(response);
+      assertThat(PeerHello.readResponse(frame.duplicate()))
           .isInstanceOfSatisfying(
-              PeerHello.Answer.Refusal.class,
-              refusal ->
-                  assertThat(refusal.reason())
+              PeerHello.Response.Rejection.class,
+              rejection ->
+                  assertThat(rejection.reason())
                       .contains("version 77", "version " + PeerHello.HANDSHAKE_VERSION));
-      // A broker of another release must be able to read the refusal.
+      // A broker of another release must be able to parse the rejection.
       int versionAt = frame.getInt(0) + 4 + 1 + 2 + Short.toUnsignedInt(frame.getShort(5));
       assertThat(frame.getShort(versionAt)).isEqualTo(PeerHello.HANDSHAKE_VERSION);
       frame.putShort(versionAt, (short) 78);
-      org.assertj.core.api.Assertions.assertThatThrownBy(() -> PeerHello.readAnswer(frame))
-          .isInstanceOf(PeerHello.OtherVersion.class)
+      org.assertj.core.api.Assertions.assertThatThrownBy(() -> PeerHello.readResponse(frame))
+          .isInstanceOf(PeerHello.VersionMismatchException.class)
           .hasMessageContaining("version 77");
       assertThat(one.events).noneMatch(event -> event.startsWith("met"));
     }
   }
 
   @Test
-  void theSameIdTwiceIsRefused() throws Exception {
+  void duplicateNodeIdIsRejected() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var other = new ToyServer(1, 0, 1, SETTINGS)) {
       one.peers.dial(other.endpoint());
       soon()
           .until(() ->
-              one.events.stream().anyMatch(event -> event.contains("node id 1 is used by two")));
+              one.events.stream().anyMatch(event -> event.contains("broker ID 1 is used by two")));
     }
   }
 
-  /** It was restarted there, and nobody else can tell the others where it is now. */
+  /** The member was restarted at that address, and only its hello can announce the new address. */
   @Test
-  void aMemberThatSaysHelloFromANewAddressIsDialledThere() throws Exception {
+  void memberWithNewAddressIsDialedAtThatAddress() throws Exception {
     Optional<UUID> cluster = Optional.of(UUID.randomUUID());
     try (var one = new ToyServer(1, 0, 1, SETTINGS, cluster);
         var two = new ToyServer(2, 0, 1, SETTINGS, cluster)) {
@@ -245,9 +246,9 @@ class PeerLinksTest {
     }
   }
 
-  /** The machine lost power, so nothing has ended the connection. */
+  /** The machine lost power, so the connection was never closed. */
   @Test
-  void aNodeIdIsFreeAgainWhenItsOwnerHasBeenSilentForAWhile() throws Exception {
+  void nodeIdIsReleasedAfterOwnerTimesOut() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var before = new ToyServer(2, 0, 1, SETTINGS);
         var after = new ToyServer(2, 0, 1, SETTINGS)) {
@@ -261,7 +262,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aBrokerDoesNotStayConnectedToItself() throws Exception {
+  void brokerDropsConnectionToItself() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS)) {
       one.peers.dial(new Endpoint("localhost", one.port()));
       await().during(Duration.ofMillis(200)).until(() -> one.events.isEmpty());
@@ -269,7 +270,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aBrokerWithTwoAddressesKeepsItsFirstConnection() throws Exception {
+  void brokerWithTwoAddressesKeepsFirstConnection() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var two = new ToyServer(2, 0, 1, SETTINGS)) {
       var spare = new Endpoint("localhost", two.port());
@@ -297,14 +298,15 @@ class PeerLinksTest {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var two = new ToyServer(2, 0, 1, SETTINGS);
         var socket = new java.net.Socket("localhost", one.port())) {
-      PeerHello later = two.hello.offering(new PeerHello.Versions(40, 41));
+      PeerHello later = two.hello.withVersions(new PeerHello.Versions(40, 41));
       socket.getOutputStream().write(later.requestFrame().array());
       var in = new java.io.DataInputStream(socket.getInputStream());
 
-      assertThat(PeerHello.readAnswer(ByteBuffer.wrap(in.readNBytes(in.readInt()))))
+      assertThat(PeerHello.readResponse(ByteBuffer.wrap(in.readNBytes(in.readInt()))))
           .isInstanceOfSatisfying(
-              PeerHello.Answer.Refusal.class,
-              refusal -> assertThat(refusal.reason()).contains("versions 10 to 11", "40 to 41"));
+              PeerHello.Response.Rejection.class,
+              rejection ->
+                  assertThat(rejection.reason()).contains("versions 10 to 11", "40 to 41"));
       assertThat(one.events).noneMatch(event -> event.startsWith("met"));
     }
   }
@@ -313,7 +315,7 @@ class PeerLinksTest {
     var hello =
         new PeerHello(
             TWO, UUID.randomUUID(), Optional.empty(), new Endpoint("x", 1), List.of(), List.of());
-    return PeerHello.answerFrame(0, new PeerHello.Answer.Welcome(hello)).array();
+    return PeerHello.responseFrame(0, new PeerHello.Response.Welcome(hello)).array();
   }
 
   private static PeerMessage message(int n) {

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** A client that writes any bytes, frame by frame. */
+/** A client that writes arbitrary bytes, frame by frame. */
 final class RawClient implements AutoCloseable {
   final Socket socket;
   final DataInputStream in;
@@ -33,15 +33,15 @@ final class RawClient implements AutoCloseable {
     out.write(frame.array(), 0, frame.remaining());
   }
 
-  /** The next frame, without its length. */
+  /** Returns the next frame without its length prefix. */
   ByteBuffer receive() throws IOException {
     byte[] frame = new byte[in.readInt()];
     in.readFully(frame);
     return ByteBuffer.wrap(frame);
   }
 
-  /** True if the server closes the connection without another byte. */
-  boolean isHungUp() throws IOException {
+  /** Returns true if the server closes the connection without sending another byte. */
+  boolean isDisconnected() throws IOException {
     try {
       return in.read() < 0;
     } catch (java.net.SocketException e) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which requests get memory, and in which order. */
+/** Tests which requests are granted memory, and in which order. */
 class RequestMemoryTest {
   private static final long MIB = 1 << 20;
 
@@ -19,7 +19,7 @@ class RequestMemoryTest {
   private final List<String> granted = new ArrayList<>();
 
   private Waiter await(String name, long bytes) {
-    assertThat(memory.take(LARGE, bytes)).isFalse();
+    assertThat(memory.tryAcquire(LARGE, bytes)).isFalse();
     var waiter = new Waiter(LARGE, bytes, () -> granted.add(name));
     memory.await(waiter);
     return waiter;
@@ -27,36 +27,36 @@ class RequestMemoryTest {
 
   @Test
   void requestsAboveTheLimitAreServedAloneAndInOrder() {
-    assertThat(memory.take(LARGE, 3 * MIB)).isTrue();
+    assertThat(memory.tryAcquire(LARGE, 3 * MIB)).isTrue();
     await("huge", 50 * MIB);
     await("behind it", 3 * MIB);
     assertThat(granted).isEmpty();
 
-    memory.give(3 * MIB);
+    memory.release(3 * MIB);
     assertThat(granted).containsExactly("huge");
 
-    memory.give(50 * MIB);
+    memory.release(50 * MIB);
     assertThat(granted).containsExactly("huge", "behind it");
     assertThat(memory.usedBytes()).isEqualTo(3 * MIB);
   }
 
   @Test
-  void smallerRequestsKeepTheirReservesBesideALargeOne() {
-    assertThat(memory.take(LARGE, 50 * MIB)).isTrue();
+  void largeRequestDoesNotConsumeReservesOfSmallerRequests() {
+    assertThat(memory.tryAcquire(LARGE, 50 * MIB)).isTrue();
 
     for (int i = 0; i < 4; i++) {
-      assertThat(memory.take(MEDIUM, MIB)).isTrue();
-      assertThat(memory.take(DECODED, MIB)).isTrue();
+      assertThat(memory.tryAcquire(MEDIUM, MIB)).isTrue();
+      assertThat(memory.tryAcquire(DECODED, MIB)).isTrue();
     }
-    assertThat(memory.take(MEDIUM, MIB)).isFalse();
-    assertThat(memory.take(DECODED, MIB)).isFalse();
-    assertThat(memory.take(SMALL, 100)).isTrue();
+    assertThat(memory.tryAcquire(MEDIUM, MIB)).isFalse();
+    assertThat(memory.tryAcquire(DECODED, MIB)).isFalse();
+    assertThat(memory.tryAcquire(SMALL, 100)).isTrue();
   }
 
   @Test
   void oneKindMayUseAllButTheOtherReserves() {
     int taken = 0;
-    while (taken < 100 && memory.take(MEDIUM, MIB)) {
+    while (taken < 100 && memory.tryAcquire(MEDIUM, MIB)) {
       taken++;
     }
 
@@ -64,8 +64,8 @@ class RequestMemoryTest {
   }
 
   @Test
-  void cancelledWaiterUnblocksThoseBehindIt() {
-    assertThat(memory.take(LARGE, 3 * MIB)).isTrue();
+  void canceledWaiterUnblocksLaterWaiters() {
+    assertThat(memory.tryAcquire(LARGE, 3 * MIB)).isTrue();
     Waiter huge = await("huge", 50 * MIB);
     await("behind it", 3 * MIB);
 
@@ -78,7 +78,7 @@ class RequestMemoryTest {
   @Test
   void bytesReadAheadDelayRequestsButNeverBlockAQueue() {
     assertThat(memory.addReadAhead(33 * MIB)).isFalse();
-    assertThat(memory.take(LARGE, 3 * MIB)).isTrue();
+    assertThat(memory.tryAcquire(LARGE, 3 * MIB)).isTrue();
     await("second", 3 * MIB);
 
     assertThat(memory.addReadAhead(-33 * MIB)).isTrue();

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which connections are closed when unsent responses exceed their share. */
+/** Tests which connections are closed when unsent responses exceed their share. */
 class ResponseMemoryTest {
   private final ResponseMemory memory =
       new ResponseMemory(
@@ -23,7 +23,7 @@ class ResponseMemoryTest {
   }
 
   @Test
-  void largeBacklogThatWasNotReadForLongestIsEvicted() {
+  void leastRecentlyReadLargeBacklogIsEvicted() {
     block("tiny", 10, 1);
     block("newer", 400, 3);
     block("oldest", 400, 2);

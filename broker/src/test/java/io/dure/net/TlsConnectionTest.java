@@ -49,28 +49,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Connections of clients and brokers over TLS, and who is refused. */
+/** Tests client and broker connections over TLS, and which of them are rejected. */
 @Timeout(60)
 class TlsConnectionTest {
   private static final NetSettings SETTINGS =
       new NetSettings(1 << 20, 4 << 20, 600_000, 100, 8 << 20);
   private static final NodeId TWO = new NodeId(2);
 
-  @TempDir private static Path folder;
-  private static CertificateAuthority ours;
-  private static CertificateAuthority others;
+  @TempDir private static Path directory;
+  private static CertificateAuthority trustedCa;
+  private static CertificateAuthority untrustedCa;
 
   @BeforeAll
   static void issue() throws Exception {
-    ours = CertificateAuthority.create(folder, "ours");
-    ours.issue("broker", 30);
-    ours.issue("client", 30);
-    others = CertificateAuthority.create(folder, "others");
-    others.issue("stranger", 30);
+    trustedCa = CertificateAuthority.create(directory, "ours");
+    trustedCa.issue("broker", 30);
+    trustedCa.issue("client", 30);
+    untrustedCa = CertificateAuthority.create(directory, "others");
+    untrustedCa.issue("stranger", 30);
   }
 
   private static Tls tls(String clientAuth, boolean allowPlaintext) throws Exception {
-    Map<String, String> ssl = new HashMap<>(ours.settings("broker"));
+    Map<String, String> ssl = new HashMap<>(trustedCa.settings("broker"));
     ssl.put("ssl.client.auth", clientAuth);
     return Tls.of(new TlsSettings(ssl, allowPlaintext));
   }
@@ -87,7 +87,8 @@ class TlsConnectionTest {
 
   // ---- clients
 
-  private static String askedBy(Map<String, String> ssl, ToyServer server) throws Exception {
+  private static String describeClusterId(Map<String, String> ssl, ToyServer server)
+      throws Exception {
     Map<String, Object> client = new HashMap<>(ssl);
     client.put("bootstrap.servers", "127.0.0.1:" + server.port());
     client.put("default.api.timeout.ms", 5_000);
@@ -97,41 +98,42 @@ class TlsConnectionTest {
     }
   }
 
-  private static Map<String, String> over(Map<String, String> ssl) {
+  private static Map<String, String> overTls(Map<String, String> ssl) {
     Map<String, String> all = new HashMap<>(ssl);
     all.put("security.protocol", "SSL");
     return all;
   }
 
   @Test
-  void aClientWithACertificateIsAnswered() throws Exception {
+  void clientWithCertificateIsServed() throws Exception {
     try (var server = serving(Optional.of(tls("required", false)))) {
       for (String version : List.of("TLSv1.2", "TLSv1.3")) {
-        Map<String, String> client = over(ours.settings("client"));
+        Map<String, String> client = overTls(trustedCa.settings("client"));
         client.put("ssl.enabled.protocols", version);
-        assertThat(askedBy(client, server)).as(version).isEqualTo("toy");
+        assertThat(describeClusterId(client, server)).as(version).isEqualTo("toy");
       }
     }
   }
 
   @Test
-  void aHandshakeThatDoesNotGoOnIsClosed() throws Exception {
-    var crowded = new NetSettings(1 << 20, 4 << 20, 600_000, 0, 1 << 20); // waits less long
+  void stalledHandshakeIsClosed() throws Exception {
+    var crowded =
+        new NetSettings(1 << 20, 4 << 20, 600_000, 0, 1 << 20); // shortens the handshake timeout
     try (var server =
             new ToyServer(1, 0, 1, crowded, Optional.empty(), Optional.of(tls("required", false)));
         var client = new RawClient(server.port())) {
       client.out.write(new byte[] {0x16, 3, 1, 0});
-      assertThat(client.isHungUp()).isTrue();
+      assertThat(client.isDisconnected()).isTrue();
     }
   }
 
   @Test
-  void firstReadAboveTheTlsBufferIsAnsweredWithAnAlert() throws Exception {
+  void firstReadLargerThanTlsBufferGetsAlert() throws Exception {
     var sent = new CompletableFuture<Boolean>();
     try (var server = server(1, Optional.of(tls("required", false)))) {
       server.pause(sent.completeOnTimeout(false, 5, TimeUnit.SECONDS));
       try (var client = new RawClient(server.port())) {
-        // A handshake record with a message of an unknown type, and filler behind it.
+        // A handshake record with a message of an unknown type, followed by padding.
         byte[] start = {0x16, 3, 3, 0, 4, 99, 0, 0, 0};
         client.out.write(Arrays.copyOf(start, 100_000));
         sent.complete(true);
@@ -142,39 +144,42 @@ class TlsConnectionTest {
   }
 
   @Test
-  void aClientNeedsATrustedCertificateWhereItIsRequired() throws Exception {
+  void requiredClientAuthRejectsMissingOrUntrustedCertificate() throws Exception {
     try (var server = serving(Optional.of(tls("required", false)))) {
-      assertThatThrownBy(() -> askedBy(over(ours.trusting()), server))
+      assertThatThrownBy(() -> describeClusterId(overTls(trustedCa.trusting()), server))
           .hasRootCauseInstanceOf(SSLException.class);
-      Map<String, String> stranger = new HashMap<>(others.settings("stranger"));
-      stranger.putAll(ours.trusting());
-      assertThatThrownBy(() -> askedBy(over(stranger), server))
+      Map<String, String> stranger = new HashMap<>(untrustedCa.settings("stranger"));
+      stranger.putAll(trustedCa.trusting());
+      assertThatThrownBy(() -> describeClusterId(overTls(stranger), server))
           .hasRootCauseInstanceOf(SSLException.class);
     }
   }
 
   @Test
-  void aClientIsNamedByItsCertificateWhereOneIsAskedFor() throws Exception {
+  void principalIsDerivedFromRequestedCertificate() throws Exception {
     var rules = Map.of("ssl.principal.mapping.rules", "RULE:^CN=(c.*)$/$1/U,RULE:^CN=broker$/b/");
-    assertThat(principal("requested", Map.of(), ours, "client")).isEqualTo("User:CN=client");
-    assertThat(principal("requested", rules, ours, "client")).isEqualTo("User:CLIENT");
-    assertThat(principal("requested", rules, ours, "nobody")).isEqualTo("User:ANONYMOUS");
-    assertThat(principal("none", rules, ours, "client")).isEqualTo("User:ANONYMOUS");
-    assertThat(principal("none", rules, others, "stranger")).isEqualTo("User:ANONYMOUS");
-    ours.issue("other", 30);
-    assertThatThrownBy(() -> principal("required", rules, ours, "other"))
-        .as("no rule has a name for it")
+    assertThat(principal("requested", Map.of(), trustedCa, "client")).isEqualTo("User:CN=client");
+    assertThat(principal("requested", rules, trustedCa, "client")).isEqualTo("User:CLIENT");
+    assertThat(principal("requested", rules, trustedCa, "nobody")).isEqualTo("User:ANONYMOUS");
+    assertThat(principal("none", rules, trustedCa, "client")).isEqualTo("User:ANONYMOUS");
+    assertThat(principal("none", rules, untrustedCa, "stranger")).isEqualTo("User:ANONYMOUS");
+    trustedCa.issue("other", 30);
+    assertThatThrownBy(() -> principal("required", rules, trustedCa, "other"))
+        .as("no rule matches the certificate")
         .isInstanceOf(IOException.class);
   }
 
   private static String principal(
-      String clientAuth, Map<String, String> settings, CertificateAuthority issuer, String who)
+      String clientAuth,
+      Map<String, String> settings,
+      CertificateAuthority issuer,
+      String certificateName)
       throws Exception {
-    Map<String, String> ssl = new HashMap<>(ours.settings("broker"));
+    Map<String, String> ssl = new HashMap<>(trustedCa.settings("broker"));
     ssl.put("ssl.client.auth", clientAuth);
     ssl.putAll(settings);
     try (var server = server(1, Optional.of(Tls.of(new TlsSettings(ssl, false))));
-        var client = secure(server, issuer, who)) {
+        var client = secure(server, issuer, certificateName)) {
       var handlers = new ToyHandlers(server.port());
       server.open(handlers);
       client.send(ApiKeys.METADATA, 8, 1, new MetadataRequestData());
@@ -185,45 +190,45 @@ class TlsConnectionTest {
   }
 
   @Test
-  void aClientNeedsNoCertificateWhereNoneIsAskedFor() throws Exception {
-    Map<String, String> stranger = new HashMap<>(others.settings("stranger"));
-    stranger.putAll(ours.trusting());
+  void certificateIsOptionalWithoutClientAuth() throws Exception {
+    Map<String, String> stranger = new HashMap<>(untrustedCa.settings("stranger"));
+    stranger.putAll(trustedCa.trusting());
     try (var server = serving(Optional.of(tls("none", false)))) {
-      assertThat(askedBy(over(ours.trusting()), server)).isEqualTo("toy");
-      assertThat(askedBy(over(stranger), server)).isEqualTo("toy");
+      assertThat(describeClusterId(overTls(trustedCa.trusting()), server)).isEqualTo("toy");
+      assertThat(describeClusterId(overTls(stranger), server)).isEqualTo("toy");
     }
   }
 
   @Test
-  void whoDoesNotUseTheProtocolOfThePortIsClosedAtOnce() throws Exception {
+  void clientWithWrongProtocolIsDisconnected() throws Exception {
     try (var secure = serving(Optional.of(tls("none", false)));
         var open = serving(Optional.empty());
         var plain = new RawClient(secure.port())) {
       plain.send(ApiKeys.METADATA, 9, 1, new MetadataRequestData());
-      assertThat(plain.isHungUp()).isTrue();
+      assertThat(plain.isDisconnected()).isTrue();
 
-      assertThatThrownBy(() -> secure(open, ours, "client")).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> secure(open, trustedCa, "client")).isInstanceOf(IOException.class);
     }
   }
 
   @Test
-  void whilePlaintextIsAllowedOnePortServesBoth() throws Exception {
+  void portServesTlsAndPlaintextWhenPlaintextIsAllowed() throws Exception {
     try (var server = serving(Optional.of(tls("required", true)))) {
-      assertThat(askedBy(Map.of(), server)).isEqualTo("toy");
-      assertThat(askedBy(over(ours.settings("client")), server)).isEqualTo("toy");
+      assertThat(describeClusterId(Map.of(), server)).isEqualTo("toy");
+      assertThat(describeClusterId(overTls(trustedCa.settings("client")), server)).isEqualTo("toy");
     }
   }
 
   @Test
-  void largeAnswersArriveByteForByteThoughTheClientReadsSlowly() throws Exception {
+  void largeResponsesArriveIntactAtSlowClient() throws Exception {
     byte[] content = new byte[4 << 20];
     new Random(3).nextBytes(content);
-    try (FileDisk disk = FileDisk.open(folder.resolve("disk"));
+    try (FileDisk disk = FileDisk.open(directory.resolve("disk"));
         DiskFile file = disk.open("f");
         var server = server(1, Optional.of(tls("none", false)))) {
       file.write(0, ByteBuffer.wrap(content));
       server.open(new Fetches(file, content.length));
-      try (var client = secure(server, ours, "client")) {
+      try (var client = secure(server, trustedCa, "client")) {
         for (int i = 0; i < 5; i++) {
           client.send(ApiKeys.FETCH, 12, i, new FetchRequestData());
         }
@@ -240,10 +245,10 @@ class TlsConnectionTest {
   }
 
   @Test
-  void aPausedClientThatGoesOnSendingIsNotRead() throws Exception {
+  void throttledClientThatKeepsSendingIsNotRead() throws Exception {
     var handlers = new PausingHandlers(20_000);
     try (var server = server(1, Optional.of(tls("none", false)));
-        var client = secure(server, ours, "client")) {
+        var client = secure(server, trustedCa, "client")) {
       server.open(handlers);
       PausedConnectionTest.flood(client, server, handlers);
       server.close(); // the client can only close its socket when nothing is being sent
@@ -260,7 +265,7 @@ class TlsConnectionTest {
     public void dispatch(Request request, Responder responder) {
       var partition = new FetchResponseData.PartitionData().setPartitionIndex(0);
       WireRecords.put(partition, file, 0, bytes);
-      responder.answer(
+      responder.respond(
           new FetchResponseData()
               .setResponses(
                   List.of(
@@ -273,7 +278,7 @@ class TlsConnectionTest {
   // ---- brokers
 
   @Test
-  void brokersTalkToEachOtherOverTls() throws Exception {
+  void brokersCommunicateOverTls() throws Exception {
     try (var one = server(1, Optional.of(tls("none", false)));
         var two = server(2, Optional.of(tls("none", false)))) {
       one.peers.dial(two.endpoint());
@@ -290,21 +295,22 @@ class TlsConnectionTest {
   }
 
   @Test
-  void aBrokerIsStillKnownWhenItConnectsAgain() throws Exception {
+  void brokerIsAuthenticatedAfterSessionResumption() throws Exception {
     try (var one = server(1, Optional.of(tls("none", false)));
         var two = server(2, Optional.of(tls("none", false)))) {
       one.peers.dial(two.endpoint());
       for (int i = 0; i < 3; i++) {
         soon().until(() -> one.events.contains("connected 2"));
         one.events.clear();
-        one.peers.greetAnew(); // may resume the TLS session, without showing the certificate
+        one.peers
+            .repeatHandshake(); // may resume the TLS session without presenting the certificate
       }
       soon().until(() -> one.events.contains("connected 2"));
     }
   }
 
   @Test
-  void whoSaysHelloWithoutATrustedCertificateLearnsAndChangesNothing() throws Exception {
+  void helloWithoutTrustedCertificateIsDisconnectedWithoutEffect() throws Exception {
     var hello =
         new PeerHello(
             new NodeId(7),
@@ -314,15 +320,17 @@ class TlsConnectionTest {
             List.of(),
             List.of());
     try (var server = server(1, Optional.of(tls("none", false)))) {
-      for (String who : List.of("nobody", "stranger", "client")) {
+      for (String certificateName : List.of("nobody", "stranger", "client")) {
         try (var client =
-            who.equals("stranger") ? secure(server, others, who) : secure(server, ours, who)) {
+            certificateName.equals("stranger")
+                ? secure(server, untrustedCa, certificateName)
+                : secure(server, trustedCa, certificateName)) {
           client.out.write(hello.requestFrame().array());
-          if (who.equals("client")) {
-            assertThat(PeerHello.readAnswer(client.receive()))
-                .isInstanceOf(PeerHello.Answer.Welcome.class);
+          if (certificateName.equals("client")) {
+            assertThat(PeerHello.readResponse(client.receive()))
+                .isInstanceOf(PeerHello.Response.Welcome.class);
           } else {
-            assertThat(client.isHungUp()).as(who).isTrue();
+            assertThat(client.isDisconnected()).as(certificateName).isTrue();
             assertThat(server.events).isEmpty();
           }
         }
@@ -331,40 +339,40 @@ class TlsConnectionTest {
   }
 
   @Test
-  void anOpenNodeLearnsOnlyWhyItIsRefused() throws Exception {
+  void plaintextNodeReceivesOnlyRejectionReason() throws Exception {
     try (var server = server(1, Optional.of(tls("none", false)));
         var open = server(2, Optional.empty())) {
       open.peers.dial(server.endpoint());
 
       soon().until(() -> !open.events.isEmpty());
-      assertThat(open.events.peek()).startsWith("refused").contains("takes TLS only", "--token");
+      assertThat(open.events.peek()).startsWith("refused").contains("requires TLS", "--token");
       assertThat(server.events).isEmpty();
     }
   }
 
   @Test
-  void aJoinTokenIsAnsweredOverTlsOnlyAndAWrongOneLearnsNothing() throws Exception {
+  void joinRequiresTlsAndRejectionRevealsNoReason() throws Exception {
     try (var server = server(1, Optional.of(tls("none", true)));
-        var valid = secure(server, ours, "nobody");
-        var invalid = secure(server, ours, "nobody");
+        var valid = secure(server, trustedCa, "nobody");
+        var invalid = secure(server, trustedCa, "nobody");
         var plain = new RawClient(server.port())) {
-      assertThat(answerToToken(valid, "valid"))
-          .isEqualTo(new JoinRequest.Answer.Accepted("the authority"));
-      assertThat(answerToToken(invalid, "old")).isEqualTo(new JoinRequest.Answer.Refused(""));
-      assertThat(answerToToken(plain, "valid")).isEqualTo(new JoinRequest.Answer.Refused(""));
+      assertThat(sendJoinToken(valid, "valid"))
+          .isEqualTo(new JoinRequest.Response.Accepted("the CA"));
+      assertThat(sendJoinToken(invalid, "old")).isEqualTo(new JoinRequest.Response.Rejected(""));
+      assertThat(sendJoinToken(plain, "valid")).isEqualTo(new JoinRequest.Response.Rejected(""));
     }
   }
 
-  private static JoinRequest.Answer answerToToken(RawClient client, String token)
+  private static JoinRequest.Response sendJoinToken(RawClient client, String token)
       throws IOException {
     client.out.write(JoinRequest.requestFrame(token).array());
-    JoinRequest.Answer answer = JoinRequest.readAnswer(client.receive());
-    assertThat(client.isHungUp()).isTrue();
-    return answer;
+    JoinRequest.Response response = JoinRequest.readResponse(client.receive());
+    assertThat(client.isDisconnected()).isTrue();
+    return response;
   }
 
   @Test
-  void anOpenClusterBecomesAnEncryptedOneBrokerByBroker() throws Exception {
+  void plaintextClusterMigratesToTlsOneBrokerAtATime() throws Exception {
     try (var open = server(1, Optional.empty());
         var both = server(2, Optional.of(tls("none", true)));
         var secure = server(3, Optional.of(tls("none", false)))) {
@@ -389,11 +397,16 @@ class TlsConnectionTest {
 
   // ---- raw connections
 
-  /** Connects with the certificate {@code who} of an authority; {@code nobody} has none. */
-  private static RawClient secure(ToyServer server, CertificateAuthority issuer, String who)
-      throws Exception {
-    Map<String, String> ssl = new HashMap<>(who.equals("nobody") ? Map.of() : issuer.settings(who));
-    ssl.putAll(ours.trusting());
+  /**
+   * Connects with the certificate {@code certificateName} of the given CA, or without a certificate
+   * if the name is {@code nobody}.
+   */
+  private static RawClient secure(
+      ToyServer server, CertificateAuthority issuer, String certificateName) throws Exception {
+    Map<String, String> ssl =
+        new HashMap<>(
+            certificateName.equals("nobody") ? Map.of() : issuer.settings(certificateName));
+    ssl.putAll(trustedCa.trusting());
     var plain = new Socket("127.0.0.1", server.port());
     plain.setSoTimeout(10_000);
     var socket =

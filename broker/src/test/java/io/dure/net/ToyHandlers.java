@@ -26,21 +26,22 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Answers metadata requests at once, and a Fetch when another request waits for it. Produce,
- * FindCoordinator and Heartbeat wait until the test answers them.
+ * A request sink that responds to metadata requests immediately, and to a Fetch when another
+ * request is queued behind it. Produce, FindCoordinator and Heartbeat requests wait until the test
+ * responds to them.
  */
 final class ToyHandlers implements RequestSink {
   private final int port;
 
-  /** How long the first request of each connection waits. */
+  /** The delay of the first request on each connection, in milliseconds. */
   volatile long connectionWaitMs;
 
-  final BlockingQueue<Waiting> waiting = new LinkedBlockingQueue<>();
+  final BlockingQueue<PendingRequest> waiting = new LinkedBlockingQueue<>();
 
-  /** The addresses from which requests have come. */
+  /** The remote addresses of all requests received. */
   final Set<InetSocketAddress> clients = ConcurrentHashMap.newKeySet();
 
-  record Waiting(Request request, Responder responder) {}
+  record PendingRequest(Request request, Responder responder) {}
 
   ToyHandlers(int port) {
     this.port = port;
@@ -70,13 +71,13 @@ final class ToyHandlers implements RequestSink {
     clients.add(request.remote());
     switch (request.api()) {
       case API_VERSIONS ->
-          responder.answer(
+          responder.respond(
               ApiVersionsResponseBuilder.announcing(
                   served(), List.of(), Map.of(), -1, request.version()));
-      case METADATA -> responder.answer(metadata());
-      case DESCRIBE_CLUSTER -> responder.answer(cluster());
-      case FETCH -> request.signals().whenAwaited(() -> responder.answer(new FetchResponseData()));
-      default -> waiting.add(new Waiting(request, responder));
+      case METADATA -> responder.respond(metadata());
+      case DESCRIBE_CLUSTER -> responder.respond(cluster());
+      case FETCH -> request.signals().whenAwaited(() -> responder.respond(new FetchResponseData()));
+      default -> waiting.add(new PendingRequest(request, responder));
     }
   }
 

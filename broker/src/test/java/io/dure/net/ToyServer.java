@@ -22,7 +22,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /**
- * A real listener and real peer connections on real event loops, with request handlers of the test.
+ * A real listener and real peer connections on real event loops, with request handlers that the
+ * test supplies.
  */
 final class ToyServer implements AutoCloseable {
   private final List<EventLoop> loops = new ArrayList<>();
@@ -100,7 +101,7 @@ final class ToyServer implements AutoCloseable {
             new Endpoint("127.0.0.1", port()),
             List.of(),
             List.of());
-    peers.introduce(hello);
+    peers.setHello(hello);
     loops.forEach(EventLoop::start);
     listener.start();
   }
@@ -130,16 +131,16 @@ final class ToyServer implements AutoCloseable {
 
   private final class Recorder implements PeerEvents {
     @Override
-    public void rejected(Endpoint address, String reason) {}
+    public void onAuthenticationFailed(Endpoint address, String reason) {}
 
     @Override
-    public void hungUp(Endpoint address) {}
+    public void onClosedImmediately(Endpoint address) {}
 
     @Override
     public void accepted(Endpoint address) {}
 
     @Override
-    public void met(PeerHello peer) {
+    public void onPeerHello(PeerHello peer) {
       events.add("met " + peer.node().value());
     }
 
@@ -149,7 +150,7 @@ final class ToyServer implements AutoCloseable {
     }
 
     @Override
-    public void gone(NodeId peer) {
+    public void onPeerExited(NodeId peer) {
       events.add("gone " + peer.value());
     }
 
@@ -167,20 +168,20 @@ final class ToyServer implements AutoCloseable {
     public void onMissingProcess(UUID process) {}
 
     @Override
-    public Optional<String> objection(PeerHello peer) {
+    public Optional<String> rejection(PeerHello peer) {
       return Optional.empty();
     }
 
     @Override
-    public void join(String token, String host, Consumer<JoinRequest.Answer> done) {
+    public void join(String token, String host, Consumer<JoinRequest.Response> done) {
       done.accept(
           token.equals("valid")
-              ? new JoinRequest.Answer.Accepted("the authority")
-              : new JoinRequest.Answer.Refused("its token is " + token));
+              ? new JoinRequest.Response.Accepted("the CA")
+              : new JoinRequest.Response.Rejected("its token is " + token));
     }
 
     @Override
-    public void refused(String reason) {
+    public void onHelloRejected(String reason) {
       events.add("refused " + reason);
     }
   }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which certificates identify a client or a broker, and for how long. */
+/** Tests which certificates identify a client or a broker, and for how long. */
 @Timeout(60)
 class TrustedCertificatesTest {
   private static final NetSettings SETTINGS = NetSettings.defaults();
@@ -66,7 +66,7 @@ class TrustedCertificatesTest {
 
   private static void dropOld(Tls tls) throws Exception {
     Files.writeString(trustStore(), pem(current));
-    tls.takeUp();
+    tls.reloadNow();
   }
 
   private static Tls tls(CertificateAuthority ca, String name, String clientAuth) throws Exception {
@@ -77,8 +77,10 @@ class TrustedCertificatesTest {
   }
 
   private static ToyServer server(
-      int node, Tls tls, Optional<Logins> logins, Optional<BrokerRights> rights) throws Exception {
-    var security = new BrokerSecurity(new ListenerSecurity(Optional.of(tls), logins, true), rights);
+      int node, Tls tls, Optional<Logins> logins, Optional<BrokerAuthorizer> permissions)
+      throws Exception {
+    var security =
+        new BrokerSecurity(new ListenerSecurity(Optional.of(tls), logins, true), permissions);
     var server = new ToyServer(node, 0, 1, SETTINGS, Optional.empty(), security);
     server.open(new ToyHandlers(server.port()));
     return server;
@@ -112,7 +114,7 @@ class TrustedCertificatesTest {
     assertThat(client.receive().getInt()).isEqualTo(1);
   }
 
-  private static void sayHello(RawClient client) throws Exception {
+  private static void sendHello(RawClient client) throws Exception {
     var at = new Endpoint("127.0.0.1", 1);
     var hello =
         new PeerHello(new NodeId(7), UUID.randomUUID(), Optional.empty(), at, List.of(), List.of());
@@ -131,7 +133,7 @@ class TrustedCertificatesTest {
       dropOld(tls);
 
       send(former);
-      assertThat(former.isHungUp()).isTrue();
+      assertThat(former.isDisconnected()).isTrue();
       assertServed(client);
     }
   }
@@ -143,15 +145,15 @@ class TrustedCertificatesTest {
         var requests = connect(server, old, "former");
         var idlePeer = connect(server, old, "former")) {
       assertServed(requests);
-      sayHello(idlePeer);
-      assertThat(PeerHello.readAnswer(idlePeer.receive()))
-          .isInstanceOf(PeerHello.Answer.Welcome.class);
+      sendHello(idlePeer);
+      assertThat(PeerHello.readResponse(idlePeer.receive()))
+          .isInstanceOf(PeerHello.Response.Welcome.class);
 
       dropOld(tls);
 
       send(requests);
-      assertThat(requests.isHungUp()).isTrue();
-      assertThat(idlePeer.isHungUp()).isTrue();
+      assertThat(requests.isDisconnected()).isTrue();
+      assertThat(idlePeer.isDisconnected()).isTrue();
     }
   }
 
@@ -184,15 +186,16 @@ class TrustedCertificatesTest {
 
   @Test
   void allowEveryoneDoesNotMakeClientCertificateABroker() throws Exception {
-    Optional<BrokerRights> noAcl = Optional.of((_, _) -> BrokerRights.Answer.UNSAID);
+    Optional<BrokerAuthorizer> noAcl = Optional.of((_, _) -> BrokerAuthorizer.Decision.NO_ACL);
     try (var one = server(1, tls(current, "one", "required"), Optional.empty(), noAcl);
         var two = server(2, tls(current, "two", "required"), Optional.empty(), noAcl);
         var client = connect(one, current, "client");
         var twin = connect(one, current, "one")) {
-      sayHello(client);
-      assertThat(client.isHungUp()).isTrue();
-      sayHello(twin);
-      assertThat(PeerHello.readAnswer(twin.receive())).isInstanceOf(PeerHello.Answer.Welcome.class);
+      sendHello(client);
+      assertThat(client.isDisconnected()).isTrue();
+      sendHello(twin);
+      assertThat(PeerHello.readResponse(twin.receive()))
+          .isInstanceOf(PeerHello.Response.Welcome.class);
 
       one.peers.dial(two.endpoint());
       two.peers.dial(one.endpoint());

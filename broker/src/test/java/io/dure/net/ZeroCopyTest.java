@@ -27,20 +27,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fetch responses whose records are ranges of files. */
+/** Tests fetch responses whose records are file ranges. */
 @Timeout(30)
 class ZeroCopyTest {
   private static final int FILE_BYTES = 8 << 20;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
-  /** Small responses are copied. In both cases there are more than the socket takes at once. */
+  /** Small responses are copied. In both cases the data exceeds the socket buffer. */
   @ParameterizedTest
   @CsvSource({"5000000, 5", "120000, 90"})
   void rangesOfFilesArriveUnchangedAndInOrder(int bytes, int responses) throws Exception {
     byte[] content = new byte[FILE_BYTES];
     new Random(3).nextBytes(content);
-    try (FileDisk disk = FileDisk.open(folder);
+    try (FileDisk disk = FileDisk.open(directory);
         DiskFile file = disk.open("f");
         var server = new ToyServer(1, 0, 1, NetSettings.defaults());
         var client = new RawClient(server.port())) {
@@ -69,8 +69,8 @@ class ZeroCopyTest {
 
   @ParameterizedTest
   @ValueSource(ints = {5_000_000, 120_000})
-  void aFileThatIsTooShortClosesTheConnection(int bytes) throws Exception {
-    try (FileDisk disk = FileDisk.open(folder);
+  void truncatedFileClosesConnection(int bytes) throws Exception {
+    try (FileDisk disk = FileDisk.open(directory);
         DiskFile file = disk.open("f");
         var server = new ToyServer(1, 0, 1, NetSettings.defaults());
         var client = new RawClient(server.port())) {
@@ -83,8 +83,8 @@ class ZeroCopyTest {
   }
 
   @Test
-  void theResponsesOfAClientThatDoesNotReadAreLimited() throws Exception {
-    try (FileDisk disk = FileDisk.open(folder);
+  void responsesForStalledClientAreLimited() throws Exception {
+    try (FileDisk disk = FileDisk.open(directory);
         DiskFile file = disk.open("f");
         var server = new ToyServer(1, 0, 1, NetSettings.defaults());
         var client = new RawClient(server.port())) {
@@ -122,7 +122,7 @@ class ZeroCopyTest {
       WireRecords.put(first, file, 1000, bytes);
       WireRecords.putNone(second);
       WireRecords.put(third, file, 7_000_000, 100);
-      responder.answer(
+      responder.respond(
           new FetchResponseData()
               .setResponses(
                   List.of(

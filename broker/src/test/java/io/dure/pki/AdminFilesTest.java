@@ -17,14 +17,14 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka's library understands the files that a secure cluster writes for its clients. */
+/** Verifies that Kafka's client library can read the client files that a secure cluster writes. */
 class AdminFilesTest {
   @TempDir private Path data;
 
   @Test
-  void kafkasClientsTakeThePasswordAndTheCertificateFromOneFile() throws Exception {
-    ClusterAuthority authority = ClusterAuthority.create(Instant.now());
-    new AdminFiles("10.0.0.1:9092", "s3cret", authority.certificatePem()).write(data);
+  void kafkaClientReadsPasswordAndCertificateFromOneFile() throws Exception {
+    ClusterCa ca = ClusterCa.create(Instant.now());
+    new AdminFiles("10.0.0.1:9092", "s3cret", ca.certificatePem()).write(data);
 
     var properties = new Properties();
     try (InputStream in = Files.newInputStream(data.resolve("client/admin.properties"))) {
@@ -42,14 +42,14 @@ class AdminFilesTest {
       var trusted = tls.truststore();
       assertThat(trusted.size()).isEqualTo(1);
       assertThat(trusted.getCertificate(trusted.aliases().nextElement()).getEncoded())
-          .isEqualTo(Pem.read(authority.certificatePem(), Pem.CERTIFICATE).orElseThrow());
+          .isEqualTo(Pem.read(ca.certificatePem(), Pem.CERTIFICATE).orElseThrow());
     }
   }
 
   @Test
-  void whileAnAuthorityIsReplacedTheFilesTrustBoth() throws Exception {
-    ClusterAuthority first = ClusterAuthority.create(Instant.now());
-    var both = new Authorities(first, Optional.of(ClusterAuthority.create(Instant.now())));
+  void filesTrustBothCasDuringRotation() throws Exception {
+    ClusterCa first = ClusterCa.create(Instant.now());
+    var both = new TrustedCas(first, Optional.of(ClusterCa.create(Instant.now())));
     new AdminFiles("10.0.0.1:9092", "s3cret", first.certificatePem()).write(data);
 
     AdminFiles.trust(data, both.certificatePem());
@@ -68,9 +68,9 @@ class AdminFilesTest {
   }
 
   @Test
-  void aShellReadsTheVariables() throws Exception {
-    Path folder = Files.createDirectory(data.resolve("my data's"));
-    new AdminFiles("10.0.0.1:9092", "s3cret", "the certificate").write(folder);
+  void envFileCanBeSourcedByShell() throws Exception {
+    Path directory = Files.createDirectory(data.resolve("my data's"));
+    new AdminFiles("10.0.0.1:9092", "s3cret", "the certificate").write(directory);
 
     Process shell =
         new ProcessBuilder(
@@ -79,7 +79,7 @@ class AdminFilesTest {
                 "set -a; . \"$1\"; printf '%s %s ' $KAFKA_SASL_USERNAME $KAFKA_SASL_PASSWORD; cat"
                     + " \"$KAFKA_SSL_CA_LOCATION\"",
                 "bash",
-                folder.resolve("client/admin.env").toString())
+                directory.resolve("client/admin.env").toString())
             .redirectErrorStream(true)
             .start();
 

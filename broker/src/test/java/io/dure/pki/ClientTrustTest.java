@@ -9,7 +9,7 @@ import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Client files get other certificates, and keep everything else. */
+/** Verifies that renewing the certificates in a client file preserves its other content. */
 class ClientTrustTest {
   private static final Instant NOW = Instant.parse("2026-12-24T00:00:00Z");
 
@@ -18,8 +18,8 @@ class ClientTrustTest {
 
   @BeforeEach
   void create() throws Exception {
-    before = ClusterAuthority.create(NOW).certificatePem();
-    after = ClusterAuthority.create(NOW).certificatePem();
+    before = ClusterCa.create(NOW).certificatePem();
+    after = ClusterCa.create(NOW).certificatePem();
   }
 
   private static Properties read(String text) throws Exception {
@@ -29,7 +29,7 @@ class ClientTrustTest {
   }
 
   @Test
-  void aClientFileKeepsItsOtherSettings() throws Exception {
+  void renewalPreservesOtherSettings() throws Exception {
     String file =
         new ClientLogin(
                     "127.0.0.1:9092",
@@ -50,19 +50,18 @@ class ClientTrustTest {
   }
 
   @Test
-  void certificatesOfOtherAuthoritiesStay() throws Exception {
+  void renewalPreservesCertificatesOfOtherCas() throws Exception {
     String foreign =
         Pem.write(
             Pem.CERTIFICATE,
-            Certificates.ofAuthority(
-                    Certificates.newKeys(), "CN=Our Kafka CA", NOW, NOW.plusSeconds(60))
+            Certificates.ofCa(Certificates.newKeys(), "CN=Our Kafka CA", NOW, NOW.plusSeconds(60))
                 .getEncoded());
 
     assertThat(ClientTrust.renew(before + foreign, after)).contains(after + foreign);
   }
 
   @Test
-  void aFileWithoutCertificatesIsLeftAlone() {
+  void fileWithoutCertificatesIsNotChanged() {
     assertThat(ClientTrust.renew("ssl.truststore.location=/etc/ca.pem\n", after)).isEmpty();
   }
 }

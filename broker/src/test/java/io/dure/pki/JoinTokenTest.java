@@ -9,43 +9,45 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Any node of the cluster can check a token; nobody else can make or change one. */
+/**
+ * Verifies that any broker of the cluster can validate a token, and that a token cannot be forged
+ * or modified.
+ */
 class JoinTokenTest {
   private static final Instant NOW = Instant.parse("2026-12-24T00:00:00Z");
-  private static ClusterAuthority authority;
+  private static ClusterCa ca;
 
   @BeforeAll
-  static void found() throws Exception {
-    authority = ClusterAuthority.create(NOW);
+  static void createCa() throws Exception {
+    ca = ClusterCa.create(NOW);
   }
 
   private static JoinToken token() throws Exception {
-    return JoinToken.create(authority, NOW, JoinToken.LIFE);
+    return JoinToken.create(ca, NOW, JoinToken.DEFAULT_LIFETIME);
   }
 
   @Test
-  void anotherNodeWithTheSameAuthorityTakesItUntilItEnds() throws Exception {
+  void brokerWithSameCaAcceptsTokenUntilItExpires() throws Exception {
     JoinToken read = JoinToken.read("  " + token().text() + "\n").orElseThrow();
-    ClusterAuthority elsewhere =
-        Authorities.read(authority.keyPem() + authority.certificatePem()).current();
+    ClusterCa elsewhere = TrustedCas.read(ca.keyPem() + ca.certificatePem()).current();
 
-    assertThat(read.objection(elsewhere, NOW)).isEmpty();
-    assertThat(read.objection(elsewhere, NOW.plus(Duration.ofMinutes(29)))).isEmpty();
-    assertThat(read.objection(elsewhere, NOW.plus(JoinToken.LIFE)).orElseThrow())
-        .contains("has ended", "dure token");
-    assertThat(read.fingerprint()).isEqualTo(authority.fingerprint());
+    assertThat(read.rejection(elsewhere, NOW)).isEmpty();
+    assertThat(read.rejection(elsewhere, NOW.plus(Duration.ofMinutes(29)))).isEmpty();
+    assertThat(read.rejection(elsewhere, NOW.plus(JoinToken.DEFAULT_LIFETIME)).orElseThrow())
+        .contains("token expired", "dure token");
+    assertThat(read.fingerprint()).isEqualTo(ca.fingerprint());
   }
 
   @Test
-  void aTokenOfAnotherClusterIsRefused() throws Exception {
-    assertThat(token().objection(ClusterAuthority.create(NOW), NOW)).isPresent();
+  void tokenOfAnotherClusterIsRejected() throws Exception {
+    assertThat(token().rejection(ClusterCa.create(NOW), NOW)).isPresent();
   }
 
   @Test
-  void noBitCanBeChanged() throws Exception {
-    assertNoBitCanBeChanged(token().text());
-    assertNoBitCanBeChanged(
-        JoinToken.create(authority, NOW, JoinToken.LIFE, OptionalInt.of(2)).text());
+  void modifiedTokenIsRejected() throws Exception {
+    assertModificationsAreRejected(token().text());
+    assertModificationsAreRejected(
+        JoinToken.create(ca, NOW, JoinToken.DEFAULT_LIFETIME, OptionalInt.of(2)).text());
   }
 
   @Test
@@ -54,28 +56,28 @@ class JoinTokenTest {
     assertThat(bytes).hasSize(53).startsWith(1);
   }
 
-  private static void assertNoBitCanBeChanged(String text) {
+  private static void assertModificationsAreRejected(String text) {
     byte[] bytes = Base64.getUrlDecoder().decode(text.substring("dure-join-".length()));
     for (int i = 0; i < bytes.length; i++) {
       byte[] changed = bytes.clone();
       changed[i] ^= 1;
       String forged = "dure-join-" + Base64.getUrlEncoder().encodeToString(changed);
-      assertThat(JoinToken.read(forged).map(each -> isRefused(each)).orElse(true))
+      assertThat(JoinToken.read(forged).map(each -> isRejected(each)).orElse(true))
           .as("byte " + i)
           .isTrue();
     }
   }
 
-  private static boolean isRefused(JoinToken token) {
+  private static boolean isRejected(JoinToken token) {
     try {
-      return token.objection(authority, NOW).isPresent();
+      return token.rejection(ca, NOW).isPresent();
     } catch (java.security.GeneralSecurityException e) {
       throw new AssertionError(e);
     }
   }
 
   @Test
-  void otherTextIsNoToken() throws Exception {
+  void malformedTokenIsNotParsed() throws Exception {
     String text = token().text();
     for (String other :
         new String[] {
@@ -86,7 +88,7 @@ class JoinTokenTest {
   }
 
   @Test
-  void onlyItsTextShowsIt() throws Exception {
+  void toStringOmitsSecret() throws Exception {
     assertThat(token().toString()).isEqualTo("JoinToken(until 2026-12-24T00:30:00Z)");
   }
 }

@@ -18,7 +18,7 @@ public final class TestCertificates {
     KeyPair keys = Certificates.newKeys();
     Instant now = Instant.now();
     X509Certificate certificate =
-        Certificates.ofAuthority(keys, subject, now, now.plus(Duration.ofDays(365)));
+        Certificates.ofCa(keys, subject, now, now.plus(Duration.ofDays(365)));
     return new PrivateKeyEntry(keys.getPrivate(), new Certificate[] {certificate});
   }
 

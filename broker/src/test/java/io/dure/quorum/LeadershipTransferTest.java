@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A leader of the metadata log that is about to stop transfers its leadership to another voter. */
+/** Tests that a metadata leader that is shutting down transfers its leadership to another voter. */
 class LeadershipTransferTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId TWO = new NodeId(2);
@@ -64,13 +64,13 @@ class LeadershipTransferTest {
         new QuorumEvent.Persisted(new QuorumState(epoch, joined, Optional.of(votedFor))));
   }
 
-  /** Ticks up to {@code toMs} inclusive, while both other voters answer. */
-  private List<QuorumEffect> pass(long fromMs, long toMs) {
+  /** Ticks up to {@code toMs} inclusive, while both other voters respond. */
+  private List<QuorumEffect> tickUntil(long fromMs, long toMs) {
     List<QuorumEffect> effects = new ArrayList<>();
     for (long now = fromMs; now <= toMs; now += 20) {
       effects.addAll(quorum.step(new QuorumEvent.Tick(now)));
-      effects.addAll(received(TWO, new ReplicaMessage.Acked(4, true, 10)));
-      effects.addAll(received(THREE, new ReplicaMessage.Acked(4, true, 10)));
+      effects.addAll(received(TWO, new ReplicaMessage.FollowerAck(4, true, 10)));
+      effects.addAll(received(THREE, new ReplicaMessage.FollowerAck(4, true, 10)));
     }
     return effects;
   }
@@ -83,7 +83,10 @@ class LeadershipTransferTest {
     return new QuorumEffect.OfReplica(new ReplicaEffect.Resigned(4));
   }
 
-  /** Leads epoch 4 since 60 ms; the other voters have joined it and hold everything. */
+  /**
+   * Becomes the leader of epoch 4 at 60 ms. The other voters have joined the epoch and are caught
+   * up.
+   */
   private void lead() {
     quorum.step(new QuorumEvent.Tick(0));
     quorum.step(new QuorumEvent.Tick(60));
@@ -93,7 +96,7 @@ class LeadershipTransferTest {
     persisted(4, 4, SELF);
     for (NodeId other : List.of(TWO, THREE)) {
       received(other, new ReplicaMessage.Began(4, 10));
-      received(other, new ReplicaMessage.Acked(4, true, 10));
+      received(other, new ReplicaMessage.FollowerAck(4, true, 10));
     }
   }
 
@@ -103,7 +106,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void aLeaderThatStopsTellsAVoterToTakeOver() {
+  void stoppingLeaderSendsTimeoutNow() {
     lead();
 
     assertThat(stopping()).containsExactly(send(TWO, new TimeoutNow(4)));
@@ -111,18 +114,18 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void waitsForWhatIsNotCommittedAndChoosesWhoHoldsAll() {
+  void transferWaitsForCommitAndChoosesCaughtUpVoter() {
     lead();
     replica(new ReplicaEvent.Appended(11));
 
     assertThat(stopping()).isEmpty();
     replica(new ReplicaEvent.Flushed(0, 11));
-    assertThat(received(THREE, new ReplicaMessage.Acked(4, true, 11)))
+    assertThat(received(THREE, new ReplicaMessage.FollowerAck(4, true, 11)))
         .contains(send(THREE, new TimeoutNow(4)));
   }
 
   @Test
-  void nothingHappensWhereTheOthersCouldNotLeadWithoutIt() {
+  void noTransferWhenRemainingVotersLackMajority() {
     lead();
     quorum.step(new QuorumEvent.PeerGone(THREE));
 
@@ -131,7 +134,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void nothingHappensWhereAnotherLeads() {
+  void stoppingFollowerStartsNoTransfer() {
     follow();
 
     assertThat(stopping()).isEmpty();
@@ -139,7 +142,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void votesForItsSuccessorAndIsDoneOnceThatOneLeads() {
+  void leaderVotesForSuccessorAndTransferEndsWhenItLeads() {
     lead();
     stopping();
 
@@ -149,26 +152,26 @@ class LeadershipTransferTest {
     assertThat(quorum.isTransferringLeadership()).isTrue();
     received(TWO, new ReplicaMessage.Begin(5, LOG));
     assertThat(quorum.isTransferringLeadership()).isFalse();
-    assertThat(quorum.patience()).isEqualTo(1);
+    assertThat(quorum.timeoutFactor()).isEqualTo(1);
   }
 
   @Test
-  void asksTheNextOneWhenTheFirstDoesNotStand() {
+  void nextVoterIsTriedWhenFirstStartsNoElection() {
     lead();
     stopping();
 
-    assertThat(pass(80, 240)).doesNotHaveAnyElementsOfTypes(QuorumEffect.Send.class);
-    assertThat(pass(260, 260)).contains(send(THREE, new TimeoutNow(4)));
+    assertThat(tickUntil(80, 240)).doesNotHaveAnyElementsOfTypes(QuorumEffect.Send.class);
+    assertThat(tickUntil(260, 260)).contains(send(THREE, new TimeoutNow(4)));
   }
 
   @Test
-  void leadsOnWhenNobodyTakesOverInTime() {
+  void leaderKeepsLeadingWhenTransferTimesOut() {
     lead();
     stopping();
-    pass(80, 640);
+    tickUntil(80, 640);
     assertThat(quorum.isTransferringLeadership()).isTrue();
 
-    pass(660, 660);
+    tickUntil(660, 660);
     assertThat(quorum.isTransferringLeadership()).isFalse();
     assertThat(quorum.leader()).contains(SELF);
     assertThat(stopping()).isEmpty();
@@ -178,7 +181,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void whoIsToldToTakeOverStandsAtOnce() {
+  void timeoutNowStartsElectionImmediately() {
     follow();
 
     received(TWO, new TimeoutNow(3));
@@ -189,7 +192,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void nobodyTakesOverFromALeaderOfAnotherEpochOrFromWhoDoesNotLead() {
+  void timeoutNowWithWrongEpochOrSenderIsIgnored() {
     follow();
 
     assertThat(received(TWO, new TimeoutNow(2))).isEmpty();
@@ -198,7 +201,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void electsAnotherWhileItHearsTheLeaderIfThatOneWantsIt() {
+  void transferVoteIsGrantedDespiteActiveLeader() {
     follow();
 
     assertThat(received(THREE, new VoteRequest(4, false, 3, 10, 2)))
@@ -208,7 +211,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void aSuccessorWithLessThanItsVoterIsNotElected() {
+  void successorWithOutdatedLogIsRejected() {
     follow();
 
     assertThat(received(THREE, new VoteRequest(4, false, 3, 9, 3)))

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Elections of the metadata log's leader, as one voter sees them. */
+/** Tests metadata leader elections from the perspective of a single voter. */
 class QuorumTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId TWO = new NodeId(2);
@@ -61,12 +61,12 @@ class QuorumTest {
     return new QuorumState(epoch, joined, Optional.of(votedFor));
   }
 
-  private static List<QuorumEffect> ask(
+  private static List<QuorumEffect> requestVote(
       Quorum quorum, NodeId from, int epoch, boolean pre, int joined, long end) {
-    return quorum.step(new QuorumEvent.Received(from, question(epoch, pre, joined, end)));
+    return quorum.step(new QuorumEvent.Received(from, voteRequest(epoch, pre, joined, end)));
   }
 
-  private static QuorumMessage question(int epoch, boolean pre, int joined, long end) {
+  private static QuorumMessage voteRequest(int epoch, boolean pre, int joined, long end) {
     return new QuorumMessage.VoteRequest(epoch, pre, joined, end, -1);
   }
 
@@ -81,7 +81,7 @@ class QuorumTest {
   }
 
   /** Ticks up to {@code toMs} inclusive, without any pause of the process. */
-  private static List<QuorumEffect> pass(Quorum quorum, long fromMs, long toMs) {
+  private static List<QuorumEffect> tickUntil(Quorum quorum, long fromMs, long toMs) {
     List<QuorumEffect> effects = new ArrayList<>();
     for (long now = fromMs; now <= toMs; now += 20) {
       effects.addAll(tick(quorum, now));
@@ -104,15 +104,15 @@ class QuorumTest {
         to, new QuorumMessage.VoteResponse(epoch, pre, granted, assurance));
   }
 
-  private static QuorumEffect told(int epoch) {
-    return new QuorumEffect.LeaderIs(epoch, Optional.empty());
+  private static QuorumEffect leaderUnknown(int epoch) {
+    return new QuorumEffect.LeaderChanged(epoch, Optional.empty());
   }
 
   private static QuorumEffect of(ReplicaEffect effect) {
     return new QuorumEffect.OfReplica(effect);
   }
 
-  /** A leader of epoch 4, elected with the vote of TWO, at 60 ms. */
+  /** Returns a leader of epoch 4 that was elected with the vote of TWO at 60 ms. */
   private static Quorum leading() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
@@ -124,34 +124,36 @@ class QuorumTest {
   }
 
   @Test
-  void aSingleVoterLeadsAtOnce() {
+  void singleVoterBecomesLeaderImmediately() {
     Quorum quorum = voter(SELF, List.of(SELF), QuorumState.INITIAL, EpochHistory.EMPTY);
 
     assertThat(tick(quorum, 5)).contains(new QuorumEffect.Persist(state(0, -1, SELF)));
     assertThat(quorum.step(new QuorumEvent.Persisted(state(0, -1, SELF))))
-        .contains(of(new ReplicaEffect.Leads(0)), new QuorumEffect.LeaderIs(0, Optional.of(SELF)));
+        .contains(
+            of(new ReplicaEffect.BecameLeader(0)),
+            new QuorumEffect.LeaderChanged(0, Optional.of(SELF)));
     assertThat(quorum.step(new QuorumEvent.Persisted(state(0, 0, SELF))))
         .contains(of(new ReplicaEffect.Opened(0)));
   }
 
   @Test
-  void whoWasIncompleteVotesOnceItIsDurableThatItIsNot() {
+  void incompleteVoterVotesOnlyAfterCompletionIsDurable() {
     Quorum quorum = voter(state(3, ReplicaState.INCOMPLETE), LOG);
     assertThat(fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, LOG)))
         .contains(new QuorumEffect.Persist(state(3, 3)));
-    pass(quorum, 0, 5_000);
+    tickUntil(quorum, 0, 5_000);
 
-    assertThat(ask(quorum, THREE, 9, false, 3, 10))
+    assertThat(requestVote(quorum, THREE, 9, false, 3, 10))
         .contains(vote(THREE, 3, false, false, Assurance.INCOMPLETE));
     quorum.step(new QuorumEvent.Persisted(state(3, 3)));
-    assertThat(ask(quorum, THREE, 10, false, 3, 9)).contains(vote(THREE, 3, false, false));
-    assertThat(ask(quorum, THREE, 11, false, 3, 10))
+    assertThat(requestVote(quorum, THREE, 10, false, 3, 9)).contains(vote(THREE, 3, false, false));
+    assertThat(requestVote(quorum, THREE, 11, false, 3, 10))
         .contains(new QuorumEffect.Persist(state(11, 3, THREE)));
   }
 
-  /** It may have voted in epoch 4, of which the leader of epoch 3 knows nothing yet. */
+  /** The voter may have voted in epoch 4, which the leader of epoch 3 has not seen yet. */
   @Test
-  void whoHasLostItsPromisesJoinsNothingUntilTheOthersHaveToldTheirEpochs() {
+  void voterWithLostStateJoinsOnlyAfterLearningAllEpochs() {
     Quorum quorum = voter(QuorumState.UNKNOWN, EpochHistory.EMPTY);
     tick(quorum, 0);
 
@@ -172,31 +174,31 @@ class QuorumTest {
 
   /** The candidate's older log still lists this node, so it cannot win without this node's vote. */
   @Test
-  void removedVoterStandsIfCandidateWithOlderLogNeedsItsVote() {
+  void removedVoterStartsElectionIfCandidateWithOlderLogNeedsItsVote() {
     Quorum quorum = voter(SELF, List.of(TWO, THREE), state(3, 3), LOG);
-    var preVote = new QuorumEffect.Send(THREE, question(4, true, 3, 10));
-    assertThat(pass(quorum, 0, 2_000)).doesNotContain(preVote);
+    var preVote = new QuorumEffect.Send(THREE, voteRequest(4, true, 3, 10));
+    assertThat(tickUntil(quorum, 0, 2_000)).doesNotContain(preVote);
 
-    ask(quorum, TWO, 4, true, 3, 9);
+    requestVote(quorum, TWO, 4, true, 3, 9);
 
-    assertThat(pass(quorum, 2_020, 4_000)).contains(preVote);
+    assertThat(tickUntil(quorum, 2_020, 4_000)).contains(preVote);
   }
 
   @Test
-  void soundsOutTheOthersBeforeItStands() {
+  void preVotePrecedesElection() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
 
     assertThat(tick(quorum, 60))
         .containsExactly(
-            new QuorumEffect.Send(TWO, question(4, true, 3, 10)),
-            new QuorumEffect.Send(THREE, question(4, true, 3, 10)));
+            new QuorumEffect.Send(TWO, voteRequest(4, true, 3, 10)),
+            new QuorumEffect.Send(THREE, voteRequest(4, true, 3, 10)));
     assertThat(quorum.epoch()).isEqualTo(3);
     assertThat(granted(quorum, TWO, 4, true)).contains(new QuorumEffect.Persist(state(4, 3, SELF)));
   }
 
   @Test
-  void asksForVotesOnlyWhenItsOwnIsDurable() {
+  void candidateRequestsVotesOnlyAfterOwnVoteIsDurable() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
     tick(quorum, 60);
@@ -204,66 +206,71 @@ class QuorumTest {
     assertThat(granted(quorum, TWO, 4, true))
         .doesNotHaveAnyElementsOfTypes(QuorumEffect.Send.class);
     assertThat(quorum.step(new QuorumEvent.Persisted(state(4, 3, SELF))))
-        .contains(new QuorumEffect.Send(TWO, question(4, false, 3, 10)));
-    assertThat(granted(quorum, TWO, 4, false)).contains(of(new ReplicaEffect.Leads(4)));
+        .contains(new QuorumEffect.Send(TWO, voteRequest(4, false, 3, 10)));
+    assertThat(granted(quorum, TWO, 4, false)).contains(of(new ReplicaEffect.BecameLeader(4)));
   }
 
-  /** Another voter may know that the data folder is older than the last vote. */
+  /** Another voter may know that the data directory is older than this voter's last vote. */
   @Test
-  void aVoterThatHasJustStartedVotesOnceItIsConnectedToAllOthers() {
+  void restartedVoterVotesOnceConnectedToAllVoters() {
     Quorum quorum = unconnected(SELF, VOTERS, state(3, 3), LOG);
     tick(quorum, 0);
     connect(quorum, TWO);
 
-    assertThat(ask(quorum, TWO, 4, true, 3, 10)).containsExactly(vote(TWO, 3, true, false));
-    assertThat(ask(quorum, TWO, 4, false, 3, 10)).containsExactly(vote(TWO, 3, false, false));
+    assertThat(requestVote(quorum, TWO, 4, true, 3, 10)).containsExactly(vote(TWO, 3, true, false));
+    assertThat(requestVote(quorum, TWO, 4, false, 3, 10))
+        .containsExactly(vote(TWO, 3, false, false));
     connect(quorum, THREE);
-    assertThat(ask(quorum, TWO, 4, false, 3, 10))
+    assertThat(requestVote(quorum, TWO, 4, false, 3, 10))
         .contains(new QuorumEffect.Persist(state(4, 3, TWO)));
   }
 
   @Test
-  void aVoterThatHasEndedOrCannotBeReachedIsNotWaitedForLong() {
+  void waitForStoppedOrUnreachableVoterIsBounded() {
     Quorum ended = unconnected(SELF, VOTERS, state(3, 3), LOG);
     tick(ended, 0);
     connect(ended, TWO);
     ended.step(new QuorumEvent.PeerGone(THREE));
-    assertThat(ask(ended, TWO, 4, false, 3, 10))
+    assertThat(requestVote(ended, TWO, 4, false, 3, 10))
         .contains(new QuorumEffect.Persist(state(4, 3, TWO)));
 
     Quorum unreachable = unconnected(SELF, VOTERS, state(3, 3), LOG);
     connect(unreachable, TWO);
-    pass(unreachable, 0, 280);
-    assertThat(ask(unreachable, TWO, 4, false, 3, 10)).containsExactly(vote(TWO, 3, false, false));
-    assertThat(tick(unreachable, 300)).isNotEmpty(); // it stands itself
-    assertThat(ask(unreachable, TWO, 4, false, 3, 10))
+    tickUntil(unreachable, 0, 280);
+    assertThat(requestVote(unreachable, TWO, 4, false, 3, 10))
+        .containsExactly(vote(TWO, 3, false, false));
+    assertThat(tick(unreachable, 300)).isNotEmpty(); // the voter starts an election itself
+    assertThat(requestVote(unreachable, TWO, 4, false, 3, 10))
         .contains(new QuorumEffect.Persist(state(4, 3, TWO)));
   }
 
-  /** What one of the others knows would come too late. */
+  /** Otherwise, evidence from another voter would arrive after the vote. */
   @Test
-  void aVoterThatWasStartedLongBeforeAllOthersWaitsForThemAllTheSame() {
+  void voterStartedLongBeforeOthersStillWaitsForThem() {
     Quorum quorum = unconnected(SELF, VOTERS, state(3, 3), LOG);
-    assertThat(pass(quorum, 0, 5_000)).noneMatch(effect -> effect instanceof QuorumEffect.Send);
+    assertThat(tickUntil(quorum, 0, 5_000))
+        .noneMatch(effect -> effect instanceof QuorumEffect.Send);
     connect(quorum, TWO);
 
-    assertThat(ask(quorum, TWO, 4, false, 3, 10)).containsExactly(vote(TWO, 3, false, false));
+    assertThat(requestVote(quorum, TWO, 4, false, 3, 10))
+        .containsExactly(vote(TWO, 3, false, false));
     connect(quorum, THREE);
-    assertThat(ask(quorum, TWO, 4, false, 3, 10))
+    assertThat(requestVote(quorum, TWO, 4, false, 3, 10))
         .contains(new QuorumEffect.Persist(state(4, 3, TWO)));
   }
 
   @Test
-  void aPauseOfItsOwnIsNoTimeToConnect() {
+  void localPauseDoesNotCountTowardConnectTimeout() {
     Quorum quorum = unconnected(SELF, VOTERS, state(3, 3), LOG);
     tick(quorum, 0);
     tick(quorum, 5_000);
 
-    assertThat(ask(quorum, TWO, 4, false, 3, 10)).containsExactly(vote(TWO, 3, false, false));
+    assertThat(requestVote(quorum, TWO, 4, false, 3, 10))
+        .containsExactly(vote(TWO, 3, false, false));
   }
 
   @Test
-  void aVoterThatHasJustStartedFollowsALeaderOnceItIsConnectedToAllOthers() {
+  void restartedVoterFollowsLeaderOnceConnectedToAllVoters() {
     Quorum quorum = unconnected(SELF, VOTERS, state(3, 3), LOG);
     tick(quorum, 0);
     connect(quorum, TWO);
@@ -272,15 +279,15 @@ class QuorumTest {
     assertThat(tick(quorum, 20)).isEmpty();
     connect(quorum, THREE);
     assertThat(tick(quorum, 40))
-        .contains(of(new ReplicaEffect.Send(TWO, new ReplicaMessage.Acked(3, true, 10))));
+        .contains(of(new ReplicaEffect.Send(TWO, new ReplicaMessage.FollowerAck(3, true, 10))));
   }
 
   @Test
-  void aVoteIsAnsweredOnlyWhenItIsDurable() {
+  void voteResponseIsSentOnlyAfterVoteIsDurable() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
 
-    assertThat(ask(quorum, TWO, 4, false, 3, 10))
+    assertThat(requestVote(quorum, TWO, 4, false, 3, 10))
         .contains(new QuorumEffect.Persist(state(4, 3, TWO)))
         .doesNotContain(vote(TWO, 4, false, true));
     assertThat(quorum.step(new QuorumEvent.Persisted(state(4, 3, TWO))))
@@ -288,132 +295,140 @@ class QuorumTest {
   }
 
   @Test
-  void votesOnceInAnEpochAndRemembersItThroughARestart() {
+  void voterVotesOncePerEpochAcrossRestart() {
     Quorum quorum = voter(state(4, 3, TWO), LOG);
     tick(quorum, 0);
 
-    assertThat(ask(quorum, THREE, 4, false, 3, 99)).containsExactly(vote(THREE, 4, false, false));
-    assertThat(ask(quorum, TWO, 4, false, 3, 10)).containsExactly(vote(TWO, 4, false, true));
+    assertThat(requestVote(quorum, THREE, 4, false, 3, 99))
+        .containsExactly(vote(THREE, 4, false, false));
+    assertThat(requestVote(quorum, TWO, 4, false, 3, 10))
+        .containsExactly(vote(TWO, 4, false, true));
   }
 
   @Test
-  void refusesWhoHasLessThanItself() {
+  void candidateWithOutdatedLogIsRejected() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
 
-    assertThat(ask(quorum, TWO, 4, false, 3, 9)).containsExactly(vote(TWO, 3, false, false));
-    assertThat(ask(quorum, TWO, 4, false, 2, 99)).containsExactly(vote(TWO, 3, false, false));
+    assertThat(requestVote(quorum, TWO, 4, false, 3, 9))
+        .containsExactly(vote(TWO, 3, false, false));
+    assertThat(requestVote(quorum, TWO, 4, false, 2, 99))
+        .containsExactly(vote(TWO, 3, false, false));
   }
 
   @Test
-  void aReturningNodeDoesNotDisturbALeaderThatIsHeard() {
+  void rejoiningNodeDoesNotDisruptActiveLeader() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
     fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, LOG));
 
-    assertThat(ask(quorum, THREE, 9, true, 3, 10))
+    assertThat(requestVote(quorum, THREE, 9, true, 3, 10))
         .containsExactly(vote(THREE, 3, true, false, Assurance.CURRENT));
-    assertThat(ask(quorum, THREE, 9, false, 3, 10))
+    assertThat(requestVote(quorum, THREE, 9, false, 3, 10))
         .containsExactly(vote(THREE, 3, false, false, Assurance.CURRENT));
-    pass(quorum, 0, 600);
-    assertThat(ask(quorum, THREE, 9, true, 3, 10))
+    tickUntil(quorum, 0, 600);
+    assertThat(requestVote(quorum, THREE, 9, true, 3, 10))
         .containsExactly(vote(THREE, 9, true, true, Assurance.CURRENT));
   }
 
   @Test
-  void standsAtOnceWhenTheLeaderIsGone() {
+  void electionStartsImmediatelyWhenLeaderStops() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
     fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, LOG));
 
     assertThat(quorum.step(new QuorumEvent.PeerGone(TWO)))
-        .contains(new QuorumEffect.Send(THREE, question(4, true, 3, 10)));
+        .contains(new QuorumEffect.Send(THREE, voteRequest(4, true, 3, 10)));
   }
 
   @Test
-  void letsTheVoterBeforeItStandFirstWhenTheLeaderIsGone() {
+  void laterVoterDefersToEarlierVoterWhenLeaderStops() {
     Quorum quorum = voter(THREE, VOTERS, state(3, 3), LOG);
     tick(quorum, 0);
     fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, LOG));
 
     assertThat(quorum.step(new QuorumEvent.PeerGone(TWO))).isEmpty();
-    assertThat(ask(quorum, SELF, 4, true, 3, 10))
+    assertThat(requestVote(quorum, SELF, 4, true, 3, 10))
         .containsExactly(vote(SELF, 4, true, true, Assurance.CURRENT));
     assertThat(tick(quorum, 60)).isEmpty();
   }
 
   @Test
-  void aLeaderThatNoMajorityHearsStepsDown() {
+  void leaderWithoutMajorityResigns() {
     Quorum quorum = leading();
 
-    assertThat(pass(quorum, 60, 1_040)).doesNotContain(of(new ReplicaEffect.Resigned(4)));
+    assertThat(tickUntil(quorum, 60, 1_040)).doesNotContain(of(new ReplicaEffect.Resigned(4)));
     assertThat(tick(quorum, 1_060)).contains(of(new ReplicaEffect.Resigned(4)));
     assertThat(quorum.leader()).isEmpty();
   }
 
   @Test
-  void doesNotBlameALeaderForAPauseOfItsOwn() {
+  void localPauseDoesNotTimeOutLeader() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
     fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, LOG));
 
     assertThat(tick(quorum, 5_000)).isEmpty();
-    assertThat(ask(quorum, THREE, 9, true, 3, 10)).containsExactly(vote(THREE, 3, true, false));
-    // But a process that is always late gives the leader up in the end.
+    assertThat(requestVote(quorum, THREE, 9, true, 3, 10))
+        .containsExactly(vote(THREE, 3, true, false));
+    // A process that is paused repeatedly still times out the leader eventually.
     tick(quorum, 10_000);
-    assertThat(tick(quorum, 15_000)).contains(new QuorumEffect.Send(TWO, question(4, true, 3, 10)));
+    assertThat(tick(quorum, 15_000))
+        .contains(new QuorumEffect.Send(TWO, voteRequest(4, true, 3, 10)));
   }
 
   @Test
-  void waitsLongerWhereLeadersAreGivenUpForTheirSilenceAgainAndAgain() {
+  void electionTimeoutGrowsAfterRepeatedLeaderTimeouts() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
     for (int epoch = 4; epoch <= 6; epoch++) {
       fromLeader(quorum, epoch % 2 == 0 ? TWO : THREE, new ReplicaMessage.Begin(epoch, LOG));
     }
-    // Epochs 5 and 6 each began while the leader before was not known to have ended.
-    assertThat(quorum.patience()).isEqualTo(2);
+    // Epochs 5 and 6 each began while the previous leader was not known to have stopped.
+    assertThat(quorum.timeoutFactor()).isEqualTo(2);
 
-    pass(quorum, 0, 1_180);
-    assertThat(ask(quorum, THREE, 9, true, 6, 10)).containsExactly(vote(THREE, 6, true, false));
+    tickUntil(quorum, 0, 1_180);
+    assertThat(requestVote(quorum, THREE, 9, true, 6, 10))
+        .containsExactly(vote(THREE, 6, true, false));
     tick(quorum, 1_200);
-    assertThat(ask(quorum, THREE, 9, true, 6, 10)).containsExactly(vote(THREE, 9, true, true));
-    assertThat(pass(quorum, 1_200, 130_000)).isNotEmpty();
-    assertThat(quorum.patience()).isEqualTo(1);
+    assertThat(requestVote(quorum, THREE, 9, true, 6, 10))
+        .containsExactly(vote(THREE, 9, true, true));
+    assertThat(tickUntil(quorum, 1_200, 130_000)).isNotEmpty();
+    assertThat(quorum.timeoutFactor()).isEqualTo(1);
   }
 
   @Test
-  void aLeaderThatWasNearlyGivenUpIsWaitedForLonger() {
+  void electionTimeoutGrowsAfterNearTimeout() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
     fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, LOG));
-    pass(quorum, 0, 400);
+    tickUntil(quorum, 0, 400);
     fromLeader(quorum, TWO, new ReplicaMessage.CommitAdvanced(3, 0));
 
-    assertThat(quorum.patience()).isEqualTo(2);
-    assertThat(pass(quorum, 400, 1_580)).isEmpty();
-    assertThat(ask(quorum, THREE, 9, true, 3, 10))
+    assertThat(quorum.timeoutFactor()).isEqualTo(2);
+    assertThat(tickUntil(quorum, 400, 1_580)).isEmpty();
+    assertThat(requestVote(quorum, THREE, 9, true, 3, 10))
         .containsExactly(vote(THREE, 3, true, false, Assurance.CURRENT));
     tick(quorum, 1_600);
-    assertThat(ask(quorum, THREE, 9, true, 3, 10))
+    assertThat(requestVote(quorum, THREE, 9, true, 3, 10))
         .containsExactly(vote(THREE, 9, true, true, Assurance.CURRENT));
   }
 
   @Test
-  void aLeaderThatIsKnownToBeGoneCostsNoPatience() {
+  void stoppedLeaderDoesNotIncreaseElectionTimeout() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
     for (int epoch = 4; epoch <= 8; epoch++) {
       fromLeader(quorum, TWO, new ReplicaMessage.Begin(epoch, LOG));
       quorum.step(new QuorumEvent.PeerGone(TWO));
-      ask(quorum, THREE, epoch + 1, false, 9, 99);
+      requestVote(quorum, THREE, epoch + 1, false, 9, 99);
     }
 
-    assertThat(quorum.patience()).isEqualTo(1);
+    assertThat(quorum.timeoutFactor()).isEqualTo(1);
   }
 
   @Test
-  void aLeaderSaysThatItIsThereAndHearsWhoAnswers() {
+  void leaderSendsHeartbeatsAndReportsResponders() {
     Quorum quorum = leading();
     quorum.step(new QuorumEvent.BrokersChanged(Set.of(new NodeId(7))));
 
@@ -421,16 +436,16 @@ class QuorumTest {
         .contains(
             of(new ReplicaEffect.Send(TWO, new ReplicaMessage.CommitAdvanced(4, 0))),
             of(new ReplicaEffect.Send(new NodeId(7), new ReplicaMessage.CommitAdvanced(4, 0))));
-    assertThat(fromLeader(quorum, TWO, new ReplicaMessage.Acked(4, false, 10)))
-        .contains(new QuorumEffect.PeerHeard(TWO));
+    assertThat(fromLeader(quorum, TWO, new ReplicaMessage.FollowerAck(4, false, 10)))
+        .contains(new QuorumEffect.PeerResponded(TWO));
   }
 
-  private static QuorumEvent named(long offset, NodeId... voters) {
+  private static QuorumEvent votersAppended(long offset, NodeId... voters) {
     return new QuorumEvent.VotersAppended(new VoterSets.Change(offset, List.of(voters)));
   }
 
-  /** The only voter, leader of epoch 0, which is open; TWO is a learner in sync. */
-  private static Quorum aloneWithALearner() {
+  /** Returns the only voter, which leads the open epoch 0. TWO is an in-sync learner. */
+  private static Quorum singleVoterWithLearner() {
     Quorum quorum = voter(SELF, List.of(SELF), QuorumState.INITIAL, EpochHistory.EMPTY);
     tick(quorum, 5);
     quorum.step(new QuorumEvent.Persisted(state(0, -1, SELF)));
@@ -438,14 +453,14 @@ class QuorumTest {
     quorum.step(new QuorumEvent.BrokersChanged(Set.of(SELF, TWO, THREE)));
     fromLeader(quorum, TWO, new ReplicaMessage.Began(0, 0));
     assertThat(quorum.canChangeVotersTo(List.of(SELF, TWO))).isFalse();
-    fromLeader(quorum, TWO, new ReplicaMessage.Acked(0, true, 0));
+    fromLeader(quorum, TWO, new ReplicaMessage.FollowerAck(0, true, 0));
     tick(quorum, 10);
     return quorum;
   }
 
   @Test
-  void onlyALearnerInSyncIsMadeAVoterAndOneAtATime() {
-    Quorum quorum = aloneWithALearner();
+  void onlyInSyncLearnersArePromotedOneAtATime() {
+    Quorum quorum = singleVoterWithLearner();
 
     assertThat(quorum.canChangeVotersTo(List.of(SELF, TWO))).isTrue();
     assertThat(quorum.canChangeVotersTo(List.of(SELF, THREE))).isFalse();
@@ -453,9 +468,9 @@ class QuorumTest {
   }
 
   @Test
-  void aVoterCountsFromWhenItsRecordIsAppendedAndTheNextChangeWaitsForTheCommit() {
-    Quorum quorum = aloneWithALearner();
-    quorum.step(named(0, SELF, TWO));
+  void voterChangeAppliesOnAppendAndBlocksNextUntilCommitted() {
+    Quorum quorum = singleVoterWithLearner();
+    quorum.step(votersAppended(0, SELF, TWO));
     quorum.step(new QuorumEvent.ForReplica(new ReplicaEvent.Appended(1)));
 
     assertThat(quorum.voters()).containsExactly(SELF, TWO);
@@ -463,59 +478,60 @@ class QuorumTest {
         .doesNotContain(of(new ReplicaEffect.Committed(1)));
     assertThat(quorum.canChangeVotersTo(List.of(SELF))).isFalse();
     quorum.step(new QuorumEvent.ForReplica(new ReplicaEvent.Sent(TWO, 0, 1)));
-    assertThat(fromLeader(quorum, TWO, new ReplicaMessage.Acked(0, true, 1)))
+    assertThat(fromLeader(quorum, TWO, new ReplicaMessage.FollowerAck(0, true, 1)))
         .contains(of(new ReplicaEffect.Committed(1)));
     assertThat(quorum.canChangeVotersTo(List.of(SELF))).isTrue();
   }
 
   @Test
-  void aLeaderWithoutAVoteLeavesOnceThatIsCommitted() {
-    Quorum quorum = aloneWithALearner();
-    quorum.step(named(0, SELF, TWO));
+  void removedLeaderResignsAfterRemovalIsCommitted() {
+    Quorum quorum = singleVoterWithLearner();
+    quorum.step(votersAppended(0, SELF, TWO));
     quorum.step(new QuorumEvent.ForReplica(new ReplicaEvent.Appended(1)));
-    fromLeader(quorum, TWO, new ReplicaMessage.Acked(0, true, 1));
+    fromLeader(quorum, TWO, new ReplicaMessage.FollowerAck(0, true, 1));
     quorum.step(new QuorumEvent.ForReplica(new ReplicaEvent.Flushed(0, 1)));
-    quorum.step(named(1, TWO));
+    quorum.step(votersAppended(1, TWO));
     quorum.step(new QuorumEvent.ForReplica(new ReplicaEvent.Appended(2)));
     quorum.step(new QuorumEvent.ForReplica(new ReplicaEvent.Flushed(0, 2)));
 
     tick(quorum, 50);
     assertThat(quorum.leader()).contains(SELF);
-    fromLeader(quorum, TWO, new ReplicaMessage.Acked(0, true, 2));
+    fromLeader(quorum, TWO, new ReplicaMessage.FollowerAck(0, true, 2));
     assertThat(tick(quorum, 100))
         .contains(new QuorumEffect.Send(TWO, new QuorumMessage.TimeoutNow(0)))
         .doesNotContain(of(new ReplicaEffect.Resigned(0)));
-    assertThat(pass(quorum, 120, 720)).contains(of(new ReplicaEffect.Resigned(0)));
+    assertThat(tickUntil(quorum, 120, 720)).contains(of(new ReplicaEffect.Resigned(0)));
     for (long now = 750; now < 5_000; now += 50) {
       assertThat(tick(quorum, now)).doesNotHaveAnyElementsOfTypes(QuorumEffect.Send.class);
     }
   }
 
   @Test
-  void votersOfARecordThatIsCutDoNotVote() {
+  void truncatedVoterChangeIsReverted() {
     VoterSets sets = new VoterSets(VOTERS, 0);
     sets.appended(new VoterSets.Change(4, List.of(SELF, TWO)));
     assertThat(sets.newest()).containsExactly(SELF, TWO);
 
-    sets.cutTo(4);
+    sets.truncateTo(4);
     assertThat(sets.newest()).isEqualTo(VOTERS);
-    sets.known(List.of(THREE), 9);
+    sets.onSnapshot(List.of(THREE), 9);
     sets.appended(new VoterSets.Change(5, List.of(SELF, TWO)));
     assertThat(sets.newest()).containsExactly(THREE);
   }
 
   @Test
-  void aFollowerAnswersEverySignOfLife() {
+  void followerAcknowledgesEveryHeartbeat() {
     Quorum quorum = voter(state(3, 3), LOG);
     tick(quorum, 0);
     fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, LOG));
 
     assertThat(fromLeader(quorum, TWO, new ReplicaMessage.CommitAdvanced(3, 0)))
-        .containsExactly(of(new ReplicaEffect.Send(TWO, new ReplicaMessage.Acked(3, true, 10))));
+        .containsExactly(
+            of(new ReplicaEffect.Send(TWO, new ReplicaMessage.FollowerAck(3, true, 10))));
   }
 
   @Test
-  void aVoterAheadOfALeaderSaysSoAndTheLeaderIsElectedAnew() {
+  void voterWithHigherEpochTriggersReelection() {
     Quorum ahead = voter(state(6, 3, THREE), LOG);
     tick(ahead, 0);
     assertThat(fromLeader(ahead, TWO, new ReplicaMessage.CommitAdvanced(4, 0)))
@@ -526,50 +542,51 @@ class QuorumTest {
             leader.step(
                 new QuorumEvent.Received(
                     THREE, new QuorumMessage.VoteResponse(6, false, false, Assurance.INTACT))))
-        .contains(new QuorumEffect.Send(TWO, question(7, true, 3, 10)));
+        .contains(new QuorumEffect.Send(TWO, voteRequest(7, true, 3, 10)));
     assertThat(granted(leader, TWO, 7, true))
         .contains(of(new ReplicaEffect.Resigned(4)), new QuorumEffect.Persist(state(7, 4, SELF)));
   }
 
   @Test
-  void aLearnerNeverStandsAndVotesWhenItIsAsked() {
+  void learnerNeverStartsElectionButGrantsVotes() {
     Quorum learner = voter(new NodeId(7), VOTERS, state(3, 3), LOG);
 
     for (long now = 0; now < 5_000; now += 50) {
       assertThat(tick(learner, now)).doesNotHaveAnyElementsOfTypes(QuorumEffect.Send.class);
     }
-    assertThat(ask(learner, TWO, 4, false, 3, 10))
-        .containsExactly(new QuorumEffect.Persist(state(4, 3, TWO)), told(4));
+    assertThat(requestVote(learner, TWO, 4, false, 3, 10))
+        .containsExactly(new QuorumEffect.Persist(state(4, 3, TWO)), leaderUnknown(4));
   }
 
   @Test
-  void whoHasJoinedNothingVotesOnlyAsAFounder() {
+  void nodeWithoutJoinedEpochVotesOnlyIfInitialVoter() {
     Quorum joining = voter(new NodeId(7), VOTERS, QuorumState.INITIAL, EpochHistory.EMPTY);
-    assertThat(ask(joining, TWO, 4, true, 3, 10)).contains(vote(TWO, -1, true, false));
-    assertThat(ask(joining, TWO, 4, false, 3, 10)).containsExactly(vote(TWO, -1, false, false));
+    assertThat(requestVote(joining, TWO, 4, true, 3, 10)).contains(vote(TWO, -1, true, false));
+    assertThat(requestVote(joining, TWO, 4, false, 3, 10))
+        .containsExactly(vote(TWO, -1, false, false));
 
     Quorum founder = voter(SELF, VOTERS, QuorumState.INITIAL, EpochHistory.EMPTY);
-    assertThat(ask(founder, TWO, 4, false, -1, 0))
+    assertThat(requestVote(founder, TWO, 4, false, -1, 0))
         .contains(new QuorumEffect.Persist(state(4, -1, TWO)));
   }
 
   @Test
-  void whoIsSpokenToByNoLeaderForLongHearsNothing() {
-    long patienceMs = 2 * QuorumSettings.DEFAULT.electionTimeoutMs();
+  void nodeLosesContactAfterLeaderSilence() {
+    long timeoutMs = 2 * QuorumSettings.DEFAULT.electionTimeoutMs();
     Quorum learner = voter(new NodeId(7), VOTERS, state(3, 3), LOG);
     tick(learner, 10_000);
     assertThat(learner.hasLostContactWithLeader()).isTrue();
 
     fromLeader(learner, TWO, new ReplicaMessage.CommitAdvanced(3, 0));
     assertThat(learner.hasLostContactWithLeader()).isFalse();
-    pass(learner, 10_000, 10_000 + patienceMs - 1);
+    tickUntil(learner, 10_000, 10_000 + timeoutMs - 1);
     assertThat(learner.hasLostContactWithLeader()).isFalse();
-    tick(learner, 10_000 + patienceMs);
+    tick(learner, 10_000 + timeoutMs);
     assertThat(learner.hasLostContactWithLeader()).isTrue();
   }
 
   @Test
-  void whoLeadsHearsItself() {
+  void leaderNeverLosesContactWithItself() {
     assertThat(leading().hasLostContactWithLeader()).isFalse();
   }
 }

@@ -13,7 +13,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** A follower that discards committed records is incomplete until it has them again. */
+/**
+ * Tests that a follower that discards committed records is incomplete until it has replicated them
+ * again.
+ */
 class DiscardLogTest {
   private static final ReplicaMessage BEGIN = new ReplicaMessage.Begin(1, log(1, 50));
   private static final ReplicaMessage RESET = new ReplicaMessage.ResetLog(1, 0);
@@ -22,7 +25,7 @@ class DiscardLogTest {
     var replica =
         new Replica(
             ReplicaFixture.SELF,
-            ReplicaFixture.THIS_LIFE,
+            ReplicaFixture.THIS_INCARNATION,
             new ReplicaState(1, 1),
             1,
             log(1, 10),

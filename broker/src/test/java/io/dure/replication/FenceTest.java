@@ -6,34 +6,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.log.format.EpochHistory;
 import org.junit.jupiter.api.Test;
 
-/** A replica answers a fence only when its refusal of older epochs is durable. */
+/** Tests that a replica responds to a fence only after its rejection of older epochs is durable. */
 class FenceTest {
   @Test
-  void answersOnlyWhenTheEpochIsDurable() {
+  void fenceResponseWaitsUntilEpochIsDurable() {
     Replica replica = with(new ReplicaState(3, 3), log(2, 10, 3, 15));
 
     assertThat(replica.step(new ReplicaEvent.Fenced(5))).containsExactly(persist(5, 3));
-    assertThat(persisted(replica, 5, 3)).containsExactly(new ReplicaEffect.AnswerFence(5, 3, 15));
+    assertThat(persisted(replica, 5, 3))
+        .containsExactly(new ReplicaEffect.RespondToFence(5, 3, 15));
   }
 
   @Test
-  void answersARepeatedFenceAgain() {
+  void repeatedFenceGetsSameResponse() {
     Replica replica = with(new ReplicaState(5, 3), log(3, 15));
 
     assertThat(replica.step(new ReplicaEvent.Fenced(5)))
-        .containsExactly(new ReplicaEffect.AnswerFence(5, 3, 15));
+        .containsExactly(new ReplicaEffect.RespondToFence(5, 3, 15));
   }
 
   @Test
-  void answersAnOlderFenceWithItsOwnEpoch() {
+  void olderFenceReturnsCurrentEpoch() {
     Replica replica = with(new ReplicaState(5, 3), log(3, 15));
 
     assertThat(replica.step(new ReplicaEvent.Fenced(4)))
-        .containsExactly(new ReplicaEffect.AnswerFence(5, 3, 15));
+        .containsExactly(new ReplicaEffect.RespondToFence(5, 3, 15));
   }
 
   @Test
-  void aFencedLeaderResigns() {
+  void fencedLeaderResigns() {
     Replica leader = leading(4);
 
     assertThat(leader.step(new ReplicaEvent.Fenced(5))).contains(new ReplicaEffect.Resigned(4));
@@ -41,7 +42,7 @@ class FenceTest {
   }
 
   @Test
-  void aFencedFollowerRefusesItsOldLeader() {
+  void fencedFollowerRejectsOldLeader() {
     Replica replica = fresh();
     receive(replica, TWO, new ReplicaMessage.Begin(1, EpochHistory.EMPTY));
     replica.step(new ReplicaEvent.Fenced(2));
@@ -51,10 +52,11 @@ class FenceTest {
   }
 
   @Test
-  void anEpochThatOnlyTheLogRemembersIsPersistedFirst() {
+  void epochFoundOnlyInLogIsPersistedBeforeResponse() {
     Replica replica = with(new ReplicaState(5, 5), log(5, 10, 6, 12));
 
     assertThat(replica.step(new ReplicaEvent.Fenced(6))).containsExactly(persist(6, 5));
-    assertThat(persisted(replica, 6, 5)).containsExactly(new ReplicaEffect.AnswerFence(6, 5, 12));
+    assertThat(persisted(replica, 6, 5))
+        .containsExactly(new ReplicaEffect.RespondToFence(6, 5, 12));
   }
 }

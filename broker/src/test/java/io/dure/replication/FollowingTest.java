@@ -7,10 +7,13 @@ import io.dure.log.format.EpochHistory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A follower cuts what its leader never had, copies the rest, and joins when both are durable. */
+/**
+ * Tests that a follower truncates divergent records, replicates the rest, and joins the epoch when
+ * both are durable.
+ */
 class FollowingTest {
   @Test
-  void asksItsAppointedLeaderToBegin() {
+  void followerSendsFollowToAppointedLeader() {
     Replica replica = fresh();
 
     assertThat(appoint(replica, appointed(2, TWO)))
@@ -19,7 +22,7 @@ class FollowingTest {
   }
 
   @Test
-  void afterAnElectionItAsksOnlyIfItsLeaderDoesNotBegin() {
+  void followIsSentAfterElectionOnlyIfBeginIsLate() {
     Replica replica = fresh();
     replica.step(new ReplicaEvent.Fenced(2));
 
@@ -28,7 +31,7 @@ class FollowingTest {
   }
 
   @Test
-  void followsALeaderWhoseAppointmentItHasNotHeardOf() {
+  void followerAcceptsLeaderBeforeSeeingAppointment() {
     Replica replica = fresh();
 
     assertThat(receive(replica, TWO, new ReplicaMessage.CommitAdvanced(2, 0)))
@@ -37,7 +40,7 @@ class FollowingTest {
   }
 
   @Test
-  void dropsRecordsItsLeaderNeverHad() {
+  void followerTruncatesDivergentRecords() {
     Replica replica = with(new ReplicaState(2, 2), log(1, 10, 2, 15));
 
     assertThat(receive(replica, TWO, new ReplicaMessage.Begin(3, log(1, 12))))
@@ -45,11 +48,11 @@ class FollowingTest {
             persist(3, 2),
             new ReplicaEffect.Truncate(10),
             send(TWO, new ReplicaMessage.Began(3, 10)),
-            send(TWO, new ReplicaMessage.Acked(3, false, 10)));
+            send(TWO, new ReplicaMessage.FollowerAck(3, false, 10)));
   }
 
   @Test
-  void aRepeatedBeginCutsNothingThatWasCopiedInItsEpoch() {
+  void repeatedBeginDoesNotTruncateRecordsOfCurrentEpoch() {
     Replica replica = fresh();
     receive(replica, TWO, new ReplicaMessage.Begin(3, EpochHistory.EMPTY));
     receive(replica, TWO, new ReplicaMessage.Append(3, records(3, 0, 8), 0));
@@ -59,32 +62,32 @@ class FollowingTest {
         .contains(send(TWO, new ReplicaMessage.Began(3, 8)));
   }
 
-  /** One changed bit has made epoch 9 of epoch 1 in the last batch. */
+  /** A flipped bit has changed the epoch of the last batch from 1 to 9. */
   @Test
-  void cutsRecordsThatClaimTheEpochWhereItsLeaderDidNotBeginIt() {
-    for (EpochHistory leaders :
+  void recordsWithWrongEpochStartOffsetAreTruncated() {
+    for (EpochHistory leaderLog :
         List.of(log(1, 72), log(1, 72, 9, 80), log(1, 40), log(1, 40, 9, 80))) {
       Replica replica = with(new ReplicaState(9, 1), log(1, 46, 9, 47));
 
-      assertThat(receive(replica, TWO, new ReplicaMessage.Begin(9, leaders)))
+      assertThat(receive(replica, TWO, new ReplicaMessage.Begin(9, leaderLog)))
           .containsSubsequence(persist(9, ReplicaState.INCOMPLETE), new ReplicaEffect.Truncate(46));
-      assertThat(replica.history()).isEqualTo(log(1, 46).truncateTo(leaders.endOf(1).end()));
+      assertThat(replica.history()).isEqualTo(log(1, 46).truncateTo(leaderLog.endOf(1).end()));
     }
   }
 
   @Test
-  void keepsRecordsOfTheEpochWhereEitherLogHasDeletedItsBeginning() {
+  void recordsAreKeptWhenEitherLogHasDeletedEpochStart() {
     EpochHistory whole = log(1, 46, 9, 60);
     EpochHistory copiedLate = EpochHistory.emptyAt(50).append(9, 60);
     List<EpochHistory> logs =
         List.of(whole, whole.startAt(48), copiedLate, EpochHistory.emptyAt(60));
 
     for (EpochHistory own : logs) {
-      for (EpochHistory leaders : logs) {
+      for (EpochHistory leaderLog : logs) {
         Replica replica = with(new ReplicaState(9, 9), own);
 
-        assertThat(receive(replica, TWO, new ReplicaMessage.Begin(9, leaders)))
-            .as("%s follows %s", own, leaders)
+        assertThat(receive(replica, TWO, new ReplicaMessage.Begin(9, leaderLog)))
+            .as("%s follows %s", own, leaderLog)
             .doesNotHaveAnyElementsOfTypes(
                 ReplicaEffect.Truncate.class, ReplicaEffect.Persist.class);
       }
@@ -92,37 +95,43 @@ class FollowingTest {
   }
 
   @Test
-  void joinsWhenTheLeadersStartIsDurableAndThenAcknowledges() {
+  void followerJoinsOnceLogIsDurableUpToEpochStart() {
     Replica replica = fresh();
     receive(replica, TWO, new ReplicaMessage.Begin(3, log(1, 10)));
     receive(replica, TWO, new ReplicaMessage.Append(3, records(1, 0, 10), 0));
     receive(replica, TWO, new ReplicaMessage.Append(3, records(3, 10, 12), 0));
 
     assertThat(flushed(replica, 0, 9))
-        .containsExactly(send(TWO, new ReplicaMessage.Acked(3, false, 9)));
+        .containsExactly(send(TWO, new ReplicaMessage.FollowerAck(3, false, 9)));
     assertThat(flushed(replica, 0, 12))
-        .containsExactly(persist(3, 3), send(TWO, new ReplicaMessage.Acked(3, false, 12)));
+        .containsExactly(persist(3, 3), send(TWO, new ReplicaMessage.FollowerAck(3, false, 12)));
     assertThat(persisted(replica, 3, 3))
-        .containsExactly(send(TWO, new ReplicaMessage.Acked(3, true, 12)));
+        .containsExactly(send(TWO, new ReplicaMessage.FollowerAck(3, true, 12)));
   }
 
-  /** The replica may have been removed and added again, so this copy may be about to be deleted. */
+  /** The replica may have been removed and added again, so this log may be about to be deleted. */
   @Test
-  void joinsOnlyWhatTheMetadataKnownHereNames() {
+  void followerJoinsOnlyEpochsInLocalMetadata() {
     var replica =
         new Replica(
-            SELF, THIS_LIFE, new ReplicaState(2, 2), 2, log(1, 10), 10, ReplicaSettings.DEFAULT);
+            SELF,
+            THIS_INCARNATION,
+            new ReplicaState(2, 2),
+            2,
+            log(1, 10),
+            10,
+            ReplicaSettings.DEFAULT);
 
     assertThat(receive(replica, TWO, new ReplicaMessage.Begin(3, log(1, 10))))
-        .contains(send(TWO, new ReplicaMessage.Acked(3, false, 10)))
+        .contains(send(TWO, new ReplicaMessage.FollowerAck(3, false, 10)))
         .doesNotContain(persist(3, 3));
     assertThat(appoint(replica, appointed(3, TWO))).containsExactly(persist(3, 3));
     assertThat(persisted(replica, 3, 3))
-        .containsExactly(send(TWO, new ReplicaMessage.Acked(3, true, 10)));
+        .containsExactly(send(TWO, new ReplicaMessage.FollowerAck(3, true, 10)));
   }
 
   @Test
-  void doesNotJoinBeforeItsCutIsDurable() {
+  void followerDoesNotJoinBeforeTruncationIsDurable() {
     Replica replica = with(new ReplicaState(2, 2), log(1, 10, 2, 15));
 
     assertThat(receive(replica, TWO, new ReplicaMessage.Begin(3, log(1, 10))))
@@ -131,7 +140,7 @@ class FollowingTest {
   }
 
   @Test
-  void aFlushOfTheLogBeforeACutSaysNothing() {
+  void flushStartedBeforeTruncationIsIgnored() {
     Replica replica = with(new ReplicaState(2, 2), log(1, 10, 2, 15));
     receive(replica, TWO, new ReplicaMessage.Begin(3, log(1, 10)));
 
@@ -140,7 +149,7 @@ class FollowingTest {
   }
 
   @Test
-  void reportsAGapOnceAndIgnoresWhatIsBehindIt() {
+  void gapIsReportedOnceAndLaterAppendsAreIgnored() {
     Replica replica = fresh();
     receive(replica, TWO, new ReplicaMessage.Begin(3, EpochHistory.EMPTY));
 
@@ -150,18 +159,18 @@ class FollowingTest {
   }
 
   @Test
-  void acknowledgesAgainWhatItAlreadyHolds() {
+  void duplicateAppendIsAcknowledgedAgain() {
     Replica replica = fresh();
     receive(replica, TWO, new ReplicaMessage.Begin(3, EpochHistory.EMPTY));
     receive(replica, TWO, new ReplicaMessage.Append(3, records(3, 0, 5), 0));
     flushed(replica, 0, 5);
 
     assertThat(receive(replica, TWO, new ReplicaMessage.Append(3, records(3, 0, 5), 0)))
-        .containsExactly(send(TWO, new ReplicaMessage.Acked(3, false, 5)));
+        .containsExactly(send(TWO, new ReplicaMessage.FollowerAck(3, false, 5)));
   }
 
   @Test
-  void startsAnewWhereItsLeaderStartsAndIsNotJoinedUntilThatIsDurable() {
+  void followerResetsToLeaderStartAndJoinsOnceDurable() {
     Replica replica = with(new ReplicaState(2, 2), log(1, 10));
     EpochHistory late = EpochHistory.emptyAt(50).append(2, 60);
 
@@ -177,7 +186,7 @@ class FollowingTest {
   }
 
   @Test
-  void keepsALogThatCannotBeComparedUntilItIsToldWhereToStart() {
+  void incomparableLogIsKeptUntilReset() {
     Replica replica = with(new ReplicaState(2, 2), log(1, 100));
     EpochHistory late = EpochHistory.emptyAt(50).append(2, 60);
 
@@ -188,7 +197,7 @@ class FollowingTest {
   }
 
   @Test
-  void aLateRestartDropsNothing() {
+  void lateResetIsIgnored() {
     Replica replica = fresh();
     receive(replica, TWO, new ReplicaMessage.Begin(3, EpochHistory.EMPTY));
     receive(replica, TWO, new ReplicaMessage.Append(3, records(3, 0, 80), 0));
@@ -197,17 +206,17 @@ class FollowingTest {
   }
 
   @Test
-  void anEmptyLogThatStartsBehindTheLeadersStartingEndIsOfThisEpoch() {
+  void emptyLogStartingAfterEpochStartBelongsToCurrentEpoch() {
     Replica replica = with(new ReplicaState(3, 3), EpochHistory.emptyAt(70));
 
     assertThat(receive(replica, TWO, new ReplicaMessage.Begin(3, log(1, 50))))
         .containsExactly(
             send(TWO, new ReplicaMessage.Began(3, 70)),
-            send(TWO, new ReplicaMessage.Acked(3, true, 70)));
+            send(TWO, new ReplicaMessage.FollowerAck(3, true, 70)));
   }
 
   @Test
-  void learnsWhatIsCommittedButNeverPastItsOwnEnd() {
+  void followerHighWatermarkNeverExceedsLogEnd() {
     Replica replica = fresh();
     receive(replica, TWO, new ReplicaMessage.Begin(3, EpochHistory.EMPTY));
 
@@ -217,7 +226,7 @@ class FollowingTest {
   }
 
   @Test
-  void asksAgainWhileItsLeaderDoesNotBegin() {
+  void followIsRetriedUntilLeaderSendsBegin() {
     Replica replica = fresh();
     appoint(replica, appointed(2, TWO));
 
@@ -228,18 +237,25 @@ class FollowingTest {
   }
 
   /**
-   * It was away while a person had the partition go on with what was left: from its start on it
-   * holds what nobody has any more, and the leader has records where it has deleted some.
+   * The follower was offline during an unclean election. From its log start offset on it has
+   * records that no other replica has, and the leader has records at offsets that the follower has
+   * deleted.
    */
   @Test
-  void aLogWhoseCommittedRecordsTheLeaderHasLostIsReplacedAsAWhole() {
+  void logIsResetWhenLeaderLostCommittedRecords() {
     EpochHistory lost = log(0, 153).startAt(75);
-    for (EpochHistory leaders : List.of(log(1, 45), log(1, 200), log(0, 60, 1, 200))) {
+    for (EpochHistory leaderLog : List.of(log(1, 45), log(1, 200), log(0, 60, 1, 200))) {
       Replica replica =
           new Replica(
-              SELF, THIS_LIFE, new ReplicaState(0, 0), 0, lost, 153, ReplicaSettings.DEFAULT);
+              SELF,
+              THIS_INCARNATION,
+              new ReplicaState(0, 0),
+              0,
+              lost,
+              153,
+              ReplicaSettings.DEFAULT);
 
-      assertThat(receive(replica, TWO, new ReplicaMessage.Begin(1, leaders)))
+      assertThat(receive(replica, TWO, new ReplicaMessage.Begin(1, leaderLog)))
           .contains(send(TWO, new ReplicaMessage.Began(1, -1)));
       assertThat(receive(replica, TWO, new ReplicaMessage.ResetLog(1, 0)))
           .contains(new ReplicaEffect.Reset(0))
@@ -248,12 +264,18 @@ class FollowingTest {
     }
   }
 
-  /** A cut to where the two logs agree would end within a batch. */
+  /** Truncating to the point of divergence would split a batch. */
   @Test
-  void aLogThatWasCompactedFurtherThanItAgreesWithTheLeadersIsReplacedAsAWhole() {
+  void logCompactedPastDivergenceIsReset() {
     Replica replica =
         new Replica(
-            SELF, THIS_LIFE, new ReplicaState(0, 0), 0, log(0, 500), 500, ReplicaSettings.DEFAULT);
+            SELF,
+            THIS_INCARNATION,
+            new ReplicaState(0, 0),
+            0,
+            log(0, 500),
+            500,
+            ReplicaSettings.DEFAULT);
     replica.compactedBefore(470);
 
     assertThat(receive(replica, TWO, new ReplicaMessage.Begin(1, log(0, 400, 1, 480))))
@@ -262,10 +284,16 @@ class FollowingTest {
   }
 
   @Test
-  void aLogThatStartedAnewInTheLastEpochIsKeptByALeaderWhoseLogStartsEarlier() {
+  void logResetInPreviousEpochIsKeptWhenLeaderStartsEarlier() {
     Replica replica =
         new Replica(
-            SELF, THIS_LIFE, new ReplicaState(0, 0), 0, log(0, 50), 50, ReplicaSettings.DEFAULT);
+            SELF,
+            THIS_INCARNATION,
+            new ReplicaState(0, 0),
+            0,
+            log(0, 50),
+            50,
+            ReplicaSettings.DEFAULT);
     receive(replica, TWO, new ReplicaMessage.Begin(1, log(0, 60, 1, 165).startAt(165)));
     receive(replica, TWO, new ReplicaMessage.ResetLog(1, 165));
 
@@ -274,11 +302,11 @@ class FollowingTest {
   }
 
   @Test
-  void aLogThatStartsLaterThanItsLeadersIsKept() {
+  void logWithLaterStartThanLeaderIsKept() {
     Replica replica =
         new Replica(
             SELF,
-            THIS_LIFE,
+            THIS_INCARNATION,
             new ReplicaState(0, 0),
             0,
             log(0, 153).startAt(75),

@@ -11,16 +11,16 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * A leader commits what q joined replicas hold durably, and sends the high watermark without being
- * asked.
+ * Tests that a leader commits the records that a quorum of joined replicas has stored durably, and
+ * pushes the high watermark to its followers.
  */
 class LeadingTest {
   @Test
-  void aSingleReplicaCommitsItsOwnFlushes() {
+  void singleReplicaCommitsOnFlush() {
     Replica replica = fresh();
 
     assertThat(appoint(replica, alone(0)))
-        .containsExactly(persist(0, -1), new ReplicaEffect.Leads(0), persist(0, 0));
+        .containsExactly(persist(0, -1), new ReplicaEffect.BecameLeader(0), persist(0, 0));
     assertThat(persisted(replica, 0, -1)).isEmpty();
     assertThat(persisted(replica, 0, 0)).containsExactly(new ReplicaEffect.Opened(0));
     assertThat(replica.step(new ReplicaEvent.Appended(5))).isEmpty();
@@ -28,7 +28,7 @@ class LeadingTest {
   }
 
   @Test
-  void beginsWithEveryReplicaAndLearner() {
+  void leaderSendsBeginToEveryReplicaAndLearner() {
     assertThat(appoint(with(new ReplicaState(1, 1), log(1, 10)), appointed(2, SELF)))
         .contains(
             send(TWO, new ReplicaMessage.Begin(2, log(1, 10))),
@@ -37,7 +37,7 @@ class LeadingTest {
   }
 
   @Test
-  void doesNotLeadWhatAnotherLifeOfItsProcessWasAppointedFor() {
+  void appointmentOfAnotherIncarnationIsIgnored() {
     Replica replica = fresh();
     var older =
         new Appointment(4, SELF, new Incarnation(6), List.of(SELF, TWO, THREE), List.of(), 2);
@@ -47,7 +47,7 @@ class LeadingTest {
   }
 
   @Test
-  void leadsOnceItsLifeIsRegistered() {
+  void replicaLeadsOnceIncarnationIsRegistered() {
     var replica =
         new Replica(
             SELF,
@@ -58,119 +58,119 @@ class LeadingTest {
             0,
             ReplicaSettings.DEFAULT);
     appoint(replica, appointed(1, SELF));
-    replica.step(new ReplicaEvent.Registered(THIS_LIFE));
+    replica.step(new ReplicaEvent.Registered(THIS_INCARNATION));
 
-    assertThat(appoint(replica, appointed(1, SELF))).contains(new ReplicaEffect.Leads(1));
+    assertThat(appoint(replica, appointed(1, SELF))).contains(new ReplicaEffect.BecameLeader(1));
   }
 
   /**
-   * The first acknowledgement was about a replica that the follower has deleted since; it joined
-   * with the next one.
+   * The first acknowledgment refers to a replica that the follower has since deleted; the follower
+   * joined with a new replica.
    */
   @Test
-  void whatAReplicaHeldBeforeItJoinedDoesNotCountAfterIt() {
+  void acknowledgmentFromBeforeJoinDoesNotCount() {
     Replica leader = leading(1);
     append(leader, 5);
     flushed(leader, 0, 5);
     persisted(leader, 1, 1);
 
-    receive(leader, TWO, new ReplicaMessage.Acked(1, false, 5));
-    receive(leader, TWO, new ReplicaMessage.Acked(1, true, 0));
-    receive(leader, TWO, new ReplicaMessage.Acked(1, false, 5));
+    receive(leader, TWO, new ReplicaMessage.FollowerAck(1, false, 5));
+    receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 0));
+    receive(leader, TWO, new ReplicaMessage.FollowerAck(1, false, 5));
     assertThat(leader.highWatermark()).isZero();
 
-    receive(leader, TWO, new ReplicaMessage.Acked(1, true, 5));
+    receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 5));
     assertThat(leader.highWatermark()).isEqualTo(5);
   }
 
   @Test
-  void acknowledgementsOfReplicasThatHaveNotJoinedDoNotCount() {
+  void acknowledgmentsOfUnjoinedReplicasDoNotCount() {
     Replica leader = leading(1);
     append(leader, 5);
     flushed(leader, 0, 5);
 
-    assertThat(receive(leader, TWO, new ReplicaMessage.Acked(1, false, 5))).isEmpty();
-    assertThat(receive(leader, TWO, new ReplicaMessage.Acked(1, true, 5)))
+    assertThat(receive(leader, TWO, new ReplicaMessage.FollowerAck(1, false, 5))).isEmpty();
+    assertThat(receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 5)))
         .contains(new ReplicaEffect.Committed(5), new ReplicaEffect.Opened(1));
   }
 
   /**
-   * The acknowledgement that the follower has joined was lost when its process ended. After the
-   * restart it knows that it has joined, but not yet how much of its log is durable. An epoch
-   * opened by that would not have everything committed that it began with.
+   * The follower's acknowledgment that it has joined was lost when its process exited. After the
+   * restart it knows that it has joined, but not yet how much of its log is durable. Opening the
+   * epoch at that point would leave records from before the epoch uncommitted.
    */
   @Test
-  void whoJoinedAndWasStartedAgainCountsOnceItKnowsWhatItHolds() {
+  void restartedFollowerCountsOnceItReportsDurableEnd() {
     Replica leader = with(new ReplicaState(0, 0), log(0, 70));
     appoint(leader, appointed(1, SELF));
     persisted(leader, 1, 1);
-    receive(leader, TWO, new ReplicaMessage.Acked(1, false, 66));
+    receive(leader, TWO, new ReplicaMessage.FollowerAck(1, false, 66));
 
-    assertThat(receive(leader, TWO, new ReplicaMessage.Acked(1, true, 0))).isEmpty();
-    assertThat(receive(leader, TWO, new ReplicaMessage.Acked(1, true, 70)))
+    assertThat(receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 0))).isEmpty();
+    assertThat(receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 70)))
         .contains(new ReplicaEffect.Committed(70), new ReplicaEffect.Opened(1));
   }
 
   @Test
-  void acknowledgementsOfLearnersDoNotCount() {
+  void learnerAcknowledgmentsDoNotCount() {
     Replica leader = leading(1);
     append(leader, 5);
     flushed(leader, 0, 5);
 
-    assertThat(receive(leader, LEARNER, new ReplicaMessage.Acked(1, true, 5))).isEmpty();
+    assertThat(receive(leader, LEARNER, new ReplicaMessage.FollowerAck(1, true, 5))).isEmpty();
     assertThat(leader.highWatermark()).isZero();
   }
 
   @Test
-  void itsOwnRecordsCountOnlyOnceFlushed() {
+  void leaderRecordsCountOnlyAfterFlush() {
     Replica leader = leading(1);
     append(leader, 5);
-    receive(leader, TWO, new ReplicaMessage.Acked(1, true, 5));
+    receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 5));
 
     assertThat(leader.highWatermark()).isZero();
     assertThat(flushed(leader, 0, 5)).contains(new ReplicaEffect.Committed(5));
   }
 
   @Test
-  void theSlowestReplicaGatesNothing() {
+  void slowestReplicaDoesNotDelayCommit() {
     Replica leader = leading(1);
     append(leader, 5);
 
-    receive(leader, TWO, new ReplicaMessage.Acked(1, true, 5));
-    receive(leader, THREE, new ReplicaMessage.Acked(1, true, 5));
+    receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 5));
+    receive(leader, THREE, new ReplicaMessage.FollowerAck(1, true, 5));
 
     assertThat(leader.highWatermark()).isEqualTo(5);
   }
 
   @Test
-  void streamsRecordsWithinItsWindow() {
+  void leaderStreamsRecordsWithinWindow() {
     Replica leader = leading(1);
     receive(leader, TWO, new ReplicaMessage.Began(1, 0));
     for (int end = 1; end <= 20; end++) {
       append(leader, end);
     }
 
-    assertThat(receive(leader, TWO, new ReplicaMessage.Acked(1, true, 1)))
+    assertThat(receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 1)))
         .contains(new ReplicaEffect.SendRecords(TWO, 1, 8, 0));
   }
 
   @Test
-  void tellsTheHighWatermarkAtOnceWhenNothingElseIsToBeSent() {
+  void highWatermarkIsSentImmediatelyWhenNoRecordsArePending() {
     Replica leader = leading(1);
     settle(leader, receive(leader, TWO, new ReplicaMessage.Began(1, 0)), 0);
     append(leader, 5);
     flushed(leader, 0, 5);
 
-    assertThat(receive(leader, TWO, new ReplicaMessage.Acked(1, true, 5)))
+    assertThat(receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 5)))
         .contains(send(TWO, new ReplicaMessage.CommitAdvanced(1, 5)));
   }
 
   @Test
-  void anIdlePartitionSaysNothing() {
+  void idlePartitionSendsNoMessages() {
     Replica leader = leading(1);
     for (NodeId node : List.of(TWO, THREE, LEARNER)) {
       receive(leader, node, new ReplicaMessage.Began(1, 0));
-      receive(leader, node, new ReplicaMessage.Acked(1, true, 0));
+      receive(leader, node, new ReplicaMessage.FollowerAck(1, true, 0));
     }
     tick(leader, 0);
     assertThat(tick(leader, 200))
@@ -183,7 +183,7 @@ class LeadingTest {
   }
 
   @Test
-  void beginsAnewWhenRecordsAreNotMadeDurableInTime() {
+  void beginIsResentWhenAcknowledgmentTimesOut() {
     Replica leader = leading(1);
     receive(leader, TWO, new ReplicaMessage.Began(1, 0));
     append(leader, 5);
@@ -195,7 +195,7 @@ class LeadingTest {
   }
 
   @Test
-  void beginsAnewOverANewStream() {
+  void beginIsResentAfterReconnect() {
     Replica leader = leading(1);
     receive(leader, TWO, new ReplicaMessage.Began(1, 0));
 
@@ -204,7 +204,7 @@ class LeadingTest {
   }
 
   @Test
-  void restartsAFollowerThatEndsBeforeItsLogStarts() {
+  void followerBehindLogStartOffsetIsReset() {
     Replica leader = with(new ReplicaState(1, 1), log(1, 10));
     appoint(leader, appointed(2, SELF));
     leader.step(new ReplicaEvent.StartMoved(6));
@@ -214,25 +214,28 @@ class LeadingTest {
   }
 
   @Test
-  void commitsOnlyWithAsManyAsItsQuorumAsks() {
+  void commitRequiresConfiguredQuorum() {
     Replica leader = fresh();
-    appoint(leader, new Appointment(1, SELF, THIS_LIFE, List.of(SELF, TWO, THREE), List.of(), 3));
+    appoint(
+        leader,
+        new Appointment(1, SELF, THIS_INCARNATION, List.of(SELF, TWO, THREE), List.of(), 3));
     persisted(leader, 1, 1);
     append(leader, 5);
     flushed(leader, 0, 5);
 
-    receive(leader, TWO, new ReplicaMessage.Acked(1, true, 5));
+    receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 5));
     assertThat(leader.highWatermark()).isZero();
-    receive(leader, THREE, new ReplicaMessage.Acked(1, true, 4));
+    receive(leader, THREE, new ReplicaMessage.FollowerAck(1, true, 4));
     assertThat(leader.highWatermark()).isEqualTo(4);
   }
 
   @Test
-  void takesALearnerWithinItsEpoch() {
+  void learnerCanBeAddedWithinEpoch() {
     Replica leader = leading(1);
     var four = new NodeId(4);
     var more =
-        new Appointment(1, SELF, THIS_LIFE, List.of(SELF, TWO, THREE), List.of(LEARNER, four), 2);
+        new Appointment(
+            1, SELF, THIS_INCARNATION, List.of(SELF, TWO, THREE), List.of(LEARNER, four), 2);
 
     assertThat(appoint(leader, more))
         .containsExactly(send(four, new ReplicaMessage.Begin(1, EpochHistory.EMPTY)));

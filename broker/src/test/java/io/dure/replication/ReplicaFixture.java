@@ -13,7 +13,7 @@ final class ReplicaFixture {
   static final NodeId TWO = new NodeId(2);
   static final NodeId THREE = new NodeId(3);
   static final NodeId LEARNER = new NodeId(9);
-  static final Incarnation THIS_LIFE = new Incarnation(7);
+  static final Incarnation THIS_INCARNATION = new Incarnation(7);
 
   private ReplicaFixture() {}
 
@@ -21,13 +21,19 @@ final class ReplicaFixture {
     return with(ReplicaState.INITIAL, EpochHistory.EMPTY);
   }
 
-  /** A replica whose log is wholly durable. */
+  /** Returns a replica whose log is fully durable. */
   static Replica with(ReplicaState state, EpochHistory log) {
     return new Replica(
-        SELF, THIS_LIFE, state, Replica.UNNAMED, log, log.end(), ReplicaSettings.DEFAULT);
+        SELF,
+        THIS_INCARNATION,
+        state,
+        Replica.NO_PUBLISHED_EPOCH,
+        log,
+        log.end(),
+        ReplicaSettings.DEFAULT);
   }
 
-  /** The epochs of a log, given as (epoch, end) pairs. */
+  /** Returns the epoch history of a log, given as (epoch, end) pairs. */
   static EpochHistory log(int... epochsAndEnds) {
     EpochHistory log = EpochHistory.EMPTY;
     for (int i = 0; i < epochsAndEnds.length; i += 2) {
@@ -38,11 +44,11 @@ final class ReplicaFixture {
 
   static Appointment appointed(int epoch, NodeId leader) {
     return new Appointment(
-        epoch, leader, THIS_LIFE, List.of(SELF, TWO, THREE), List.of(LEARNER), 2);
+        epoch, leader, THIS_INCARNATION, List.of(SELF, TWO, THREE), List.of(LEARNER), 2);
   }
 
   static Appointment alone(int epoch) {
-    return new Appointment(epoch, SELF, THIS_LIFE, List.of(SELF), List.of(), 1);
+    return new Appointment(epoch, SELF, THIS_INCARNATION, List.of(SELF), List.of(), 1);
   }
 
   static BatchSpan records(int epoch, long from, long end) {
@@ -78,7 +84,10 @@ final class ReplicaFixture {
     return new ReplicaEffect.Persist(new ReplicaState(epoch, joinedEpoch));
   }
 
-  /** A leader of {@code epoch} with an empty log. It has joined the epoch; no other replica has. */
+  /**
+   * Returns a leader of {@code epoch} with an empty log. It has joined the epoch; no other replica
+   * has.
+   */
   static Replica leading(int epoch) {
     Replica replica = fresh();
     appoint(replica, appointed(epoch, SELF));
@@ -86,7 +95,7 @@ final class ReplicaFixture {
     return replica;
   }
 
-  /** Appends records up to {@code end}, and reports as sent what the effects ask to send. */
+  /** Appends records up to {@code end}, and reports the resulting sends as completed. */
   static void append(Replica leader, long end) {
     settle(leader, leader.step(new ReplicaEvent.Appended(end)), end);
   }

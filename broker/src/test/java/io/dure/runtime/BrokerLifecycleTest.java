@@ -10,7 +10,7 @@ import io.dure.sim.SimNode;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** How a broker keeps the controller informed of which process is running. */
+/** Tests how a broker reports its current process to the controller. */
 class BrokerLifecycleTest {
   private final SimCluster cluster = new SimCluster(1, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
@@ -30,7 +30,7 @@ class BrokerLifecycleTest {
             .filter(node -> !node.equals(controller.id()))
             .findFirst()
             .orElseThrow();
-    UUID previous = cluster.node(broker).lives().processes().getLast();
+    UUID previous = cluster.node(broker).directoryHistory().processes().getLast();
     cluster.kill(broker);
     cluster.start(broker);
     client.awaitServing();

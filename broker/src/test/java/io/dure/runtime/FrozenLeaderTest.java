@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** How soon the partitions of a frozen broker take writes again. */
+/** Tests how quickly the partitions of a frozen broker accept writes again. */
 class FrozenLeaderTest {
   private static final int SEEDS = 30;
   private static final int PARTITIONS = 6;
   private static final long BUDGET_MS = 1_000;
 
   @Test
-  void itIsReplacedWithinASecondAlsoAfterRestarts() {
+  void frozenLeaderIsReplacedWithinOneSecondEvenAfterRestarts() {
     for (int seed = 0; seed < SEEDS; seed++) {
       SimCluster cluster = new SimCluster(seed, 3, 1).startAll();
       SimClient client = new SimClient(cluster);
@@ -39,7 +39,7 @@ class FrozenLeaderTest {
       cluster.sim(frozen).freeze();
       for (PartitionId partition : all) {
         cluster.runUntil(
-            "a record that another leader commits",
+            "another leader commits a record",
             10_000,
             () ->
                 leader(cluster, partition)

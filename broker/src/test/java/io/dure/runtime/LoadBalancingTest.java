@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whole nodes for many minutes, at the times of production; only that a thousandth of the bytes is
- * worth a move, as a simulated disk is in memory.
+ * Runs complete nodes for many minutes with production timeouts. The byte thresholds for a move are
+ * a thousandth of the defaults, because simulated disks are held in memory.
  */
 class LoadBalancingTest {
   private static final int PARTITIONS = 12;
@@ -37,19 +37,19 @@ class LoadBalancingTest {
   private final Random random = new Random(3);
   private final SimCluster cluster =
       new SimCluster(11, 3, 2)
-          .paced(
-              new SimNode.Pace(
+          .withTimeouts(
+              new SimNode.Timeouts(
                   QuorumSettings.DEFAULT,
                   ReplicaSettings.DEFAULT,
                   ControllerSettings.DEFAULTS.withBalance(
-                      BalanceSettings.DEFAULTS.withWeighing(THOUSANDTH, 30_000, 600_000))))
+                      BalanceSettings.DEFAULTS.withLoadBalancing(THOUSANDTH, 30_000, 600_000))))
           .startAll();
   private final SimClient client = new SimClient(cluster);
   private TopicId topic = new TopicId(new UUID(0, 0));
 
-  private void create(int copies) {
+  private void create(int replicationFactor) {
     client.awaitServing();
-    topic = client.createTopic("t", PARTITIONS, copies);
+    topic = client.createTopic("t", PARTITIONS, replicationFactor);
   }
 
   private List<PartitionImage> partitions() {
@@ -66,7 +66,7 @@ class LoadBalancingTest {
         .build();
   }
 
-  /** Every five seconds each partition is given some. */
+  /** Writes to every partition every five seconds. */
   private void write(int minutes, IntUnaryOperator bytes) {
     for (int i = 0; i < minutes * 12; i++) {
       for (int p = 0; p < PARTITIONS; p++) {
@@ -81,18 +81,18 @@ class LoadBalancingTest {
   }
 
   @Test
-  void anEvenLoadMovesNothing() {
+  void evenLoadCausesNoReassignment() {
     create(1);
     List<List<NodeId>> before = replicas();
 
-    // Some 48 kB a second, no two partitions the same, bursts now and then.
+    // About 48 kB/s, with a different size for each partition and occasional bursts.
     write(MINUTES, _ -> random.nextInt(30_000) + (random.nextInt(60) == 0 ? 200_000 : 5_000));
 
     assertThat(replicas()).isEqualTo(before);
   }
 
   @Test
-  void aHeavyBrokerGivesSomeOfItAway() {
+  void partitionsMoveOffOverloadedBroker() {
     create(1);
     List<NodeId> before = partitions().stream().map(p -> p.replicas().getFirst()).toList();
     NodeId heavy = new NodeId(1);
@@ -109,13 +109,13 @@ class LoadBalancingTest {
       NodeId node = new NodeId(broker);
       assertThat(then).filteredOn(node::equals).hasSize(4);
     }
-    // What was evened stays.
+    // The balanced assignment is stable.
     write(5, _ -> 3_000);
     assertThat(partitions().stream().map(p -> p.replicas().getFirst())).isEqualTo(then);
   }
 
   @Test
-  void busyLeadersAreSpread() {
+  void busyLeadersAreSpreadAcrossBrokers() {
     create(3);
     List<NodeId> before = partitions().stream().map(p -> p.replicas().getFirst()).toList();
     NodeId busy = new NodeId(1);

@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * The controller's node is stopped by a signal, or loses its vote: it has another one be the
- * controller first.
+ * Tests that the controller hands over its role before it shuts down on a signal or stops being a
+ * voter.
  */
 class PlannedStopTest {
   private static final long WITHIN_MS = 5_000;
@@ -29,7 +29,7 @@ class PlannedStopTest {
   private final SimCluster cluster = new SimCluster(11, 3, 1);
   private final SimClient client = new SimClient(cluster);
 
-  /** Hands over, then ends as a process does. */
+  /** Hands over the node's roles and then terminates it. */
   private Stopped stop(NodeId node) {
     Stopped stopped = new Stopped();
     cluster
@@ -56,7 +56,7 @@ class PlannedStopTest {
   }
 
   @Test
-  void theClusterIsWithoutAControllerForAFewMilliseconds() {
+  void controllerHandoverTakesMilliseconds() {
     cluster.startAll();
     client.awaitServing();
     client.createTopic("t", 6, 3);
@@ -64,13 +64,15 @@ class PlannedStopTest {
       NodeId old = controller().orElseThrow();
       Stopped stopped = stop(old);
 
-      cluster.runUntil("it is not the controller", WITHIN_MS, () -> controller().isEmpty());
+      cluster.runUntil("the controller resigns", WITHIN_MS, () -> controller().isEmpty());
       assertThat(stopped.ended).isFalse();
-      assertThat(cluster.runUntil("another is", 1_000, () -> controller().isPresent()))
+      assertThat(
+              cluster.runUntil(
+                  "another controller is elected", 1_000, () -> controller().isPresent()))
           .as("milliseconds without a controller")
           .isLessThan(40);
 
-      cluster.runUntil("the end of " + old, WITHIN_MS, () -> stopped.ended);
+      cluster.runUntil("the shutdown of " + old, WITHIN_MS, () -> stopped.ended);
       cluster.runForMs(50);
       assertThat(controller()).isPresent();
       cluster.start(old);
@@ -80,13 +82,13 @@ class PlannedStopTest {
   }
 
   @Test
-  void whatIsAskedOfTheControllerMeanwhileIsAnsweredSoon() {
+  void controllerRequestDuringHandoverCompletesPromptly() {
     cluster.startAll();
     client.awaitServing();
     cluster
         .alive()
         .forEach(node ->
-            node.onControllerRequest((request, answer) -> answer.accept(Optional.of(request))));
+            node.onControllerRequest((request, response) -> response.accept(Optional.of(request))));
     cluster.runForMs(500);
     NodeId old = controller().orElseThrow();
     NodeId other =
@@ -94,34 +96,36 @@ class PlannedStopTest {
     stop(old);
 
     while (controller().isEmpty() || controller().equals(Optional.of(old))) {
-      Pending<Optional<ByteBuffer>> answer = new Pending<>();
+      Pending<Optional<ByteBuffer>> response = new Pending<>();
       cluster
           .sim(other)
           .cluster()
           .requestController(
-              ByteBuffer.allocate(4), cluster.scheduler().nowMs() + 2_000, Runnable::run, answer);
-      assertThat(cluster.runUntil("an answer", 2_000, answer::isThere)).isLessThan(150);
-      assertThat(answer.get()).isPresent();
+              ByteBuffer.allocate(4), cluster.scheduler().nowMs() + 2_000, Runnable::run, response);
+      assertThat(cluster.runUntil("the response arrives", 2_000, response::isDone)).isLessThan(150);
+      assertThat(response.get()).isPresent();
     }
   }
 
   @Test
-  void aControllerThatLosesItsVoteHandsOverToo() {
+  void controllerRemovedFromVotersHandsOver() {
     cluster.startAll();
     cluster.start(new NodeId(4));
     client.awaitServing();
     cluster.runForMs(500);
     NodeId old = controller().orElseThrow();
-    empty(old);
+    decommission(old);
 
-    cluster.runUntil("it is not the controller", 60_000, () -> controller().isEmpty());
+    cluster.runUntil("the controller resigns", 60_000, () -> controller().isEmpty());
     assertThat(cluster.node(old).metadata().voters()).doesNotContain(old);
-    assertThat(cluster.runUntil("another is", 1_000, () -> controller().isPresent()))
+    assertThat(
+            cluster.runUntil(
+                "another controller is elected", 1_000, () -> controller().isPresent()))
         .as("milliseconds without a controller")
         .isLessThan(40);
   }
 
-  private void empty(NodeId node) {
+  private void decommission(NodeId node) {
     var change =
         new Command.ConfigChange(
             BalanceKeys.DECOMMISSIONED.key(), Command.Change.SET, Integer.toString(node.value()));
@@ -133,24 +137,28 @@ class PlannedStopTest {
   }
 
   @Test
-  void aNodeThatIsAloneStopsAtOnce() {
+  void singleNodeStopsImmediately() {
     SimCluster alone = new SimCluster(5, 1, 1).startAll();
-    alone.runUntil("it serves", 5_000, () -> alone.node(new NodeId(1)).isServing());
+    alone.runUntil("the node is serving", 5_000, () -> alone.node(new NodeId(1)).isServing());
     Stopped stopped = new Stopped();
     alone.node(new NodeId(1)).handOver(WITHIN_MS, () -> stopped.ended = true);
 
-    assertThat(alone.runUntil("the end", WITHIN_MS, () -> stopped.ended)).isLessThan(10);
+    assertThat(alone.runUntil("the node shuts down", WITHIN_MS, () -> stopped.ended))
+        .isLessThan(10);
   }
 
   @Test
-  void whoCannotBeReplacedStopsAllTheSame() {
+  void isolatedControllerStopsWithoutHandover() {
     cluster.startAll();
     client.awaitServing();
     cluster.runForMs(500);
     NodeId old = controller().orElseThrow();
-    cluster.voters().stream().filter(id -> !id.equals(old)).forEach(id -> cluster.cut(old, id));
+    cluster.voters().stream()
+        .filter(id -> !id.equals(old))
+        .forEach(id -> cluster.disconnect(old, id));
 
     Stopped stopped = stop(old);
-    assertThat(cluster.runUntil("the end", WITHIN_MS, () -> stopped.ended)).isLessThan(1_000);
+    assertThat(cluster.runUntil("the node shuts down", WITHIN_MS, () -> stopped.ended))
+        .isLessThan(1_000);
   }
 }

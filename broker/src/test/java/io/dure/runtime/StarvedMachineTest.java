@@ -9,8 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Processes that hardly get to run, and disks on which a vote takes seconds: voters that stand
- * again before the votes are there would never have a leader, and add to the load.
+ * Tests elections with CPU-starved processes and disks that take seconds to persist a vote. Voters
+ * that started a new election before the votes arrived would never elect a leader and would add to
+ * the load.
  */
 class StarvedMachineTest {
   private static final int LONGEST_STALL_MS = 1_200;
@@ -18,13 +19,13 @@ class StarvedMachineTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void electionsComeToAnEnd(long seed) {
+  void electionsConvergeOnOverloadedMachine(long seed) {
     SimCluster cluster = new SimCluster(seed, 3, 1).startAll();
     new SimClient(cluster).awaitServing();
     int firstEpoch = newestEpoch(cluster);
     for (SimNode node : cluster.alive()) {
-      node.longestFlushUs(LONGEST_FLUSH_US);
-      stallAgainAndAgain(cluster, node);
+      node.maxFlushUs(LONGEST_FLUSH_US);
+      stallRepeatedly(cluster, node);
     }
 
     int withController = 0;
@@ -48,7 +49,7 @@ class StarvedMachineTest {
         .orElseThrow();
   }
 
-  private static void stallAgainAndAgain(SimCluster cluster, SimNode node) {
+  private static void stallRepeatedly(SimCluster cluster, SimNode node) {
     cluster
         .scheduler()
         .afterMs(
@@ -61,7 +62,7 @@ class StarvedMachineTest {
                       cluster.rng().between(1, LONGEST_STALL_MS),
                       () -> {
                         node.thaw();
-                        stallAgainAndAgain(cluster, node);
+                        stallRepeatedly(cluster, node);
                       });
             });
   }

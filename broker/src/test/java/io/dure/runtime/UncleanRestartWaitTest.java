@@ -24,11 +24,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Elections after an unclean stop, on whole nodes.
+ * Tests elections after an unclean shutdown on complete nodes.
  *
  * <p>Invariant: if a replica silently loses acknowledged records while its broker is down after an
- * unclean stop, and a replica that has them responds within {@code unclean.restart.wait.ms}, then
- * no acknowledged record is lost. No other election is delayed.
+ * unclean shutdown, and a replica that has them responds within {@code unclean.restart.wait.ms},
+ * then no acknowledged record is lost. No other election is delayed.
  */
 class UncleanRestartWaitTest {
   private static final long WAIT_MS = 30_000;
@@ -36,7 +36,7 @@ class UncleanRestartWaitTest {
   private static final JournalSettings NO_JOURNAL = new JournalSettings(1 << 20, 1, 0);
   private static final String SEGMENT = "t-0/00000000000000000000.log";
 
-  /** How the stale replica misses the newest records. */
+  /** The reason why the stale replica misses the newest records. */
   enum Absence {
     STOPPED,
     FROZEN,
@@ -47,7 +47,7 @@ class UncleanRestartWaitTest {
   private SimCluster cluster;
   private SimClient client;
   private PartitionId partition;
-  private NodeId sound;
+  private NodeId healthy;
   private NodeId damaged;
   private NodeId stale;
 
@@ -58,7 +58,7 @@ class UncleanRestartWaitTest {
     loseRecordsByRestoringCopy(absence);
 
     assertNoLeaderFor(5_000);
-    cluster.start(sound);
+    cluster.start(healthy);
 
     assertLeaderWithin(PROMPT_MS);
     assertNothingLost();
@@ -70,16 +70,16 @@ class UncleanRestartWaitTest {
   void restoredCopyLosesNoRecordAmongFiveBrokers(Absence absence) {
     start(5, 3, WAIT_MS);
     DiskCopy copy = cluster.disk(damaged).copyWithUnflushed();
-    leave(absence);
+    takeOffline(absence);
     write(3);
-    cluster.kill(sound);
+    cluster.kill(healthy);
     cluster.kill(damaged);
     cluster.disk(damaged).restore(copy);
     cluster.start(damaged);
-    comeBack(absence);
+    bringOnline(absence);
 
     assertNoLeaderFor(5_000);
-    cluster.start(sound);
+    cluster.start(healthy);
 
     assertLeaderWithin(PROMPT_MS);
     assertNothingLost();
@@ -90,55 +90,55 @@ class UncleanRestartWaitTest {
     start(3, 3, WAIT_MS);
     loseTopicByRestoringCopy();
 
-    cluster.start(sound);
+    cluster.start(healthy);
     client.awaitServing();
 
     assertThat(client.controller().image().topic("later")).isPresent();
   }
 
   /**
-   * The broker is back too briefly to catch up, although the image still lists it as in sync. With
+   * The broker returns too briefly to catch up, although the image still lists it as in sync. With
    * three brokers the metadata quorum waits; with five, only the partition's election does.
    */
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
-  void replicaThatWasJustFrozenIsNoWitness(int brokers) {
+  void recentlyFrozenReplicaIsNotAWitness(int brokers) {
     start(brokers, 3, WAIT_MS);
     DiskCopy copy = cluster.disk(damaged).copyWithUnflushed();
-    cluster.cut(stale, sound);
-    cluster.cut(stale, damaged);
+    cluster.disconnect(stale, healthy);
+    cluster.disconnect(stale, damaged);
     cluster.sim(stale).freeze();
     write(3);
-    cluster.kill(sound);
+    cluster.kill(healthy);
     cluster.kill(damaged);
     cluster.disk(damaged).restore(copy);
     cluster.runForMs(2_000);
     cluster.sim(stale).thaw();
-    cluster.mendAll();
+    cluster.reconnectAll();
     cluster.start(damaged);
 
     assertNoLeaderFor(5_000);
-    cluster.start(sound);
+    cluster.start(healthy);
 
     assertLeaderWithin(PROMPT_MS);
     assertNothingLost();
   }
 
   @Test
-  void replicaCutOffFromItsLeaderOnlyIsNoWitness() {
+  void replicaDisconnectedOnlyFromLeaderIsNotAWitness() {
     start(5, 3, WAIT_MS);
     DiskCopy copy = cluster.disk(damaged).copyWithUnflushed();
-    cluster.cut(stale, sound);
+    cluster.disconnect(stale, healthy);
     cluster.runForMs(4_000);
     write(3);
-    cluster.kill(sound);
+    cluster.kill(healthy);
     cluster.kill(damaged);
     cluster.disk(damaged).restore(copy);
-    cluster.mendAll();
+    cluster.reconnectAll();
     cluster.start(damaged);
 
     assertNoLeaderFor(5_000);
-    cluster.start(sound);
+    cluster.start(healthy);
 
     assertLeaderWithin(PROMPT_MS);
     assertNothingLost();
@@ -147,17 +147,17 @@ class UncleanRestartWaitTest {
   @Test
   void lostEndOfLogLosesNoRecord() {
     start(3, 3, WAIT_MS);
-    leave(Absence.STOPPED);
+    takeOffline(Absence.STOPPED);
     int lastUsed = usedBytes(cluster.disk(damaged).contents(SEGMENT));
     write(3);
-    cluster.kill(sound);
+    cluster.kill(healthy);
     cluster.kill(damaged);
-    cluster.disk(damaged).cutShort(SEGMENT, lastUsed + 1);
+    cluster.disk(damaged).truncate(SEGMENT, lastUsed + 1);
     cluster.start(damaged);
-    comeBack(Absence.STOPPED);
+    bringOnline(Absence.STOPPED);
 
     assertNoLeaderFor(5_000);
-    cluster.start(sound);
+    cluster.start(healthy);
 
     assertLeaderWithin(PROMPT_MS);
     assertNothingLost();
@@ -172,7 +172,7 @@ class UncleanRestartWaitTest {
     cluster.start(damaged);
 
     assertNoLeaderFor(5_000);
-    cluster.start(sound);
+    cluster.start(healthy);
 
     assertLeaderWithin(PROMPT_MS);
     assertNothingLost();
@@ -188,45 +188,48 @@ class UncleanRestartWaitTest {
     cluster.start(damaged);
 
     assertNoLeaderFor(5_000);
-    cluster.start(sound);
+    cluster.start(healthy);
 
     assertLeaderWithin(PROMPT_MS);
     assertNothingLost();
   }
 
   @Test
-  void refusalOfLongerLogDoesNotEndWait() {
+  void rejectionOfLongerLogDoesNotEndWait() {
     start(3, 3, WAIT_MS);
     loseTopicByRestoringCopy();
 
-    // The returning voter refuses the others, but at first its own requests are lost.
-    cluster.lose(message ->
+    // The returning voter rejects the other candidates, but its own requests are lost at first.
+    cluster.dropMessages(message ->
         message instanceof PeerMessage.Quorum(QuorumMessage.VoteRequest request)
             && request.end() > cluster.node(damaged).metadata().end()
             && request.end() > cluster.node(stale).metadata().end());
-    cluster.start(sound);
+    cluster.start(healthy);
     cluster.runForMs(2_000);
-    cluster.lose(_ -> false);
+    cluster.dropMessages(_ -> false);
     client.awaitServing();
 
     assertThat(client.controller().image().topic("later")).isPresent();
   }
 
-  /** The two others return and go on while the survivor of their first failure is frozen. */
+  /**
+   * The other two brokers restart and make progress while the survivor of their first failure is
+   * frozen.
+   */
   @Test
-  void pausedSurvivorIsNoWitness() {
+  void pausedSurvivorIsNotAWitness() {
     start(3, 3, 4_000);
-    cluster.kill(sound);
+    cluster.kill(healthy);
     cluster.kill(damaged);
     cluster.runForMs(100);
-    leave(Absence.FROZEN);
-    cluster.start(sound);
+    takeOffline(Absence.FROZEN);
+    cluster.start(healthy);
     cluster.start(damaged);
     assertLeaderWithin(8_000);
-    cluster.kill(sound);
+    cluster.kill(healthy);
     cluster.kill(damaged);
     cluster.start(damaged);
-    comeBack(Absence.FROZEN);
+    bringOnline(Absence.FROZEN);
 
     cluster.runForMs(3_000);
 
@@ -237,17 +240,17 @@ class UncleanRestartWaitTest {
   void fiveReplicasWaitForOneMore() {
     start(5, 5, WAIT_MS);
     List<NodeId> others = new ArrayList<>(cluster.voters());
-    others.removeAll(List.of(sound, damaged, stale));
+    others.removeAll(List.of(healthy, damaged, stale));
     DiskCopy copy = cluster.disk(damaged).copyWithUnflushed();
     stop(stale);
     stop(others.getFirst());
     write(3);
-    List.of(sound, damaged, others.getLast()).forEach(cluster::kill);
+    List.of(healthy, damaged, others.getLast()).forEach(cluster::kill);
     cluster.disk(damaged).restore(copy);
     List.of(damaged, stale, others.getFirst()).forEach(cluster::start);
 
     assertNoLeaderFor(5_000);
-    cluster.start(sound);
+    cluster.start(healthy);
 
     assertLeaderWithin(PROMPT_MS);
     assertNothingLost();
@@ -267,10 +270,10 @@ class UncleanRestartWaitTest {
   }
 
   @Test
-  void waitOfPartitionExpires() {
+  void partitionWaitExpires() {
     start(5, 3, 8_000);
     stop(stale);
-    cluster.kill(sound);
+    cluster.kill(healthy);
     cluster.kill(damaged);
     cluster.runForMs(20_000);
     cluster.start(damaged);
@@ -281,10 +284,10 @@ class UncleanRestartWaitTest {
   }
 
   @Test
-  void uncleanElectionOnRequestEndsWaitOfPartition() {
+  void requestedUncleanElectionEndsPartitionWait() {
     start(5, 3, WAIT_MS);
     stop(stale);
-    cluster.kill(sound);
+    cluster.kill(healthy);
     cluster.kill(damaged);
     cluster.start(damaged);
     cluster.start(stale);
@@ -308,10 +311,13 @@ class UncleanRestartWaitTest {
     assertLeaderWithin(2 * PROMPT_MS);
   }
 
-  /** The survivor leads nothing, the partition, the metadata quorum, or both, by the order. */
+  /**
+   * Depending on the order, the survivor leads nothing, the partition, the metadata quorum, or
+   * both.
+   */
   @ParameterizedTest
   @ValueSource(ints = {0, 5, 15, 30, 100, 250, 3_000})
-  void survivorOfTwoKillsElectsAtOnce(int gapMs) {
+  void survivorOfTwoKillsElectsImmediately(int gapMs) {
     for (int first = 1; first <= 3; first++) {
       for (int second : new int[] {first % 3 + 1, (first + 1) % 3 + 1}) {
         for (int returning : new int[] {first, second}) {
@@ -349,7 +355,7 @@ class UncleanRestartWaitTest {
     cluster.voters().forEach(cluster::kill);
     cluster.voters().forEach(cluster::start);
     client.awaitServing();
-    cluster.lose(message ->
+    cluster.dropMessages(message ->
         message instanceof PeerMessage.Replication replication
             && !replication.partition().equals(PartitionId.METADATA));
     var topic = new TopicId(new UUID(1, 2));
@@ -363,7 +369,7 @@ class UncleanRestartWaitTest {
 
     cluster.kill(client.controller().image().partition(partition).orElseThrow().preferredLeader());
     cluster.runForMs(1);
-    cluster.lose(_ -> false);
+    cluster.dropMessages(_ -> false);
 
     assertLeaderWithin(PROMPT_MS);
   }
@@ -398,7 +404,8 @@ class UncleanRestartWaitTest {
     acknowledged.clear();
     cluster =
         new SimCluster(11, brokers, 1)
-            .tuned(settings -> settings.withUncleanRestartWaitMs(waitMs).withJournal(NO_JOURNAL))
+            .withTuning(
+                settings -> settings.withUncleanRestartWaitMs(waitMs).withJournal(NO_JOURNAL))
             .startAll();
     client = new SimClient(cluster);
     client.awaitServing();
@@ -408,7 +415,7 @@ class UncleanRestartWaitTest {
     }
     partition = new PartitionId(client.createTopic("t", 1, replicas), 0);
     List<NodeId> nodes = client.controller().image().partition(partition).orElseThrow().replicas();
-    sound = nodes.get(0);
+    healthy = nodes.get(0);
     damaged = nodes.get(1);
     stale = nodes.get(2);
     write(3);
@@ -426,33 +433,36 @@ class UncleanRestartWaitTest {
   /** Leaves the damaged and the stale broker running, neither of which has the newest records. */
   private void loseRecordsByRestoringCopy(Absence absence) {
     DiskCopy copy = cluster.disk(damaged).copyWithUnflushed();
-    leave(absence);
+    takeOffline(absence);
     write(3);
-    cluster.kill(sound);
+    cluster.kill(healthy);
     cluster.kill(damaged);
     cluster.disk(damaged).restore(copy);
     cluster.start(damaged);
-    comeBack(absence);
+    bringOnline(absence);
   }
 
   private void loseTopicByRestoringCopy() {
     DiskCopy copy = cluster.disk(damaged).copyWithUnflushed();
-    leave(Absence.CUT_OFF);
+    takeOffline(Absence.CUT_OFF);
     client.createTopic("later", 1, 2);
-    cluster.kill(sound);
+    cluster.kill(healthy);
     cluster.kill(damaged);
     cluster.disk(damaged).restore(copy);
     cluster.start(damaged);
-    comeBack(Absence.CUT_OFF);
+    bringOnline(Absence.CUT_OFF);
     cluster.runForMs(5_000);
   }
 
-  /** A frozen broker is cut off as well, as it would otherwise read the records when it thaws. */
-  private void leave(Absence absence) {
+  /**
+   * Takes the stale broker offline. A frozen broker is also disconnected, because it would
+   * otherwise read the records when it resumes.
+   */
+  private void takeOffline(Absence absence) {
     if (absence == Absence.STOPPED) {
       stop(stale);
     } else {
-      cluster.voters().forEach(other -> cluster.cut(stale, other));
+      cluster.voters().forEach(other -> cluster.disconnect(stale, other));
     }
     if (absence == Absence.FROZEN) {
       cluster.sim(stale).freeze();
@@ -460,19 +470,19 @@ class UncleanRestartWaitTest {
     cluster.runForMs(3_000);
   }
 
-  private void comeBack(Absence absence) {
+  private void bringOnline(Absence absence) {
     switch (absence) {
       case STOPPED -> cluster.start(stale);
       case FROZEN -> cluster.sim(stale).thaw();
       case CUT_OFF -> {}
     }
-    cluster.mendAll();
+    cluster.reconnectAll();
   }
 
   private void stop(NodeId node) {
     var closed = new SimClient.Pending<Boolean>();
     cluster.node(node).close(() -> closed.accept(true));
-    client.until(closed);
+    client.awaitResponse(closed);
     cluster.kill(node);
   }
 
@@ -486,7 +496,7 @@ class UncleanRestartWaitTest {
 
   private boolean hasLeader() {
     return cluster.alive().stream()
-        .flatMap(node -> node.node().shards().stream())
+        .flatMap(node -> node.node().replicasByLoop().stream())
         .flatMap(shard -> shard.host(partition).stream())
         .anyMatch(host -> host.toString().endsWith(" open"));
   }

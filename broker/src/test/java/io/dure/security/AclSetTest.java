@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Compares {@link AclSet} with a list that is searched from end to end. */
+/** Compares {@link AclSet} with a linear search of a list. */
 class AclSetTest {
   private static final int SEEDS = Seeds.scaled(60);
 
   @Test
-  void hasWhatWasAddedAndNotRemovedAndEarlierSetsStay() {
+  void behavesLikeSetAndPreservesOldVersions() {
     for (long seed = 0; seed < SEEDS; seed++) {
       var random = new Random(seed);
       List<Acl> model = new ArrayList<>();
@@ -47,7 +47,7 @@ class AclSetTest {
   }
 
   @Test
-  void filtersFindWhatASearchOfAllFinds() {
+  void filtersMatchLinearSearch() {
     for (long seed = 0; seed < SEEDS; seed++) {
       var random = new Random(seed);
       List<Acl> model = RandomAcls.some(random, 80);
@@ -79,7 +79,7 @@ class AclSetTest {
   }
 
   @Test
-  void aFilterOfAnAclFindsThatOneAlone() {
+  void exactFilterMatchesOnlyItsAcl() {
     List<Acl> model = RandomAcls.some(new Random(7), 200);
     AclSet acls = RandomAcls.set(model);
 

@@ -20,14 +20,15 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Which ACLs decide, with the rules of Apache Kafka's StandardAuthorizer. */
+/** Tests authorization decisions against the rules of Apache Kafka's StandardAuthorizer. */
 class AuthorizerTest {
   private static final Authorizer STRICT = new Authorizer(Set.of("User:root"), false);
   private static final Authorizer LENIENT = new Authorizer(Set.of("User:root"), true);
   private static final String HOST = "10.0.0.1";
 
-  private static Acl acl(ResourcePattern on, String who, AclOperation what, PermissionType how) {
-    return new Acl(on, who, Acl.ANY_HOST, what, how);
+  private static Acl acl(
+      ResourcePattern on, String principal, AclOperation operation, PermissionType permission) {
+    return new Acl(on, principal, Acl.ANY_HOST, operation, permission);
   }
 
   private static ResourcePattern topic(String name) {
@@ -38,16 +39,16 @@ class AuthorizerTest {
     return ResourcePattern.prefixed(TOPIC, prefix);
   }
 
-  private static boolean allows(AclOperation what, String topic, Acl... acls) {
-    return rights(STRICT, acls).decide(what, TOPIC, topic).allowed();
+  private static boolean allows(AclOperation operation, String topic, Acl... acls) {
+    return permissions(STRICT, acls).decide(operation, TOPIC, topic).allowed();
   }
 
-  private static ClientRights rights(Authorizer authorizer, Acl... acls) {
-    return authorizer.rightsOf("User:ann", HOST, RandomAcls.set(List.of(acls)));
+  private static ClientPermissions permissions(Authorizer authorizer, Acl... acls) {
+    return authorizer.permissionsOf("User:ann", HOST, RandomAcls.set(List.of(acls)));
   }
 
   @Test
-  void whatNoAclAllowsIsDenied() {
+  void operationWithoutMatchingAclIsDenied() {
     assertThat(allows(READ, "a")).isFalse();
     assertThat(allows(READ, "a", acl(topic("b"), "User:ann", READ, ALLOW))).isFalse();
     assertThat(allows(READ, "a", acl(topic("a"), "User:bob", READ, ALLOW))).isFalse();
@@ -57,7 +58,7 @@ class AuthorizerTest {
   }
 
   @Test
-  void namesPrefixesAndWildcardsAllow() {
+  void literalPrefixedAndWildcardAclsMatch() {
     assertThat(allows(READ, "orders", acl(topic("orders"), "User:ann", READ, ALLOW))).isTrue();
     assertThat(allows(READ, "orders", acl(topics("ord"), "User:ann", READ, ALLOW))).isTrue();
     assertThat(allows(READ, "orders", acl(topics("orders"), "User:ann", READ, ALLOW))).isTrue();
@@ -69,7 +70,7 @@ class AuthorizerTest {
   }
 
   @Test
-  void aDenialWinsWhereverItStands() {
+  void denyTakesPrecedenceOverAllow() {
     Acl allowed = acl(topic("orders"), "User:ann", READ, ALLOW);
 
     assertThat(allows(READ, "orders", allowed, acl(topic("*"), "User:*", ALL, DENY))).isFalse();
@@ -78,7 +79,7 @@ class AuthorizerTest {
   }
 
   @Test
-  void allowedOperationsIncludeDescribingAndDeniedOnesNothing() {
+  void allowImpliesDescribeButDenyDoesNot() {
     for (AclOperation operation : List.of(READ, WRITE, DELETE, ALTER)) {
       assertThat(allows(DESCRIBE, "a", acl(topic("a"), "User:ann", operation, ALLOW))).isTrue();
       assertThat(
@@ -97,81 +98,83 @@ class AuthorizerTest {
   }
 
   @Test
-  void hostsAreComparedAsTheyAre() {
+  void hostsAreComparedLiterally() {
     assertThat(allows(READ, "a", new Acl(topic("a"), "User:ann", HOST, READ, ALLOW))).isTrue();
     assertThat(allows(READ, "a", new Acl(topic("a"), "User:ann", "10.0.0.2", READ, ALLOW)))
         .isFalse();
   }
 
   @Test
-  void everybodyIsAllowedOnlyWhereNoAclTouchesTheResource() {
+  void allowEveryoneAppliesOnlyToResourcesWithoutAcls() {
     Acl bobs = acl(topics("bobs-"), "User:bob", READ, ALLOW);
 
-    assertThat(rights(LENIENT, bobs).decide(READ, TOPIC, "a").allowed()).isTrue();
-    assertThat(rights(LENIENT, bobs).decide(READ, TOPIC, "bobs-1").allowed()).isFalse();
-    assertThat(rights(LENIENT, bobs).decide(READ, GROUP, "bobs-1").allowed()).isTrue();
+    assertThat(permissions(LENIENT, bobs).decide(READ, TOPIC, "a").allowed()).isTrue();
+    assertThat(permissions(LENIENT, bobs).decide(READ, TOPIC, "bobs-1").allowed()).isFalse();
+    assertThat(permissions(LENIENT, bobs).decide(READ, GROUP, "bobs-1").allowed()).isTrue();
     assertThat(
-            rights(LENIENT, acl(topic("*"), "User:bob", READ, ALLOW))
+            permissions(LENIENT, acl(topic("*"), "User:bob", READ, ALLOW))
                 .decide(READ, TOPIC, "a")
                 .allowed())
         .isFalse();
   }
 
   @Test
-  void aSuperUserMayDoWhatIsDenied() {
+  void superUserBypassesDenyAcls() {
     AclSet acls = RandomAcls.set(List.of(acl(topic("*"), "User:*", ALL, DENY)));
-    ClientRights root = STRICT.rightsOf("User:root", HOST, acls);
+    ClientPermissions root = STRICT.permissionsOf("User:root", HOST, acls);
 
     assertThat(root.decide(DELETE, TOPIC, "a")).isEqualTo(new Decision.SuperUser());
     assertThat(root.allowsOnAny(WRITE, TOPIC)).isTrue();
   }
 
   @Test
-  void theDecisionNamesTheAclThatDecided() {
+  void decisionIncludesMatchingAcl() {
     Acl allowed = acl(topic("a"), "User:ann", READ, ALLOW);
     Acl denied = acl(topics("a"), "User:*", READ, DENY);
 
-    assertThat(rights(STRICT, allowed).decide(READ, TOPIC, "a"))
+    assertThat(permissions(STRICT, allowed).decide(READ, TOPIC, "a"))
         .isEqualTo(new Decision.ByAcl(allowed));
-    assertThat(rights(STRICT, allowed, denied).decide(READ, TOPIC, "a"))
+    assertThat(permissions(STRICT, allowed, denied).decide(READ, TOPIC, "a"))
         .isEqualTo(new Decision.ByAcl(denied));
-    assertThat(rights(STRICT, allowed).decide(WRITE, TOPIC, "a"))
+    assertThat(permissions(STRICT, allowed).decide(WRITE, TOPIC, "a"))
         .isEqualTo(new Decision.ByDefault(false));
   }
 
   @Test
-  void someResourceIsAllowedUnlessAllAreDenied() {
+  void allowsOnAnyFailsOnlyIfAllAllowedResourcesAreDenied() {
     Acl written = acl(topic("orders"), "User:ann", WRITE, ALLOW);
     Acl prefixed = acl(topics("orders"), "User:ann", WRITE, ALLOW);
 
-    assertThat(rights(STRICT).allowsOnAny(WRITE, TOPIC)).isFalse();
-    assertThat(rights(STRICT, written).allowsOnAny(WRITE, TOPIC)).isTrue();
-    assertThat(rights(STRICT, written).allowsOnAny(WRITE, GROUP)).isFalse();
-    assertThat(rights(STRICT, written).allowsOnAny(READ, TOPIC)).isFalse();
+    assertThat(permissions(STRICT).allowsOnAny(WRITE, TOPIC)).isFalse();
+    assertThat(permissions(STRICT, written).allowsOnAny(WRITE, TOPIC)).isTrue();
+    assertThat(permissions(STRICT, written).allowsOnAny(WRITE, GROUP)).isFalse();
+    assertThat(permissions(STRICT, written).allowsOnAny(READ, TOPIC)).isFalse();
     Acl denied = acl(topic("orders"), "User:*", WRITE, DENY);
-    assertThat(rights(STRICT, written, denied).allowsOnAny(WRITE, TOPIC)).isFalse();
-    assertThat(rights(STRICT, prefixed, denied).allowsOnAny(WRITE, TOPIC)).isTrue();
+    assertThat(permissions(STRICT, written, denied).allowsOnAny(WRITE, TOPIC)).isFalse();
+    assertThat(permissions(STRICT, prefixed, denied).allowsOnAny(WRITE, TOPIC)).isTrue();
     Acl deniedPrefix = acl(topics("or"), "User:*", WRITE, DENY);
-    assertThat(rights(STRICT, written, prefixed, deniedPrefix).allowsOnAny(WRITE, TOPIC)).isFalse();
+    assertThat(permissions(STRICT, written, prefixed, deniedPrefix).allowsOnAny(WRITE, TOPIC))
+        .isFalse();
     Acl deniedLonger = acl(topics("orders-1"), "User:*", WRITE, DENY);
-    assertThat(rights(STRICT, prefixed, deniedLonger).allowsOnAny(WRITE, TOPIC)).isTrue();
-    assertThat(rights(LENIENT).allowsOnAny(WRITE, TOPIC)).isTrue();
+    assertThat(permissions(STRICT, prefixed, deniedLonger).allowsOnAny(WRITE, TOPIC)).isTrue();
+    assertThat(permissions(LENIENT).allowsOnAny(WRITE, TOPIC)).isTrue();
   }
 
-  /** The rules as they are described, applied to every ACL in turn. */
+  /** Compares the authorizer with a direct application of the documented rules to every ACL. */
   @Test
-  void decidesAsASearchOfAllAclsWould() {
+  void decisionsMatchLinearSearch() {
     for (long seed = 0; seed < 300; seed++) {
       var random = new Random(seed);
       List<Acl> acls = RandomAcls.some(random, 1 + random.nextInt(40));
       Authorizer authorizer = random.nextBoolean() ? STRICT : LENIENT;
       for (String principal : List.of("User:ann", "User:bob", "User:eve")) {
-        ClientRights rights = authorizer.rightsOf(principal, HOST, RandomAcls.set(acls));
+        ClientPermissions permissions =
+            authorizer.permissionsOf(principal, HOST, RandomAcls.set(acls));
         for (int i = 0; i < 40; i++) {
           ResourceType type = RandomAcls.one(random, RandomAcls.TYPES);
           String name = RandomAcls.name(random);
           AclOperation operation = RandomAcls.one(random, List.of(READ, WRITE, DESCRIBE, ALTER));
-          assertThat(rights.decide(operation, type, name).allowed())
+          assertThat(permissions.decide(operation, type, name).allowed())
               .as("seed %d: %s %s %s %s by %s", seed, principal, operation, type, name, acls)
               .isEqualTo(expected(authorizer, acls, principal, operation, type, name));
         }
@@ -186,17 +189,17 @@ class AuthorizerTest {
       AclOperation operation,
       ResourceType type,
       String name) {
-    List<Acl> touching =
+    List<Acl> matching =
         acls.stream()
             .filter(acl -> acl.resource().type() == type && acl.resource().covers(name))
             .toList();
     List<Acl> deciding =
-        touching.stream()
+        matching.stream()
             .filter(acl -> acl.principal().equals(principal) || acl.principal().equals("User:*"))
-            .filter(acl -> acl.decides(operation, HOST))
+            .filter(acl -> acl.appliesTo(operation, HOST))
             .toList();
     return deciding.isEmpty()
-        ? authorizer.allowsWithoutAcl() && touching.isEmpty()
+        ? authorizer.allowsWithoutAcl() && matching.isEmpty()
         : deciding.stream().allMatch(acl -> acl.permission() == ALLOW);
   }
 }

@@ -10,7 +10,10 @@ import java.util.Set;
 import org.apache.kafka.server.authorizer.internals.CidrUtils;
 import org.junit.jupiter.api.Test;
 
-/** Networks as hosts of ACLs, compared with the functions that Kafka's authorizer uses. */
+/**
+ * Tests CIDR ranges as ACL hosts, and compares them with the functions that Kafka's authorizer
+ * uses.
+ */
 class IpNetworkTest {
   private static final String NETWORKS =
       """
@@ -48,7 +51,7 @@ class IpNetworkTest {
   }
 
   private static void assertMatchesAsInKafka(String network, String client) {
-    assertThat(acl(network, PermissionType.ALLOW).decides(AclOperation.WRITE, client))
+    assertThat(acl(network, PermissionType.ALLOW).appliesTo(AclOperation.WRITE, client))
         .as("%s in %s", client, network)
         .isEqualTo(CidrUtils.isInRange(client, network));
   }
@@ -80,7 +83,7 @@ class IpNetworkTest {
   }
 
   @Test
-  void denialForNetworkOverridesPermission() {
+  void denyForNetworkOverridesAllow() {
     AclSet acls =
         AclSet.EMPTY
             .with(acl("10.0.0.0/8", PermissionType.ALLOW))
@@ -89,7 +92,7 @@ class IpNetworkTest {
     assertThat(List.of("10.2.0.1", "10.1.0.1", "11.0.0.1", "10.0.0.0/8", "10.1.2.0/24", "*"))
         .filteredOn(host ->
             new Authorizer(Set.of(), false)
-                .rightsOf("User:ann", host, acls)
+                .permissionsOf("User:ann", host, acls)
                 .allowsOnAny(AclOperation.WRITE, ResourceType.TOPIC))
         .containsExactly("10.2.0.1", "10.0.0.0/8");
   }

@@ -5,7 +5,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 
-/** ACLs from few names, so that many of them concern the same resources and principals. */
+/**
+ * Generates ACLs from a small set of names, so that many of them apply to the same resources and
+ * principals.
+ */
 final class RandomAcls {
   static final List<ResourceType> TYPES =
       List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER);
@@ -27,7 +30,7 @@ final class RandomAcls {
     return of.get(random.nextInt(of.size()));
   }
 
-  /** A name of up to four letters; often a prefix of another one. */
+  /** Returns a name of up to four characters, which is often a prefix of another name. */
   static String name(Random random) {
     int length = 1 + random.nextInt(4);
     var name = new StringBuilder();
@@ -49,7 +52,7 @@ final class RandomAcls {
         random.nextInt(3) == 0 ? PermissionType.DENY : PermissionType.ALLOW);
   }
 
-  /** Up to {@code most} ACLs, none of them twice. */
+  /** Returns up to {@code most} distinct ACLs. */
   static List<Acl> some(Random random, int most) {
     var acls = new LinkedHashSet<Acl>();
     for (int i = 0; i < most; i++) {

@@ -19,13 +19,13 @@ class LogSetupTest {
   private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
 
   @AfterEach
-  void otherTestsLogAsBefore() throws JoranException {
+  void restoreLogging() throws JoranException {
     context.reset();
     new ContextInitializer(context).autoConfig();
   }
 
   @Test
-  void aBrokerLogsWhatClientsAreDenied() {
+  void authorizerLoggerIsEnabled() {
     LogSetup.toStandardError();
 
     assertThat(LoggerFactory.getLogger("kafka.authorizer.logger").isInfoEnabled()).isTrue();
@@ -34,7 +34,7 @@ class LogSetupTest {
   }
 
   @Test
-  void controlCharactersInAMessageAreEscaped() {
+  void controlCharactersInMessageAreEscaped() {
     String name = "a\u001b[2J\r\nforged" + Character.toString(0x202e);
 
     String written = encoded("client " + name, null);
@@ -45,7 +45,7 @@ class LogSetupTest {
   }
 
   @Test
-  void messagesOfExceptionsAreEscapedAndStackTracesKeepTheirLines() {
+  void exceptionMessagesAreEscapedAndStackTracesKeepLineBreaks() {
     var cause = new IllegalStateException("cause\nforged");
     var failure = new RuntimeException("outer\nforged", cause);
     failure.addSuppressed(new IllegalArgumentException("suppressed\nforged"));

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 class MovableClockTest {
   private static final long DAY_MS = 86_400_000;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void allClocksMoveWhenTheFileChanges() throws IOException {
-    Path path = folder.resolve("ahead");
+  void allClocksAdvanceWhenFileChanges() throws IOException {
+    Path path = directory.resolve("ahead");
     try (var file = new RandomAccessFile(path.toFile(), "rw")) {
       file.writeLong(0);
       Clock clock = new MovableClock(path);

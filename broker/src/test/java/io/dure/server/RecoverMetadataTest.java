@@ -18,45 +18,47 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Output and exit status of {@code dure recover-metadata}; {@code MetadataRecoveryTest} tests the
- * recovery itself.
+ * Tests the output and exit status of {@code dure recover-metadata}. {@code MetadataRecoveryTest}
+ * tests the recovery itself.
  */
 class RecoverMetadataTest {
   private static final UUID CLUSTER = new UUID(7, 7);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private int status;
 
   @BeforeEach
-  void aStoppedNode() {
-    try (FileDisk disk = FileDisk.open(folder)) {
+  void createDataDirectory() {
+    try (FileDisk disk = FileDisk.open(directory)) {
       List<NodeId> voters = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
       new MetaProperties(new NodeId(3), Optional.of(CLUSTER), voters, List.of()).write(disk);
     }
   }
 
-  /** Returns standard output followed by standard error. */
+  /** Runs the command and returns its standard output followed by its standard error. */
   private String run(String... more) {
     var bytes = new ByteArrayOutputStream();
     var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-    var args = new ArrayList<>(List.of("--data", folder.toString()));
+    var args = new ArrayList<>(List.of("--data", directory.toString()));
     args.addAll(List.of(more));
     status = new RecoverMetadata(out).run(args, out);
     return bytes.toString(StandardCharsets.UTF_8).strip();
   }
 
   @Test
-  void theJsonOutputDescribesTheFolder() {
+  void jsonOutputDescribesDataDirectory() {
     assertThat(run("-o", "json"))
         .isEqualTo(
             "{\"node\":3,\"cluster\":\"%s\",\"folder\":\"%s\",\"epoch\":-1,\"end\":0,\"brokers\":0,\"topics\":0,\"voters\":[1,2,3],\"complete\":true,\"logStart\":0,\"logEnd\":0,\"lastEpoch\":-1,\"sizeBytes\":0,\"done\":false}"
-                .formatted(CLUSTER, folder));
+                .formatted(CLUSTER, directory));
     assertThat(status).isZero();
-    assertThat(run()).startsWith("node 3 of cluster " + CLUSTER).endsWith("Nothing was changed.");
+    assertThat(run())
+        .startsWith("broker 3 of cluster " + CLUSTER)
+        .endsWith("No changes were made.");
   }
 
   @Test
-  void theJsonOutputNamesTheBrokerToFollow() {
+  void jsonOutputIncludesBrokerToFollow() {
     assertThat(run("--output", "json", "--yes-lose-data"))
         .startsWith("{\"node\":3,")
         .containsPattern("\"recoveredAs\":\"([-0-9a-f]{36})\",\"follow\":\"\\1,3@HOST:PORT\"")
@@ -64,27 +66,28 @@ class RecoverMetadataTest {
   }
 
   @Test
-  void aFolderInUseIsRefusedWithWhatToDo() {
-    try (FileDisk _ = FileDisk.open(folder)) {
-      assertThat(run()).contains("is in use by another node; stop that one first");
+  void lockedDirectoryIsRejectedWithHint() {
+    try (FileDisk _ = FileDisk.open(directory)) {
+      assertThat(run()).contains("is in use by another broker; stop that broker");
     }
     assertThat(status).isEqualTo(1);
   }
 
   @Test
-  void aFolderThatDoesNotExistIsNotCreated() {
-    folder = folder.resolve("misspelt");
+  void missingDirectoryIsNotCreated() {
+    directory = directory.resolve("misspelt");
 
     assertThat(run())
         .isEqualTo(
-            "dure: there is no folder %s; name a node's folder with --data".formatted(folder));
+            "dure: the directory %s does not exist; specify a broker's data directory with --data"
+                .formatted(directory));
     assertThat(status).isEqualTo(1);
-    assertThat(folder).doesNotExist();
+    assertThat(directory).doesNotExist();
   }
 
   @Test
-  void anUnknownFormatIsRefused() {
-    assertThat(run("-o", "xml")).contains("-o takes text or json, not xml");
+  void unknownOutputFormatIsRejected() {
+    assertThat(run("-o", "xml")).contains("-o must be text or json, not xml");
     assertThat(status).isEqualTo(2);
   }
 }

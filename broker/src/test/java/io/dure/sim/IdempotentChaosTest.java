@@ -19,9 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * An idempotent producer repeats each batch until it is acknowledged, at any broker that claims to
- * lead, while brokers crash, freeze and are cut off. Every batch must be in the log once and in
- * order, and none may be refused as out of order.
+ * An idempotent producer retries each batch until it is acknowledged, at any broker that claims to
+ * be the leader, while brokers crash, freeze and are partitioned. Every batch must be in the log
+ * once and in order, and none may be rejected as out of order.
  */
 class IdempotentChaosTest {
   private static final long PRODUCER = 77;
@@ -32,10 +32,10 @@ class IdempotentChaosTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void everyBatchOfAnIdempotentProducerIsThereOnceAndInOrder(long seed) {
+  void idempotentBatchesAreWrittenOnceAndInOrder(long seed) {
     SimCluster cluster =
         new SimCluster(seed, 3, 1)
-            .tuned(settings ->
+            .withTuning(settings ->
                 settings.withSnapshotRecords(40).withStarted("log.segment.bytes", "4000"))
             .startAll();
     SimClient client = new SimClient(cluster);
@@ -44,20 +44,20 @@ class IdempotentChaosTest {
 
     int sequence = 0;
     for (int step = 0; step < STEPS; step++) {
-      Optional<Pending<AppendOutcome>> answer = send(cluster, client, partition, sequence);
+      Optional<Pending<AppendOutcome>> response = send(cluster, client, partition, sequence);
       cluster.runForMs(cluster.rng().between(1, 60));
-      mischief(cluster);
+      injectFault(cluster);
       cluster.runForMs(cluster.rng().between(1, 60));
-      sequence += isCommitted(answer) ? 1 : 0;
+      sequence += isCommitted(response) ? 1 : 0;
     }
     heal(cluster);
     client.awaitServing();
     int last = sequence;
     for (int tries = 0; tries < 200 && last == sequence; tries++) {
       client.awaitLeader(partition);
-      Optional<Pending<AppendOutcome>> answer = send(cluster, client, partition, sequence);
+      Optional<Pending<AppendOutcome>> response = send(cluster, client, partition, sequence);
       cluster.runForMs(100);
-      sequence += isCommitted(answer) ? 1 : 0;
+      sequence += isCommitted(response) ? 1 : 0;
     }
     assertThat(sequence).isEqualTo(last + 1);
 
@@ -89,14 +89,14 @@ class IdempotentChaosTest {
   }
 
   private static boolean isCommitted(Optional<Pending<AppendOutcome>> pending) {
-    if (pending.isEmpty() || !pending.get().isThere()) {
+    if (pending.isEmpty() || !pending.get().isDone()) {
       return false;
     }
     return switch (pending.get().get()) {
       case AppendOutcome.Committed _ -> true;
-      case AppendOutcome.Refused refused -> {
-        assertThat(refused.error())
-            .as(refused.reason())
+      case AppendOutcome.Rejected rejected -> {
+        assertThat(rejected.error())
+            .as(rejected.reason())
             .isNotIn(WireError.OUT_OF_ORDER_SEQUENCE_NUMBER, WireError.INVALID_PRODUCER_EPOCH);
         yield false;
       }
@@ -111,7 +111,7 @@ class IdempotentChaosTest {
     return batch.putInt(17, (int) crc.getValue());
   }
 
-  private static void mischief(SimCluster cluster) {
+  private static void injectFault(SimCluster cluster) {
     SimRng rng = cluster.rng();
     NodeId node = rng.pick(cluster.voters());
     NodeId other = rng.pick(cluster.voters());
@@ -133,10 +133,10 @@ class IdempotentChaosTest {
       case 9, 10, 11 -> sim.thaw();
       case 12 -> {
         if (!node.equals(other)) {
-          cluster.cut(node, other);
+          cluster.disconnect(node, other);
         }
       }
-      case 13, 14, 15 -> cluster.mendAll();
+      case 13, 14, 15 -> cluster.reconnectAll();
       default -> {}
     }
   }
@@ -160,7 +160,7 @@ class IdempotentChaosTest {
         cluster.start(node);
       }
     }
-    cluster.mendAll();
+    cluster.reconnectAll();
   }
 
   static LongStream seeds() {

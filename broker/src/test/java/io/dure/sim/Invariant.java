@@ -3,13 +3,13 @@ package io.dure.sim;
 import java.util.Optional;
 
 /**
- * A condition that must hold at every moment of a run. It gets every fact when it happens.
+ * A condition that must be true throughout a run. It receives every fact as it occurs.
  *
- * @param <F> the facts of the simulation
+ * @param <F> the fact type of the simulation
  */
 public interface Invariant<F> {
   String name();
 
-  /** Records a fact. Returns how the fact violates the invariant, if it does. */
-  Optional<String> brokenBy(F fact);
+  /** Records a fact. Returns a description of the violation, if the fact violates the invariant. */
+  Optional<String> check(F fact);
 }

@@ -1,31 +1,33 @@
 package io.dure.sim;
 
 /**
- * A change of names in a folder of a {@link SimDisk} that no flush has made durable. All names that
- * it changes are in {@link #folder}.
+ * A change to the entries of a directory of a {@link SimDisk} that has not been flushed. All
+ * affected names are in {@link #directory}.
  */
 sealed interface NameChange {
-  String folder();
+  String directory();
 
-  record Linked(String folder, String name, SimInode inode) implements NameChange {}
+  record Linked(String directory, String name, SimInode inode) implements NameChange {}
 
-  record Unlinked(String folder, String name) implements NameChange {}
+  record Unlinked(String directory, String name) implements NameChange {}
 
-  record Renamed(String folder, String from, String to) implements NameChange {}
+  record Renamed(String directory, String from, String to) implements NameChange {}
 
-  record FolderMade(String folder, String name) implements NameChange {}
+  record DirectoryCreated(String directory, String name) implements NameChange {}
 
-  record FolderGone(String folder, String name) implements NameChange {}
+  record DirectoryDeleted(String directory, String name) implements NameChange {}
 
-  /** Returns the same change after the folder {@code from} was renamed to {@code to}. */
+  /** Returns the same change after the directory {@code from} was renamed to {@code to}. */
   default NameChange moved(String from, String to) {
     return switch (this) {
-      case Linked c -> new Linked(moved(c.folder, from, to), moved(c.name, from, to), c.inode);
-      case Unlinked c -> new Unlinked(moved(c.folder, from, to), moved(c.name, from, to));
+      case Linked c -> new Linked(moved(c.directory, from, to), moved(c.name, from, to), c.inode);
+      case Unlinked c -> new Unlinked(moved(c.directory, from, to), moved(c.name, from, to));
       case Renamed c ->
-          new Renamed(moved(c.folder, from, to), moved(c.from, from, to), moved(c.to, from, to));
-      case FolderMade c -> new FolderMade(moved(c.folder, from, to), moved(c.name, from, to));
-      case FolderGone c -> new FolderGone(moved(c.folder, from, to), moved(c.name, from, to));
+          new Renamed(moved(c.directory, from, to), moved(c.from, from, to), moved(c.to, from, to));
+      case DirectoryCreated c ->
+          new DirectoryCreated(moved(c.directory, from, to), moved(c.name, from, to));
+      case DirectoryDeleted c ->
+          new DirectoryDeleted(moved(c.directory, from, to), moved(c.name, from, to));
     };
   }
 

@@ -23,27 +23,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Brokers are killed, lose power, freeze and are cut off, in any order. Acknowledged records must
- * stay at their offsets, records that were read must never change, and writes must succeed after
- * all faults have ended.
+ * Brokers are killed, lose power, freeze and are partitioned, in any order. Acknowledged records
+ * must stay at their offsets, records that were read must never change, and writes must succeed
+ * after all faults have ended.
  */
 class NodeChaosTest {
   private static final int PARTITIONS = 3;
 
-  private record At(PartitionId partition, long offset) {}
+  private record Position(PartitionId partition, long offset) {}
 
-  private record Sent(PartitionId partition, String value, Pending<AppendOutcome> answer) {}
+  private record Sent(PartitionId partition, String value, Pending<AppendOutcome> response) {}
 
   private final List<Sent> sent = new ArrayList<>();
-  private final Map<At, String> acknowledged = new HashMap<>();
-  private final Map<At, String> read = new HashMap<>();
+  private final Map<Position, String> acknowledged = new HashMap<>();
+  private final Map<Position, String> read = new HashMap<>();
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void whatIsAcknowledgedStaysAndWritesGoOnAfterwards(long seed) {
+  void acknowledgedRecordsSurviveFaultsAndWritesResume(long seed) {
     SimCluster cluster =
         new SimCluster(seed, 3, 1 + (int) (seed % 2))
-            .tuned(settings ->
+            .withTuning(settings ->
                 settings.withSnapshotRecords(40).withStarted("log.segment.bytes", "4000"))
             .startAll();
     SimClient client = new SimClient(cluster);
@@ -52,10 +52,10 @@ class NodeChaosTest {
 
     for (int step = 0; step < 400; step++) {
       cluster.runForMs(cluster.rng().between(1, 60));
-      mischief(cluster);
+      injectFault(cluster);
       send(cluster, client, topic, step);
-      look(cluster, client, topic);
-      take();
+      verifyReads(cluster, client, topic);
+      collectAcknowledgments();
     }
     heal(cluster);
     client.awaitServing();
@@ -66,9 +66,9 @@ class NodeChaosTest {
     for (int p = 0; p < PARTITIONS; p++) {
       client.awaitLeader(new PartitionId(topic, p));
     }
-    take();
+    collectAcknowledgments();
 
-    assertThat(sent).allMatch(each -> each.answer().isThere() || wasLost(each));
+    assertThat(sent).allMatch(each -> each.response().isDone() || wasLost(each));
     assertThat(acknowledged).isNotEmpty();
     for (int p = 0; p < PARTITIONS; p++) {
       check(client, new PartitionId(topic, p));
@@ -77,12 +77,12 @@ class NodeChaosTest {
 
   private final Set<Sent> lost = new HashSet<>();
 
-  /** True if the broker died before it could answer. */
+  /** Returns true if the broker died before it could respond. */
   private boolean wasLost(Sent each) {
     return lost.contains(each);
   }
 
-  private void mischief(SimCluster cluster) {
+  private void injectFault(SimCluster cluster) {
     SimRng rng = cluster.rng();
     NodeId node = rng.pick(cluster.voters());
     NodeId other = rng.pick(cluster.voters());
@@ -91,19 +91,19 @@ class NodeChaosTest {
       case 0, 1 -> {
         if (!sim.isDead()) {
           cluster.kill(node);
-          loseUnanswered();
+          markPendingAsLost();
         }
       }
       case 2 -> {
         if (!sim.isDead()) {
           cluster.powerOff(node);
-          loseUnanswered();
+          markPendingAsLost();
         }
       }
       case 3 -> {
         if (rng.below(10) == 0) {
           cluster.alive().forEach(each -> cluster.powerOff(each.id()));
-          loseUnanswered();
+          markPendingAsLost();
         }
       }
       case 4, 5, 6, 7, 8, 9 -> {
@@ -115,16 +115,16 @@ class NodeChaosTest {
       case 11, 12, 13 -> sim.thaw();
       case 14 -> {
         if (!node.equals(other)) {
-          cluster.cut(node, other);
+          cluster.disconnect(node, other);
         }
       }
-      case 15, 16, 17 -> cluster.mendAll();
+      case 15, 16, 17 -> cluster.reconnectAll();
       default -> {}
     }
   }
 
-  private void loseUnanswered() {
-    sent.stream().filter(each -> !each.answer().isThere()).forEach(lost::add);
+  private void markPendingAsLost() {
+    sent.stream().filter(each -> !each.response().isDone()).forEach(lost::add);
   }
 
   private void send(SimCluster cluster, SimClient client, TopicId topic, int step) {
@@ -143,7 +143,7 @@ class NodeChaosTest {
     }
   }
 
-  private void look(SimCluster cluster, SimClient client, TopicId topic) {
+  private void verifyReads(SimCluster cluster, SimClient client, TopicId topic) {
     PartitionId partition = new PartitionId(topic, cluster.rng().below(PARTITIONS));
     for (SimNode node : cluster.alive()) {
       if (node.isFrozen()) {
@@ -152,8 +152,10 @@ class NodeChaosTest {
       long offset = cluster.rng().below(1 + acknowledged.size());
       if (client.read(node.id(), partition, offset) instanceof ReadOutcome.Found found) {
         for (LogRecord record : records(found)) {
-          assertThat(read.merge(new At(partition, record.offset()), text(record), (old, _) -> old))
-              .as("what %s reads at %d of %s", node.id(), record.offset(), partition)
+          assertThat(
+                  read.merge(
+                      new Position(partition, record.offset()), text(record), (old, _) -> old))
+              .as("record read from %s at offset %d of %s", node.id(), record.offset(), partition)
               .isEqualTo(text(record));
         }
       }
@@ -170,12 +172,12 @@ class NodeChaosTest {
     return StandardCharsets.UTF_8.decode(record.value().orElseThrow().duplicate()).toString();
   }
 
-  private void take() {
+  private void collectAcknowledgments() {
     for (Sent each : sent) {
-      if (each.answer().isThere()
-          && each.answer().get() instanceof AppendOutcome.Committed committed) {
+      if (each.response().isDone()
+          && each.response().get() instanceof AppendOutcome.Committed committed) {
         String before =
-            acknowledged.put(new At(each.partition(), committed.baseOffset()), each.value());
+            acknowledged.put(new Position(each.partition(), committed.baseOffset()), each.value());
         assertThat(before).isIn(null, each.value());
       }
     }
@@ -188,7 +190,7 @@ class NodeChaosTest {
         cluster.start(node);
       }
     }
-    cluster.mendAll();
+    cluster.reconnectAll();
   }
 
   private void check(SimClient client, PartitionId partition) {

@@ -21,20 +21,19 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * Removes one safety rule at a time and checks that the simulator notices. Each {@code
- * sabotage/*.patch} for the cores, and each in the folder of another {@link Level}, is applied to
- * copies of the files that it changes. These are compiled, and run in place of the built classes
- * seed by seed until an invariant is violated. Fails if a patch does not apply or no seed finds the
- * violation: then the simulator does not test that rule any more. It also fails if that seed
- * violates an invariant without the patch.
+ * Mutation testing: removes one safety rule at a time and checks that the simulator detects it.
+ * Each {@code runMutation/*.patch} for the cores, and each patch in the directory of another {@link
+ * Level}, is applied to copies of the files that it changes. The copies are compiled and run in
+ * place of the built classes, seed by seed, until an invariant is violated. Fails if a patch does
+ * not apply or no seed finds the violation, because the simulator then no longer tests that rule.
+ * Also fails if that seed violates an invariant without the patch.
  *
- * <p>Above its diff a patch may name a seed to be tried first ({@code Seed: 17}), and system
- * properties that make its fault likelier ({@code With: sim.memory=true}). If random schedules
- * hardly ever reach its fault, it names a test with a schedule that does ({@code Test:
- * io.dure.SomeTest#method}).
+ * <p>The header of a patch may specify a seed to try first ({@code Seed: 17}) and system properties
+ * that make its fault more likely ({@code With: sim.memory=true}). If random schedules rarely reach
+ * the fault, it specifies a test with a scripted schedule ({@code Test: io.dure.SomeTest#method}).
  *
- * <p>{@code [--seeds N] [--level cores|offsets|groups|txn|nodes] [--only PART-OF-A-NAME]}; the root
- * of the module is {@code -Ddure.root}, or the current folder.
+ * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|nodes] [--only PART-OF-A-NAME]}.
+ * The module root is {@code -Ddure.root}, or the current directory.
  */
 public final class SabotageMain {
   private static final int SEEDS = 20_000;
@@ -55,28 +54,28 @@ public final class SabotageMain {
     TXN("txn", "io.dure.sim.txn.TxnSimulation"),
     NODES("nodes", "io.dure.sim.node.NodeSimulation");
 
-    private final String folder;
+    private final String directory;
     private final String entry;
 
-    Level(String folder, String entry) {
-      this.folder = folder;
+    Level(String directory, String entry) {
+      this.directory = directory;
       this.entry = entry;
     }
 
-    /** True if {@code name} is this level, or empty, which selects all levels. */
+    /** Returns true if {@code name} is this level, or is empty, which selects all levels. */
     boolean isNamed(String name) {
       return name.isEmpty() || name().equalsIgnoreCase(name);
     }
 
     static Level of(Path patch) {
       return Stream.of(values())
-          .filter(level -> patch.getParent().endsWith(level.folder))
+          .filter(level -> patch.getParent().endsWith(level.directory))
           .findFirst()
           .orElseThrow();
     }
   }
 
-  /** Something that throws if the classes of a loader violate a rule. */
+  /** A run that throws if the classes of a loader violate a rule. */
   private record Trial(String name, Run run) {
     interface Run {
       void in(ClassLoader loader) throws ReflectiveOperationException;
@@ -90,12 +89,14 @@ public final class SabotageMain {
     }
 
     /**
-     * @param test CLASS#METHOD of a test that needs no set-up, and the numbers that it takes
+     * Creates a trial that runs a test.
+     *
+     * @param test CLASS#METHOD of a test that needs no setup, followed by its integer arguments
      */
     static Trial ofTest(String test) {
       String[] parts = test.split("[# ]");
       return new Trial(
-          "the test " + parts[1],
+          "test " + parts[1],
           loader -> {
             Constructor<?> make = loader.loadClass(parts[0]).getDeclaredConstructor();
             Object[] numbers = Stream.of(parts).skip(2).map(Integer::valueOf).toArray();
@@ -130,7 +131,7 @@ public final class SabotageMain {
           out.println(
               "unknown option "
                   + args[i]
-                  + "; known: --seeds N, --level LEVEL, --only PART-OF-A-NAME");
+                  + "; valid options: --seeds N, --level LEVEL, --only PART-OF-A-NAME");
           return 2;
         }
       }
@@ -142,7 +143,7 @@ public final class SabotageMain {
       String name = root.resolve(PATCHES).relativize(patch).toString().replace(".patch", "");
       if (name.contains(only) && Level.of(patch).isNamed(level)) {
         long startedNs = System.nanoTime();
-        String verdict = sabotage(root, patch, seeds);
+        String verdict = runMutation(root, patch, seeds);
         boolean caught = verdict.startsWith("caught");
         double seconds = (System.nanoTime() - startedNs) / 1e9;
         out.printf("%-52s %5.1f s  %s%n", name, seconds, verdict);
@@ -150,7 +151,7 @@ public final class SabotageMain {
         run++;
       }
     }
-    out.printf("%d sabotages, %d not caught%n", run, missed);
+    out.printf("%d mutations, %d not caught%n", run, missed);
     return missed == 0 && run > 0 ? 0 : 1;
   }
 
@@ -160,15 +161,15 @@ public final class SabotageMain {
     }
   }
 
-  private static String sabotage(Path root, Path patch, int seeds) throws Exception {
+  private static String runMutation(Path root, Path patch, int seeds) throws Exception {
     Path work = Files.createTempDirectory("dure-sabotage");
     var before = (Properties) System.getProperties().clone();
     try {
       Level level = Level.of(patch);
       List<Path> sources = copyPatched(root, work, patch);
-      String refused = apply(work, patch);
-      if (!refused.isEmpty()) {
-        return "DOES NOT APPLY: " + refused;
+      String rejected = apply(work, patch);
+      if (!rejected.isEmpty()) {
+        return "DOES NOT APPLY: " + rejected;
       }
       String errors = compile(work, sources);
       if (!errors.isEmpty()) {
@@ -202,7 +203,7 @@ public final class SabotageMain {
         .map(line -> line.substring(key.length()).strip());
   }
 
-  /** Empty if no trial violates anything. */
+  /** Returns the result of the first trial that finds a violation, or empty if no trial does. */
   private static Optional<String> verdict(Path work, List<Trial> trials) throws Exception {
     try (var patched = loader(List.of(work.resolve("classes")));
         var whole = loader(List.of())) {
@@ -232,8 +233,8 @@ public final class SabotageMain {
   }
 
   /**
-   * Applies the patch. Returns the reason if it does not fit, else an empty text. The temporary
-   * folder is in no repository, so git patches plain files.
+   * Applies the patch. Returns the error if it does not apply, otherwise an empty string. The
+   * temporary directory is outside any repository, so git patches plain files.
    */
   private static String apply(Path work, Path patch) throws Exception {
     var git =
@@ -259,7 +260,7 @@ public final class SabotageMain {
     }
   }
 
-  /** Loads all classes anew, as they read system properties once. */
+  /** Creates a loader that reloads all classes, because they read system properties only once. */
   private static URLClassLoader loader(List<Path> first) throws IOException {
     List<Path> all = new ArrayList<>(first);
     Stream.of(System.getProperty("java.class.path").split(":")).map(Path::of).forEach(all::add);
@@ -284,8 +285,8 @@ public final class SabotageMain {
     }
   }
 
-  private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
+  private static void delete(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

@@ -23,7 +23,7 @@ class SabotagesApplyTest {
 
   @ParameterizedTest
   @MethodSource("patches")
-  void aSabotageFitsTheSources(Path patch) throws Exception {
+  void patchAppliesToCurrentSources(Path patch) throws Exception {
     Process git =
         new ProcessBuilder("git", "apply", "--check", "--ignore-whitespace", patch.toString())
             .redirectErrorStream(true)

@@ -22,10 +22,10 @@ public final class Seeds {
     return Math.toIntExact(Math.ceilDiv(inSoak * seeds, SOAK_SEEDS));
   }
 
-  public static LongStream fromProperties(int unlessTold) {
+  public static LongStream fromProperties(int defaultCount) {
     Long one = Long.getLong("sim.seed");
     return one != null
         ? LongStream.of(one)
-        : LongStream.range(0, Integer.getInteger("sim.seeds", unlessTold));
+        : LongStream.range(0, Integer.getInteger("sim.seeds", defaultCount));
   }
 }

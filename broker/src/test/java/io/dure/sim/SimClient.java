@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 
 /** A client of a simulated cluster. Waits in virtual time for each response. */
 public final class SimClient {
-  private static final Executor HERE = Runnable::run;
+  private static final Executor DIRECT = Runnable::run;
 
   private final SimCluster cluster;
 
@@ -37,22 +37,23 @@ public final class SimClient {
 
   /** A response that may not have arrived yet. */
   public static final class Pending<T> implements Consumer<T> {
-    private final List<T> answers = new ArrayList<>(1);
+    private final List<T> responses = new ArrayList<>(1);
 
     @Override
-    public void accept(T answer) {
-      if (!answers.isEmpty()) {
-        throw new AssertionError("answered twice: " + answers.getFirst() + " and " + answer);
+    public void accept(T response) {
+      if (!responses.isEmpty()) {
+        throw new AssertionError(
+            "received two responses: " + responses.getFirst() + " and " + response);
       }
-      answers.add(answer);
+      responses.add(response);
     }
 
-    public boolean isThere() {
-      return !answers.isEmpty();
+    public boolean isDone() {
+      return !responses.isEmpty();
     }
 
     public T get() {
-      return answers.getFirst();
+      return responses.getFirst();
     }
   }
 
@@ -69,20 +70,20 @@ public final class SimClient {
         .findFirst();
   }
 
-  public void until(Pending<?> answer) {
-    cluster.runUntil("an answer", 2_000, answer::isThere);
+  public void awaitResponse(Pending<?> response) {
+    cluster.runUntil("a response", 2_000, response::isDone);
   }
 
   public void awaitServing() {
     cluster.runUntil(
-        "all that live are serving",
+        "all live brokers are serving",
         5_000,
         () -> cluster.alive().stream().allMatch(node -> node.node().isServing()));
   }
 
   /**
-   * Creates a topic, internal if Kafka's topic of that name is, and waits until all partitions have
-   * leaders.
+   * Creates a topic and waits until all its partitions have leaders. The topic is internal if
+   * Kafka's topic of that name is.
    */
   public TopicId createTopic(String name, int partitions, int replicas) {
     return createTopic(name, partitions, replicas, Map.of());
@@ -91,11 +92,11 @@ public final class SimClient {
   public TopicId createTopic(
       String name, int partitions, int replicas, Map<String, Optional<String>> settings) {
     TopicId id = new TopicId(new UUID(cluster.rng().nextLong(), cluster.rng().nextLong()));
-    Pending<Optional<CommandResult>> answer = new Pending<>();
+    Pending<Optional<CommandResult>> response = new Pending<>();
     boolean internal = TopicNames.internal(name);
     var topic = new Command.NewTopic(id, name, partitions, replicas, List.of(), settings, internal);
-    controller().command(new Command.CreateTopics(List.of(topic), false), HERE, answer);
-    cluster.runUntil("topic made", 2_000, answer::isThere);
+    controller().command(new Command.CreateTopics(List.of(topic), false), DIRECT, response);
+    cluster.runUntil("topic creation", 2_000, response::isDone);
     for (int i = 0; i < partitions; i++) {
       PartitionId partition = new PartitionId(id, i);
       cluster.runUntil("leader of " + partition, 2_000, () -> leader(partition).isPresent());
@@ -107,7 +108,7 @@ public final class SimClient {
     for (int i = 0; i < 200; i++) {
       Optional<NodeId> leader = leader(partition);
       if (leader.isPresent()) {
-        return leader.get(); // do not ask again: another leader may be taking over
+        return leader.get(); // do not query again: another leader may be taking over
       }
       cluster.runForMs(10);
     }
@@ -126,11 +127,11 @@ public final class SimClient {
   }
 
   private boolean isOpen(Node node, PartitionId partition) {
-    Pending<LocateOutcome> answer = new Pending<>();
+    Pending<LocateOutcome> response = new Pending<>();
     node.partitions()
-        .locate(partition, new Locate.Latest(Isolation.READ_UNCOMMITTED), -1, HERE, answer);
-    cluster.runUntil("located", 3_000, answer::isThere);
-    return answer.get() instanceof LocateOutcome.Found;
+        .locate(partition, new Locate.Latest(Isolation.READ_UNCOMMITTED), -1, DIRECT, response);
+    cluster.runUntil("offset lookup response", 3_000, response::isDone);
+    return response.get() instanceof LocateOutcome.Found;
   }
 
   public Pending<AppendOutcome> send(NodeId to, PartitionId partition, String value) {
@@ -139,18 +140,18 @@ public final class SimClient {
 
   public Pending<AppendOutcome> send(
       NodeId to, PartitionId partition, ByteBuffer batch, long timeoutMs) {
-    Pending<AppendOutcome> answer = new Pending<>();
+    Pending<AppendOutcome> response = new Pending<>();
     cluster
         .node(to)
         .partitions()
-        .append(partition, batch, -1, cluster.scheduler().nowMs() + timeoutMs, HERE, answer);
-    return answer;
+        .append(partition, batch, -1, cluster.scheduler().nowMs() + timeoutMs, DIRECT, response);
+    return response;
   }
 
   public AppendOutcome produce(NodeId to, PartitionId partition, String value) {
-    Pending<AppendOutcome> answer = send(to, partition, value);
-    cluster.runUntil("append answered", 10_000, answer::isThere);
-    return answer.get();
+    Pending<AppendOutcome> response = send(to, partition, value);
+    cluster.runUntil("append response", 10_000, response::isDone);
+    return response.get();
   }
 
   /** Sends a record to the leader until it is committed. Returns its offset. */
@@ -194,10 +195,10 @@ public final class SimClient {
   }
 
   public ReadOutcome read(NodeId from, PartitionId partition, ReadRequest request) {
-    Pending<ReadOutcome> answer = new Pending<>();
-    cluster.node(from).partitions().read(partition, request, HERE, answer);
-    cluster.runUntil("read answered", 3_000, answer::isThere);
-    return answer.get();
+    Pending<ReadOutcome> response = new Pending<>();
+    cluster.node(from).partitions().read(partition, request, DIRECT, response);
+    cluster.runUntil("read response", 3_000, response::isDone);
+    return response.get();
   }
 
   /** Returns all committed values that a node returns to a consumer, from the start. */
@@ -206,7 +207,7 @@ public final class SimClient {
     long offset = 0;
     while (true) {
       if (!(read(from, partition, offset) instanceof ReadOutcome.Found found)) {
-        throw new AssertionError("refused: " + read(from, partition, offset));
+        throw new AssertionError("rejected: " + read(from, partition, offset));
       }
       if (found.slice().sizeBytes() == 0) {
         return values;

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Complete nodes on one thread, with their disks and the connections between them, which keep
- * messages in order until they break. No fault happens by itself: tests inject them.
+ * A cluster of complete nodes on one thread, with their disks and connections. A connection
+ * preserves message order until it breaks. Faults occur only when a test injects them.
  */
 public final class SimCluster {
   private static final long HAND_OVER_MS = 2_000;
@@ -35,11 +35,11 @@ public final class SimCluster {
   private final Map<NodeId, SimDisk> disks = new HashMap<>();
   private final Map<NodeId, SimNode> nodes = new TreeMap<>();
   private Supplier<PeerProtocol> protocols = () -> PeerCodec.INSTANCE;
-  private final Set<Link> cuts = new HashSet<>();
+  private final Set<Link> blockedLinks = new HashSet<>();
   // Arrival time of the last frame on a connection; the next frame must not overtake it.
   private final Map<Link, Long> lastArrivalUs = new HashMap<>();
   private SimNode.Tuning tuning = settings -> settings;
-  private SimNode.Pace pace = SimNode.Pace.DEFAULT;
+  private SimNode.Timeouts timeouts = SimNode.Timeouts.DEFAULT;
 
   public SimCluster(long seed, int nodeCount, int loops) {
     this.rng = new SimRng(seed);
@@ -52,19 +52,19 @@ public final class SimCluster {
     this.founders = voters;
   }
 
-  public SimCluster tuned(SimNode.Tuning wanted) {
+  public SimCluster withTuning(SimNode.Tuning wanted) {
     tuning = wanted;
     return this;
   }
 
   /** Sets the founding members for nodes that start from now on. */
-  public SimCluster foundedBy(List<NodeId> nodes) {
+  public SimCluster withFounders(List<NodeId> nodes) {
     founders = List.copyOf(nodes);
     return this;
   }
 
-  public SimCluster paced(SimNode.Pace wanted) {
-    pace = wanted;
+  public SimCluster withTimeouts(SimNode.Timeouts wanted) {
+    timeouts = wanted;
     return this;
   }
 
@@ -81,7 +81,7 @@ public final class SimCluster {
   }
 
   /** Sets the peer protocol of the nodes that start from now on. */
-  public SimCluster speaking(Supplier<PeerProtocol> protocol) {
+  public SimCluster withProtocol(Supplier<PeerProtocol> protocol) {
     protocols = protocol;
     return this;
   }
@@ -95,8 +95,9 @@ public final class SimCluster {
   public SimNode start(NodeId id) {
     SimDisk disk = disk(id);
     SimNode node =
-        new SimNode(id, founders, loops, scheduler, rng.split(), disk, this::send, tuning, pace);
-    node.speak(protocols.get());
+        new SimNode(
+            id, founders, loops, scheduler, rng.split(), disk, this::send, tuning, timeouts);
+    node.setProtocol(protocols.get());
     nodes.put(id, node);
     node.start();
     for (SimNode other : alive()) {
@@ -117,10 +118,15 @@ public final class SimCluster {
     disks.put(id, disk);
   }
 
-  /** As in production, the handshake tells a node if its data directory is outdated. */
+  /**
+   * Connects two nodes. As in production, the handshake reveals whether a node's data directory is
+   * outdated.
+   */
   private void connect(SimNode from, SimNode to) {
-    if (!from.isDead() && !to.isDead() && !cuts.contains(new Link(from.id(), to.id()))) {
-      to.node().missingLife(from.id(), from.node().lives()).ifPresent(from.node()::livedOn);
+    if (!from.isDead() && !to.isDead() && !blockedLinks.contains(new Link(from.id(), to.id()))) {
+      to.node()
+          .findMissingProcess(from.id(), from.node().directoryHistory())
+          .ifPresent(from.node()::onProcessKnownToPeer);
       from.node().peerConnected(to.id());
     }
   }
@@ -128,7 +134,7 @@ public final class SimCluster {
   private void send(NodeId from, NodeId to, byte[] frame) {
     Link link = new Link(from, to);
     SimNode life = nodes.get(to);
-    if (cuts.contains(link) || life == null || life.isDead()) {
+    if (blockedLinks.contains(link) || life == null || life.isDead()) {
       return;
     }
     long atUs =
@@ -144,14 +150,14 @@ public final class SimCluster {
         });
   }
 
-  /** Has the running nodes miss the messages that match. */
-  public void lose(Predicate<PeerMessage> which) {
-    alive().forEach(node -> node.lose(which));
+  /** Makes the running nodes drop the matching messages. */
+  public void dropMessages(Predicate<PeerMessage> which) {
+    alive().forEach(node -> node.dropMessages(which));
   }
 
   /** Kills the process. Everything it wrote stays in the page cache. */
   public void kill(NodeId id) {
-    end(id);
+    terminate(id);
     disk(id).crashProcess();
   }
 
@@ -166,11 +172,11 @@ public final class SimCluster {
 
   /** Cuts the power of the machine. Writes that were not flushed may be lost. */
   public void powerOff(NodeId id) {
-    end(id);
+    terminate(id);
     disk(id).crash();
   }
 
-  private void end(NodeId id) {
+  private void terminate(NodeId id) {
     nodes.get(id).die();
     for (SimNode other : alive()) {
       scheduler.afterMs(
@@ -183,14 +189,14 @@ public final class SimCluster {
     }
   }
 
-  /** Cuts the network between two nodes, in both directions. */
-  public void cut(NodeId one, NodeId other) {
-    cuts.add(new Link(one, other));
-    cuts.add(new Link(other, one));
+  /** Partitions the network between two nodes, in both directions. */
+  public void disconnect(NodeId one, NodeId other) {
+    blockedLinks.add(new Link(one, other));
+    blockedLinks.add(new Link(other, one));
   }
 
-  public void mendAll() {
-    cuts.clear();
+  public void reconnectAll() {
+    blockedLinks.clear();
     for (SimNode one : alive()) {
       for (SimNode other : alive()) {
         if (one != other) {
@@ -224,7 +230,7 @@ public final class SimCluster {
     long startUs = scheduler.nowUs();
     while (!condition.getAsBoolean()) {
       if (scheduler.nowUs() - startUs > ms * 1000) {
-        throw new AssertionError("not within " + ms + " ms: " + what);
+        throw new AssertionError("timed out after " + ms + " ms waiting for: " + what);
       }
       scheduler.step();
     }

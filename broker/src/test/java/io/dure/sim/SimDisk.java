@@ -21,26 +21,26 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * A simulated disk that guarantees no more than a real one. Writes that were not flushed survive a
- * crash of the process. A power cut may lose them, sector by sector, and also names that were
- * created, deleted or changed without a flush of their folder, each by itself. After a failed
- * flush, a later one succeeds without writing what the failed one did not write. Deterministic from
- * its {@link Rng}; single-threaded.
+ * A simulated disk that guarantees no more than a real one. Unflushed writes survive a process
+ * crash. A power loss may lose them, sector by sector. It may also undo, independently, each
+ * creation, deletion or rename whose directory was not flushed. After a failed flush, a later flush
+ * succeeds without writing the affected data. Deterministic for a given {@link Rng};
+ * single-threaded.
  *
- * <p>Handles opened before a crash are invalid after it: using one is a failed check, since the
- * process that had it is gone.
+ * <p>A crash invalidates all open handles: using one fails a check, because the process that owned
+ * it has exited.
  */
 public final class SimDisk implements Disk {
   public static final int SECTOR_BYTES = 512;
 
   private final Rng rng;
   private TreeMap<String, SimInode> files = new TreeMap<>();
-  private TreeSet<String> folders = new TreeSet<>();
+  private TreeSet<String> directories = new TreeSet<>();
   private final TreeMap<String, SimInode> durableFiles = new TreeMap<>();
-  private final TreeSet<String> durableFolders = new TreeSet<>();
+  private final TreeSet<String> durableDirectories = new TreeSet<>();
   private final List<NameChange> pending = new ArrayList<>();
-  private int life;
-  private int powerCuts;
+  private int incarnation;
+  private int powerLosses;
   private long capacityBytes = Long.MAX_VALUE;
   private Optional<String> broken = Optional.empty();
   private int flushesUntilFailure = -1;
@@ -48,16 +48,16 @@ public final class SimDisk implements Disk {
   private long flushes;
 
   private boolean outOfFiles;
-  private Optional<String> folderWithoutNewFiles = Optional.empty();
+  private Optional<String> directoryWithoutNewFiles = Optional.empty();
 
   public SimDisk(Rng rng) {
     this.rng = rng;
-    folders.add("");
-    durableFolders.add("");
+    directories.add("");
+    durableDirectories.add("");
   }
 
   /**
-   * Returns an independent disk with the same flushed and unflushed content and the same boot id.
+   * Returns an independent disk with the same flushed and unflushed content and the same boot ID.
    * Injected write and flush failures are not copied. Does not change this disk.
    */
   public SimDisk fork(Rng forkRng) {
@@ -66,26 +66,26 @@ public final class SimDisk implements Disk {
     UnaryOperator<SimInode> forked = inode -> inodes.computeIfAbsent(inode, SimInode::fork);
     files.forEach((name, inode) -> fork.files.put(name, forked.apply(inode)));
     durableFiles.forEach((name, inode) -> fork.durableFiles.put(name, forked.apply(inode)));
-    fork.folders.addAll(folders);
-    fork.durableFolders.addAll(durableFolders);
+    fork.directories.addAll(directories);
+    fork.durableDirectories.addAll(durableDirectories);
     for (NameChange change : pending) {
       fork.pending.add(
-          change instanceof NameChange.Linked(String folder, String name, SimInode inode)
-              ? new NameChange.Linked(folder, name, forked.apply(inode))
+          change instanceof NameChange.Linked(String directory, String name, SimInode inode)
+              ? new NameChange.Linked(directory, name, forked.apply(inode))
               : change);
     }
-    fork.powerCuts = powerCuts;
+    fork.powerLosses = powerLosses;
     return fork;
   }
 
   // ---- faults ----
 
   /**
-   * Cuts the power: each sector that was not flushed is kept or lost at random. All handles become
+   * Simulates a power loss: each unflushed sector is kept or lost at random. All handles become
    * invalid.
    */
   public void crash() {
-    powerCuts++;
+    powerLosses++;
     dropCache();
   }
 
@@ -94,7 +94,7 @@ public final class SimDisk implements Disk {
    * down and mounted again, so {@link #bootId} stays the same.
    */
   public void dropCache() {
-    life++;
+    incarnation++;
     for (NameChange change : pending) {
       if (rng.below(2) == 0) {
         makeDurable(change);
@@ -102,22 +102,22 @@ public final class SimDisk implements Disk {
     }
     pending.clear();
     files = new TreeMap<>();
-    folders = new TreeSet<>(durableFolders);
+    directories = new TreeSet<>(durableDirectories);
     durableFiles.forEach((name, inode) -> {
-      if (folders.contains(folderOf(name))) {
+      if (directories.contains(directoryOf(name))) {
         files.put(name, inode);
       }
     });
-    folders.removeIf(folder -> !hasAncestors(folder));
-    files.keySet().removeIf(name -> !folders.contains(folderOf(name)));
+    directories.removeIf(directory -> !hasAncestors(directory));
+    files.keySet().removeIf(name -> !directories.contains(directoryOf(name)));
     durableFiles.keySet().retainAll(files.keySet());
-    durableFolders.retainAll(folders);
+    durableDirectories.retainAll(directories);
     files.values().stream().distinct().forEach(inode -> inode.losePower(rng));
   }
 
-  private boolean hasAncestors(String folder) {
-    for (String f = folder; !f.isEmpty(); f = folderOf(f)) {
-      if (!durableFolders.contains(f)) {
+  private boolean hasAncestors(String directory) {
+    for (String f = directory; !f.isEmpty(); f = directoryOf(f)) {
+      if (!durableDirectories.contains(f)) {
         return false;
       }
     }
@@ -126,7 +126,7 @@ public final class SimDisk implements Disk {
 
   /** Kills the process: no write is lost, but all handles become invalid. */
   public void crashProcess() {
-    life++;
+    incarnation++;
   }
 
   /** Makes one flush fail, after {@code more} successful ones. */
@@ -135,7 +135,10 @@ public final class SimDisk implements Disk {
     flushFailsBelow = "";
   }
 
-  /** Runs a check that reads files. No flush fails in it: the node would not learn of that. */
+  /**
+   * Runs a check that reads files. Flush failures are suspended during the check, because the node
+   * would not observe them.
+   */
   public void inspect(Runnable check) {
     int before = flushesUntilFailure;
     flushesUntilFailure = -1;
@@ -143,7 +146,7 @@ public final class SimDisk implements Disk {
     flushesUntilFailure = before;
   }
 
-  /** Makes the next flush of a file or folder below this path fail, once. */
+  /** Makes the next flush of a file or directory below this path fail, once. */
   public void failFlushOf(String path) {
     flushesUntilFailure = 0;
     flushFailsBelow = path;
@@ -171,58 +174,56 @@ public final class SimDisk implements Disk {
   }
 
   /** Truncates a file, in the page cache and on the disk. */
-  public void cutShort(String name, long size) {
-    inode(name).cutShort(size);
+  public void truncate(String name, long size) {
+    inode(name).truncate(size);
   }
 
-  /**
-   * Makes the sectors that hold these bytes unreadable, until they are written again, each as a
-   * whole.
-   */
+  /** Makes the sectors that contain these bytes unreadable until each is completely overwritten. */
   public void failReads(String name, long position, long bytes) {
     inode(name).failReads(position, bytes);
   }
 
-  /** Makes the sectors that hold these bytes unreadable and unwritable, for good. */
-  public void wearOut(String name, long position, long bytes) {
-    inode(name).wearOut(position, bytes);
+  /** Makes the sectors that contain these bytes permanently unreadable and unwritable. */
+  public void failPermanently(String name, long position, long bytes) {
+    inode(name).failPermanently(position, bytes);
   }
 
-  /** Removes a file, or a folder with its content, durably. Only after {@link #crash}. */
+  /** Durably removes a file, or a directory with its content. Call only after {@link #crash}. */
   public void lose(String name) {
-    Check.that(pending.isEmpty(), "%s cannot vanish for good while names change", name);
+    Check.that(
+        pending.isEmpty(), "cannot remove %s durably while directory changes are pending", name);
     Predicate<String> lost = each -> each.equals(name) || each.startsWith(name + "/");
     files.keySet().removeIf(lost);
     durableFiles.keySet().removeIf(lost);
-    folders.removeIf(lost);
-    durableFolders.removeIf(lost);
+    directories.removeIf(lost);
+    durableDirectories.removeIf(lost);
   }
 
-  /** Copies what would certainly survive a power cut now. */
+  /** Copies the data that is guaranteed to survive a power loss. */
   public DiskCopy copy() {
     var copied = new TreeMap<String, byte[]>();
     durableFiles.forEach((name, inode) -> {
-      if (hasAncestors(folderOf(name))) {
+      if (hasAncestors(directoryOf(name))) {
         ByteBuffer bytes = inode.durable();
         copied.put(name, new byte[bytes.remaining()]);
         bytes.get(copied.get(name));
       }
     });
-    var there = new TreeSet<>(durableFolders);
-    there.removeIf(folder -> !hasAncestors(folder));
+    var there = new TreeSet<>(durableDirectories);
+    there.removeIf(directory -> !hasAncestors(directory));
     return new DiskCopy(copied, there);
   }
 
-  /** Replaces this disk by another one with the content of the copy. */
+  /** Replaces this disk with one that has the content of the backup. */
   public void restore(DiskCopy copy) {
-    life++;
+    incarnation++;
     pending.clear();
     durableFiles.clear();
     copy.files().forEach((name, bytes) -> durableFiles.put(name, new SimInode(bytes)));
     files = new TreeMap<>(durableFiles);
-    durableFolders.clear();
-    durableFolders.addAll(copy.folders());
-    folders = new TreeSet<>(durableFolders);
+    durableDirectories.clear();
+    durableDirectories.addAll(copy.directories());
+    directories = new TreeSet<>(durableDirectories);
   }
 
   /** Replaces this disk by an empty one. */
@@ -230,12 +231,12 @@ public final class SimDisk implements Disk {
     restore(new DiskCopy(new TreeMap<>(), new TreeSet<>(Set.of(""))));
   }
 
-  /** The positions of a file that were read since it was created or restored. */
+  /** Returns the positions of a file that were read since it was created or restored. */
   public BitSet bytesRead(String name) {
     return files.containsKey(name) ? inode(name).bytesRead() : new BitSet();
   }
 
-  /** The full names of all files, durable or not. */
+  /** Returns the full paths of all files, durable or not. */
   public List<String> files() {
     return List.copyOf(files.keySet());
   }
@@ -250,34 +251,33 @@ public final class SimDisk implements Disk {
     outOfFiles = out;
   }
 
-  /** Refuses new files in {@code folder}, as if the process had too many files open. */
-  public void refuseNewFilesIn(String folder) {
-    folderWithoutNewFiles = Optional.of(folder);
+  /** Rejects new files in {@code directory}, as if the process had too many open files. */
+  public void rejectNewFilesIn(String directory) {
+    directoryWithoutNewFiles = Optional.of(directory);
   }
 
-  /** New files can be created in every folder again. */
+  /** Allows new files in every directory again. */
   public void acceptNewFiles() {
-    folderWithoutNewFiles = Optional.empty();
+    directoryWithoutNewFiles = Optional.empty();
   }
 
-  /** Number of flushes of files and folders. */
+  /** Returns the number of flushes of files and directories. */
   public long flushes() {
     return flushes;
   }
 
-  /** The content of a file, durable or not. */
+  /** Returns the content of a file, durable or not. */
   public byte[] contents(String name) {
     return inode(name).contents();
   }
 
   /**
-   * The files of a folder that would certainly survive a power cut, by their names without the
-   * folder, each with the bytes that would survive.
+   * Returns the durable files of a directory with their durable content, keyed by relative name.
    */
-  public TreeMap<String, ByteBuffer> durableFiles(String folder) {
+  public TreeMap<String, ByteBuffer> durableFiles(String directory) {
     var found = new TreeMap<String, ByteBuffer>();
-    if (hasAncestors(folder)) {
-      String prefix = folder + "/";
+    if (hasAncestors(directory)) {
+      String prefix = directory + "/";
       for (var each : durableFiles.tailMap(prefix).entrySet()) {
         if (!each.getKey().startsWith(prefix)) {
           break;
@@ -288,26 +288,26 @@ public final class SimDisk implements Disk {
     return found;
   }
 
-  /** The bytes of a file that would certainly survive a power cut; empty if it would not. */
+  /** Returns the durable content of a file, or empty if the file might not survive a power loss. */
   public Optional<ByteBuffer> durableFile(String name) {
     return Optional.ofNullable(durableFiles.get(name))
-        .filter(_ -> hasAncestors(folderOf(name)))
+        .filter(_ -> hasAncestors(directoryOf(name)))
         .map(SimInode::durable);
   }
 
   /**
-   * The files of a folder as they are now, flushed or not, by their names without the folder. All
-   * of that survives the end of the process.
+   * Returns the current files of a directory, flushed or not, keyed by relative name. This content
+   * survives a process crash.
    */
-  public TreeMap<String, ByteBuffer> heldFiles(String folder) {
-    return copyWithUnflushed().filesIn(folder);
+  public TreeMap<String, ByteBuffer> currentFiles(String directory) {
+    return copyWithUnflushed().filesIn(directory);
   }
 
   /** Copies everything, flushed or not. */
   public DiskCopy copyWithUnflushed() {
     var copied = new TreeMap<String, byte[]>();
     files.forEach((name, inode) -> copied.put(name, inode.contents()));
-    return new DiskCopy(copied, new TreeSet<>(folders));
+    return new DiskCopy(copied, new TreeSet<>(directories));
   }
 
   private SimInode inode(String name) {
@@ -322,15 +322,15 @@ public final class SimDisk implements Disk {
   public DiskFile open(String name) {
     checkName(name);
     checkWorks(name);
-    if (!folders.contains(folderOf(name))) {
-      throw new DiskException(name + ": its folder does not exist");
+    if (!directories.contains(directoryOf(name))) {
+      throw new DiskException(name + ": parent directory does not exist");
     }
-    if (folders.contains(name)) {
-      throw new DiskException(name + " is a folder");
+    if (directories.contains(name)) {
+      throw new DiskException(name + " is a directory");
     }
     SimInode inode = files.get(name);
     if (inode == null) {
-      if (folderWithoutNewFiles.equals(Optional.of(folderOf(name)))) {
+      if (directoryWithoutNewFiles.equals(Optional.of(directoryOf(name)))) {
         throw new DiskException(
             name + ": too many open files on the simulated machine",
             new IOException("Too many open files"),
@@ -338,9 +338,9 @@ public final class SimDisk implements Disk {
       }
       inode = new SimInode();
       files.put(name, inode);
-      pending.add(new NameChange.Linked(folderOf(name), name, inode));
+      pending.add(new NameChange.Linked(directoryOf(name), name, inode));
     }
-    return new Handle(name, inode, life);
+    return new Handle(name, inode, incarnation);
   }
 
   @Override
@@ -366,7 +366,7 @@ public final class SimDisk implements Disk {
 
   @Override
   public boolean exists(String name) {
-    return files.containsKey(name) || folders.contains(name);
+    return files.containsKey(name) || directories.contains(name);
   }
 
   /** Models only that a restored file has a later time than its original. */
@@ -376,10 +376,10 @@ public final class SimDisk implements Disk {
   }
 
   @Override
-  public List<String> list(String folder) {
+  public List<String> list(String directory) {
     var names = new TreeSet<String>();
-    String prefix = folder.isEmpty() ? "" : folder + "/";
-    for (TreeSet<String> all : List.of(new TreeSet<>(files.keySet()), folders)) {
+    String prefix = directory.isEmpty() ? "" : directory + "/";
+    for (TreeSet<String> all : List.of(new TreeSet<>(files.keySet()), directories)) {
       for (String name : all.tailSet(prefix)) {
         if (!name.startsWith(prefix)) {
           break;
@@ -394,41 +394,41 @@ public final class SimDisk implements Disk {
   }
 
   @Override
-  public void makeFolder(String folder) {
-    checkName(folder);
-    if (folder.isEmpty() || folders.contains(folder)) {
+  public void createDirectory(String directory) {
+    checkName(directory);
+    if (directory.isEmpty() || directories.contains(directory)) {
       return;
     }
-    makeFolder(folderOf(folder));
-    folders.add(folder);
-    pending.add(new NameChange.FolderMade(folderOf(folder), folder));
+    createDirectory(directoryOf(directory));
+    directories.add(directory);
+    pending.add(new NameChange.DirectoryCreated(directoryOf(directory), directory));
   }
 
   @Override
   public void rename(String from, String to) {
     checkName(from);
     checkName(to);
-    Check.that(folderOf(from).equals(folderOf(to)), "rename across folders: %s", from);
-    if (folders.contains(from)) {
-      renameFolder(from, to);
+    Check.that(directoryOf(from).equals(directoryOf(to)), "rename across directories: %s", from);
+    if (directories.contains(from)) {
+      renameDirectory(from, to);
       return;
     }
     files.put(to, inode(from));
     files.remove(from);
-    pending.add(new NameChange.Renamed(folderOf(from), from, to));
+    pending.add(new NameChange.Renamed(directoryOf(from), from, to));
   }
 
-  private void renameFolder(String from, String to) {
+  private void renameDirectory(String from, String to) {
     Check.that(!exists(to), "%s exists", to);
     move(files, from, to);
     var moved = new TreeSet<String>();
-    folders.forEach(f -> moved.add(NameChange.moved(f, from, to)));
-    folders = moved;
+    directories.forEach(f -> moved.add(NameChange.moved(f, from, to)));
+    directories = moved;
     for (int i = 0; i < pending.size(); i++) {
       pending.set(i, pending.get(i).moved(from, to));
     }
-    pending.add(new NameChange.Renamed(folderOf(from), from, to));
-    // The pending changes within the folder have its new name now, so its rename must be durable.
+    pending.add(new NameChange.Renamed(directoryOf(from), from, to));
+    // Pending changes within the directory now use its new name, so the rename must be durable.
     makeDurable(pending.removeLast());
   }
 
@@ -444,31 +444,31 @@ public final class SimDisk implements Disk {
   @Override
   public void delete(String name) {
     checkName(name);
-    if (folders.contains(name)) {
+    if (directories.contains(name)) {
       list(name).forEach(child -> delete(name + "/" + child));
-      folders.remove(name);
-      pending.add(new NameChange.FolderGone(folderOf(name), name));
+      directories.remove(name);
+      pending.add(new NameChange.DirectoryDeleted(directoryOf(name), name));
     } else if (files.remove(name) != null) {
-      pending.add(new NameChange.Unlinked(folderOf(name), name));
+      pending.add(new NameChange.Unlinked(directoryOf(name), name));
     }
   }
 
   @Override
-  public void flushFolder(String folder) {
-    countFlush(folder);
-    if (!folders.contains(folder)) {
-      throw new DiskException("no folder " + folder);
+  public void flushDirectory(String directory) {
+    countFlush(directory);
+    if (!directories.contains(directory)) {
+      throw new DiskException("no directory " + directory);
     }
-    // An earlier folder of this name is another one: its deletion must not remove what is made
-    // durable now.
+    // The pending deletion of an earlier directory with this name must not remove the entries that
+    // become durable now.
     for (NameChange change : List.copyOf(pending)) {
-      if (change instanceof NameChange.FolderGone gone && gone.name().equals(folder)) {
+      if (change instanceof NameChange.DirectoryDeleted gone && gone.name().equals(directory)) {
         makeDurable(change);
         pending.remove(change);
       }
     }
     for (NameChange change : List.copyOf(pending)) {
-      if (change.folder().equals(folder)) {
+      if (change.directory().equals(directory)) {
         makeDurable(change);
         pending.remove(change);
       }
@@ -479,19 +479,19 @@ public final class SimDisk implements Disk {
     switch (change) {
       case NameChange.Linked c -> durableFiles.put(c.name(), c.inode());
       case NameChange.Unlinked c -> durableFiles.remove(c.name());
-      case NameChange.FolderMade c -> durableFolders.add(c.name());
-      case NameChange.FolderGone c -> {
-        durableFolders.removeIf(f -> f.equals(c.name()) || f.startsWith(c.name() + "/"));
+      case NameChange.DirectoryCreated c -> durableDirectories.add(c.name());
+      case NameChange.DirectoryDeleted c -> {
+        durableDirectories.removeIf(f -> f.equals(c.name()) || f.startsWith(c.name() + "/"));
         durableFiles.keySet().removeIf(f -> f.startsWith(c.name() + "/"));
       }
       case NameChange.Renamed c -> {
         if (durableFiles.containsKey(c.from())) {
           durableFiles.put(c.to(), durableFiles.remove(c.from()));
-        } else if (durableFolders.contains(c.from())) {
+        } else if (durableDirectories.contains(c.from())) {
           move(durableFiles, c.from(), c.to());
-          for (String f : List.copyOf(durableFolders)) {
-            durableFolders.remove(f);
-            durableFolders.add(NameChange.moved(f, c.from(), c.to()));
+          for (String f : List.copyOf(durableDirectories)) {
+            durableDirectories.remove(f);
+            durableDirectories.add(NameChange.moved(f, c.from(), c.to()));
           }
         }
       }
@@ -500,7 +500,7 @@ public final class SimDisk implements Disk {
 
   @Override
   public String bootId() {
-    return "memory " + powerCuts;
+    return "memory " + powerLosses;
   }
 
   @Override
@@ -518,7 +518,7 @@ public final class SimDisk implements Disk {
     return capacityBytes;
   }
 
-  /** Size of all files, durable or not. */
+  /** Returns the total size of all files, durable or not. */
   public long usedBytes() {
     return files.values().stream().mapToLong(SimInode::size).sum();
   }
@@ -532,7 +532,7 @@ public final class SimDisk implements Disk {
     }
   }
 
-  private static String folderOf(String name) {
+  private static String directoryOf(String name) {
     int slash = name.lastIndexOf('/');
     return slash < 0 ? "" : name.substring(0, slash);
   }
@@ -557,7 +557,7 @@ public final class SimDisk implements Disk {
 
     private void checkAlive() {
       Check.that(!closed, "%s was closed", name);
-      Check.that(openedIn == life, "%s was opened before the crash", name);
+      Check.that(openedIn == incarnation, "%s was opened before the crash", name);
     }
 
     private void checkReadable(long position, long bytes) {
@@ -612,8 +612,8 @@ public final class SimDisk implements Disk {
       inode.read(position, bytes);
       try {
         return target.write(bytes.flip());
-      } catch (IOException refused) {
-        throw new DiskException(name + ": transfer failed", refused);
+      } catch (IOException rejected) {
+        throw new DiskException(name + ": transfer failed", rejected);
       }
     }
 

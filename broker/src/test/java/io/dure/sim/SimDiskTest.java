@@ -21,7 +21,7 @@ class SimDiskTest {
       file.write(0, ByteBuffer.wrap(content));
       file.flush();
     }
-    disk.flushFolder(name.contains("/") ? name.substring(0, name.indexOf('/')) : "");
+    disk.flushDirectory(name.contains("/") ? name.substring(0, name.indexOf('/')) : "");
   }
 
   private byte[] read(String name, int at, int bytes) {
@@ -33,7 +33,7 @@ class SimDiskTest {
   }
 
   @Test
-  void aPowerCutKeepsOrLosesASectorAsAWhole() {
+  void powerLossKeepsOrLosesWholeSectors() {
     for (int round = 0; round < 200; round++) {
       write("a", 4 * SECTOR, 1);
       try (DiskFile file = disk.open("a")) {
@@ -50,9 +50,9 @@ class SimDiskTest {
   }
 
   @Test
-  void aBackupBringsBackWhatWasDurableThen() {
-    disk.makeFolder("f");
-    disk.flushFolder("");
+  void restoreRecoversDurableContentOfBackup() {
+    disk.createDirectory("f");
+    disk.flushDirectory("");
     write("f/a", 10, 1);
     DiskCopy backup = disk.copy();
     write("f/a", 10, 2);
@@ -65,9 +65,9 @@ class SimDiskTest {
   }
 
   @Test
-  void whatVanishedStaysAway() {
-    disk.makeFolder("f");
-    disk.flushFolder("");
+  void lostFilesStayLostAfterCrash() {
+    disk.createDirectory("f");
+    disk.flushDirectory("");
     write("f/a", 10, 1);
     write("b", 10, 1);
     disk.crash();
@@ -80,7 +80,7 @@ class SimDiskTest {
   }
 
   @Test
-  void aSectorThatCannotBeReadCanOnceItIsWrittenAnew() {
+  void unreadableSectorIsReadableAfterOverwrite() {
     write("a", 3 * SECTOR, 1);
     disk.failReads("a", SECTOR + 7, 1);
     assertThat(read("a", 0, SECTOR)).containsOnly(1);

@@ -24,8 +24,8 @@ final class SimInode {
   /** Sectors that the device cannot read. */
   private final BitSet unreadable = new BitSet();
 
-  /** Sectors that the device can neither read nor write, for good. */
-  private final BitSet worn = new BitSet();
+  /** Sectors that are permanently unreadable and unwritable. */
+  private final BitSet badSectors = new BitSet();
 
   /** Positions that were read since this object was created. */
   private final BitSet read = new BitSet();
@@ -35,7 +35,7 @@ final class SimInode {
 
   SimInode() {}
 
-  /** A file with these bytes, all of them durable. */
+  /** Creates a file with the given durable content. */
   SimInode(byte[] bytes) {
     written = bytes.clone();
     flushed = bytes.clone();
@@ -59,7 +59,7 @@ final class SimInode {
     fork.dirty.or(dirty);
     fork.failed.or(failed);
     fork.unreadable.or(unreadable);
-    fork.worn.or(worn);
+    fork.badSectors.or(badSectors);
     return fork;
   }
 
@@ -72,7 +72,8 @@ final class SimInode {
   }
 
   /**
-   * The content that would certainly survive a power cut, read-only; zeros in unreadable sectors.
+   * Returns a read-only view of the content that is guaranteed to survive a power loss. Unreadable
+   * sectors contain zeros.
    */
   ByteBuffer durable() {
     int there = Math.min(flushedSize, flushed.length);
@@ -169,7 +170,7 @@ final class SimInode {
     }
   }
 
-  void cutShort(long newSize) {
+  void truncate(long newSize) {
     resize(newSize);
     flush();
   }
@@ -179,9 +180,9 @@ final class SimInode {
         Math.toIntExact(position / SECTOR), Math.toIntExact((position + bytes - 1) / SECTOR + 1));
   }
 
-  void wearOut(long position, long bytes) {
+  void failPermanently(long position, long bytes) {
     failReads(position, bytes);
-    worn.or(unreadable);
+    badSectors.or(unreadable);
   }
 
   BitSet bytesRead() {
@@ -194,10 +195,10 @@ final class SimInode {
     return next < 0 || (long) next * SECTOR >= end;
   }
 
-  /** A sector that is written only in part must be read first. */
+  /** Returns whether a range can be written. A partially written sector must be readable. */
   boolean isWritable(long position, long bytes) {
     long end = position + bytes;
-    int next = worn.nextSetBit((int) (position / SECTOR));
+    int next = badSectors.nextSetBit((int) (position / SECTOR));
     if (next >= 0 && (long) next * SECTOR < end) {
       return false;
     }
@@ -214,10 +215,10 @@ final class SimInode {
     failed.clear();
     if (!dirty.isEmpty() || size != flushedSize) {
       flushed = grown(flushed, Math.max(written.length, flushedSize));
-      int mood = rng.below(4);
+      int mode = rng.below(4);
       dirty.stream()
           .filter(_ ->
-              switch (mood) {
+              switch (mode) {
                 case 0 -> false;
                 case 1 -> true;
                 default -> rng.below(2) == 0;

@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * An event loop of a simulated node, in virtual time. Stands still while the node is frozen, and
- * for good once it is dead.
+ * An event loop of a simulated node, in virtual time. It pauses while the node is frozen and stops
+ * when the node dies.
  */
 public final class SimLoop implements Loop {
   private final SimScheduler scheduler;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-  private List<Runnable> ends = new ArrayList<>();
+  private List<Runnable> turnEndTasks = new ArrayList<>();
   private boolean turnDue;
   private boolean running;
   private boolean frozen;
@@ -45,7 +45,7 @@ public final class SimLoop implements Loop {
 
   @Override
   public void atTurnEnd(Runnable task) {
-    ends.add(task);
+    turnEndTasks.add(task);
   }
 
   @Override
@@ -54,11 +54,11 @@ public final class SimLoop implements Loop {
   }
 
   /** Runs {@code task} after every turn. */
-  public void observed(Runnable task) {
+  public void afterEachTurn(Runnable task) {
     afterTurn = task;
   }
 
-  /** Sets the handler that ends the node when its disk fails; without one the run fails. */
+  /** Sets the handler that stops the node when its disk fails. Without a handler, the run fails. */
   public void onDiskFailure(Consumer<DiskException> handler) {
     onDiskFailure = Optional.of(handler);
   }
@@ -75,7 +75,7 @@ public final class SimLoop implements Loop {
   public void die() {
     dead = true;
     tasks.clear();
-    ends.clear();
+    turnEndTasks.clear();
   }
 
   private void wake() {
@@ -92,15 +92,15 @@ public final class SimLoop implements Loop {
     }
     running = true;
     try {
-      while (!tasks.isEmpty() || !ends.isEmpty()) {
+      while (!tasks.isEmpty() || !turnEndTasks.isEmpty()) {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
           task.run();
           if (dead) {
             return;
           }
         }
-        List<Runnable> now = ends;
-        ends = new ArrayList<>();
+        List<Runnable> now = turnEndTasks;
+        turnEndTasks = new ArrayList<>();
         for (Runnable end : now) {
           end.run();
         }

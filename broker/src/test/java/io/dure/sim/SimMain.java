@@ -1,6 +1,6 @@
 package io.dure.sim;
 
-import io.dure.sim.Simulation.Figures;
+import io.dure.sim.Simulation.Stats;
 import io.dure.sim.compaction.CompactionSimulation;
 import io.dure.sim.core.CoreSimulation;
 import io.dure.sim.node.NodeSimulation;
@@ -20,7 +20,7 @@ import java.util.List;
  */
 public final class SimMain {
   private static final int LAST_STEPS = 30;
-  private static final long TELL_EVERY_NS = 5_000_000_000L;
+  private static final long REPORT_INTERVAL_NS = 5_000_000_000L;
   private static final String OPTIONS =
       "--seeds N, --from S, --seed S, --level cores|nodes|txn|compaction|all, --only NAME";
 
@@ -47,7 +47,7 @@ public final class SimMain {
     String only = "";
     String level = "all";
     if (args.length % 2 != 0) {
-      out.println("Each option has a value: " + OPTIONS);
+      out.println("Each option requires a value: " + OPTIONS);
       return args[0].equals("--help") ? 0 : 2;
     }
     for (int i = 0; i < args.length; i += 2) {
@@ -62,7 +62,7 @@ public final class SimMain {
           one = true;
         }
         default -> {
-          out.println("unknown option " + args[i] + "; known: " + OPTIONS);
+          out.println("unknown option " + args[i] + "; valid options: " + OPTIONS);
           return 2;
         }
       }
@@ -84,7 +84,7 @@ public final class SimMain {
     }
     int status = 0;
     for (Simulation simulation : wanted) {
-      status |= run(simulation, from, seeds, one ? out::println : Trace.NOBODY, out);
+      status |= run(simulation, from, seeds, one ? out::println : Trace.DISCARD, out);
     }
     return status;
   }
@@ -110,14 +110,14 @@ public final class SimMain {
   private static int run(
       Simulation simulation, long from, long seeds, Trace.Sink sink, PrintStream out) {
     long startedNs = System.nanoTime();
-    Figures sum = Figures.NONE;
+    Stats sum = Stats.NONE;
     long toldNs = startedNs;
     for (long seed = from; seed < from + seeds; seed++) {
       try {
         sum = sum.plus(simulation.run(seed, sink));
       } catch (RuntimeException | AssertionError e) {
         String what = e instanceof Violation ? e.getMessage() : e.toString();
-        if (sink == Trace.NOBODY) {
+        if (sink == Trace.DISCARD) {
           lastSteps(simulation, seed).forEach(out::println);
         }
         out.printf("%s: seed %d: VIOLATION: %s%n", simulation.name(), seed, what);
@@ -128,7 +128,7 @@ public final class SimMain {
         return 1;
       }
       long done = seed - from + 1;
-      if (System.nanoTime() - toldNs > TELL_EVERY_NS && done < seeds) {
+      if (System.nanoTime() - toldNs > REPORT_INTERVAL_NS && done < seeds) {
         toldNs = System.nanoTime();
         out.printf("%s: %,d of %,d seeds, %s%n", simulation.name(), done, seeds, sum);
       }
@@ -140,7 +140,7 @@ public final class SimMain {
     return 0;
   }
 
-  /** Repeats the run of a seed, which is the same again, and returns the end of its trace. */
+  /** Repeats the deterministic run of a seed and returns the end of its trace. */
   private static ArrayDeque<String> lastSteps(Simulation simulation, long seed) {
     var last = new ArrayDeque<String>();
     try {
@@ -155,7 +155,7 @@ public final class SimMain {
     } catch (RuntimeException | AssertionError e) {
       return last;
     }
-    last.add("(not seen again: the run is not the same twice, which is a fault of the simulation)");
+    last.add("(not reproduced: the run is not deterministic, which is a bug in the simulation)");
     return last;
   }
 }

@@ -5,12 +5,13 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A network that loses, repeats, delays and reorders messages, and can be cut in one direction.
+ * A network that drops, duplicates, delays and reorders messages, and whose links can be blocked in
+ * one direction.
  *
- * @param <M> the messages
+ * @param <M> the message type
  */
 public final class SimNetwork<M> {
-  /** Gets the messages that arrive. */
+  /** Receives the delivered messages. */
   public interface Receiver<M> {
     void receive(NodeId from, NodeId to, M message);
   }
@@ -20,8 +21,8 @@ public final class SimNetwork<M> {
    *
    * @param slow messages delayed by up to {@code slowestMs}, so that many later ones overtake them
    */
-  public record Weather(int lost, int repeated, int slow, long slowestMs) {
-    public static final Weather FINE = new Weather(0, 0, 0, 0);
+  public record FaultRates(int lost, int duplicated, int slow, long slowestMs) {
+    public static final FaultRates NONE = new FaultRates(0, 0, 0, 0);
   }
 
   private record Link(NodeId from, NodeId to) {}
@@ -29,8 +30,8 @@ public final class SimNetwork<M> {
   private final SimScheduler scheduler;
   private final SimRng rng;
   private final Receiver<M> receiver;
-  private final Set<Link> cuts = new HashSet<>();
-  private Weather weather = Weather.FINE;
+  private final Set<Link> blockedLinks = new HashSet<>();
+  private FaultRates faultRates = FaultRates.NONE;
   private long messages;
 
   public SimNetwork(SimScheduler scheduler, SimRng rng, Receiver<M> receiver) {
@@ -39,44 +40,46 @@ public final class SimNetwork<M> {
     this.receiver = receiver;
   }
 
-  public void weather(Weather now) {
-    weather = now;
+  public void faultRates(FaultRates now) {
+    faultRates = now;
   }
 
   public long messages() {
     return messages;
   }
 
-  public void cut(NodeId from, NodeId to) {
-    cuts.add(new Link(from, to));
+  public void block(NodeId from, NodeId to) {
+    blockedLinks.add(new Link(from, to));
   }
 
-  /** Ends a cut; false if there was none. */
-  public boolean mend(NodeId from, NodeId to) {
-    return cuts.remove(new Link(from, to));
+  /** Unblocks a link. Returns false if it was not blocked. */
+  public boolean unblock(NodeId from, NodeId to) {
+    return blockedLinks.remove(new Link(from, to));
   }
 
-  /** Ends all cuts and faults. Messages that are already delayed still arrive late. */
+  /**
+   * Unblocks all links and stops all faults. Messages that are already delayed still arrive late.
+   */
   public void heal() {
-    cuts.clear();
-    weather = Weather.FINE;
+    blockedLinks.clear();
+    faultRates = FaultRates.NONE;
   }
 
   public void send(NodeId from, NodeId to, M message) {
     messages++;
-    if (cuts.contains(new Link(from, to)) || rng.chance(weather.lost())) {
+    if (blockedLinks.contains(new Link(from, to)) || rng.chance(faultRates.lost())) {
       return;
     }
     deliver(from, to, message);
-    if (rng.chance(weather.repeated())) {
+    if (rng.chance(faultRates.duplicated())) {
       deliver(from, to, message);
     }
   }
 
   private void deliver(NodeId from, NodeId to, M message) {
     long delayUs =
-        rng.chance(weather.slow())
-            ? rng.between(1, weather.slowestMs()) * 1000
+        rng.chance(faultRates.slow())
+            ? rng.between(1, faultRates.slowestMs()) * 1000
             : rng.between(50, 1500);
     scheduler.afterUs(delayUs, () -> receiver.receive(from, to, message));
   }

@@ -42,20 +42,20 @@ import java.util.function.UnaryOperator;
 public final class SimNode {
   /**
    * Changes the default settings that a process starts with. These are the production defaults,
-   * except that elections do not wait after an unclean stop: the wait would hide a fault that a
-   * replica must detect by itself.
+   * except that elections do not wait after an unclean stop, because the wait would hide faults
+   * that a replica must detect on its own.
    */
   public interface Tuning extends UnaryOperator<NodeSettings> {}
 
   /** The timeouts of a node's cores. */
-  public record Pace(
+  public record Timeouts(
       QuorumSettings quorum, ReplicaSettings replica, ControllerSettings controller) {
-    public static final Pace DEFAULT =
-        new Pace(QuorumSettings.DEFAULT, ReplicaSettings.DEFAULT, ControllerSettings.DEFAULTS);
+    public static final Timeouts DEFAULT =
+        new Timeouts(QuorumSettings.DEFAULT, ReplicaSettings.DEFAULT, ControllerSettings.DEFAULTS);
 
-    /** Timeouts with which elections come several times as often. */
-    public static final Pace IMPATIENT =
-        new Pace(
+    /** Short timeouts, which make elections several times more frequent. */
+    public static final Timeouts SHORT =
+        new Timeouts(
             new QuorumSettings(150, 80, 20, 60, 20, 15, 200, 30, 0, 0),
             new ReplicaSettings(4, 40, 300, 200, 500, 30),
             new ControllerSettings(
@@ -85,12 +85,12 @@ public final class SimNode {
   private final Node node;
   private PeerProtocol protocol = PeerCodec.INSTANCE;
   private boolean dead;
-  private long wallAheadMs;
+  private long clockSkewMs;
   private boolean frozen;
   private Predicate<PeerMessage> lost = _ -> false;
   private Optional<String> fatal = Optional.empty();
   private Runnable onFatal = () -> {};
-  private long longestFlushUs = 2_000;
+  private long maxFlushUs = 2_000;
   private final List<Runnable> whenThawed = new ArrayList<>();
 
   /** Carries frames to other nodes. */
@@ -107,7 +107,7 @@ public final class SimNode {
       SimDisk disk,
       Wire wire,
       Tuning tuning) {
-    this(id, voters, loopCount, scheduler, rng, disk, wire, tuning, Pace.DEFAULT);
+    this(id, voters, loopCount, scheduler, rng, disk, wire, tuning, Timeouts.DEFAULT);
   }
 
   public SimNode(
@@ -119,7 +119,7 @@ public final class SimNode {
       SimDisk disk,
       Wire wire,
       Tuning tuning,
-      Pace pace) {
+      Timeouts timeouts) {
     this.id = id;
     this.scheduler = scheduler;
     this.rng = rng;
@@ -151,14 +151,14 @@ public final class SimNode {
                 outbox,
                 memory,
                 stop),
-            pace.quorum(),
-            pace.replica(),
-            pace.controller());
+            timeouts.quorum(),
+            timeouts.replica(),
+            timeouts.controller());
   }
 
-  /** Sets the error of the machine's wall clock from now on. */
-  public void setWallAheadMs(long ms) {
-    wallAheadMs = ms;
+  /** Sets the skew of the machine's wall clock from now on. */
+  public void setClockSkewMs(long ms) {
+    clockSkewMs = ms;
   }
 
   public Clock clock() {
@@ -175,7 +175,7 @@ public final class SimNode {
 
           @Override
           public long wallMs() {
-            return 1_700_000_000_000L + scheduler.nowMs() + wallAheadMs;
+            return 1_700_000_000_000L + scheduler.nowMs() + clockSkewMs;
           }
         });
   }
@@ -188,7 +188,7 @@ public final class SimNode {
   }
 
   private void flush(Runnable work, Executor owner, Runnable done) {
-    scheduler.afterUs(rng.between(100, longestFlushUs), () -> finish(work, owner, done));
+    scheduler.afterUs(rng.between(100, maxFlushUs), () -> finish(work, owner, done));
   }
 
   private void finish(Runnable work, Executor owner, Runnable done) {
@@ -205,30 +205,30 @@ public final class SimNode {
     }
   }
 
-  /** Has this node miss the messages of peers that match. */
-  void lose(Predicate<PeerMessage> which) {
+  /** Makes this node drop the matching peer messages. */
+  void dropMessages(Predicate<PeerMessage> which) {
     lost = which;
   }
 
-  /** Sets the protocol with all peers, before any message is sent. */
-  void speak(PeerProtocol with) {
+  /** Sets the protocol for all peers. Call before any message is sent. */
+  void setProtocol(PeerProtocol with) {
     protocol = with;
   }
 
-  /** Sets the longest duration of a flush. */
-  public void longestFlushUs(long us) {
-    longestFlushUs = us;
+  /** Sets the maximum duration of a flush. */
+  public void maxFlushUs(long us) {
+    maxFlushUs = us;
   }
 
   /** Runs {@code task} after every turn of an event loop of this node, until the node dies. */
-  public void observed(Runnable task) {
+  public void afterEachTurn(Runnable task) {
     loops.forEach(loop -> {
-      loop.observed(task);
+      loop.afterEachTurn(task);
       loop.onDiskFailure(e -> die(e.getMessage()));
     });
   }
 
-  /** Runs {@code task} once, when the node stops by itself. */
+  /** Runs {@code task} once, when the node stops because of a fatal error. */
   public void onFatal(Runnable task) {
     onFatal = task;
   }
@@ -251,9 +251,9 @@ public final class SimNode {
     handler.registerWith(node.controllerHandlers());
   }
 
-  /** The node as the handlers of Kafka's APIs see it. */
+  /** Returns the view of the node that the Kafka API handlers use. */
   public Cluster cluster() {
-    return new NodeCluster(id, node, clock, ClientAddresses.ONE_EACH);
+    return new NodeCluster(id, node, clock, ClientAddresses.SINGLE_LISTENER);
   }
 
   public SimLoop loop() {
@@ -264,7 +264,7 @@ public final class SimNode {
     return dead;
   }
 
-  /** The reason why the node stopped by itself, if it did. */
+  /** Returns the fatal error that stopped the node, if any. */
   public Optional<String> fatal() {
     return fatal;
   }

@@ -4,12 +4,12 @@ import io.dure.base.Rng;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The random numbers of a run, from its seed. */
+/** The random number generator of a run, derived from its seed. */
 public final class SimRng implements Rng {
   private final SplittableRandom random;
 
   public SimRng(long seed) {
-    // Without this step, neighbouring seeds would begin with similar numbers.
+    // Without this step, adjacent seeds would produce similar initial numbers.
     this.random = new SplittableRandom(new SplittableRandom(seed).nextLong());
   }
 

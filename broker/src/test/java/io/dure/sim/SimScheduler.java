@@ -2,20 +2,18 @@ package io.dure.sim;
 
 import java.util.PriorityQueue;
 
-/**
- * Virtual time: runs scheduled tasks in order of their time, and of scheduling where times are
- * equal.
- */
+/** Virtual time. Runs scheduled tasks in time order; ties are broken by scheduling order. */
 public final class SimScheduler {
-  private record Due(long atUs, long number, Runnable work) implements Comparable<Due> {
+  private record ScheduledTask(long atUs, long number, Runnable work)
+      implements Comparable<ScheduledTask> {
     @Override
-    public int compareTo(Due other) {
+    public int compareTo(ScheduledTask other) {
       int byTime = Long.compare(atUs, other.atUs);
       return byTime != 0 ? byTime : Long.compare(number, other.number);
     }
   }
 
-  private final PriorityQueue<Due> queue = new PriorityQueue<>();
+  private final PriorityQueue<ScheduledTask> queue = new PriorityQueue<>();
   private long nowUs = 1_000_000;
   private long scheduled;
   private long steps;
@@ -28,22 +26,22 @@ public final class SimScheduler {
     return nowUs / 1000;
   }
 
-  /** Number of tasks that have run. */
+  /** Returns the number of tasks that have run. */
   public long steps() {
     return steps;
   }
 
   public void afterUs(long delayUs, Runnable work) {
-    queue.add(new Due(nowUs + Math.max(0, delayUs), scheduled++, work));
+    queue.add(new ScheduledTask(nowUs + Math.max(0, delayUs), scheduled++, work));
   }
 
   public void afterMs(long delayMs, Runnable work) {
     afterUs(delayMs * 1000, work);
   }
 
-  /** Runs the next task; false if there is none. */
+  /** Runs the next task. Returns false if the queue is empty. */
   public boolean step() {
-    Due due = queue.poll();
+    ScheduledTask due = queue.poll();
     if (due == null) {
       return false;
     }

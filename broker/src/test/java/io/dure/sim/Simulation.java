@@ -8,30 +8,30 @@ public interface Simulation {
   String name();
 
   /** Runs one seed to its end. Throws {@link Violation} if an invariant is violated. */
-  Figures run(long seed, Trace.Sink sink);
+  Stats run(long seed, Trace.Sink sink);
 
   /**
-   * The counts of one or more runs.
+   * The statistics of one or more runs.
    *
-   * @param others further counts of this simulation, by name
+   * @param others additional counters of this simulation, by name
    */
-  record Figures(
+  record Stats(
       long steps,
       long committed,
       long elections,
       long messages,
       long virtualMs,
       SortedMap<String, Long> others) {
-    public static final Figures NONE = new Figures(0, 0, 0, 0, 0);
+    public static final Stats NONE = new Stats(0, 0, 0, 0, 0);
 
-    public Figures(long steps, long committed, long elections, long messages, long virtualMs) {
+    public Stats(long steps, long committed, long elections, long messages, long virtualMs) {
       this(steps, committed, elections, messages, virtualMs, new TreeMap<>());
     }
 
-    public Figures plus(Figures other) {
+    public Stats plus(Stats other) {
       SortedMap<String, Long> sum = new TreeMap<>(others);
       other.others.forEach((name, count) -> sum.merge(name, count, Long::sum));
-      return new Figures(
+      return new Stats(
           steps + other.steps,
           committed + other.committed,
           elections + other.elections,

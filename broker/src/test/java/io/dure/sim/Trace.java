@@ -3,16 +3,16 @@ package io.dure.sim;
 import java.util.function.Supplier;
 
 /**
- * The events of a run, line by line, to investigate a failure. Lines are only formatted if there is
- * a sink.
+ * The events of a run, one per line, for investigating a failure. Lines are formatted only if there
+ * is a sink.
  */
 public final class Trace {
-  /** Gets the lines. */
+  /** Receives the trace lines. */
   public interface Sink {
     void line(String line);
   }
 
-  public static final Sink NOBODY = _ -> {};
+  public static final Sink DISCARD = _ -> {};
 
   private final SimScheduler scheduler;
   private final Sink sink;
@@ -22,10 +22,10 @@ public final class Trace {
     this.sink = sink;
   }
 
-  public void say(String who, Supplier<String> what) {
-    if (sink != NOBODY) {
+  public void log(String source, Supplier<String> message) {
+    if (sink != DISCARD) {
       long us = scheduler.nowUs();
-      sink.line("%7d.%03d %-5s %s".formatted(us / 1000, us % 1000, who, what.get()));
+      sink.line("%7d.%03d %-5s %s".formatted(us / 1000, us % 1000, source, message.get()));
     }
   }
 }

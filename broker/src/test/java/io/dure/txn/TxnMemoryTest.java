@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A shard rejects growth beyond its memory allowance, and existing ids continue. */
+/**
+ * Verifies that a shard rejects growth beyond its memory allowance while existing transactional IDs
+ * keep working.
+ */
 class TxnMemoryTest {
   private static final int LIMIT = 50_000;
   private static final Moment NOW = new Moment(1_000, 1_700_000_000_000L);
@@ -23,15 +26,15 @@ class TxnMemoryTest {
   private MemoryAllowance memory = new MemoryAllowance(LIMIT);
   private TxnShard shard = new TxnShard(TxnSettings.DEFAULTS, memory);
 
-  private TxnAnswer ask(TxnCommand command) {
+  private TxnResponse execute(TxnCommand command) {
     var decision = shard.decide(1, command, NOW);
     log.addAll(decision.records());
-    return decision.replies().getFirst().answer();
+    return decision.replies().getFirst().response();
   }
 
-  private TxnAnswer.Given init(String id) {
-    return (TxnAnswer.Given)
-        ask(new TxnCommand.Init(id, 60_000, Optional.empty(), OptionalLong.of(log.size())));
+  private TxnResponse.ProducerResult init(String id) {
+    return (TxnResponse.ProducerResult)
+        execute(new TxnCommand.Init(id, 60_000, Optional.empty(), OptionalLong.of(log.size())));
   }
 
   private WireError add(String id, int partitions) {
@@ -39,8 +42,8 @@ class TxnMemoryTest {
         IntStream.range(0, partitions)
             .mapToObj(i -> new NamedPartition("t", i))
             .collect(Collectors.toSet());
-    var answer = ask(new TxnCommand.Add(id, init(id).producer(), all, (short) 0));
-    return ((TxnAnswer.Partitions) answer).errors().values().iterator().next();
+    var response = execute(new TxnCommand.Add(id, init(id).producer(), all, (short) 0));
+    return ((TxnResponse.Partitions) response).errors().values().iterator().next();
   }
 
   private void fill() {

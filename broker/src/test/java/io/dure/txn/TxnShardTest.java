@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The steps of a transactional id from its first producer to its last; every state survives a
- * replay.
+ * Tests the life cycle of a transactional ID from its first producer to its last, and that every
+ * state survives a log replay.
  */
 class TxnShardTest {
   private static final String ID = "tx";
@@ -30,8 +30,8 @@ class TxnShardTest {
   private static final long START_MS = 1_700_000_000_000L;
 
   private final List<TxnRecord> log = new ArrayList<>();
-  private final Map<Long, TxnAnswer> replies = new HashMap<>();
-  private final List<MarkerRequest> orders = new ArrayList<>();
+  private final Map<Long, TxnResponse> replies = new HashMap<>();
+  private final List<MarkerRequest> markerRequests = new ArrayList<>();
   private TxnShard shard = new TxnShard(TxnSettings.DEFAULTS);
   private long nowMs = 1_000;
   private long nextTicket;
@@ -43,34 +43,34 @@ class TxnShardTest {
     return new Moment(nowMs, START_MS + nowMs);
   }
 
-  private void take(Decision<TxnRecord, TxnAnswer, MarkerRequest> decision) {
+  private void applyDecision(Decision<TxnRecord, TxnResponse, MarkerRequest> decision) {
     log.addAll(decision.records());
-    decision.replies().forEach(r -> replies.put(r.ticket(), r.answer()));
-    orders.addAll(decision.effects());
+    decision.replies().forEach(r -> replies.put(r.ticket(), r.response()));
+    markerRequests.addAll(decision.effects());
   }
 
-  private long tell(TxnCommand command) {
+  private long submit(TxnCommand command) {
     long ticket = nextTicket++;
-    take(shard.decide(ticket, command, now()));
+    applyDecision(shard.decide(ticket, command, now()));
     return ticket;
   }
 
-  private Optional<TxnAnswer> answer(long ticket) {
+  private Optional<TxnResponse> answer(long ticket) {
     return Optional.ofNullable(replies.get(ticket));
   }
 
-  private TxnAnswer ask(TxnCommand command) {
-    return answer(tell(command)).orElseThrow();
+  private TxnResponse execute(TxnCommand command) {
+    return answer(submit(command)).orElseThrow();
   }
 
-  private void pass(long ms) {
+  private void advance(long ms) {
     for (long passed = 0; passed < ms; passed += 50) {
       nowMs += 50;
-      take(shard.tick(now()));
+      applyDecision(shard.tick(now()));
     }
   }
 
-  /** Replaces the shard by one that replays the log, from its records as bytes. */
+  /** Replaces the shard with a new one that replays the log from its serialized records. */
   private void failOver() {
     shard = new TxnShard(TxnSettings.DEFAULTS);
     for (TxnRecord each : log) {
@@ -78,12 +78,12 @@ class TxnShardTest {
           TxnRecordCodec.decode(TxnRecordCodec.key(each), TxnRecordCodec.value(each))
               .orElseThrow());
     }
-    orders.clear();
-    take(shard.resume(now()));
+    markerRequests.clear();
+    applyDecision(shard.resume(now()));
   }
 
-  private TxnAnswer.Given given(TxnAnswer answer) {
-    return (TxnAnswer.Given) answer;
+  private TxnResponse.ProducerResult producerResult(TxnResponse response) {
+    return (TxnResponse.ProducerResult) response;
   }
 
   private TxnCommand.Init init(Optional<ProducerRef> expected) {
@@ -91,18 +91,18 @@ class TxnShardTest {
   }
 
   private ProducerRef begin() {
-    return given(ask(init(Optional.empty()))).producer();
+    return producerResult(execute(init(Optional.empty()))).producer();
   }
 
   private WireError add(ProducerRef producer, int clientVersion, NamedPartition... parts) {
-    var answer =
-        (TxnAnswer.Partitions)
-            ask(new TxnCommand.Add(ID, producer, Set.of(parts), (short) clientVersion));
-    return answer.errors().values().iterator().next();
+    var response =
+        (TxnResponse.Partitions)
+            execute(new TxnCommand.Add(ID, producer, Set.of(parts), (short) clientVersion));
+    return response.errors().values().iterator().next();
   }
 
-  private TxnAnswer.Given end(ProducerRef producer, boolean commit, boolean version2) {
-    return given(ask(endOf(producer, commit, version2)));
+  private TxnResponse.ProducerResult end(ProducerRef producer, boolean commit, boolean version2) {
+    return producerResult(execute(endOf(producer, commit, version2)));
   }
 
   private TxnCommand.End endOf(ProducerRef producer, boolean commit, boolean version2) {
@@ -110,14 +110,16 @@ class TxnShardTest {
   }
 
   private void markersWritten() {
-    for (MarkerRequest order : List.copyOf(orders)) {
-      orders.remove(order);
-      tell(new TxnCommand.MarkersWritten(order.transactionalId(), order.producer()));
+    for (MarkerRequest request : List.copyOf(markerRequests)) {
+      markerRequests.remove(request);
+      submit(new TxnCommand.MarkersWritten(request.transactionalId(), request.producer()));
     }
   }
 
   private Transaction described() {
-    return ((TxnAnswer.Described) ask(new TxnCommand.Describe(ID))).transaction().orElseThrow();
+    return ((TxnResponse.Described) execute(new TxnCommand.Describe(ID)))
+        .transaction()
+        .orElseThrow();
   }
 
   private static ProducerRef after(ProducerRef producer, int epochs) {
@@ -127,33 +129,35 @@ class TxnShardTest {
   // ---- producers and transactions
 
   @Test
-  void aProducerGetsAnIdOnlyWhenOneIsAtHand() {
-    assertThat(ask(new TxnCommand.Init(ID, 60_000, Optional.empty(), OptionalLong.empty())))
-        .isEqualTo(new TxnAnswer.NeedsId());
+  void initRequiresAvailableProducerId() {
+    assertThat(execute(new TxnCommand.Init(ID, 60_000, Optional.empty(), OptionalLong.empty())))
+        .isEqualTo(new TxnResponse.NeedsId());
     assertThat(begin()).isEqualTo(new ProducerRef(500, (short) 0));
     assertThat(begin()).isEqualTo(new ProducerRef(500, (short) 1));
   }
 
   @ParameterizedTest
   @CsvSource({"0", "-1", "900001"})
-  void aTimeoutOutOfBoundsIsRefused(int timeoutMs) {
-    assertThat(ask(new TxnCommand.Init(ID, timeoutMs, Optional.empty(), OptionalLong.of(1))))
-        .isEqualTo(new TxnAnswer.Given(WireError.INVALID_TRANSACTION_TIMEOUT, ProducerRef.NONE));
+  void invalidTransactionTimeoutIsRejected(int timeoutMs) {
+    assertThat(execute(new TxnCommand.Init(ID, timeoutMs, Optional.empty(), OptionalLong.of(1))))
+        .isEqualTo(
+            new TxnResponse.ProducerResult(
+                WireError.INVALID_TRANSACTION_TIMEOUT, ProducerRef.NONE));
   }
 
   @ParameterizedTest
   @CsvSource({"true,true", "true,false", "false,true", "false,false"})
-  void anEndedTransactionIsMarkedEverywhereBeforeItIsComplete(boolean commit, boolean version2) {
+  void transactionCompletesAfterAllMarkersAreWritten(boolean commit, boolean version2) {
     ProducerRef producer = begin();
     assertThat(add(producer, version2 ? 2 : 0, A)).isEqualTo(WireError.NONE);
     assertThat(add(producer, version2 ? 2 : 0, B)).isEqualTo(WireError.NONE);
 
     assertThat(end(producer, commit, version2).error()).isEqualTo(WireError.NONE);
-    assertThat(orders).hasSize(1);
-    MarkerRequest order = orders.getFirst();
-    assertThat(order.partitions()).containsExactly(A, B);
-    assertThat(order.commit()).isEqualTo(commit);
-    assertThat(order.producer()).isEqualTo(after(producer, version2 ? 1 : 0));
+    assertThat(markerRequests).hasSize(1);
+    MarkerRequest request = markerRequests.getFirst();
+    assertThat(request.partitions()).containsExactly(A, B);
+    assertThat(request.commit()).isEqualTo(commit);
+    assertThat(request.producer()).isEqualTo(after(producer, version2 ? 1 : 0));
     assertThat(described().state().isEnding()).isTrue();
     markersWritten();
 
@@ -164,31 +168,31 @@ class TxnShardTest {
 
   @ParameterizedTest
   @CsvSource({"true,true", "true,false", "false,true", "false,false"})
-  void theSuccessorOfACoordinatorGoesOnWhereItStood(boolean commit, boolean version2) {
+  void transactionSurvivesFailoverInEveryState(boolean commit, boolean version2) {
     ProducerRef producer = begin();
     failOver();
     add(producer, version2 ? 2 : 0, A, B);
     failOver();
-    assertThat(orders).isEmpty();
+    assertThat(markerRequests).isEmpty();
     ProducerRef next = end(producer, commit, version2).producer();
-    List<MarkerRequest> ordered = List.copyOf(orders);
+    List<MarkerRequest> requested = List.copyOf(markerRequests);
     failOver();
 
-    assertThat(orders).isEqualTo(ordered);
+    assertThat(markerRequests).isEqualTo(requested);
     markersWritten();
     failOver();
-    assertThat(orders).isEmpty();
+    assertThat(markerRequests).isEmpty();
     assertThat(described().producer()).isEqualTo(next);
     assertThat(add(next, version2 ? 2 : 0, A)).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void aRepeatedEndOfVersion2IsToldTheSameAlsoByTheSuccessor() {
+  void retriedEndTxnV2ReturnsSameResultAfterFailover() {
     ProducerRef producer = begin();
     add(producer, 2, A);
-    TxnAnswer.Given first = end(producer, true, true);
+    TxnResponse.ProducerResult first = end(producer, true, true);
     failOver();
-    long repeated = tell(endOf(producer, true, true));
+    long repeated = submit(endOf(producer, true, true));
     assertThat(answer(repeated)).isEmpty();
     markersWritten();
 
@@ -198,7 +202,7 @@ class TxnShardTest {
   }
 
   @Test
-  void ofVersion2AnythingMayBeAbortedButOnlyAnOngoingTransactionCommitted() {
+  void endTxnV2AbortsInAnyStateButCommitsOnlyOngoing() {
     ProducerRef producer = begin();
     assertThat(end(producer, true, true).error()).isEqualTo(WireError.INVALID_TXN_STATE);
     ProducerRef second = end(producer, false, true).producer();
@@ -209,22 +213,23 @@ class TxnShardTest {
   }
 
   @Test
-  void whoIsATransactionFurtherThanItsMarkersWaitsForThemToAbort() {
+  void abortOfNextTransactionWaitsForPendingMarkers() {
     ProducerRef producer = begin();
     add(producer, 2, A);
     ProducerRef second = end(producer, true, true).producer();
-    long aborting = tell(endOf(second, false, true));
-    long committing = tell(endOf(second, true, true));
+    long aborting = submit(endOf(second, false, true));
+    long committing = submit(endOf(second, true, true));
     assertThat(answer(aborting)).isEmpty();
     markersWritten();
 
-    assertThat(answer(aborting)).contains(new TxnAnswer.Given(WireError.NONE, after(second, 1)));
-    assertThat(given(answer(committing).orElseThrow()).error())
+    assertThat(answer(aborting))
+        .contains(new TxnResponse.ProducerResult(WireError.NONE, after(second, 1)));
+    assertThat(producerResult(answer(committing).orElseThrow()).error())
         .isEqualTo(WireError.INVALID_TXN_STATE);
   }
 
   @Test
-  void olderClientsEndOnlyWhatWasBegunAndMayRepeatIt() {
+  void endTxnV1RequiresOngoingTransactionAndIsIdempotent() {
     ProducerRef producer = begin();
     assertThat(end(producer, true, false).error()).isEqualTo(WireError.INVALID_TXN_STATE);
     add(producer, 0, A);
@@ -236,54 +241,58 @@ class TxnShardTest {
   }
 
   @Test
-  void strangersAreTurnedAway() {
+  void wrongProducerIdOrEpochIsRejected() {
     ProducerRef producer = begin();
-    var stranger = new ProducerRef(9, producer.epoch());
-    assertThat(add(stranger, 2, A)).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
+    var unknownProducer = new ProducerRef(9, producer.epoch());
+    assertThat(add(unknownProducer, 2, A)).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
     assertThat(add(after(producer, 1), 2, A)).isEqualTo(WireError.PRODUCER_FENCED);
-    assertThat(end(stranger, true, true).error()).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
-    assertThat(end(stranger, true, false).error()).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
+    assertThat(end(unknownProducer, true, true).error())
+        .isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
+    assertThat(end(unknownProducer, true, false).error())
+        .isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
     assertThat(end(after(producer, 1), true, false).error()).isEqualTo(WireError.PRODUCER_FENCED);
     assertThat(end(after(producer, 1), true, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
     assertThat(
-            given(ask(new TxnCommand.End("unknown", producer, true, true, OptionalLong.empty())))
+            producerResult(
+                    execute(
+                        new TxnCommand.End("unknown", producer, true, true, OptionalLong.empty())))
                 .error())
         .isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
   }
 
   @Test
-  void aNewProducerAbortsWhatIsGoingOnAndWaitsForIt() {
+  void initAbortsOngoingTransactionAndWaitsForMarkers() {
     ProducerRef zombie = begin();
     add(zombie, 2, A);
-    long next = tell(init(Optional.empty()));
+    long next = submit(init(Optional.empty()));
     assertThat(answer(next)).isEmpty();
-    assertThat(orders.getFirst().commit()).isFalse();
+    assertThat(markerRequests.getFirst().commit()).isFalse();
     assertThat(end(zombie, true, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
     assertThat(add(zombie, 2, B)).isEqualTo(WireError.PRODUCER_FENCED);
     markersWritten();
 
-    ProducerRef successor = given(answer(next).orElseThrow()).producer();
+    ProducerRef successor = producerResult(answer(next).orElseThrow()).producer();
     assertThat(successor).isEqualTo(after(zombie, 3));
     assertThat(end(zombie, false, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
   }
 
   @Test
-  void whoWaitsTooLongForMarkersIsToldToComeAgain() {
+  void markerWaitTimeoutReturnsConcurrentTransactions() {
     ProducerRef producer = begin();
     add(producer, 0, A);
     end(producer, true, false);
-    long adding = tell(new TxnCommand.Add(ID, producer, Set.of(B), (short) 0));
+    long adding = submit(new TxnCommand.Add(ID, producer, Set.of(B), (short) 0));
     assertThat(answer(adding)).isEmpty();
-    pass(200);
+    advance(200);
 
     assertThat(answer(adding))
-        .contains(TxnAnswer.Partitions.all(Set.of(B), WireError.CONCURRENT_TRANSACTIONS));
+        .contains(TxnResponse.Partitions.all(Set.of(B), WireError.CONCURRENT_TRANSACTIONS));
     markersWritten();
     assertThat(add(producer, 0, B)).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void aLeaderOfAPartitionIsToldAtOnceThatMarkersAreOnTheirWay() {
+  void addPartitionsV2FailsImmediatelyWhileMarkersArePending() {
     ProducerRef producer = begin();
     add(producer, 2, A);
     ProducerRef next = end(producer, true, true).producer();
@@ -292,16 +301,16 @@ class TxnShardTest {
   }
 
   @Test
-  void anOverdueTransactionIsAbortedByItselfAlsoByASuccessor() {
+  void timedOutTransactionIsAbortedAfterFailover() {
     ProducerRef producer = begin();
     add(producer, 2, A);
-    pass(59_000);
+    advance(59_000);
     failOver();
     assertThat(described().state()).isEqualTo(TransactionState.ONGOING);
-    pass(1_100);
+    advance(1_100);
 
     assertThat(described().state()).isEqualTo(TransactionState.PREPARE_ABORT);
-    assertThat(orders.getFirst().producer().epoch()).isGreaterThan(producer.epoch());
+    assertThat(markerRequests.getFirst().producer().epoch()).isGreaterThan(producer.epoch());
     markersWritten();
     assertThat(end(producer, true, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
     assertThat(begin()).isEqualTo(after(producer, 2));
@@ -309,86 +318,89 @@ class TxnShardTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whoseTransactionLastedTooLongAbortsAndGoesOn(boolean beforeTheMarkers) {
+  void producerCanAbortAndContinueAfterTransactionTimeout(boolean beforeTheMarkers) {
     ProducerRef producer = begin();
     add(producer, 2, A);
-    pass(60_100);
+    advance(60_100);
     if (!beforeTheMarkers) {
       markersWritten();
     }
     assertThat(end(producer, true, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
-    long aborting = tell(endOf(producer, false, true));
-    long introducing = tell(init(Optional.of(producer)));
+    long aborting = submit(endOf(producer, false, true));
+    long initializing = submit(init(Optional.of(producer)));
     markersWritten();
 
-    TxnAnswer.Given next = new TxnAnswer.Given(WireError.NONE, after(producer, 1));
+    TxnResponse.ProducerResult next =
+        new TxnResponse.ProducerResult(WireError.NONE, after(producer, 1));
     assertThat(answer(aborting)).contains(next);
-    assertThat(answer(introducing)).contains(next);
+    assertThat(answer(initializing)).contains(next);
     assertThat(add(next.producer(), 2, A)).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void theLastEpochIsFencedWhenItsTransactionLastsTooLong() {
+  void transactionTimeoutInLastEpochFencesProducer() {
     ProducerRef producer = begin();
     while (producer.epoch() < Short.MAX_VALUE - 1) {
       producer = end(producer, false, true).producer();
     }
     add(producer, 2, A);
-    pass(60_100);
+    advance(60_100);
     markersWritten();
 
     assertThat(end(producer, false, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
-    assertThat(given(ask(init(Optional.of(producer)))).error())
+    assertThat(producerResult(execute(init(Optional.of(producer)))).error())
         .isEqualTo(WireError.PRODUCER_FENCED);
   }
 
   @Test
-  void aProducerGoesOnAsItselfAndMayAskAgainAlsoOfASuccessor() {
+  void epochBumpCanBeRetriedAfterFailover() {
     ProducerRef producer = begin();
-    ProducerRef higher = given(ask(init(Optional.of(producer)))).producer();
+    ProducerRef higher = producerResult(execute(init(Optional.of(producer)))).producer();
     failOver();
 
     assertThat(higher).isEqualTo(after(producer, 1));
-    assertThat(given(ask(init(Optional.of(producer)))).producer()).isEqualTo(higher);
+    assertThat(producerResult(execute(init(Optional.of(producer)))).producer()).isEqualTo(higher);
     begin();
-    assertThat(given(ask(init(Optional.of(producer)))).error())
+    assertThat(producerResult(execute(init(Optional.of(producer)))).error())
         .isEqualTo(WireError.PRODUCER_FENCED);
   }
 
   @Test
-  void aProducerThatGoesOnAsItselfAbortsItsOwnTransaction() {
+  void epochBumpAbortsOngoingTransaction() {
     ProducerRef producer = begin();
     add(producer, 2, A);
-    long again = tell(init(Optional.of(producer)));
-    assertThat(orders.getFirst().commit()).isFalse();
+    long again = submit(init(Optional.of(producer)));
+    assertThat(markerRequests.getFirst().commit()).isFalse();
     markersWritten();
 
-    assertThat(given(answer(again).orElseThrow()).producer()).isEqualTo(after(producer, 1));
+    assertThat(producerResult(answer(again).orElseThrow()).producer())
+        .isEqualTo(after(producer, 1));
   }
 
   @Test
-  void aZombieThatSaysWhoItIsDoesNotAbortItsSuccessorsTransaction() {
+  void initWithStaleEpochDoesNotAbortOngoingTransaction() {
     ProducerRef zombie = begin();
     ProducerRef next = begin();
     add(next, 2, A);
 
-    assertThat(given(ask(init(Optional.of(zombie)))).error()).isEqualTo(WireError.PRODUCER_FENCED);
+    assertThat(producerResult(execute(init(Optional.of(zombie)))).error())
+        .isEqualTo(WireError.PRODUCER_FENCED);
     assertThat(described().state()).isEqualTo(TransactionState.ONGOING);
   }
 
   @Test
-  void whenTheEpochsAreUsedUpAnotherIdTakesOver() {
+  void epochExhaustionAssignsNewProducerId() {
     ProducerRef producer = begin();
     while (producer.epoch() < Short.MAX_VALUE - 1) {
       producer = end(producer, false, true).producer();
     }
     add(producer, 2, A);
-    assertThat(ask(new TxnCommand.End(ID, producer, true, true, OptionalLong.empty())))
-        .isEqualTo(new TxnAnswer.NeedsId());
+    assertThat(execute(new TxnCommand.End(ID, producer, true, true, OptionalLong.empty())))
+        .isEqualTo(new TxnResponse.NeedsId());
     ProducerRef next = end(producer, true, true).producer();
     assertThat(next.id()).isNotEqualTo(producer.id());
     assertThat(next.epoch()).isZero();
-    assertThat(orders.getFirst().producer()).isEqualTo(after(producer, 1));
+    assertThat(markerRequests.getFirst().producer()).isEqualTo(after(producer, 1));
     assertThat(add(next, 2, A)).isEqualTo(WireError.CONCURRENT_TRANSACTIONS);
     failOver();
     markersWritten();
@@ -400,69 +412,72 @@ class TxnShardTest {
   }
 
   @Test
-  void theLastEpochCanStillBeFenced() {
+  void producerInLastEpochCanBeFenced() {
     ProducerRef producer = begin();
     while (producer.epoch() < Short.MAX_VALUE - 1) {
       producer = end(producer, false, true).producer();
     }
     add(producer, 2, A);
-    long next = tell(init(Optional.empty()));
-    assertThat(orders.getFirst().producer().epoch()).isEqualTo(Short.MAX_VALUE);
+    long next = submit(init(Optional.empty()));
+    assertThat(markerRequests.getFirst().producer().epoch()).isEqualTo(Short.MAX_VALUE);
     markersWritten();
 
-    ProducerRef successor = given(answer(next).orElseThrow()).producer();
+    ProducerRef successor = producerResult(answer(next).orElseThrow()).producer();
     assertThat(successor.id()).isNotEqualTo(producer.id());
     assertThat(successor.epoch()).isZero();
   }
 
   @Test
-  void oldTidingsOfMarkersCompleteNothing() {
+  void staleMarkersWrittenEventIsIgnored() {
     ProducerRef producer = begin();
     add(producer, 2, A);
     ProducerRef next = end(producer, true, true).producer();
     markersWritten();
     add(next, 2, A);
     end(next, true, true);
-    tell(new TxnCommand.MarkersWritten(ID, next));
+    submit(new TxnCommand.MarkersWritten(ID, next));
 
     assertThat(described().state()).isEqualTo(TransactionState.PREPARE_COMMIT);
   }
 
   @Test
-  void whatIsVerifiedIsNotAdded() {
+  void verifyDoesNotAddPartitions() {
     ProducerRef producer = begin();
     add(producer, 0, A);
-    var answer = (TxnAnswer.Partitions) ask(new TxnCommand.Verify(ID, producer, Set.of(A, B)));
+    var response =
+        (TxnResponse.Partitions) execute(new TxnCommand.Verify(ID, producer, Set.of(A, B)));
 
-    assertThat(answer.errors())
+    assertThat(response.errors())
         .containsEntry(A, WireError.NONE)
         .containsEntry(B, WireError.TRANSACTION_ABORTABLE);
     assertThat(described().partitions()).containsExactly(A);
   }
 
   @Test
-  void aTransactionHasABoundThatVersion2MayRecoverFrom() {
+  void exceedingPartitionLimitReturnsTransactionAbortable() {
     ProducerRef producer = begin();
     Set<NamedPartition> many = new HashSet<>();
     for (int i = 0; i <= TxnSettings.DEFAULTS.maxPartitions(); i++) {
       many.add(new NamedPartition("many", i));
     }
-    var answer = (TxnAnswer.Partitions) ask(new TxnCommand.Add(ID, producer, many, (short) 2));
+    var response =
+        (TxnResponse.Partitions) execute(new TxnCommand.Add(ID, producer, many, (short) 2));
 
-    assertThat(answer.errors().values()).containsOnly(WireError.TRANSACTION_ABORTABLE);
+    assertThat(response.errors().values()).containsOnly(WireError.TRANSACTION_ABORTABLE);
     assertThat(described().state()).isEqualTo(TransactionState.EMPTY);
   }
 
   @Test
-  void anIdThatIsNotUsedIsForgottenButNeverAnOngoingOne() {
+  void unusedTransactionalIdExpires() {
     begin();
     nowMs += TxnSettings.DEFAULTS.expirationMs();
     failOver();
     nowMs += TxnSettings.DEFAULTS.expiryCheckMs();
-    take(shard.tick(now()));
+    applyDecision(shard.tick(now()));
 
     assertThat(log.getLast()).isEqualTo(new TxnRecord.Forgotten(ID));
     failOver();
-    assertThat(((TxnAnswer.Described) ask(new TxnCommand.Describe(ID))).transaction()).isEmpty();
+    assertThat(((TxnResponse.Described) execute(new TxnCommand.Describe(ID))).transaction())
+        .isEmpty();
   }
 }

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Metrics as Kafka's own client encodes them are decoded. */
+/** Tests the decoding of metrics that were encoded by Kafka's own client. */
 class PushedMetricsTest {
   private static final Instant NOW = Instant.ofEpochMilli(1_700_000_000_000L);
-  private static final int ROOM = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   private static SinglePointMetric sent(int value) {
     return SinglePointMetric.deltaSum(
@@ -37,10 +37,10 @@ class PushedMetricsTest {
 
   @ParameterizedTest
   @EnumSource(CompressionType.class)
-  void numbersAreReadFromEveryCodec(CompressionType codec) throws Exception {
+  void metricsAreDecodedWithEveryCodec(CompressionType codec) throws Exception {
     ByteBuffer bytes = ClientTelemetryUtils.compressMetrics(List.of(sent(5), age(2.5)), codec);
 
-    var read = PushedMetrics.read(bytes, codec.id, ROOM);
+    var read = PushedMetrics.read(bytes, codec.id, MAX_BYTES);
 
     assertThat(read).isInstanceOf(PushedMetrics.Read.Metrics.class);
     assertThat(((PushedMetrics.Read.Metrics) read).pushed().points())
@@ -52,15 +52,15 @@ class PushedMetricsTest {
 
   @ParameterizedTest
   @EnumSource(CompressionType.class)
-  void garbageIsCalledSo(CompressionType codec) {
+  void invalidPayloadIsReportedAsMalformed(CompressionType codec) {
     ByteBuffer bytes = ByteBuffer.wrap("neither packed nor metrics".getBytes());
 
-    assertThat(PushedMetrics.read(bytes, codec.id, ROOM))
+    assertThat(PushedMetrics.read(bytes, codec.id, MAX_BYTES))
         .isInstanceOf(PushedMetrics.Read.Malformed.class);
   }
 
   @Test
-  void whatUnpacksToMoreThanAllowedIsNotUnpacked() throws Exception {
+  void payloadOverDecompressedLimitIsRejected() throws Exception {
     List<SinglePointMetric> many = IntStream.range(0, 10_000).mapToObj(_ -> sent(1)).toList();
     ByteBuffer bytes = ClientTelemetryUtils.compressMetrics(many, CompressionType.ZSTD);
 

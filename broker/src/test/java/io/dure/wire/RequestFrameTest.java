@@ -2,7 +2,7 @@ package io.dure.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.NodeId;
@@ -17,10 +17,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 
-/** Decoding of request frames. */
+/** Tests the decoding of request frames. */
 class RequestFrameTest {
   @Test
-  void theTableStaysWithinWhatTheLibraryCallsStable() {
+  void supportedVersionsAreStableInKafkaLibrary() {
     for (Map.Entry<ApiKeys, Apis.Range> api : Apis.table().entrySet()) {
       assertThat(api.getValue().min())
           .as(api.getKey().name)
@@ -33,7 +33,7 @@ class RequestFrameTest {
   }
 
   @Test
-  void everyServedVersionComesBackAsItWasWritten() {
+  void everySupportedVersionRoundTrips() {
     for (Map.Entry<ApiKeys, Apis.Range> api : Apis.table().entrySet()) {
       for (int v = api.getValue().min(); v <= api.getValue().max(); v++) {
         short version = (short) v;
@@ -51,7 +51,7 @@ class RequestFrameTest {
   }
 
   @Test
-  void noGarbageGetsThrough() {
+  void decodingRandomBytesDoesNotThrow() {
     var random = new Random(7);
     for (int i = 0; i < 100_000; i++) {
       byte[] bytes = new byte[random.nextInt(60)];
@@ -67,15 +67,15 @@ class RequestFrameTest {
   }
 
   @Test
-  void whatHasNoHandlerIsRefused() {
+  void apiWithoutHandlerIsRejected() {
     ApiMessage body = ApiKeys.METADATA.messageType.newRequest();
     ByteBuffer bytes = RequestFrame.encode(ApiKeys.METADATA, (short) 9, 1, "me", body);
 
-    assertThat(RequestFrame.decode(bytes, Set.of())).isInstanceOf(RequestFrame.Refused.class);
+    assertThat(RequestFrame.decode(bytes, Set.of())).isInstanceOf(RequestFrame.Rejected.class);
   }
 
   @Test
-  void helloAndItsAnswersComeBackAsTheyWereWritten() {
+  void helloAndItsResponsesRoundTrip() {
     var hello =
         new PeerHello(
                 new NodeId(3),
@@ -84,21 +84,21 @@ class RequestFrameTest {
                 new Endpoint("host", 9092),
                 List.of("a:1", "b:2"),
                 List.of(new NodeId(1), new NodeId(3)))
-            .supporting(List.of(new FeatureRange("group.version", 0, 1)))
-            .remembering(new DataFolderHistory(List.of(new UUID(5, 6), new UUID(7, 8)), 42))
+            .withFeatures(List.of(new FeatureRange("group.version", 0, 1)))
+            .withHistory(new DataDirectoryHistory(List.of(new UUID(5, 6), new UUID(7, 8)), 42))
             .missing(Optional.of(new UUID(9, 10)));
 
     ByteBuffer request = hello.requestFrame();
     assertThat(request.getInt()).isEqualTo(request.remaining());
     assertThat(RequestFrame.decode(request, Set.of())).isEqualTo(new RequestFrame.Hello(0, hello));
 
-    for (PeerHello.Answer answer :
+    for (PeerHello.Response response :
         List.of(
-            new PeerHello.Answer.Welcome(hello),
-            new PeerHello.Answer.Refusal("because", hello.with(Optional.empty(), List.of())))) {
-      ByteBuffer frame = PeerHello.answerFrame(0, answer);
+            new PeerHello.Response.Welcome(hello),
+            new PeerHello.Response.Rejection("because", hello.with(Optional.empty(), List.of())))) {
+      ByteBuffer frame = PeerHello.responseFrame(0, response);
       assertThat(frame.getInt()).isEqualTo(frame.remaining());
-      assertThat(PeerHello.readAnswer(frame)).isEqualTo(answer);
+      assertThat(PeerHello.readResponse(frame)).isEqualTo(response);
     }
   }
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The command line of one broker, for {@link BrokerProcess}. Of two arguments for the same option,
- * the later one applies. Immutable.
+ * The command line of a broker, for use with {@link BrokerProcess}. If an option is given twice,
+ * the later value applies. Immutable.
  */
 public final class BrokerCommand {
   private final List<String> program;
@@ -21,16 +21,16 @@ public final class BrokerCommand {
   }
 
   /**
-   * Returns the command of a broker without a console.
+   * Returns the command for a broker with the console disabled.
    *
-   * @param launcher the script {@code dure} of an installation or a checkout
-   * @param listen HOST:PORT, optionally after a protocol such as {@code SSL://}
+   * @param launcher the {@code dure} script of an installation or a checkout
+   * @param listen HOST:PORT, optionally prefixed with a protocol such as {@code SSL://}
    */
   public static BrokerCommand of(Path launcher, String listen, Path data) {
     return of(List.of(launcher.toString(), "start"), listen, data);
   }
 
-  /** As above, for any command that takes the options of {@code dure start}. */
+  /** Returns the same command for any program that accepts the options of {@code dure start}. */
   public static BrokerCommand of(List<String> program, String listen, Path data) {
     return new BrokerCommand(
         program,
@@ -48,9 +48,9 @@ public final class BrokerCommand {
   }
 
   /**
-   * Names all brokers that form the new cluster. A single broker needs no such list.
+   * Sets the brokers that form the new cluster. A single broker does not need this list.
    *
-   * @param founders each as HOST:PORT or ID@HOST:PORT
+   * @param founders the brokers, each as HOST:PORT or ID@HOST:PORT
    */
   public BrokerCommand withFounders(List<String> founders) {
     return founders.size() > 1
@@ -69,16 +69,16 @@ public final class BrokerCommand {
   }
 
   /**
-   * Adds options that the script {@code dure} passes to the JVM. Those in the environment variable
-   * {@code DURE_JVM_OPTS} take precedence. An option cannot contain a space.
+   * Adds options that the {@code dure} script passes to the JVM. Options in the {@code
+   * DURE_JVM_OPTS} environment variable take precedence. An option cannot contain a space.
    */
   public BrokerCommand withJvmOptions(String... more) {
     return new BrokerCommand(program, arguments, concat(jvmOptions, List.of(more)));
   }
 
   /**
-   * Puts a command such as {@code setsid} in front. It must replace itself with the broker's
-   * process, or signals will not reach the broker.
+   * Prepends a wrapper command such as {@code setsid}. The wrapper must exec the broker process, or
+   * signals will not reach the broker.
    */
   public BrokerCommand withWrapper(List<String> wrapper) {
     return new BrokerCommand(concat(wrapper, program), arguments, jvmOptions);

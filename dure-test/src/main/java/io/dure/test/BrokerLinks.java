@@ -17,34 +17,40 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * TCP relays before the brokers, on the addresses that these tell to clients and to each other.
- * Links between two brokers can be cut or held, and requests of clients can fail. Any thread.
+ * TCP proxies in front of the brokers, listening on the addresses that the brokers advertise to
+ * clients and to each other. Links between brokers can be cut or stalled, and faults can be
+ * injected into client requests. Thread-safe.
  */
 public final class BrokerLinks implements AutoCloseable {
-  /** The API key of the first request between two brokers; Kafka uses none so large. */
+  /**
+   * The API key of the first request on an inter-broker connection. Kafka has no key this large.
+   */
   private static final int PEER_HELLO = 10_000;
 
-  /** Bytes before the sender's id in that request: key, version, number, version of the hello. */
+  /**
+   * The number of bytes before the sender's ID in that request: API key, version, correlation ID
+   * and hello version.
+   */
   private static final int BEFORE_SENDER = 2 + 2 + 4 + 2;
 
-  /** Stands for all clients where a broker id is expected. */
+  /** A placeholder for all clients where a broker ID is expected. */
   public static final int CLIENT = 0;
 
-  /** The link between two brokers, whoever opened the connection. */
+  /** The link between two brokers, regardless of which one opened the connection. */
   record Link(int low, int high) {
     static Link of(int one, int other) {
       return new Link(Math.min(one, other), Math.max(one, other));
     }
   }
 
-  private record Connection(Direction opened, Socket near, Socket far) {
+  private record Connection(Direction opened, Socket inbound, Socket outbound) {
     Link link() {
       return Link.of(opened.from(), opened.to());
     }
 
     void close() {
-      closeQuietly(near);
-      closeQuietly(far);
+      closeQuietly(inbound);
+      closeQuietly(outbound);
     }
   }
 
@@ -56,7 +62,7 @@ public final class BrokerLinks implements AutoCloseable {
   private final AtomicInteger changes = new AtomicInteger();
 
   /**
-   * @param ports where brokers 1 to n listen
+   * @param ports the ports on which brokers 1 to n listen
    */
   public BrokerLinks(List<Integer> ports) {
     try {
@@ -77,7 +83,7 @@ public final class BrokerLinks implements AutoCloseable {
     thread.start();
   }
 
-  /** The address that broker {@code id} has to tell. */
+  /** Returns the address that broker {@code id} must advertise. */
   public String address(int id) {
     return "127.0.0.1:" + listeners.get(id - 1).getLocalPort();
   }
@@ -89,12 +95,12 @@ public final class BrokerLinks implements AutoCloseable {
     connections.stream().filter(each -> each.link().equals(link)).forEach(Connection::close);
   }
 
-  /** Holds back what {@code from} sends to {@code to}. Their connections stay open. */
+  /** Holds back the data that {@code from} sends to {@code to}. Their connections stay open. */
   public void hold(int from, int to) {
     held.hold(new Direction(from, to));
   }
 
-  /** Ends a {@link #hold}; the data that was held back is delivered. */
+  /** Ends a {@link #hold} and delivers the data that was held back. */
   public void release(int from, int to) {
     held.release(new Direction(from, to));
   }
@@ -109,12 +115,12 @@ public final class BrokerLinks implements AutoCloseable {
     return Set.copyOf(cut);
   }
 
-  /** Returns how often a link was cut or repaired. */
+  /** Returns the number of times that a link was cut or repaired. */
   int changes() {
     return changes.get();
   }
 
-  /** Ends all faults. */
+  /** Clears all faults. */
   public void mend() {
     held.releaseAll();
     changes.addAndGet(cut.size());
@@ -129,19 +135,19 @@ public final class BrokerLinks implements AutoCloseable {
   private void accept(ServerSocket listener, int to, int port) {
     while (!listener.isClosed()) {
       try {
-        Socket near = listener.accept();
-        run("link", () -> connect(near, to, port));
+        Socket inbound = listener.accept();
+        run("link", () -> connect(inbound, to, port));
       } catch (IOException closed) {
         return;
       }
     }
   }
 
-  private void connect(Socket near, int to, int port) {
-    Socket far = new Socket();
+  private void connect(Socket inbound, int to, int port) {
+    Socket outbound = new Socket();
     try {
-      near.setTcpNoDelay(true);
-      var in = new DataInputStream(near.getInputStream());
+      inbound.setTcpNoDelay(true);
+      var in = new DataInputStream(inbound.getInputStream());
       int length = in.readInt();
       byte[] start = new byte[BEFORE_SENDER + Integer.BYTES];
       in.readFully(start, 0, Short.BYTES);
@@ -153,33 +159,35 @@ public final class BrokerLinks implements AutoCloseable {
         read = start.length;
         from = ByteBuffer.wrap(start).getInt(BEFORE_SENDER);
       }
-      far = new Socket(InetAddress.getLoopbackAddress(), port);
-      far.setTcpNoDelay(true);
-      var connection = new Connection(new Direction(from, to), near, far);
+      outbound = new Socket(InetAddress.getLoopbackAddress(), port);
+      outbound.setTcpNoDelay(true);
+      var connection = new Connection(new Direction(from, to), inbound, outbound);
       connections.add(connection);
-      if (cut.contains(connection.link())) { // asked last, or a cut could miss the connection
+      if (cut.contains(
+          connection.link())) { // checked after registering, or a concurrent cut could miss the
+        // connection
         connections.remove(connection);
         connection.close();
         return;
       }
       held.awaitRelease(connection.opened());
       InputStream requests = held.gate(in, connection.opened());
-      InputStream responses = held.gate(far.getInputStream(), connection.opened().reversed());
+      InputStream responses = held.gate(outbound.getInputStream(), connection.opened().reversed());
       if (from == CLIENT) {
-        var relay = new ClientRelay(faults, near, far);
-        run("answers", () -> untilItEnds(connection, () -> relay.passAnswers(responses)));
-        untilItEnds(
-            connection, () -> relay.passRequests(new DataInputStream(requests), length, apiKey));
+        var relay = new ClientRelay(faults, inbound, outbound);
+        run("answers", () -> relayUntilClosed(connection, () -> relay.forwardResponses(responses)));
+        relayUntilClosed(
+            connection, () -> relay.forwardRequests(new DataInputStream(requests), length, apiKey));
       } else {
-        run("answers", () -> pump(connection, responses, near));
-        var out = new DataOutputStream(far.getOutputStream());
+        run("answers", () -> pump(connection, responses, inbound));
+        var out = new DataOutputStream(outbound.getOutputStream());
         out.writeInt(length);
         out.write(start, 0, read);
-        pump(connection, requests, far);
+        pump(connection, requests, outbound);
       }
     } catch (IOException e) {
-      closeQuietly(near);
-      closeQuietly(far);
+      closeQuietly(inbound);
+      closeQuietly(outbound);
     }
   }
 
@@ -191,11 +199,11 @@ public final class BrokerLinks implements AutoCloseable {
     void run() throws IOException;
   }
 
-  private void untilItEnds(Connection connection, Relaying relaying) {
+  private void relayUntilClosed(Connection connection, Relaying relaying) {
     try {
       relaying.run();
     } catch (IOException e) {
-      // Either side has ended.
+      // One side has closed the connection.
     } finally {
       connections.remove(connection);
       connection.close();
@@ -203,14 +211,14 @@ public final class BrokerLinks implements AutoCloseable {
   }
 
   private void pump(Connection connection, InputStream source, Socket target) {
-    untilItEnds(connection, () -> source.transferTo(target.getOutputStream()));
+    relayUntilClosed(connection, () -> source.transferTo(target.getOutputStream()));
   }
 
   private static void closeQuietly(Socket socket) {
     try {
       socket.close();
     } catch (IOException e) {
-      // It is closed.
+      // Already closed.
     }
   }
 
@@ -220,7 +228,7 @@ public final class BrokerLinks implements AutoCloseable {
       try {
         listener.close();
       } catch (IOException e) {
-        // It is closed.
+        // Already closed.
       }
     }
     connections.forEach(Connection::close);

@@ -17,18 +17,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One run of a broker in a process of its own; a restart is another instance. It is for setups that
- * {@link TestCluster} does not offer, and its caller has to end it. An interrupt ends any wait and
- * leaves the thread's flag set. Thread-safe.
+ * A single run of a broker in a separate process; a restart creates a new instance. Intended for
+ * setups that {@link TestCluster} does not support. The caller must stop the process. An interrupt
+ * ends any wait and leaves the thread's interrupt flag set. Thread-safe.
  */
 public final class BrokerProcess {
-  private static final Duration KILLED_WITHIN = Duration.ofSeconds(60);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(60);
   private static final int LOG_TAIL_LINES = 40;
 
   private final Process process;
   private final Path log;
 
-  /** The line by which the broker reports that it serves clients; empty if it exits before. */
+  /**
+   * The line that the broker prints when it is ready to serve clients, or empty if it exits first.
+   */
   private final CompletableFuture<Optional<String>> readyLine = new CompletableFuture<>();
 
   private BrokerProcess(Process process, Path log) {
@@ -37,7 +39,7 @@ public final class BrokerProcess {
   }
 
   /**
-   * Starts a broker and does not wait for it.
+   * Starts a broker without waiting for it to become ready.
    *
    * @param log the file to which its standard error is appended
    */
@@ -45,7 +47,9 @@ public final class BrokerProcess {
     return start(command.toProcessBuilder(), log);
   }
 
-  /** As above, for a broker with another command line, such as Apache Kafka's. */
+  /**
+   * Starts a broker with an arbitrary command line, such as Apache Kafka's, without waiting for it.
+   */
   public static BrokerProcess start(ProcessBuilder builder, Path log) {
     builder.redirectInput(new File("/dev/null"));
     builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
@@ -56,7 +60,7 @@ public final class BrokerProcess {
       reader.start();
       return broker;
     } catch (IOException e) {
-      throw new UncheckedIOException("the broker cannot be started", e);
+      throw new UncheckedIOException("failed to start the broker", e);
     }
   }
 
@@ -74,21 +78,22 @@ public final class BrokerProcess {
   }
 
   /**
-   * Waits until the broker serves clients.
+   * Waits until the broker is ready to serve clients.
    *
-   * @return the line that it printed then, with its node id and addresses
-   * @throws IllegalStateException with the end of the log, if it exits first or the timeout expires
+   * @return the ready line, which contains the broker's ID and addresses
+   * @throws IllegalStateException if the broker exits first or the timeout expires; the message
+   *     includes the tail of the log
    */
   public String awaitReady(Duration timeout) {
     return awaitReadyOrExit(timeout).orElseThrow(() -> failure("exited before it was ready"));
   }
 
-  /** As {@link #awaitReady}, but returns an empty value if the broker exits first. */
+  /** Like {@link #awaitReady}, but returns empty if the broker exits first. */
   public Optional<String> awaitReadyOrExit(Duration timeout) {
     try {
       return readyLine.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw failure("is not ready after " + timeout.toSeconds() + " s");
+      throw failure("was not ready after " + timeout.toSeconds() + " s");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting for a broker", e);
@@ -100,9 +105,7 @@ public final class BrokerProcess {
         "the broker " + problem + "; " + log.getFileName() + " ends with:\n" + logTail());
   }
 
-  /**
-   * Returns whether the broker has reported that it serves clients, even if it has exited since.
-   */
+  /** Returns whether the broker has reported that it is ready, even if it has since exited. */
   public boolean wasReady() {
     return readyLine.getNow(Optional.empty()).isPresent();
   }
@@ -115,24 +118,26 @@ public final class BrokerProcess {
     return process.pid();
   }
 
-  /** Returns the last lines of the log file, which may include those of earlier runs. */
+  /** Returns the last lines of the log file, which may include lines from earlier runs. */
   public String logTail() {
     try {
       List<String> lines = Files.readAllLines(log);
       int first = Math.max(0, lines.size() - LOG_TAIL_LINES);
       return String.join("\n", lines.subList(first, lines.size()));
     } catch (IOException e) {
-      return "no log: " + e.getMessage();
+      return "failed to read the log: " + e.getMessage();
     }
   }
 
   /** Sends SIGKILL and waits until the process has exited. */
   public void kill() {
-    process.toHandle().destroyForcibly(); // Process.destroyForcibly closes the stream being read
-    awaitExit(KILLED_WITHIN);
+    process
+        .toHandle()
+        .destroyForcibly(); // Process.destroyForcibly would close the stream being read
+    awaitExit(KILL_TIMEOUT);
   }
 
-  /** Sends SIGTERM and does not wait. */
+  /** Sends SIGTERM without waiting. */
   public void requestStop() {
     process.toHandle().destroy();
   }
@@ -143,7 +148,10 @@ public final class BrokerProcess {
     return awaitExitOrKill(timeout);
   }
 
-  /** Returns the exit status, or an empty value if the process was killed after the timeout. */
+  /**
+   * Waits for the process to exit. Returns its exit status, or empty if it was killed after the
+   * timeout.
+   */
   public OptionalInt awaitExitOrKill(Duration timeout) {
     if (awaitExit(timeout)) {
       return OptionalInt.of(process.exitValue());
@@ -161,7 +169,10 @@ public final class BrokerProcess {
     }
   }
 
-  /** Sends SIGSTOP: the process keeps its connections but does not run until {@link #thaw}. */
+  /**
+   * Sends SIGSTOP. The process keeps its connections but does not run until {@link #thaw} is
+   * called.
+   */
   public void freeze() {
     signal("STOP");
   }

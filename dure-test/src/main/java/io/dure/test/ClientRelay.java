@@ -22,8 +22,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * One client's connection to a broker. Whole requests and answers pass, so that a request can be
- * lost, delayed or refused. One thread passes the requests, another one the answers.
+ * Relays one client connection to a broker. It forwards complete requests and responses, so that a
+ * request can be dropped, delayed or rejected. One thread forwards requests and another forwards
+ * responses.
  */
 final class ClientRelay {
   private static final int BUFFER_BYTES = 64 << 10;
@@ -33,10 +34,11 @@ final class ClientRelay {
   private final Socket broker;
 
   /**
-   * Answers by the request's number. In place of a refused request the broker gets one that changes
-   * nothing; its answer shows when the refusal's turn is, since answers keep the order of requests.
+   * The error responses by correlation ID. In place of a rejected request, the broker receives a
+   * request with no side effects. Responses are in request order, so the response to that request
+   * marks where the error response belongs.
    */
-  private final Map<Integer, byte[]> refusals = new ConcurrentHashMap<>();
+  private final Map<Integer, byte[]> rejections = new ConcurrentHashMap<>();
 
   ClientRelay(RequestFaults faults, Socket client, Socket broker) {
     this.faults = faults;
@@ -45,17 +47,17 @@ final class ClientRelay {
   }
 
   /**
-   * Returns when the client has closed the connection, or when a request is to be lost.
+   * Forwards requests until the client closes the connection or a request must be dropped.
    *
-   * @param in after the length and the API key of the first request
+   * @param in positioned after the length and API key of the first request
    */
-  void passRequests(DataInputStream in, int firstLength, int firstApiKey) throws IOException {
+  void forwardRequests(DataInputStream in, int firstLength, int firstApiKey) throws IOException {
     var out = new DataOutputStream(broker.getOutputStream());
     byte[] buffer = new byte[BUFFER_BYTES];
     int length = firstLength;
     int apiKey = firstApiKey;
     try {
-      while (pass(in, out, buffer, length, apiKey)) {
+      while (forward(in, out, buffer, length, apiKey)) {
         length = in.readInt();
         apiKey = in.readUnsignedShort();
       }
@@ -64,15 +66,15 @@ final class ClientRelay {
     }
   }
 
-  private boolean pass(
+  private boolean forward(
       DataInputStream in, DataOutputStream out, byte[] buffer, int length, int apiKey)
       throws IOException {
     for (RequestFaults.Fault fault : faults.next(apiKey)) {
       if (fault.lost() || !await(fault.delay())) {
         return false;
       }
-      if (fault.refusal().isPresent()) {
-        refuse(in, out, length, apiKey, fault.refusal().get());
+      if (fault.rejection().isPresent()) {
+        reject(in, out, length, apiKey, fault.rejection().get());
         return true;
       }
     }
@@ -91,24 +93,24 @@ final class ClientRelay {
     }
   }
 
-  private void refuse(
+  private void reject(
       DataInputStream in, DataOutputStream out, int length, int apiKey, Errors error)
       throws IOException {
     ByteBuffer request = ByteBuffer.allocate(length).putShort((short) apiKey);
     in.readFully(request.array(), Short.BYTES, length - Short.BYTES);
     RequestHeader header = RequestHeader.parse(request.rewind());
-    refusals.put(header.correlationId(), refusal(header, request, error));
+    rejections.put(header.correlationId(), rejection(header, request, error));
     ByteBuffer harmless =
         ByteBuffer.allocate(14)
             .putInt(10)
             .putShort(ApiKeys.API_VERSIONS.id)
             .putShort((short) 0)
             .putInt(header.correlationId())
-            .putShort((short) -1); // no client id
+            .putShort((short) -1); // no client ID
     out.write(harmless.array());
   }
 
-  private static byte[] refusal(RequestHeader header, ByteBuffer request, Errors error) {
+  private static byte[] rejection(RequestHeader header, ByteBuffer request, Errors error) {
     var context =
         new RequestContext(
             header,
@@ -119,33 +121,33 @@ final class ClientRelay {
             SecurityProtocol.PLAINTEXT,
             ClientInformation.EMPTY,
             false);
-    var answer = context.parseRequest(request).request.getErrorResponse(error.exception());
-    if (answer == null) {
-      throw new IllegalStateException("a request without an answer cannot be refused");
+    var response = context.parseRequest(request).request.getErrorResponse(error.exception());
+    if (response == null) {
+      throw new IllegalStateException("cannot reject a request that has no response");
     }
-    ByteBuffer bytes = context.buildResponseEnvelopePayload(answer);
+    ByteBuffer bytes = context.buildResponseEnvelopePayload(response);
     byte[] copy = new byte[bytes.remaining()];
     bytes.get(copy);
     return copy;
   }
 
-  /** Returns when the broker has closed the connection. */
-  void passAnswers(InputStream fromBroker) throws IOException {
+  /** Forwards responses until the broker closes the connection. */
+  void forwardResponses(InputStream fromBroker) throws IOException {
     var in = new DataInputStream(fromBroker);
     var out = new DataOutputStream(client.getOutputStream());
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
       while (true) {
         int length = in.readInt();
-        int number = in.readInt();
-        byte[] refusal = refusals.remove(number);
-        if (refusal != null) {
+        int correlationId = in.readInt();
+        byte[] rejection = rejections.remove(correlationId);
+        if (rejection != null) {
           copy(in, OutputStream.nullOutputStream(), buffer, length - Integer.BYTES);
-          out.writeInt(refusal.length);
-          out.write(refusal);
+          out.writeInt(rejection.length);
+          out.write(rejection);
         } else {
           out.writeInt(length);
-          out.writeInt(number);
+          out.writeInt(correlationId);
           copy(in, out, buffer, length - Integer.BYTES);
         }
       }

@@ -10,10 +10,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 
 /**
- * The faults that a cluster has at one moment, to which it can be restored.
+ * A snapshot of a cluster's faults, to which the cluster can be restored.
  *
- * @param changes how often brokers and links were changed until then. A test that has undone its
- *     own faults may still have left replicas behind their leaders.
+ * @param changes the number of changes to brokers and links before the snapshot. A test that has
+ *     undone its own faults may still have left replicas out of sync.
  */
 record ClusterFaults(
     List<TestBroker> down,
@@ -37,12 +37,15 @@ record ClusterFaults(
             + network.map(BrokerLinks::changes).orElse(0));
   }
 
-  /** Returns this moment without any fault. */
+  /** Returns a copy of this snapshot with no faults. */
   ClusterFaults healthy() {
     return new ClusterFaults(List.of(), List.of(), Set.of(), List.of(), Duration.ZERO, changes);
   }
 
-  /** Gives the cluster exactly these faults. Costs nothing if it was not disturbed since. */
+  /**
+   * Restores the cluster to exactly these faults. This is cheap if the cluster has not been
+   * disturbed since the snapshot.
+   */
   void restore(TestCluster cluster) {
     ClusterFaults now = of(cluster);
     if (now.changes != changes
@@ -63,18 +66,21 @@ record ClusterFaults(
     cluster.breakableNetwork().ifPresent(BrokerLinks::mend);
     brokers.stream().filter(TestBroker::isFrozen).forEach(TestBroker::thaw);
     if (!cluster.timePassed().equals(timePassed)) {
-      // The timers of a running broker need a clock that never goes back.
+      // The timers of a running broker require a clock that never goes backward.
       brokers.forEach(TestBroker::requestStop);
       brokers.forEach(TestBroker::awaitStop);
       cluster.setTimePassed(timePassed);
     }
-    // All are started first, as none becomes ready without a majority.
+    // Start all brokers before waiting, because none becomes ready without a majority.
     brokers.stream().filter(broker -> !broker.isAlive()).forEach(TestBroker::launch);
     brokers.forEach(TestBroker::awaitReady);
     awaitInSync(cluster);
   }
 
-  /** Only warns after the timeout: a test may have removed a broker from the cluster on purpose. */
+  /**
+   * Waits until all brokers are in sync. A timeout only prints a warning, because a test may have
+   * removed a broker from the cluster on purpose.
+   */
   private static void awaitInSync(TestCluster cluster) {
     long deadlineNs = System.nanoTime() + IN_SYNC_TIMEOUT.toNanos();
     Admin admin = cluster.admin();
@@ -82,7 +88,7 @@ record ClusterFaults(
       while (!isInSync(admin, cluster.brokers().size(), deadlineNs)) {
         if (System.nanoTime() - deadlineNs > 0) {
           System.err.println(
-              "dure-test: not all brokers are in sync again after %d s%n%s"
+              "dure-test: some brokers are still out of sync after %d s%n%s"
                   .formatted(IN_SYNC_TIMEOUT.toSeconds(), cluster.logs()));
           return;
         }

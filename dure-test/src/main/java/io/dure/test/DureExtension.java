@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Starts a {@link TestCluster} for a class of JUnit 5, and tells the brokers' logs when a test
+ * Starts a {@link TestCluster} for a JUnit 5 test class, and prints the broker logs when a test
  * fails.
  *
  * <pre>{@code
@@ -23,11 +23,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }
  * }</pre>
  *
- * <p>Classes that want the same cluster share it. Its address is in the system properties by which
- * Spring Boot, Quarkus and Kafka's own tests find theirs.
+ * <p>Classes that request the same configuration share a cluster. Its address is published in the
+ * system properties that Spring Boot, Quarkus and Kafka's own tests use to find their brokers.
  *
- * <p>After each test, brokers, links, request faults and the clock are restored to what they were
- * before it. Faults from a {@code @BeforeAll} method last until the end of the class.
+ * <p>After each test, brokers, links, request faults and the clock are restored to their state
+ * before the test. Faults from a {@code @BeforeAll} method last until the end of the class.
  */
 public final class DureExtension
     implements BeforeAllCallback,
@@ -53,7 +53,10 @@ public final class DureExtension
     this.wanted = wanted;
   }
 
-  /** Restores the cluster only after the class, for ordered tests that continue each other. */
+  /**
+   * Restores the cluster only after the whole class has run, for ordered tests that depend on each
+   * other.
+   */
   public DureExtension keepFaultsBetweenTests() {
     keepsFaults = true;
     return this;
@@ -62,8 +65,9 @@ public final class DureExtension
   public TestCluster cluster() {
     if (cluster == null) {
       throw new IllegalStateException(
-          "the cluster is started before the class's first test; the field needs"
-              + " @RegisterExtension and has to be static");
+          "the cluster has not been started; declare the extension as a static field"
+              + " annotated with @RegisterExtension, so that it starts before the first test of the"
+              + " class");
     }
     return cluster;
   }
@@ -72,7 +76,7 @@ public final class DureExtension
     return cluster().bootstrapServers();
   }
 
-  /** A name for a topic or a group that only the present test uses. */
+  /** Returns a topic or group name that is unique to the current test. */
   public String name(String name) {
     return name + "-" + test;
   }
@@ -80,17 +84,18 @@ public final class DureExtension
   @Override
   public void beforeAll(ExtensionContext context) {
     ExtensionContext.Store store = context.getStore(ExtensionContext.Namespace.create(this));
-    // A nested class keeps the cluster of the class around it, even if its clock is ahead.
+    // A nested class reuses the cluster of its enclosing class, even if the cluster's clock was
+    // advanced.
     if (store.get(STARTED) == null) {
       cluster = wanted.shared();
       store.put(STARTED, true);
     }
     cluster.faultScopes().beginClass(context);
-    tellAddress(cluster);
+    publishAddress(cluster);
   }
 
-  /** Sets the system properties by which others find the brokers. */
-  static void tellAddress(TestCluster cluster) {
+  /** Sets the system properties through which frameworks discover the brokers. */
+  static void publishAddress(TestCluster cluster) {
     for (String property : ADDRESS_PROPERTIES) {
       System.setProperty(property, cluster.bootstrapServers());
     }

@@ -9,12 +9,12 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Starts brokers for a test class of JUnit 5. It has the attributes of the annotation of this name
- * in spring-kafka-test, so a test that has used that one changes one import.
+ * Starts brokers for a JUnit 5 test class. It has the same attributes as the annotation of the same
+ * name in spring-kafka-test, so migrating a test only requires changing one import.
  *
- * <p>Classes with equal attributes share the brokers, as Spring's test contexts do, unless the
- * class has {@code @DirtiesContext}. A test method can have a parameter of type {@link
- * TestCluster}.
+ * <p>Classes with equal attributes share their brokers, like Spring's test contexts, unless the
+ * class is annotated with {@code @DirtiesContext}. A test method can declare a parameter of type
+ * {@link TestCluster}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
@@ -22,16 +22,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Inherited
 @ExtendWith(EmbeddedKafkaExtension.class)
 public @interface EmbeddedKafka {
-  /** The number of brokers, as {@link #count}. */
+  /** The number of brokers; an alias for {@link #count}. */
   int value() default 1;
 
   /** The number of brokers. */
   int count() default 1;
 
-  /** Has no effect: brokers hand over what they lead whenever they are stopped. */
+  /** Has no effect: brokers always transfer leadership when they are stopped. */
   boolean controlledShutdown() default false;
 
-  /** The brokers' ports; 0 is a free one. */
+  /** The broker ports; 0 selects a free port. */
   int[] ports() default {0};
 
   /** Has no effect: there is no ZooKeeper. */
@@ -40,24 +40,24 @@ public @interface EmbeddedKafka {
   /** Has no effect: there is no ZooKeeper. */
   boolean kraft() default true;
 
-  /** Partitions of each topic. */
+  /** The number of partitions per topic. */
   int partitions() default 2;
 
-  /** Topics that are there when the tests begin. */
+  /** The topics to create before the tests start. */
   String[] topics() default {};
 
   /**
-   * Settings of the brokers, each {@code KEY=VALUE}. {@code ${NAME:DEFAULT}} is a system property
-   * or an environment variable. Of listeners only the port counts.
+   * Broker settings, each in the form {@code KEY=VALUE}. {@code ${NAME:DEFAULT}} resolves to a
+   * system property or an environment variable. For listeners, only the port is used.
    */
   String[] brokerProperties() default {};
 
-  /** A file with further settings, on the class path or at {@code file:PATH}. */
+  /** A file with additional settings, on the class path or at {@code file:PATH}. */
   String brokerPropertiesLocation() default "";
 
   /**
-   * A system property that gets the brokers' addresses, besides those that Spring Boot and Quarkus
-   * read.
+   * A system property to set to the broker addresses, in addition to the properties that Spring
+   * Boot and Quarkus read.
    */
   String bootstrapServersProperty() default "";
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Does what {@link EmbeddedKafka} says. */
+/** The JUnit extension that implements {@link EmbeddedKafka}. */
 final class EmbeddedKafkaExtension
     implements BeforeAllCallback,
         BeforeEachCallback,
@@ -21,14 +21,16 @@ final class EmbeddedKafkaExtension
   private static final ExtensionContext.Namespace STORE =
       ExtensionContext.Namespace.create(EmbeddedKafkaExtension.class);
 
-  /** Spring's, by name, since projects without Spring do not have it. */
+  /**
+   * Spring's annotation, referenced by name because projects without Spring do not have the class.
+   */
   private static final String OWN_CONTEXT = "org.springframework.test.annotation.DirtiesContext";
 
   @Override
   public void beforeAll(ExtensionContext context) {
     Class<?> test = context.getRequiredTestClass();
     if (test.getDeclaredAnnotation(EmbeddedKafka.class) == null && find(context) != null) {
-      // A nested class of one that has started the brokers.
+      // This class is nested in a class that has already started the brokers.
       find(context).faultScopes().beginClass(context);
       return;
     }
@@ -39,7 +41,7 @@ final class EmbeddedKafkaExtension
     if (!hasOwnContext(test)) {
       cluster.faultScopes().beginClass(context);
     }
-    DureExtension.tellAddress(cluster);
+    DureExtension.publishAddress(cluster);
     if (!wanted.bootstrapServersProperty().isEmpty()) {
       System.setProperty(wanted.bootstrapServersProperty(), cluster.bootstrapServers());
     }
@@ -52,7 +54,7 @@ final class EmbeddedKafkaExtension
         return found;
       }
     }
-    throw new IllegalStateException(test + " has no @EmbeddedKafka");
+    throw new IllegalStateException(test + " is not annotated with @EmbeddedKafka");
   }
 
   private static boolean hasOwnContext(Class<?> test) {
@@ -60,7 +62,7 @@ final class EmbeddedKafkaExtension
         .anyMatch(each -> each.annotationType().getName().equals(OWN_CONTEXT));
   }
 
-  /** The cluster of this class or of one around it; null if there is none. */
+  /** Returns the cluster of this class or an enclosing class, or null if neither has one. */
   private static TestCluster find(ExtensionContext context) {
     return context.getStore(STORE).get(TestCluster.class, TestCluster.class);
   }

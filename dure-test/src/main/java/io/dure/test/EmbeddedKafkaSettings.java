@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /** Reads the attributes of {@link EmbeddedKafka}. */
 final class EmbeddedKafkaSettings {
-  /** Settings that say where an embedded broker keeps its data and which one it is. */
-  private static final Set<String> OF_THE_CLUSTER =
+  /** Ignored settings that determine an embedded broker's identity and data location. */
+  private static final Set<String> MANAGED_SETTINGS =
       Set.of(
           "advertised.listeners",
           "broker.id",
@@ -49,7 +49,7 @@ final class EmbeddedKafkaSettings {
         brokers.ports(Integer.parseInt(value));
       } else if (key.equals("listeners")) {
         brokers.ports(ports(value));
-      } else if (!OF_THE_CLUSTER.contains(key)) {
+      } else if (!MANAGED_SETTINGS.contains(key)) {
         brokers.setting(key, value);
       }
     }
@@ -68,7 +68,7 @@ final class EmbeddedKafkaSettings {
         settings.load(new StringReader(lines));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("the brokers' settings cannot be read", e);
+      throw new UncheckedIOException("failed to read the broker settings", e);
     }
     return settings;
   }
@@ -85,7 +85,7 @@ final class EmbeddedKafkaSettings {
     return found;
   }
 
-  /** The port of the first listener, which clients use. */
+  /** Returns the port of the first listener, which clients use. */
   private static int[] ports(String listeners) {
     Matcher port = PORT.matcher(listeners);
     return Stream.of(port)
@@ -100,11 +100,12 @@ final class EmbeddedKafkaSettings {
         .replaceAll(found -> Matcher.quoteReplacement(value(found.group(1), found.group(2))));
   }
 
-  private static String value(String name, String otherwise) {
-    return Stream.of(System.getProperty(name), System.getenv(name), otherwise)
+  private static String value(String name, String defaultValue) {
+    return Stream.of(System.getProperty(name), System.getenv(name), defaultValue)
         .flatMap(Stream::ofNullable)
         .findFirst()
         .orElseThrow(() ->
-            new IllegalArgumentException("there is no system property and no variable " + name));
+            new IllegalArgumentException(
+                "no system property or environment variable named " + name));
   }
 }

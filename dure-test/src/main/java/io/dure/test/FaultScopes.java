@@ -3,22 +3,25 @@ package io.dure.test;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Ends the faults of a cluster with the test or class that has caused them. Faults from a
- * {@code @BeforeAll} method therefore apply to every test of its class. Where tests run in
- * parallel, the cluster is restored when the last of them ends. Thread-safe.
+ * Clears a cluster's faults at the end of the test or class that injected them. Faults from a
+ * {@code @BeforeAll} method therefore apply to every test in its class. If tests run in parallel,
+ * the cluster is restored when the last one finishes. Thread-safe.
  */
 final class FaultScopes {
   private final TestCluster cluster;
   private int runningTests;
 
-  /** What to restore when the running tests have ended. */
+  /** The state to restore when the running tests have finished. */
   private ClusterFaults afterTests;
 
   FaultScopes(TestCluster cluster) {
     this.cluster = cluster;
   }
 
-  /** A nested class returns to the faults of the class around it, any other one to none. */
+  /**
+   * Opens the scope of a class. A nested class is restored to the faults of its enclosing class;
+   * any other class is restored to a healthy cluster.
+   */
   synchronized void beginClass(ExtensionContext context) {
     ClusterFaults now = ClusterFaults.of(cluster);
     boolean isNested = store(context).get(ClusterFaults.class) != null;
@@ -47,7 +50,10 @@ final class FaultScopes {
     }
   }
 
-  /** JUnit also calls this for a test that has not begun, if another extension failed first. */
+  /**
+   * Closes the scope of a test. JUnit also calls this for a test that never started because another
+   * extension failed first.
+   */
   synchronized void endTest(ExtensionContext context) {
     if (store(context).remove(context.getUniqueId()) != null && --runningTests == 0) {
       afterTests.restore(cluster);

@@ -10,10 +10,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * Finds ports for brokers. They lie below those that Linux gives to outgoing connections: a broker
- * that is killed and started again needs its port back, and a connection could have taken it
- * meanwhile. Ports are returned in sequence, so that the port of a killed broker is not given to
- * another one. Thread-safe.
+ * Finds free ports for brokers. The ports are below Linux's ephemeral range, because a broker that
+ * is killed and restarted needs the same port, and an outgoing connection could otherwise take it
+ * in between. Ports are returned in sequence, so that the port of a killed broker is not given to
+ * another broker. Thread-safe.
  */
 public final class FreePorts {
   private static final Path OUTGOING = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
@@ -21,7 +21,7 @@ public final class FreePorts {
   private static final int USUAL_END = 32_768;
   private static final int END = Math.max(firstOutgoing(), FIRST + 1_000);
 
-  /** Starts at random, as several JVMs may run tests at the same time. */
+  /** Starts at a random port, because several JVMs may run tests at the same time. */
   private static int candidate = ThreadLocalRandom.current().nextInt(FIRST, END);
 
   private FreePorts() {}
@@ -34,7 +34,7 @@ public final class FreePorts {
         return candidate;
       }
     }
-    throw new IllegalStateException("there are no free ports from " + FIRST + " to " + END);
+    throw new IllegalStateException("no free port in the range " + FIRST + " to " + END);
   }
 
   public static List<Integer> next(int count) {

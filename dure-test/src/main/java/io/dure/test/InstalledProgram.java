@@ -12,15 +12,16 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Where the brokers' program is: the folder that the property {@code dure.test.home} names, or the
- * archive of the artifact {@code dure-runtime}, which is unpacked once a machine.
+ * Locates the broker installation: either the directory specified by the {@code dure.test.home}
+ * property, or the archive in the {@code dure-runtime} artifact, which is unpacked once per
+ * machine.
  */
 final class InstalledProgram {
   private static final String HOME = "dure.test.home";
 
   private InstalledProgram() {}
 
-  /** The script that starts brokers and commands. */
+  /** Returns the script that starts brokers and runs commands. */
   static synchronized Path launcher() {
     return Optional.ofNullable(System.getProperty(HOME))
         .map(home -> Path.of(home, "bin", "dure"))
@@ -28,17 +29,17 @@ final class InstalledProgram {
   }
 
   private static Path unpacked() {
-    String system = system();
-    String name = "/io/dure/runtime/" + system;
+    String platform = platform();
+    String name = "/io/dure/runtime/" + platform;
     try (InputStream version = InstalledProgram.class.getResourceAsStream(name + ".version")) {
       if (version == null) {
         throw new IllegalStateException(
-            "The brokers' program for "
-                + system
+            "The Dure runtime for "
+                + platform
                 + " is not on the class path. Add the artifact io.dure:dure-runtime with the"
                 + " classifier "
-                + system
-                + ", or name a folder with an installed Dure by -D"
+                + platform
+                + ", or specify the directory of a Dure installation with -D"
                 + HOME
                 + "=DIR.");
       }
@@ -49,14 +50,17 @@ final class InstalledProgram {
         unpack(name + ".tar.gz", caches, home);
         programs.deleteUnused();
       }
-      programs.used(home);
+      programs.markUsed(home);
       return home.resolve("bin").resolve("dure");
     } catch (IOException e) {
-      throw new UncheckedIOException("the brokers' program cannot be unpacked", e);
+      throw new UncheckedIOException("failed to unpack the Dure runtime", e);
     }
   }
 
-  /** Several test runs may begin at once: one unpacks, the others wait for it. */
+  /**
+   * Unpacks the archive. If several test runs start concurrently, one unpacks it and the others
+   * wait.
+   */
   private static void unpack(String archive, Path caches, Path home) throws IOException {
     Files.createDirectories(caches);
     try (FileChannel channel =
@@ -71,10 +75,10 @@ final class InstalledProgram {
       try (InputStream packed = InstalledProgram.class.getResourceAsStream(archive)) {
         Files.copy(packed, file);
       }
-      Path folder = Files.createDirectory(part.resolve("dure"));
-      run("tar", "-xzf", file.toString(), "--strip-components=1", "-C", folder.toString());
-      new UnpackedPrograms(caches).used(folder); // its time is the one that it was packed with
-      Files.move(folder, home, StandardCopyOption.ATOMIC_MOVE);
+      Path directory = Files.createDirectory(part.resolve("dure"));
+      run("tar", "-xzf", file.toString(), "--strip-components=1", "-C", directory.toString());
+      new UnpackedPrograms(caches).markUsed(directory); // its modification time is from the archive
+      Files.move(directory, home, StandardCopyOption.ATOMIC_MOVE);
       Files.delete(file);
       Files.delete(part);
     }
@@ -82,10 +86,10 @@ final class InstalledProgram {
 
   private static void run(String... command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes());
+    String output = new String(process.getInputStream().readAllBytes());
     try {
       if (process.waitFor() != 0) {
-        throw new IOException(String.join(" ", command) + " failed: " + said);
+        throw new IOException(String.join(" ", command) + " failed: " + output);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -93,8 +97,8 @@ final class InstalledProgram {
     }
   }
 
-  /** As the classifiers of the artifact are called: linux-x64. */
-  private static String system() {
+  /** Returns the platform name as used in the artifact's classifiers, for example linux-x64. */
+  private static String platform() {
     String processor = System.getProperty("os.arch").toLowerCase(Locale.ROOT);
     boolean arm = processor.equals("aarch64") || processor.equals("arm64");
     return System.getProperty("os.name").toLowerCase(Locale.ROOT).split(" ")[0]

@@ -11,28 +11,28 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What is to happen to the next requests of clients. Any thread. */
+/** The faults to inject into upcoming client requests. Thread-safe. */
 final class RequestFaults {
   /**
-   * What happens to one request.
+   * A fault for a single request.
    *
-   * @param refusal the error that the client gets instead of the broker's answer
+   * @param rejection the error that the client receives instead of the broker's response
    */
-  record Fault(boolean lost, Duration delay, Optional<Errors> refusal) {
+  record Fault(boolean lost, Duration delay, Optional<Errors> rejection) {
     static final Fault LOST = new Fault(true, Duration.ZERO, Optional.empty());
 
     static Fault delayed(Duration delay) {
       return new Fault(false, delay, Optional.empty());
     }
 
-    static Fault refused(Errors error) {
+    static Fault rejected(Errors error) {
       return new Fault(false, Duration.ZERO, Optional.of(error));
     }
   }
 
-  /** A fault, and for how many more requests it applies. */
+  /** A fault, and the number of remaining requests to which it applies. */
   record Planned(int apiKey, Fault fault, AtomicInteger left) {
-    boolean takes(int key) {
+    boolean tryConsume(int key) {
       return key == apiKey && left.getAndUpdate(n -> Math.max(0, n - 1)) > 0;
     }
   }
@@ -53,7 +53,10 @@ final class RequestFaults {
     return List.copyOf(planned);
   }
 
-  /** Returns to an earlier plan, without the faults used since. Delayed requests pass at once. */
+  /**
+   * Restores an earlier plan, excluding the faults consumed since. Delayed requests are released
+   * immediately.
+   */
   void restore(List<Planned> earlier) {
     planned.clear();
     planned.addAll(earlier);
@@ -65,8 +68,8 @@ final class RequestFaults {
     restored.get().await(delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** The faults that the next request of this API has, oldest first. */
+  /** Consumes and returns the faults for the next request of the given API, oldest first. */
   List<Fault> next(int apiKey) {
-    return planned.stream().filter(each -> each.takes(apiKey)).map(Planned::fault).toList();
+    return planned.stream().filter(each -> each.tryConsume(apiKey)).map(Planned::fault).toList();
   }
 }

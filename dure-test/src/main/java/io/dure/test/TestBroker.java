@@ -4,10 +4,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One broker of a {@link TestCluster}, a process of its own. What goes wrong with it is real. */
+/**
+ * A broker in a {@link TestCluster}. It runs in a separate process, so its failures are real rather
+ * than simulated.
+ */
 public final class TestBroker {
-  private static final Duration READY_WITHIN = Duration.ofSeconds(60);
-  private static final Duration STOPPED_WITHIN = Duration.ofSeconds(20);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private final int id;
   private final String address;
@@ -34,14 +37,14 @@ public final class TestBroker {
   }
 
   void awaitReady() {
-    process.awaitReady(READY_WITHIN);
+    process.awaitReady(READY_TIMEOUT);
   }
 
   public int id() {
     return id;
   }
 
-  /** HOST:PORT, the same after a restart. */
+  /** Returns the broker's HOST:PORT, which stays the same across restarts. */
   public String address() {
     return address;
   }
@@ -54,22 +57,28 @@ public final class TestBroker {
     return frozen && isAlive();
   }
 
-  /** Returns how often the process was started, frozen or thawed. */
+  /** Returns the number of times that the process was started, frozen or thawed. */
   int changes() {
     return changes.get();
   }
 
-  /** The end of what the broker has logged. */
+  /** Returns the tail of the broker's log. */
   public String log() {
     return process.logTail();
   }
 
-  /** As {@code kill -9}: nothing is said or written any more. Returns when the process is gone. */
+  /**
+   * Kills the broker like {@code kill -9}, so that it sends and writes nothing further. Returns
+   * when the process has exited.
+   */
   public void kill() {
     process.kill();
   }
 
-  /** As a service manager stops it: it hands over what it leads first. */
+  /**
+   * Stops the broker gracefully, as a service manager would. The broker first transfers leadership
+   * of its partitions.
+   */
   public void stop() {
     requestStop();
     awaitStop();
@@ -80,12 +89,12 @@ public final class TestBroker {
     process.requestStop();
   }
 
-  /** Waits for the end of the process, and kills it if that takes too long. */
+  /** Waits for the process to exit, and kills it if that takes too long. */
   void awaitStop() {
-    process.awaitExitOrKill(STOPPED_WITHIN);
+    process.awaitExitOrKill(STOP_TIMEOUT);
   }
 
-  /** Starts it again, with its data and its address. Returns when it serves. */
+  /** Restarts the broker with the same data and address. Returns when it is ready. */
   public void restart() {
     if (process.isAlive()) {
       stop();
@@ -95,8 +104,8 @@ public final class TestBroker {
   }
 
   /**
-   * The process stands still and keeps its connections, as on a machine that hangs, until {@link
-   * #thaw}.
+   * Suspends the process until {@link #thaw} is called. Its connections stay open, as on a machine
+   * that hangs.
    */
   public void freeze() {
     process.freeze();
@@ -104,7 +113,7 @@ public final class TestBroker {
     changes.incrementAndGet();
   }
 
-  /** A frozen broker goes on, and does not know that time has passed. */
+  /** Resumes a frozen broker, which is unaware that time has passed. */
   public void thaw() {
     process.thaw();
     if (frozen) {

@@ -32,7 +32,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * A cluster of real brokers for tests, on free ports of this machine.
+ * A cluster of real brokers for tests, listening on free local ports.
  *
  * <pre>{@code
  * try (TestCluster kafka = TestCluster.of(3).topic("orders", 6).start()) {
@@ -44,24 +44,26 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * }
  * }</pre>
  *
- * <p>With JUnit 5, {@link DureExtension} starts and closes it. Thread-safe but for {@link #close}.
+ * <p>With JUnit 5, {@link DureExtension} starts and closes it. Thread-safe except for {@link
+ * #close}.
  */
 public final class TestCluster implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final Duration LEADER_WITHIN = Duration.ofSeconds(30);
-  private static final Duration READ_WITHIN = Duration.ofSeconds(60);
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
   /**
-   * A frozen broker answers nothing, but the system takes its connections. A Java client asks the
-   * others who leads now only while it is not connecting, so it has to wait longer before it
-   * connects again than before it asks: by its own defaults a frozen leader can cost it minutes.
+   * The default client settings. A frozen broker does not respond, but the operating system still
+   * accepts its connections. A Java client requests metadata from other brokers only while it is
+   * not connecting, so its reconnect backoff must be longer than its retry backoff. With the
+   * client's own defaults, a frozen leader can stall it for minutes.
    */
   private static final Map<String, Object> CLIENT_DEFAULTS =
       Map.of("request.timeout.ms", 5000, "reconnect.backoff.ms", 500, "retry.backoff.ms", 50);
 
   private static final Map<Builder.Plan, TestCluster> SHARED = new ConcurrentHashMap<>();
 
-  /** What a cluster is to be. */
+  /** A builder that configures and starts a cluster. */
   public static final class Builder {
     private record Plan(
         int brokers,
@@ -78,37 +80,40 @@ public final class TestCluster implements AutoCloseable {
 
     private Builder(int brokers) {
       if (brokers < 1 || brokers > 9) {
-        throw new IllegalArgumentException("a cluster for tests has 1 to 9 brokers");
+        throw new IllegalArgumentException("a test cluster must have 1 to 9 brokers");
       }
       this.brokers = brokers;
       settings.put("group.initial.rebalance.delay.ms", "0");
-      // A new leader puts its first check up to one interval ahead, also right after passTime.
+      // A new leader schedules its first check up to one interval later, even right after passTime.
       settings.put("log.retention.check.interval.ms", "1000");
-      // A test that restarts a killed broker should not wait for those that it leaves down.
+      // A test that restarts a killed broker should not wait for the brokers that it leaves down.
       settings.put("unclean.restart.wait.ms", "0");
     }
 
-    /** A topic that is there when the cluster is started. */
+    /** Adds a topic to create when the cluster starts. */
     public Builder topic(String name, int partitions) {
       topics.put(name, partitions);
       return this;
     }
 
-    /** Ports of the first brokers; 0 is a free one, as is that of each further broker. */
+    /**
+     * Sets the ports of the first brokers. A port of 0 selects a free port; any remaining brokers
+     * also get free ports.
+     */
     public Builder ports(int... wanted) {
       ports = IntStream.of(wanted).boxed().toList();
       return this;
     }
 
-    /** A setting of every broker, by Kafka's name. */
+    /** Adds a setting for all brokers, using its Kafka name. */
     public Builder setting(String key, Object value) {
       settings.put(key, value.toString());
       return this;
     }
 
     /**
-     * Everything that is sent to a broker passes through this JVM, so that the network can fail:
-     * see {@link TestCluster#cut}, {@link TestCluster#loseRequests}, {@link
+     * Routes all traffic to the brokers through this JVM, so that network faults can be injected.
+     * See {@link TestCluster#cut}, {@link TestCluster#loseRequests}, {@link
      * TestCluster#delayRequests} and {@link TestCluster#refuseRequests}.
      */
     public Builder withBreakableNetwork() {
@@ -120,15 +125,16 @@ public final class TestCluster implements AutoCloseable {
       return new Plan(brokers, ports, Map.copyOf(settings), Map.copyOf(topics), links);
     }
 
-    /** Starts the brokers, and returns when they serve. */
+    /** Starts the brokers and returns when they are ready. */
     public TestCluster start() {
       return new TestCluster(plan());
     }
 
     /**
-     * As {@link #start}, but all who ask for the same get the same cluster, which ends with this
-     * JVM. Starting is the most expensive part of a short test. A cluster whose clock is ahead is
-     * not shared, as it would delete new records at once, unless its ports are fixed.
+     * Like {@link #start}, but all callers with the same configuration share one cluster, which
+     * runs until this JVM exits. Startup is the most expensive part of a short test. A cluster
+     * whose clock was advanced would delete new records immediately, so it is not reused unless its
+     * ports are fixed.
      */
     public TestCluster shared() {
       boolean canStartAnother = ports.stream().allMatch(port -> port == 0);
@@ -145,7 +151,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  private final Path folder;
+  private final Path directory;
   private final Path clock;
   private Duration ahead = Duration.ZERO;
   private final List<TestBroker> brokers = new ArrayList<>();
@@ -160,11 +166,11 @@ public final class TestCluster implements AutoCloseable {
 
   private TestCluster(Builder.Plan plan) {
     try {
-      folder = Files.createTempDirectory("dure-test-");
+      directory = Files.createTempDirectory("dure-test-");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    clock = folder.resolve("clock");
+    clock = directory.resolve("clock");
     setClock(Duration.ZERO);
     Path launcher = InstalledProgram.launcher();
     List<Integer> ports = new ArrayList<>(FreePorts.next(plan.brokers()));
@@ -179,7 +185,7 @@ public final class TestCluster implements AutoCloseable {
             .mapToObj(
                 id -> links.map(all -> all.address(id)).orElse("127.0.0.1:" + ports.get(id - 1)))
             .toList();
-    // Also when the tests are stopped: brokers are processes of their own, and would go on.
+    // Also clean up if the test run is aborted, because the broker processes would keep running.
     Runtime.getRuntime().addShutdownHook(new Thread(this::end));
     try {
       launch(launcher, plan, ports, addresses);
@@ -191,12 +197,12 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Moves the clock of all brokers at once, by the file that they read it from. */
+  /** Sets the clock of all brokers simultaneously by writing the file from which they read it. */
   private void setClock(Duration ahead) {
     try (var file = new RandomAccessFile(clock.toFile(), "rw")) {
       file.writeLong(ahead.toMillis());
     } catch (IOException e) {
-      throw new UncheckedIOException("the brokers' clock cannot be set", e);
+      throw new UncheckedIOException("failed to set the broker clock", e);
     }
   }
 
@@ -206,35 +212,36 @@ public final class TestCluster implements AutoCloseable {
       String address = addresses.get(id - 1);
       String listen = "127.0.0.1:" + ports.get(id - 1);
       BrokerCommand command =
-          BrokerCommand.of(launcher, listen, folder.resolve("broker-" + id))
+          BrokerCommand.of(launcher, listen, directory.resolve("broker-" + id))
               .withNodeId(id)
               .withAdvertisedAddress(address)
               .withFounders(addresses)
               .withSettings(plan.settings())
               .withJvmOptions("-Xmx256m", "-Ddure.clock=" + clock.toUri())
-              // Startup takes a third less; only a long load profits from the optimizing compiler.
+              // Cuts startup time by a third; only long-running loads benefit from the optimizing
+              // compiler.
               .withJvmOptions(
                   "-XX:TieredStopAtLevel=1",
                   "-XX:+UnlockDiagnosticVMOptions",
                   "-XX:-AOTReplayTraining");
-      brokers.add(new TestBroker(id, address, command, folder.resolve("broker-" + id + ".log")));
+      brokers.add(new TestBroker(id, address, command, directory.resolve("broker-" + id + ".log")));
     }
   }
 
-  /** Where the brokers keep their data and logs. */
+  /** Returns the directory in which the brokers store their data and logs. */
   Path folder() {
-    return folder;
+    return directory;
   }
 
   // ---- brokers ----
 
-  /** What clients take as {@code bootstrap.servers}. */
+  /** Returns the value for the clients' {@code bootstrap.servers} setting. */
   public String bootstrapServers() {
     return brokers.stream().map(TestBroker::address).collect(Collectors.joining(","));
   }
 
   /**
-   * @param id from 1 on
+   * @param id the broker ID, starting at 1
    */
   public TestBroker broker(int id) {
     return brokers.get(id - 1);
@@ -244,9 +251,9 @@ public final class TestCluster implements AutoCloseable {
     return List.copyOf(brokers);
   }
 
-  /** The broker that leads a partition now; waits while none does. */
+  /** Returns the current leader of a partition, waiting for one to be elected if necessary. */
   public TestBroker leaderOf(String topic, int partition) {
-    long untilNs = System.nanoTime() + LEADER_WITHIN.toNanos();
+    long untilNs = System.nanoTime() + LEADER_TIMEOUT.toNanos();
     try (Admin admin = admin()) {
       while (true) {
         Optional<TestBroker> leader = leader(admin, topic, partition);
@@ -289,7 +296,7 @@ public final class TestCluster implements AutoCloseable {
     return faultScopes;
   }
 
-  /** The ends of all brokers' logs, for the message of a failed test. */
+  /** Returns the tails of all broker logs, for use in a test failure message. */
   public String logs() {
     return brokers.stream()
         .map(broker -> "--- " + broker + "\n" + broker.log())
@@ -299,13 +306,13 @@ public final class TestCluster implements AutoCloseable {
   // ---- time ----
 
   /**
-   * For the brokers, so much time passes at once: records become too old to be kept, and members of
-   * groups that do not poll are given up. The clock of the clients, and so the time in new records,
-   * stays as it is.
+   * Advances the brokers' clock by the given duration. Records may exceed their retention time, and
+   * group members that do not poll are removed. The clients' clock, and therefore the timestamp of
+   * new records, is not affected.
    */
   public synchronized void passTime(Duration time) {
     if (time.isNegative()) {
-      throw new IllegalArgumentException("time does not go back");
+      throw new IllegalArgumentException("the duration must not be negative");
     }
     setTimePassed(ahead.plus(time));
   }
@@ -314,71 +321,82 @@ public final class TestCluster implements AutoCloseable {
     return ahead;
   }
 
-  /** The time may go back only while no broker runs. */
+  /** Sets the clock offset. It may be decreased only while no broker is running. */
   synchronized void setTimePassed(Duration time) {
     ahead = time;
     setClock(ahead);
   }
 
-  // ---- a network that fails ----
+  // ---- network faults ----
 
   Optional<BrokerLinks> breakableNetwork() {
     return links;
   }
 
   private BrokerLinks links() {
-    return links.orElseThrow(
-        () -> new IllegalStateException("the cluster has to be built withBreakableNetwork()"));
+    return links.orElseThrow(() ->
+        new IllegalStateException(
+            "network faults require a cluster built with withBreakableNetwork()"));
   }
 
-  /** Two brokers do not reach each other, until {@link #mend}. Clients reach both. */
+  /**
+   * Partitions two brokers from each other until {@link #mend} is called. Clients can still reach
+   * both.
+   */
   public void cut(int broker, int other) {
     links().cut(broker, other);
   }
 
   /**
-   * The connection of a client breaks before the broker gets the request, for the next so many
-   * requests of that API.
+   * Drops the next {@code times} requests of the given API by closing the client's connection
+   * before the broker receives them.
    */
   public void loseRequests(ApiKeys api, int times) {
     links().faults().add(api, RequestFaults.Fault.LOST, times);
   }
 
-  /** The next so many requests of that API reach their broker later. */
+  /** Delays the next {@code times} requests of the given API before they reach their broker. */
   public void delayRequests(ApiKeys api, Duration delay, int times) {
     links().faults().add(api, RequestFaults.Fault.delayed(delay), times);
   }
 
   /**
-   * The next so many requests of that API are answered with an error, and reach no broker. An error
-   * that the API does not know can confuse its client, as a broker's fault would.
+   * Responds to the next {@code times} requests of the given API with an error, without forwarding
+   * them to a broker. An error that is not valid for the API can confuse the client, just as a
+   * faulty broker would.
    */
   public void refuseRequests(ApiKeys api, Errors error, int times) {
-    links().faults().add(api, RequestFaults.Fault.refused(error), times);
+    links().faults().add(api, RequestFaults.Fault.rejected(error), times);
   }
 
-  /** All links are whole again, and requests pass. */
+  /** Restores all links and clears all request faults. */
   public void mend() {
     links().mend();
   }
 
   // ---- topics and records ----
 
-  /** With as many copies as there are brokers, at most three. A topic that is there stays. */
+  /**
+   * Creates a topic with one replica per broker, up to a replication factor of three. Does nothing
+   * if the topic already exists.
+   */
   public void createTopic(String name, int partitions) {
-    short copies = (short) Math.min(3, brokers.size());
+    short replicationFactor = (short) Math.min(3, brokers.size());
     try (Admin admin = admin()) {
-      admin.createTopics(List.of(new NewTopic(name, partitions, copies))).all().get();
+      admin.createTopics(List.of(new NewTopic(name, partitions, replicationFactor))).all().get();
     } catch (ExecutionException e) {
       if (!(e.getCause() instanceof TopicExistsException)) {
-        throw new IllegalStateException("topic " + name + " cannot be created", e.getCause());
+        throw new IllegalStateException("failed to create topic " + name, e.getCause());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Everything that is committed in a topic now; a partition's records keep their order. */
+  /**
+   * Returns all records that are currently committed in a topic. The order within each partition is
+   * preserved.
+   */
   public List<ConsumerRecord<String, String>> records(String topic) {
     var records = new ArrayList<ConsumerRecord<String, String>>();
     Map<String, Object> settings = settings(Map.of("isolation.level", "read_committed"));
@@ -391,11 +409,11 @@ public final class TestCluster implements AutoCloseable {
       consumer.assign(partitions);
       consumer.seekToBeginning(partitions);
       Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-      long untilNs = System.nanoTime() + READ_WITHIN.toNanos();
+      long untilNs = System.nanoTime() + READ_TIMEOUT.toNanos();
       while (partitions.stream().anyMatch(each -> consumer.position(each) < ends.get(each))) {
         if (System.nanoTime() > untilNs) {
           throw new IllegalStateException(
-              "topic " + topic + " cannot be read to its end\n" + logs());
+              "timed out reading topic " + topic + " to the end\n" + logs());
         }
         consumer.poll(POLL).forEach(records::add);
       }
@@ -405,7 +423,7 @@ public final class TestCluster implements AutoCloseable {
 
   // ---- clients, closed with the cluster ----
 
-  /** The caller closes it. */
+  /** Returns a new admin client, which the caller must close. */
   public Admin admin() {
     return Admin.create(settings(Map.of()));
   }
@@ -419,7 +437,10 @@ public final class TestCluster implements AutoCloseable {
         new KafkaProducer<>(settings(settings), new StringSerializer(), new StringSerializer()));
   }
 
-  /** Begins with the first record where the group has committed nothing. */
+  /**
+   * Returns a consumer that starts from the earliest offset of any partition for which the group
+   * has no committed offset.
+   */
   public KafkaConsumer<String, String> consumer(String group) {
     return own(
         new KafkaConsumer<>(
@@ -440,9 +461,9 @@ public final class TestCluster implements AutoCloseable {
     return client;
   }
 
-  // ---- the end ----
+  // ---- shutdown ----
 
-  /** Ends the brokers and deletes their data. A shared cluster goes on. */
+  /** Stops the brokers and deletes their data. A shared cluster keeps running. */
   @Override
   public void close() {
     if (!shared) {
@@ -455,18 +476,18 @@ public final class TestCluster implements AutoCloseable {
       try {
         client.close();
       } catch (Exception e) {
-        // A consumer of another thread, for example. It ends with its brokers.
+        // For example, a consumer in use by another thread. It stops when its brokers do.
       }
     }
     clients.clear();
     brokers.forEach(TestBroker::kill);
     links.ifPresent(BrokerLinks::close);
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {
-      // The folder for temporary files is emptied by the system.
+      // The operating system cleans up the temporary directory.
     }
   }
 

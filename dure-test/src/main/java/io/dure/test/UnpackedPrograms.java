@@ -10,34 +10,37 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The folder with one unpacked program for each build of Dure that tests of this user have run. */
+/**
+ * The cache directory, which holds one unpacked runtime for each Dure build that this user's tests
+ * have run.
+ */
 final class UnpackedPrograms {
   private static final Duration KEPT_UNUSED = Duration.ofDays(7);
 
-  private final Path folder;
+  private final Path directory;
 
-  UnpackedPrograms(Path folder) {
-    this.folder = folder;
+  UnpackedPrograms(Path directory) {
+    this.directory = directory;
   }
 
-  /** Notes that a program is in use, so that nobody deletes it soon. */
-  void used(Path program) {
+  /** Marks a runtime as recently used, so that it is not deleted. */
+  void markUsed(Path program) {
     try {
       Files.setLastModifiedTime(program, FileTime.from(Instant.now()));
     } catch (IOException readOnly) {
-      // Then nobody can delete it either.
+      // A read-only runtime cannot be deleted either.
     }
   }
 
-  /** Deletes those that no test has used for a week: each takes more than 100 MB. */
+  /** Deletes the runtimes that no test has used for a week, because each takes more than 100 MB. */
   void deleteUnused() throws IOException {
-    FileTime least = FileTime.from(Instant.now().minus(KEPT_UNUSED));
+    FileTime cutoff = FileTime.from(Instant.now().minus(KEPT_UNUSED));
     List<Path> programs;
-    try (Stream<Path> all = Files.list(folder)) {
+    try (Stream<Path> all = Files.list(directory)) {
       programs = all.filter(Files::isDirectory).toList();
     }
     for (Path program : programs) {
-      if (Files.getLastModifiedTime(program).compareTo(least) < 0) {
+      if (Files.getLastModifiedTime(program).compareTo(cutoff) < 0) {
         delete(program);
       }
     }

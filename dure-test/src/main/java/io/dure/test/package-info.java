@@ -1,5 +1,5 @@
 /**
- * A cluster of real brokers inside tests, each a process of its own: nothing of them is on the
- * class path, and they can be killed and frozen.
+ * Runs a cluster of real brokers inside tests. Each broker is a separate process, so no broker
+ * classes are on the class path, and brokers can be killed and frozen.
  */
 package io.dure.test;

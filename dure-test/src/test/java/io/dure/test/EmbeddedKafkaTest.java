@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** Attributes as tests of Spring projects have them. */
+/** Tests the annotation with attributes that are typical of Spring projects. */
 @EmbeddedKafka(
     partitions = 3,
     topics = {"orders", "${no.such.property:payments}"},
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
     bootstrapServersProperty = "my.brokers")
 class EmbeddedKafkaTest {
   @Test
-  void theBrokersAreAsTheAttributesSay(TestCluster kafka) throws Exception {
+  void brokersAreConfiguredFromAttributes(TestCluster kafka) throws Exception {
     assertEquals(kafka.bootstrapServers(), System.getProperty("my.brokers"));
     assertEquals(kafka.bootstrapServers(), System.getProperty("spring.embedded.kafka.brokers"));
     try (var admin = kafka.admin()) {
@@ -54,16 +54,16 @@ class EmbeddedKafkaTest {
   @Nested
   class Inside {
     @Test
-    void aNestedClassHasTheSameBrokers(TestCluster kafka) {
+    void nestedClassSharesBrokers(TestCluster kafka) {
       assertEquals(System.getProperty("my.brokers"), kafka.bootstrapServers());
     }
   }
 
   @Test
-  void aMissingPlaceholderIsNamed() {
-    var refused =
+  void unresolvedPlaceholderIsReportedByName() {
+    var rejected =
         assertThrows(
             IllegalArgumentException.class, () -> EmbeddedKafkaSettings.resolve("${no.such}"));
-    assertEquals("there is no system property and no variable no.such", refused.getMessage());
+    assertEquals("no system property or environment variable named no.such", rejected.getMessage());
   }
 }

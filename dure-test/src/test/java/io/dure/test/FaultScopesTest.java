@@ -23,7 +23,10 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The first run of each repeated test leaves faults, and the second one must not find them. */
+/**
+ * The first run of each repeated test leaves faults behind, and the second run must not observe
+ * them.
+ */
 class FaultScopesTest {
   @RegisterExtension
   static final DureExtension KAFKA =
@@ -32,7 +35,10 @@ class FaultScopesTest {
               .setting("log.message.timestamp.type", "LogAppendTime")
               .withBreakableNetwork());
 
-  /** Writes a record to a new topic on all brokers, and returns the time of the leader's clock. */
+  /**
+   * Writes a record to a new topic that is replicated on all brokers, and returns the leader's
+   * append time.
+   */
   private static Instant write() throws Exception {
     String topic = KAFKA.name("orders");
     KAFKA.cluster().createTopic(topic, 1);
@@ -66,7 +72,7 @@ class FaultScopesTest {
   }
 
   @Test
-  void clusterWhoseClockIsAheadIsNotShared() {
+  void clusterWithAdvancedClockIsNotShared() {
     TestCluster.Builder wanted = TestCluster.of(1).setting("num.partitions", 7);
     TestCluster first = wanted.shared();
     assertSame(first, wanted.shared());
@@ -80,7 +86,7 @@ class FaultScopesTest {
   }
 
   @AfterAll
-  static void faultsOfTheNestedClassHaveEnded() {
+  static void verifyNestedClassFaultsAreCleared() {
     assertTrue(KAFKA.cluster().broker(3).isAlive());
   }
 

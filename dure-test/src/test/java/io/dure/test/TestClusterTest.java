@@ -20,13 +20,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What users of the library do with it. */
+/** Tests typical uses of the library. */
 class TestClusterTest {
   @RegisterExtension
   static final DureExtension KAFKA = new DureExtension(TestCluster.of(3).topic("orders", 3));
 
   @Test
-  void recordsOutliveTheLeaderOfTheirPartition() throws Exception {
+  void recordsSurviveLeaderFailure() throws Exception {
     TestCluster kafka = KAFKA.cluster();
     String topic = KAFKA.name("payments");
     kafka.createTopic(topic, 1);
@@ -37,7 +37,7 @@ class TestClusterTest {
       TestBroker leader = kafka.leaderOf(topic, 0);
       leader.kill();
       assertFalse(leader.isAlive());
-      producer.send(new ProducerRecord<>(topic, "after it")).get();
+      producer.send(new ProducerRecord<>(topic, "after failover")).get();
       assertNotEquals(leader.id(), kafka.leaderOf(topic, 0).id());
       leader.restart();
     }
@@ -45,7 +45,7 @@ class TestClusterTest {
   }
 
   @Test
-  void aFrozenBrokerStopsNobody() throws Exception {
+  void frozenBrokerDoesNotBlockClients() throws Exception {
     TestCluster kafka = KAFKA.cluster();
     String topic = KAFKA.name("frozen");
     kafka.createTopic(topic, 1);
@@ -67,14 +67,14 @@ class TestClusterTest {
   }
 
   @Test
-  void whoAsksForTheSameGetsTheSameCluster() {
+  void equalConfigurationsShareCluster() {
     assertSame(KAFKA.cluster(), TestCluster.of(3).topic("orders", 3).shared());
     assertEquals(KAFKA.bootstrapServers(), System.getProperty("spring.kafka.bootstrap-servers"));
     assertTrue(KAFKA.cluster().records("orders").isEmpty());
   }
 
   @Test
-  void aClusterThatWasClosedLeavesNothing() {
+  void closeStopsBrokersAndDeletesData() {
     TestCluster one = TestCluster.of(1).topic("t", 1).start();
     try (one) {
       assertEquals(1, one.leaderOf("t", 0).id());
@@ -85,7 +85,7 @@ class TestClusterTest {
   }
 
   @Test
-  void aLeaderThatIsCutOffFromAllOthersGivesWay() throws Exception {
+  void isolatedLeaderIsReplaced() throws Exception {
     try (TestCluster kafka = TestCluster.of(3).topic("t", 1).withBreakableNetwork().start()) {
       var producer = kafka.producer();
       producer.send(new ProducerRecord<>("t", "before")).get();
@@ -95,38 +95,38 @@ class TestClusterTest {
           kafka.cut(leader, other);
         }
       }
-      producer.send(new ProducerRecord<>("t", "meanwhile")).get();
+      producer.send(new ProducerRecord<>("t", "during")).get();
       kafka.mend();
       kafka.loseRequests(ApiKeys.PRODUCE, 2);
       producer.send(new ProducerRecord<>("t", "after")).get();
 
       assertEquals(
-          List.of("before", "meanwhile", "after"),
+          List.of("before", "during", "after"),
           kafka.records("t").stream().map(ConsumerRecord::value).toList());
     }
   }
 
   @Test
-  void aRefusedRequestReachesNoBrokerAndIsTriedAgain() throws Exception {
+  void rejectedRequestIsNotForwardedAndIsRetried() throws Exception {
     try (TestCluster kafka = TestCluster.of(1).topic("t", 1).withBreakableNetwork().start()) {
       kafka.refuseRequests(ApiKeys.PRODUCE, Errors.NOT_ENOUGH_REPLICAS, 2);
-      var patient = kafka.producer();
-      patient.send(new ProducerRecord<>("t", "one")).get();
+      var producer = kafka.producer();
+      producer.send(new ProducerRecord<>("t", "one")).get();
 
       kafka.refuseRequests(ApiKeys.PRODUCE, Errors.RECORD_LIST_TOO_LARGE, 1);
-      var refused = patient.send(new ProducerRecord<>("t", "two"));
-      var why = assertThrows(ExecutionException.class, refused::get);
+      var rejected = producer.send(new ProducerRecord<>("t", "two"));
+      var failure = assertThrows(ExecutionException.class, rejected::get);
 
-      assertInstanceOf(RecordBatchTooLargeException.class, why.getCause());
+      assertInstanceOf(RecordBatchTooLargeException.class, failure.getCause());
       assertEquals(List.of("one"), kafka.records("t").stream().map(ConsumerRecord::value).toList());
     }
   }
 
   @Test
-  void recordsBecomeTooOldWhenTimePasses() throws Exception {
+  void recordsExpireWhenClockIsAdvanced() throws Exception {
     try (TestCluster kafka = TestCluster.of(3).topic("t", 1).start()) {
       var producer = kafka.producer();
-      producer.send(new ProducerRecord<>("t", "of today")).get();
+      producer.send(new ProducerRecord<>("t", "before expiry")).get();
 
       kafka.passTime(Duration.ofDays(8)); // the default of log.retention.hours is a week
 
@@ -135,7 +135,7 @@ class TestClusterTest {
         Thread.sleep(200);
       }
       assertEquals(List.of(), kafka.records("t"));
-      producer.send(new ProducerRecord<>("t", "the cluster goes on")).get();
+      producer.send(new ProducerRecord<>("t", "after expiry")).get();
     }
   }
 }

@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UnpackedProgramsTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void onlyProgramsThatNobodyHasUsedForAWeekAreDeleted() throws IOException {
+  void deletesOnlyRuntimesUnusedForAWeek() throws IOException {
     Path old = program("old", Duration.ofDays(8));
     Path used = program("used", Duration.ofDays(8));
     Path recent = program("recent", Duration.ofDays(6));
-    var programs = new UnpackedPrograms(folder);
-    programs.used(used);
+    var programs = new UnpackedPrograms(directory);
+    programs.markUsed(used);
 
     programs.deleteUnused();
 
@@ -31,7 +31,7 @@ class UnpackedProgramsTest {
   }
 
   private Path program(String name, Duration unused) throws IOException {
-    Path program = folder.resolve(name);
+    Path program = directory.resolve(name);
     Files.createDirectories(program.resolve("bin"));
     Files.writeString(program.resolve("bin/dure"), "");
     Files.setLastModifiedTime(program, FileTime.from(Instant.now().minus(unused)));

@@ -35,14 +35,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The table of all admin requests of clients, each with its permission and handler. Immutable. */
+/**
+ * The table of all client admin requests, each with its required permission and handler. Immutable.
+ */
 public final class AdminApi {
   private static final Logger LOG = LoggerFactory.getLogger(AdminApi.class);
 
   private enum Permission {
-    /** DESCRIBE on the cluster. */
+    /** Requires DESCRIBE on the cluster. */
     DESCRIBE,
-    /** ALTER on the cluster, and on a secure cluster also a login. */
+    /** Requires ALTER on the cluster and, on a secure cluster, an authenticated user. */
     ALTER
   }
 
@@ -52,7 +54,7 @@ public final class AdminApi {
 
   private interface BlockingHandler<Q, R> {
     /**
-     * @param client principal and address
+     * @param client the principal and address of the client
      */
     R handle(Q request, String client) throws AdminRejection;
   }
@@ -85,14 +87,14 @@ public final class AdminApi {
         (_, context, done, rejected) ->
             reports.balance(
                 context.loop(),
-                orTimeout("No active controller could be reached in time.", done, rejected)));
+                orTimeout("Timed out waiting for the active controller.", done, rejected)));
     blocking(CreateJoinToken.class, Permission.ALTER, (it, client) -> tokens().create(it, client));
     blocking(ListJoinTokens.class, Permission.ALTER, (_, _) -> tokens().list());
     blocking(RevokeJoinToken.class, Permission.ALTER, (it, client) -> tokens().revoke(it, client));
-    blocking(DescribeAuthorities.class, Permission.DESCRIBE, (_, _) -> cas.take(Step.SHOW, ""));
-    blocking(AddAuthority.class, Permission.ALTER, (_, _) -> cas.take(Step.ADD, ""));
-    blocking(UseAuthority.class, Permission.ALTER, (it, _) -> cas.take(Step.USE, it.name()));
-    blocking(DropAuthority.class, Permission.ALTER, (it, _) -> cas.take(Step.DROP, it.name()));
+    blocking(DescribeAuthorities.class, Permission.DESCRIBE, (_, _) -> cas.execute(Step.SHOW, ""));
+    blocking(AddAuthority.class, Permission.ALTER, (_, _) -> cas.execute(Step.ADD, ""));
+    blocking(UseAuthority.class, Permission.ALTER, (it, _) -> cas.execute(Step.USE, it.name()));
+    blocking(DropAuthority.class, Permission.ALTER, (it, _) -> cas.execute(Step.DROP, it.name()));
   }
 
   private <R, Q extends AdminRequest<R>> void on(
@@ -124,8 +126,8 @@ public final class AdminApi {
 
   private <R> void forward(
       NodeRequest<R> request, RequestContext context, Consumer<R> done, Consumer<Denial> rejected) {
-    String silent = "Node " + request.node().value() + " does not answer.";
-    reports.request(request, context, orTimeout(silent, done, rejected));
+    String timeoutMessage = "Broker " + request.node().value() + " did not respond.";
+    reports.request(request, context, orTimeout(timeoutMessage, done, rejected));
   }
 
   private static <R> Consumer<Optional<R>> orTimeout(
@@ -137,17 +139,19 @@ public final class AdminApi {
 
   private JoinTokens tokens() throws AdminRejection {
     return joinTokens.orElseThrow(() ->
-        new AdminRejection("There are no join tokens: this cluster was not made by --secure."));
+        new AdminRejection(
+            "Join tokens are not available because this cluster was not created with --secure."));
   }
 
-  /** Authorizes and executes a request. Calls one of the callbacks once, on any thread. */
+  /** Authorizes and executes a request. Exactly one of the callbacks is invoked, on any thread. */
   @SuppressWarnings("unchecked") // the table pairs each type with its handler
   public <R> void handle(
       AdminRequest<R> request,
       RequestContext context,
       Consumer<R> done,
       Consumer<Denial> rejected) {
-    Entry entry = Objects.requireNonNull(table.get(request.getClass()), "not in the table");
+    Entry entry =
+        Objects.requireNonNull(table.get(request.getClass()), "no handler for the admin request");
     var handler = (Handler<AdminRequest<R>, R>) entry.handler();
     denial(entry.permission(), context)
         .ifPresentOrElse(rejected, () -> handler.handle(request, context, done, rejected));
@@ -162,7 +166,7 @@ public final class AdminApi {
     };
   }
 
-  /** As {@link #handle}, for the body of an {@link AdminFrame}. */
+  /** Decodes the body of an {@link AdminFrame} and passes the request to {@link #handle}. */
   public void handleEncoded(
       ByteBuffer body, RequestContext context, Consumer<AdminFrame.Response> respond) {
     AdminRequest<?> request;
@@ -172,7 +176,8 @@ public final class AdminApi {
       respond.accept(
           AdminFrame.Response.error(
               WireError.UNSUPPORTED_VERSION,
-              "This broker does not support the admin request. Upgrade it, or use the dure command of its release."));
+              "This broker does not support the admin request. Upgrade the broker, or use a"
+                  + " dure command of the same release."));
       return;
     } catch (MalformedData e) {
       respond.accept(

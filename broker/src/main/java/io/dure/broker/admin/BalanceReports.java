@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Converts the controller's description of the balancer for the admin API. */
+/** Converts the balancer state reported by the controller to its admin API representation. */
 public final class BalanceReports {
   private BalanceReports() {}
 
-  /** Empty if the controller has rejected the command because it is not active. */
+  /**
+   * Returns the report, or empty if the controller rejected the command because it is not active.
+   */
   public static Optional<BalanceReport> of(CommandResult result) {
     if (!(result instanceof CommandResult.Balance balance)) {
       return Optional.empty();
@@ -35,7 +37,7 @@ public final class BalanceReports {
             brokers,
             loads,
             balance.moves().stream().map(BalanceReports::planned).toList(),
-            balance.underWay().stream().map(BalanceReports::started).toList()));
+            balance.ongoing().stream().map(BalanceReports::started).toList()));
   }
 
   private static BalanceReport.Move planned(Move move) {
@@ -45,7 +47,7 @@ public final class BalanceReports {
         move.topic(), move.partition().index(), ids(move.from()), ids(move.to()), reasons);
   }
 
-  private static BalanceReport.Move started(CommandResult.UnderWay move) {
+  private static BalanceReport.Move started(CommandResult.OngoingReassignment move) {
     List<Reason> reasons = move.byHand() ? List.of(Reason.MANUAL) : List.of();
     return new BalanceReport.Move(
         move.topic(), move.partition(), ids(move.from()), ids(move.to()), reasons);

@@ -27,7 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Reports the state of this node, and requests that of other nodes and of the balancer. */
+/** Reports the state of this node, and queries the state of other nodes and of the balancer. */
 public final class ClusterReports {
   private static final long TIMEOUT_MS = 1_000;
 
@@ -39,7 +39,7 @@ public final class ClusterReports {
   private final RequestHandlers local = new RequestHandlers();
 
   /**
-   * @param status of this node; may block
+   * @param status supplies the status of this node; may block
    * @param home an event loop
    */
   public ClusterReports(
@@ -56,7 +56,7 @@ public final class ClusterReports {
     registerWith(local);
   }
 
-  /** Registers the handlers for the requests of other nodes and of the console. */
+  /** Registers the handlers for requests from other nodes and from the console. */
   public void registerWith(RequestHandlers handlers) {
     handlers.register(
         DescribeNode.class,
@@ -71,9 +71,9 @@ public final class ClusterReports {
   }
 
   /**
-   * Sends a request to its node. If that node does not respond, the controller relays a client's
-   * request, because the link from this node may be broken. {@code done} runs on the context's
-   * loop.
+   * Sends a request to its target node. If that node does not respond, a client request is relayed
+   * through the controller, because the link from this node may be down. {@code done} runs on the
+   * context's loop.
    */
   public <R> void request(
       NodeRequest<R> request, RequestContext context, Consumer<Optional<R>> done) {
@@ -85,7 +85,7 @@ public final class ClusterReports {
     Optional<NodeId> relay =
         cluster
             .controller()
-            .filter(it -> !context.isOfNode() && !it.equals(cluster.self()) && !it.equals(node));
+            .filter(it -> !context.isFromNode() && !it.equals(cluster.self()) && !it.equals(node));
     send(
         node,
         request,
@@ -124,7 +124,9 @@ public final class ClusterReports {
     cluster.requests().request(to, request, cluster.nowMs() + TIMEOUT_MS, caller, done);
   }
 
-  /** The report is empty if no controller responds in time. */
+  /**
+   * Requests the balancer report. The result is empty if the controller does not respond in time.
+   */
   void balance(Executor caller, Consumer<Optional<BalanceReport>> done) {
     long deadlineMs = cluster.nowMs() + ControllerForwarder.MIN_WAIT_MS;
     cluster.requests().requestController(new DescribeBalance(), deadlineMs, caller, done);
@@ -148,7 +150,7 @@ public final class ClusterReports {
       Optional<TopicImage> topic = cluster.image().topic(each.topic());
       if (topic.isPresent() && each.index() >= 0) {
         pending.open();
-        partitions.holding(
+        partitions.describeLog(
             new PartitionId(topic.get().id(), each.index()),
             home,
             holding -> {
@@ -160,7 +162,7 @@ public final class ClusterReports {
     pending.close();
   }
 
-  private static ReplicaReport report(Partitions.Holding held) {
+  private static ReplicaReport report(Partitions.LogSummary held) {
     return new ReplicaReport(
         held.joinedEpoch(),
         held.lastEpoch(),

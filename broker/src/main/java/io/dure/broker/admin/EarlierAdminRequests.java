@@ -6,7 +6,10 @@ import java.util.ServiceLoader;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 
-/** A service that serves admin requests as earlier releases sent them, within DescribeConfigs. */
+/**
+ * A service that handles admin requests in the format of earlier releases, which embedded them in
+ * DescribeConfigs.
+ */
 public interface EarlierAdminRequests {
   /** Returns a handler that passes all other requests to {@code next}. */
   Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> intercept(
@@ -14,7 +17,7 @@ public interface EarlierAdminRequests {
       AdminApi admin,
       Cluster cluster);
 
-  /** The registered service, or one that intercepts nothing. */
+  /** Returns the registered service, or a no-op implementation if none is registered. */
   static EarlierAdminRequests load() {
     return ServiceLoader.load(
             EarlierAdminRequests.class, EarlierAdminRequests.class.getClassLoader())

@@ -1,4 +1,7 @@
-/** Serves {@link io.dure.rpc.AdminRequest}: the administration that Kafka's protocol lacks. */
+/**
+ * Handles {@link io.dure.rpc.AdminRequest}, the administrative operations that are not part of the
+ * Kafka protocol.
+ */
 @NullMarked
 package io.dure.broker.admin;
 

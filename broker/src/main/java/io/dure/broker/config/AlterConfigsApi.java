@@ -1,6 +1,6 @@
 package io.dure.broker.config;
 
-import io.dure.broker.config.ConfigTypes.Wanted;
+import io.dure.broker.config.ConfigTypes.RequestedChange;
 import io.dure.broker.forward.AccessRule;
 import io.dure.broker.forward.EntryRule;
 import io.dure.broker.forward.ForwardedApi;
@@ -35,18 +35,18 @@ public final class AlterConfigsApi
 
   @Override
   public Command command(AlterConfigsRequestData request) {
-    return ConfigTypes.command(wanted(request), request.validateOnly());
+    return ConfigTypes.command(requested(request), request.validateOnly());
   }
 
-  private static List<Wanted> wanted(AlterConfigsRequestData request) {
-    List<Wanted> wanted = new ArrayList<>();
+  private static List<RequestedChange> requested(AlterConfigsRequestData request) {
+    List<RequestedChange> requested = new ArrayList<>();
     for (AlterConfigsResource resource : request.resources()) {
-      wanted.add(wanted(resource));
+      requested.add(requested(resource));
     }
-    return ConfigTypes.withoutRepeated(wanted);
+    return ConfigTypes.rejectDuplicates(requested);
   }
 
-  private static Wanted wanted(AlterConfigsResource resource) {
+  private static RequestedChange requested(AlterConfigsResource resource) {
     byte type = resource.resourceType();
     String name = resource.resourceName();
     Set<String> seen = new HashSet<>();
@@ -54,7 +54,7 @@ public final class AlterConfigsApi
     List<Command.ConfigChange> changes = new ArrayList<>();
     for (AlterableConfig config : resource.configs()) {
       if (!seen.add(config.name())) {
-        return Wanted.refused(type, name, "Error due to duplicate config keys");
+        return RequestedChange.rejected(type, name, "Error due to duplicate config keys");
       }
       if (config.value() == null) {
         withoutValue.add(config.name());
@@ -63,27 +63,29 @@ public final class AlterConfigsApi
       }
     }
     if (!withoutValue.isEmpty()) {
-      return Wanted.refused(
+      return RequestedChange.rejected(
           type, name, "Null value not supported for : " + String.join(",", withoutValue));
     }
     return ConfigTypes.target(type, name)
-        .map(target -> Wanted.of(type, name, new Command.Alteration(target, true, changes)))
-        .orElseGet(() -> Wanted.refused(type, name, "Unexpected resource type " + type + "."));
+        .map(
+            target -> RequestedChange.of(type, name, new Command.Alteration(target, true, changes)))
+        .orElseGet(
+            () -> RequestedChange.rejected(type, name, "Unexpected resource type " + type + "."));
   }
 
   @Override
   public AlterConfigsResponseData response(
       AlterConfigsRequestData request, CommandResult commandResult, short version) {
-    List<Wanted> wanted = wanted(request);
-    List<CommandResult.Result> results = ConfigTypes.results(wanted, commandResult);
+    List<RequestedChange> requested = requested(request);
+    List<CommandResult.Result> results = ConfigTypes.results(requested, commandResult);
     var response = new AlterConfigsResponseData();
     for (int i = 0; i < results.size(); i++) {
       response
           .responses()
           .add(
               new AlterConfigsResourceResponse()
-                  .setResourceType(wanted.get(i).type())
-                  .setResourceName(wanted.get(i).name())
+                  .setResourceType(requested.get(i).type())
+                  .setResourceName(requested.get(i).name())
                   .setErrorCode(results.get(i).error().code())
                   .setErrorMessage(results.get(i).message().orElse(null)));
     }
@@ -91,15 +93,15 @@ public final class AlterConfigsApi
   }
 
   @Override
-  public AlterConfigsResponseData refused(
+  public AlterConfigsResponseData rejected(
       AlterConfigsRequestData request, WireError error, String reason) {
     return response(
         request,
-        new CommandResult.Refused(new CommandResult.Result(error, Optional.of(reason))),
+        new CommandResult.Rejected(new CommandResult.Result(error, Optional.of(reason))),
         (short) 0);
   }
 
-  /** ALTER_CONFIGS on each topic and group, and on the cluster for everything else. */
+  /** Requires ALTER_CONFIGS on each topic and group, and on the cluster for all other resources. */
   @Override
   public AccessRule<AlterConfigsRequestData, AlterConfigsResponseData> accessRule() {
     return new EntryRule<>(
@@ -109,12 +111,12 @@ public final class AlterConfigsApi
         AlterConfigsResponseData::responses);
   }
 
-  /** A malformed entry is not checked, because it is refused anyway. */
+  /** Authorizes an entry. Malformed entries are skipped because they are rejected anyway. */
   private static Optional<AlterConfigsResourceResponse> denial(
       AlterConfigsResource resource, Access access) {
     byte type = resource.resourceType();
     String name = resource.resourceName();
-    return wanted(resource)
+    return requested(resource)
         .alteration()
         .flatMap(_ -> ConfigTypes.denial(access, AclOperation.ALTER_CONFIGS, type, name))
         .map(denial ->
@@ -133,10 +135,10 @@ public final class AlterConfigsApi
   @Override
   public boolean isVisible(
       AlterConfigsRequestData request, AlterConfigsResponseData response, ClusterImage image) {
-    List<Wanted> wanted = wanted(request);
-    for (int i = 0; i < wanted.size() && !request.validateOnly(); i++) {
+    List<RequestedChange> requested = requested(request);
+    for (int i = 0; i < requested.size() && !request.validateOnly(); i++) {
       boolean done = response.responses().get(i).errorCode() == WireError.NONE.code();
-      if (done && !ConfigTypes.isVisible(wanted.get(i), image)) {
+      if (done && !ConfigTypes.isVisible(requested.get(i), image)) {
         return false;
       }
     }

@@ -19,9 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Kafka's codes for the types of config resources, and code shared by the APIs that alter settings.
- */
+/** Kafka's config resource type codes, and helpers shared by the APIs that alter settings. */
 public final class ConfigTypes {
   public static final byte TOPIC = 2;
   static final byte BROKER = 4;
@@ -29,14 +27,15 @@ public final class ConfigTypes {
   static final byte CLIENT_METRICS = 16;
   static final byte GROUP = 32;
 
-  /** The requested change of one resource, or the reason for its refusal. */
-  record Wanted(byte type, String name, Optional<Command.Alteration> alteration, String refusal) {
-    static Wanted of(byte type, String name, Command.Alteration alteration) {
-      return new Wanted(type, name, Optional.of(alteration), "");
+  /** The requested change to a resource, or the reason it was rejected. */
+  record RequestedChange(
+      byte type, String name, Optional<Command.Alteration> alteration, String rejection) {
+    static RequestedChange of(byte type, String name, Command.Alteration alteration) {
+      return new RequestedChange(type, name, Optional.of(alteration), "");
     }
 
-    static Wanted refused(byte type, String name, String refusal) {
-      return new Wanted(type, name, Optional.empty(), refusal);
+    static RequestedChange rejected(byte type, String name, String rejection) {
+      return new RequestedChange(type, name, Optional.empty(), rejection);
     }
   }
 
@@ -44,7 +43,10 @@ public final class ConfigTypes {
 
   private ConfigTypes() {}
 
-  /** The resource in the controller's terms; empty for types that the controller does not store. */
+  /**
+   * Returns the controller's representation of the resource, or empty if the controller does not
+   * store this type.
+   */
   static Optional<Command.ConfigTarget> target(byte type, String name) {
     return switch (type) {
       case TOPIC -> Optional.of(new Command.ConfigTarget.Topic(name));
@@ -60,8 +62,8 @@ public final class ConfigTypes {
   }
 
   /**
-   * What the client lacks to read or change the settings of a resource. Empty if it lacks nothing,
-   * and for unknown types, which every API refuses.
+   * Checks that the client may read or change the settings of a resource. Returns empty if it is
+   * authorized or if the type is unknown, since every API rejects unknown types.
    */
   static Optional<Denial> denial(Access access, AclOperation operation, byte type, String name) {
     return switch (type) {
@@ -72,43 +74,45 @@ public final class ConfigTypes {
     };
   }
 
-  /** Refuses all occurrences of resources that a request names more than once. */
-  static List<Wanted> withoutRepeated(List<Wanted> wanted) {
+  /** Rejects all occurrences of resources that appear more than once in a request. */
+  static List<RequestedChange> rejectDuplicates(List<RequestedChange> requested) {
     Set<Key> seen = new HashSet<>();
     Set<Key> repeated = new HashSet<>();
-    for (Wanted each : wanted) {
+    for (RequestedChange each : requested) {
       Key key = new Key(each.type(), each.name());
       if (!seen.add(key)) {
         repeated.add(key);
       }
     }
-    List<Wanted> result = new ArrayList<>();
-    for (Wanted each : wanted) {
+    List<RequestedChange> result = new ArrayList<>();
+    for (RequestedChange each : requested) {
       result.add(
           repeated.contains(new Key(each.type(), each.name()))
-              ? Wanted.refused(each.type(), each.name(), "Each resource must appear at most once.")
+              ? RequestedChange.rejected(
+                  each.type(), each.name(), "Each resource must appear at most once.")
               : each);
     }
     return result;
   }
 
-  static Command command(List<Wanted> wanted, boolean validateOnly) {
+  static Command command(List<RequestedChange> requested, boolean validateOnly) {
     return new Command.AlterConfigs(
-        wanted.stream().flatMap(each -> each.alteration().stream()).toList(), validateOnly);
+        requested.stream().flatMap(each -> each.alteration().stream()).toList(), validateOnly);
   }
 
-  /** One result for each entry of {@code wanted}, in the same order. */
-  static List<CommandResult.Result> results(List<Wanted> wanted, CommandResult commandResult) {
+  /** Returns one result for each entry of {@code requested}, in the same order. */
+  static List<CommandResult.Result> results(
+      List<RequestedChange> requested, CommandResult commandResult) {
     List<CommandResult.Result> decided =
         commandResult instanceof CommandResult.ConfigsAltered altered
             ? altered.resources()
             : List.of();
     List<CommandResult.Result> results = new ArrayList<>();
     int next = 0;
-    for (Wanted each : wanted) {
+    for (RequestedChange each : requested) {
       if (each.alteration().isEmpty()) {
         results.add(
-            new CommandResult.Result(WireError.INVALID_REQUEST, Optional.of(each.refusal())));
+            new CommandResult.Result(WireError.INVALID_REQUEST, Optional.of(each.rejection())));
       } else if (next < decided.size()) {
         results.add(decided.get(next++));
       } else {
@@ -119,21 +123,21 @@ public final class ConfigTypes {
   }
 
   /**
-   * True if the image has the requested changes. Changes that append to or subtract from lists are
+   * Returns true if the image contains the requested changes. APPEND and SUBTRACT operations are
    * not checked.
    */
-  static boolean isVisible(Wanted wanted, ClusterImage image) {
-    if (wanted.alteration().isEmpty()) {
+  static boolean isVisible(RequestedChange requested, ClusterImage image) {
+    if (requested.alteration().isEmpty()) {
       return true;
     }
     Map<String, String> now =
-        switch (wanted.alteration().get().target()) {
+        switch (requested.alteration().get().target()) {
           case Command.ConfigTarget.Topic(String name) ->
               image.topic(name).map(TopicImage::configs).orElse(Map.of());
           case Command.ConfigTarget.Of(ConfigResource resource) -> image.configs().of(resource);
         };
     Map<String, String> left = new HashMap<>(now);
-    for (Command.ConfigChange change : wanted.alteration().get().changes()) {
+    for (Command.ConfigChange change : requested.alteration().get().changes()) {
       String value = left.remove(change.key());
       boolean seen =
           switch (change.change()) {
@@ -145,6 +149,6 @@ public final class ConfigTypes {
         return false;
       }
     }
-    return !wanted.alteration().get().replace() || left.isEmpty();
+    return !requested.alteration().get().replace() || left.isEmpty();
   }
 }

@@ -36,35 +36,39 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 
 /**
- * DescribeConfigs (API key 32): the settings of a resource, each with its value, its source, and
- * the values that would apply without it.
+ * DescribeConfigs (API key 32): returns the settings of a resource, each with its value, its
+ * source, and the values that it overrides.
  */
 public final class DescribeConfigsHandler
     implements Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
-  private static final byte OF_LOGGER = 6;
-  private static final byte OF_CLIENT_METRICS = 7;
-  private static final byte OF_GROUP = 8;
+  private static final byte LOGGER_SOURCE = 6;
+  private static final byte CLIENT_METRICS_SOURCE = 7;
+  private static final byte GROUP_SOURCE = 8;
   private static final byte TEXT = 2;
   private static final String REPLICATION_FACTOR = "default.replication.factor";
 
-  /** Kafka's type of settings whose value is never returned. */
+  /** Kafka's config type for settings whose value is never returned. */
   private static final byte PASSWORD = 9;
 
   private final Cluster cluster;
-  private final Map<String, String> started;
-  private final Map<String, BrokerConfig> ofNode = new TreeMap<>();
+  private final Map<String, String> staticDefaults;
+  private final Map<String, BrokerConfig> nodeConfigs = new TreeMap<>();
   private final Loggers loggers;
 
   /**
-   * @param started defaults for topic settings that this node was started with, by the broker's key
-   * @param ofNode all settings of the node
+   * @param staticDefaults the topic defaults from this node's static configuration, keyed by broker
+   *     setting name
+   * @param nodeConfigs all settings of the node
    */
   public DescribeConfigsHandler(
-      Cluster cluster, Map<String, String> started, List<BrokerConfig> ofNode, Loggers loggers) {
+      Cluster cluster,
+      Map<String, String> staticDefaults,
+      List<BrokerConfig> nodeConfigs,
+      Loggers loggers) {
     this.cluster = cluster;
-    this.started = Map.copyOf(started);
+    this.staticDefaults = Map.copyOf(staticDefaults);
     this.loggers = loggers;
-    ofNode.forEach(config -> this.ofNode.put(config.name(), config));
+    nodeConfigs.forEach(config -> this.nodeConfigs.put(config.name(), config));
   }
 
   @Override
@@ -77,7 +81,7 @@ public final class DescribeConfigsHandler
         cluster,
         context.loop(),
         image -> hasTopics(image, request, denied),
-        () -> reply.send(described(request, denied)));
+        () -> reply.send(describe(request, denied)));
   }
 
   private static Map<DescribeConfigsResource, Denial> denied(
@@ -92,8 +96,8 @@ public final class DescribeConfigsHandler
   }
 
   /**
-   * True if the image has all topics, except those that the client may not see: how long it waits
-   * must not tell whether they exist.
+   * Returns true if the image contains all requested topics. Unauthorized topics are ignored so
+   * that the response time does not reveal whether they exist.
    */
   private static boolean hasTopics(
       ClusterImage image,
@@ -105,7 +109,7 @@ public final class DescribeConfigsHandler
         .noneMatch(name -> TopicNames.valid(name) && image.topic(name).isEmpty());
   }
 
-  private DescribeConfigsResponseData described(
+  private DescribeConfigsResponseData describe(
       DescribeConfigsRequestData request, Map<DescribeConfigsResource, Denial> denied) {
     var response = new DescribeConfigsResponseData();
     for (DescribeConfigsResource resource : request.resources()) {
@@ -114,113 +118,116 @@ public final class DescribeConfigsHandler
           .results()
           .add(
               denial == null
-                  ? described(resource, request)
-                  : refused(resource, denial.error(), denial.text()));
+                  ? describe(resource, request)
+                  : rejected(resource, denial.error(), denial.text()));
     }
     return response;
   }
 
-  private DescribeConfigsResult described(
+  private DescribeConfigsResult describe(
       DescribeConfigsResource resource, DescribeConfigsRequestData request) {
     return switch (resource.resourceType()) {
-      case ConfigTypes.TOPIC -> ofTopic(resource, request);
-      case ConfigTypes.BROKER -> ofBroker(resource, request);
-      case ConfigTypes.BROKER_LOGGER -> ofLoggers(resource, request);
+      case ConfigTypes.TOPIC -> describeTopic(resource, request);
+      case ConfigTypes.BROKER -> describeBroker(resource, request);
+      case ConfigTypes.BROKER_LOGGER -> describeLoggers(resource, request);
       case ConfigTypes.CLIENT_METRICS ->
-          ofNamed(
+          describeNamed(
               resource,
               request,
               ConfigResource.Kind.CLIENT_METRICS,
               Settings.of(Scope.CLIENT_METRICS),
-              OF_CLIENT_METRICS);
+              CLIENT_METRICS_SOURCE);
       case ConfigTypes.GROUP ->
-          ofNamed(resource, request, ConfigResource.Kind.GROUP, Settings.of(Scope.GROUP), OF_GROUP);
+          describeNamed(
+              resource, request, ConfigResource.Kind.GROUP, Settings.of(Scope.GROUP), GROUP_SOURCE);
       default ->
-          refused(
+          rejected(
               resource,
               WireError.INVALID_REQUEST,
               "Unsupported resource type: " + resource.resourceType());
     };
   }
 
-  private DescribeConfigsResult ofTopic(
+  private DescribeConfigsResult describeTopic(
       DescribeConfigsResource resource, DescribeConfigsRequestData request) {
     String name = resource.resourceName();
     if (!TopicNames.valid(name)) {
-      return refused(resource, WireError.INVALID_TOPIC_EXCEPTION, "Topic name is invalid: " + name);
+      return rejected(
+          resource, WireError.INVALID_TOPIC_EXCEPTION, "Topic name is invalid: " + name);
     }
-    boolean current = cluster.isCurrent(); // read before the image, which is then at least as new
+    boolean current = cluster.isCurrent(); // read first, so that the image is at least as recent
     Optional<TopicImage> topic = cluster.image().topic(name);
     if (topic.isEmpty() && !current) {
-      return refused(
+      return rejected(
           resource,
           WireError.LEADER_NOT_AVAILABLE,
-          "This broker does not know at present whether the topic '" + name + "' exists.");
+          "This broker cannot currently determine whether the topic '" + name + "' exists.");
     }
     if (topic.isEmpty()) {
-      return refused(
+      return rejected(
           resource,
           WireError.UNKNOWN_TOPIC_OR_PARTITION,
           "The topic '" + name + "' does not exist.");
     }
-    var inForce = TopicSettings.inForce(topic.get(), cluster.image(), cluster.self(), started);
-    DescribeConfigsResult result = found(resource);
-    for (Setting<?> key : inForce.shown()) {
-      if (isWanted(resource, key.key())) {
+    var effective =
+        TopicSettings.effective(topic.get(), cluster.image(), cluster.self(), staticDefaults);
+    DescribeConfigsResult result = resultFor(resource);
+    for (Setting<?> key : effective.visibleSettings()) {
+      if (isRequested(resource, key.key())) {
         List<DescribeConfigsSynonym> layers = new ArrayList<>();
-        for (TopicSettings.Layer layer : inForce.layers(key)) {
+        for (TopicSettings.Layer layer : effective.layers(key)) {
           layers.add(synonym(layer.key(), key.normalize(layer.value()), layer.source().code()));
         }
-        DescribeConfigsResourceResult described =
-            described(key.key(), layers, key.type().code().id(), key.text(), false, request);
+        DescribeConfigsResourceResult config =
+            describe(key.key(), layers, key.type().code().id(), key.text(), false, request);
         if (request.includeSynonyms() && key.synonym().isEmpty()) {
-          described.setSynonyms(withoutDefault(layers));
+          config.setSynonyms(withoutDefault(layers));
         }
-        result.configs().add(described);
+        result.configs().add(config);
       }
     }
     return result;
   }
 
   /**
-   * The layers without the default, which Kafka lists as a synonym only if a broker setting
+   * Returns the layers without the default, which Kafka lists as a synonym only if a broker setting
    * provides it.
    */
   private static List<DescribeConfigsSynonym> withoutDefault(List<DescribeConfigsSynonym> layers) {
     return layers.subList(0, layers.size() - 1);
   }
 
-  private DescribeConfigsResult ofBroker(
+  private DescribeConfigsResult describeBroker(
       DescribeConfigsResource resource, DescribeConfigsRequestData request) {
     String name = resource.resourceName();
     ConfigsImage configs = cluster.image().configs();
     if (name.isEmpty()) {
-      return ofAllBrokers(resource, request, configs.ofAllBrokers());
+      return describeAllBrokers(resource, request, configs.ofAllBrokers());
     }
     String self = Integer.toString(cluster.self().value());
     if (!name.equals(self)) {
-      return refused(
+      return rejected(
           resource,
           WireError.INVALID_REQUEST,
           "Unexpected broker id, expected %s or empty string, but received %s"
               .formatted(self, name));
     }
-    DescribeConfigsResult result = found(resource);
+    DescribeConfigsResult result = resultFor(resource);
     var keys = new TreeMap<String, Byte>();
     Settings.of(Scope.BROKER).forEach(key -> keys.put(key.key(), key.type().code().id()));
-    ofNode.values().forEach(config -> keys.putIfAbsent(config.name(), config.type()));
+    nodeConfigs.values().forEach(config -> keys.putIfAbsent(config.name(), config.type()));
     keys.forEach((key, type) -> {
-      // A client that requests documentation also gets the settings that are not set.
-      boolean told =
+      // If the client requests documentation, unset settings are included as well.
+      boolean included =
           request.includeDocumentation()
               || Settings.find(Scope.BROKER, key)
                   .filter(each -> each.is(Setting.Trait.DESCRIBED_IF_SET))
                   .isEmpty()
               || !setOnBroker(key, configs).isEmpty();
-      if (told && isWanted(resource, key)) {
+      if (included && isRequested(resource, key)) {
         List<DescribeConfigsSynonym> layers = brokerLayers(key, configs);
         boolean readOnly = Settings.find(Scope.BROKER, key).isEmpty();
-        result.configs().add(described(key, layers, type, documentation(key), readOnly, request));
+        result.configs().add(describe(key, layers, type, documentation(key), readOnly, request));
       }
     });
     return result;
@@ -228,16 +235,17 @@ public final class DescribeConfigsHandler
 
   private List<DescribeConfigsSynonym> brokerLayers(String key, ConfigsImage configs) {
     List<DescribeConfigsSynonym> layers = setOnBroker(key, configs);
-    BrokerConfig config = ofNode.get(key);
-    String otherwise =
+    BrokerConfig config = nodeConfigs.get(key);
+    String defaultValue =
         Settings.find(Scope.BROKER, key)
             .map(Setting::defaultValue)
             .orElseGet(() -> config != null && config.isDefault() ? config.value() : "");
-    if (!otherwise.isEmpty() || layers.isEmpty()) {
-      layers.add(synonym(key, otherwise, TopicSettings.Source.DEFAULT.code()));
+    if (!defaultValue.isEmpty() || layers.isEmpty()) {
+      layers.add(synonym(key, defaultValue, TopicSettings.Source.DEFAULT.code()));
     }
     if (key.equals(REPLICATION_FACTOR)) {
-      // Clients create topics with this value, so it is limited as for a topic without a factor.
+      // Clients create topics with this value, so cap it as for a topic created without a
+      // replication factor.
       int brokers = Math.max(1, NodeRoles.replicaHosts(cluster.image()).size());
       DescribeConfigsSynonym effective = layers.getFirst();
       effective.setValue("" + Math.min(Integer.parseInt(effective.value().strip()), brokers));
@@ -245,7 +253,7 @@ public final class DescribeConfigsHandler
     return layers;
   }
 
-  /** The values configured for this broker, in order of precedence. */
+  /** Returns the values configured for this broker, in order of precedence. */
   private List<DescribeConfigsSynonym> setOnBroker(String key, ConfigsImage configs) {
     List<DescribeConfigsSynonym> layers = new ArrayList<>();
     String own = configs.ofBroker(cluster.self()).get(key);
@@ -256,36 +264,36 @@ public final class DescribeConfigsHandler
     if (all != null) {
       layers.add(synonym(key, all, TopicSettings.Source.ALL_BROKERS.code()));
     }
-    BrokerConfig config = ofNode.get(key);
+    BrokerConfig config = nodeConfigs.get(key);
     if (config != null && !config.isDefault()) {
       layers.add(synonym(key, config.value(), TopicSettings.Source.STARTED.code()));
-    } else if (started.containsKey(key)) {
-      layers.add(synonym(key, started.get(key), TopicSettings.Source.STARTED.code()));
+    } else if (staticDefaults.containsKey(key)) {
+      layers.add(synonym(key, staticDefaults.get(key), TopicSettings.Source.STARTED.code()));
     }
     return layers;
   }
 
   private String documentation(String key) {
-    BrokerConfig config = ofNode.get(key);
+    BrokerConfig config = nodeConfigs.get(key);
     return config != null
         ? config.documentation()
         : Settings.find(Scope.BROKER, key).map(Setting::text).orElse("");
   }
 
-  /** Describes the cluster-wide broker settings; only those that are set. */
-  private DescribeConfigsResult ofAllBrokers(
+  /** Describes the cluster-wide broker settings that have been set. */
+  private DescribeConfigsResult describeAllBrokers(
       DescribeConfigsResource resource,
       DescribeConfigsRequestData request,
       Map<String, String> set) {
-    DescribeConfigsResult result = found(resource);
+    DescribeConfigsResult result = resultFor(resource);
     for (Setting<?> key : Settings.of(Scope.BROKER)) {
       String value = set.get(key.key());
-      if (value != null && isWanted(resource, key.key())) {
+      if (value != null && isRequested(resource, key.key())) {
         byte source = TopicSettings.Source.ALL_BROKERS.code();
         result
             .configs()
             .add(
-                described(
+                describe(
                     key.key(),
                     List.of(synonym(key.key(), value, source)),
                     key.type().code().id(),
@@ -297,11 +305,11 @@ public final class DescribeConfigsHandler
     return result;
   }
 
-  private DescribeConfigsResult ofLoggers(
+  private DescribeConfigsResult describeLoggers(
       DescribeConfigsResource resource, DescribeConfigsRequestData request) {
     String self = Integer.toString(cluster.self().value());
     if (!resource.resourceName().equals(self)) {
-      return refused(
+      return rejected(
           resource,
           WireError.INVALID_REQUEST,
           resource.resourceName().isEmpty()
@@ -309,18 +317,18 @@ public final class DescribeConfigsHandler
               : "Unexpected broker id, expected %s but received %s"
                   .formatted(self, resource.resourceName()));
     }
-    DescribeConfigsResult result = found(resource);
+    DescribeConfigsResult result = resultFor(resource);
     new TreeMap<>(loggers.levels())
         .forEach((name, level) -> {
-          if (isWanted(resource, name)) {
+          if (isRequested(resource, name)) {
             result
                 .configs()
                 .add(
-                    described(
+                    describe(
                         name,
-                        List.of(synonym(name, level, OF_LOGGER)),
+                        List.of(synonym(name, level, LOGGER_SOURCE)),
                         TEXT,
-                        "Level of this logger.",
+                        "The log level of this logger.",
                         false,
                         request));
           }
@@ -329,17 +337,17 @@ public final class DescribeConfigsHandler
   }
 
   /**
-   * Describes a group or a client metrics subscription. Either has settings whether or not it
-   * exists.
+   * Describes a group or a client metrics subscription. Settings are returned even if the resource
+   * does not exist.
    */
-  private DescribeConfigsResult ofNamed(
+  private DescribeConfigsResult describeNamed(
       DescribeConfigsResource resource,
       DescribeConfigsRequestData request,
       ConfigResource.Kind kind,
       Collection<Setting<?>> keys,
       byte source) {
     if (resource.resourceName().isEmpty()) {
-      return refused(
+      return rejected(
           resource,
           WireError.INVALID_REQUEST,
           kind == ConfigResource.Kind.GROUP
@@ -348,55 +356,58 @@ public final class DescribeConfigsHandler
     }
     Map<String, String> own =
         cluster.image().configs().of(new ConfigResource(kind, resource.resourceName()));
-    DescribeConfigsResult result = found(resource);
+    DescribeConfigsResult result = resultFor(resource);
     for (Setting<?> key : keys) {
-      if (isWanted(resource, key.key())) {
+      if (isRequested(resource, key.key())) {
         List<DescribeConfigsSynonym> layers = new ArrayList<>();
         String value = own.get(key.key());
         if (value != null) {
           layers.add(synonym(key.key(), key.normalize(value), source));
         }
-        String ofAll = key.synonym().map(Setting::key).orElse(key.key());
-        layers.addAll(setOnBroker(ofAll, cluster.image().configs()));
-        layers.add(synonym(ofAll, key.defaultValue(), TopicSettings.Source.DEFAULT.code()));
-        DescribeConfigsResourceResult described =
-            described(key.key(), layers, key.type().code().id(), key.text(), false, request);
+        String brokerKey = key.synonym().map(Setting::key).orElse(key.key());
+        layers.addAll(setOnBroker(brokerKey, cluster.image().configs()));
+        layers.add(synonym(brokerKey, key.defaultValue(), TopicSettings.Source.DEFAULT.code()));
+        DescribeConfigsResourceResult config =
+            describe(key.key(), layers, key.type().code().id(), key.text(), false, request);
         if (request.includeSynonyms() && key.synonym().isEmpty()) {
-          described.setSynonyms(withoutDefault(layers));
+          config.setSynonyms(withoutDefault(layers));
         }
-        result.configs().add(described);
+        result.configs().add(config);
       }
     }
     return result;
   }
 
-  private static DescribeConfigsResourceResult described(
+  private static DescribeConfigsResourceResult describe(
       String name,
       List<DescribeConfigsSynonym> layers,
       byte type,
       String documentation,
       boolean readOnly,
       DescribeConfigsRequestData request) {
-    var described =
+    var config =
         new DescribeConfigsResourceResult()
             .setName(name)
             .setValue(layers.getFirst().value())
             .setReadOnly(readOnly)
             .setConfigSource(layers.getFirst().source())
             .setConfigType(type);
-    described.setDocumentation(request.includeDocumentation() ? documentation : null);
+    config.setDocumentation(request.includeDocumentation() ? documentation : null);
     if (type == PASSWORD) {
       layers.forEach(layer -> layer.setValue(null));
-      described.setIsSensitive(true).setValue(null);
+      config.setIsSensitive(true).setValue(null);
     }
     if (request.includeSynonyms()) {
-      described.setSynonyms(layers);
+      config.setSynonyms(layers);
     }
-    return described;
+    return config;
   }
 
-  /** True if the request asks for this setting. A null or empty list of keys asks for all. */
-  private static boolean isWanted(DescribeConfigsResource resource, String name) {
+  /**
+   * Returns true if the request includes this setting. A null or empty key list selects all
+   * settings.
+   */
+  private static boolean isRequested(DescribeConfigsResource resource, String name) {
     List<String> keys = resource.configurationKeys();
     return keys == null || keys.isEmpty() || keys.contains(name);
   }
@@ -405,15 +416,15 @@ public final class DescribeConfigsHandler
     return new DescribeConfigsSynonym().setName(name).setValue(value).setSource(source);
   }
 
-  private static DescribeConfigsResult found(DescribeConfigsResource resource) {
+  private static DescribeConfigsResult resultFor(DescribeConfigsResource resource) {
     return new DescribeConfigsResult()
         .setResourceType(resource.resourceType())
         .setResourceName(resource.resourceName());
   }
 
-  private static DescribeConfigsResult refused(
+  private static DescribeConfigsResult rejected(
       DescribeConfigsResource resource, WireError error, String reason) {
-    return found(resource)
+    return resultFor(resource)
         .setErrorCode(error.code())
         .setErrorMessage(reason.isEmpty() ? null : reason);
   }

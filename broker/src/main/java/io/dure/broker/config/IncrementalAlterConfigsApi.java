@@ -1,6 +1,6 @@
 package io.dure.broker.config;
 
-import io.dure.broker.config.ConfigTypes.Wanted;
+import io.dure.broker.config.ConfigTypes.RequestedChange;
 import io.dure.broker.forward.AccessRule;
 import io.dure.broker.forward.EntryRule;
 import io.dure.broker.forward.ForwardedApi;
@@ -36,27 +36,27 @@ public final class IncrementalAlterConfigsApi
 
   @Override
   public Command command(IncrementalAlterConfigsRequestData request) {
-    return ConfigTypes.command(wanted(request), request.validateOnly());
+    return ConfigTypes.command(requested(request), request.validateOnly());
   }
 
-  private static List<Wanted> wanted(IncrementalAlterConfigsRequestData request) {
-    List<Wanted> wanted = new ArrayList<>();
+  private static List<RequestedChange> requested(IncrementalAlterConfigsRequestData request) {
+    List<RequestedChange> requested = new ArrayList<>();
     for (AlterConfigsResource resource : request.resources()) {
-      wanted.add(wanted(resource));
+      requested.add(requested(resource));
     }
-    return ConfigTypes.withoutRepeated(wanted);
+    return ConfigTypes.rejectDuplicates(requested);
   }
 
-  private static Wanted wanted(AlterConfigsResource resource) {
+  private static RequestedChange requested(AlterConfigsResource resource) {
     byte type = resource.resourceType();
     String name = resource.resourceName();
-    Optional<String> refusal = refusalOfKeys(resource);
-    if (refusal.isPresent()) {
-      return Wanted.refused(type, name, refusal.get());
+    Optional<String> rejection = validateKeys(resource);
+    if (rejection.isPresent()) {
+      return RequestedChange.rejected(type, name, rejection.get());
     }
     Optional<Command.ConfigTarget> target = ConfigTypes.target(type, name);
     if (target.isEmpty()) {
-      return Wanted.refused(type, name, "Unexpected resource type " + type + ".");
+      return RequestedChange.rejected(type, name, "Unexpected resource type " + type + ".");
     }
     List<Command.ConfigChange> changes = new ArrayList<>();
     for (AlterableConfig config : resource.configs()) {
@@ -64,14 +64,14 @@ public final class IncrementalAlterConfigsApi
       String value = config.value() == null ? "" : config.value();
       changes.add(new Command.ConfigChange(config.name(), change, value));
     }
-    return Wanted.of(type, name, new Command.Alteration(target.get(), false, changes));
+    return RequestedChange.of(type, name, new Command.Alteration(target.get(), false, changes));
   }
 
   /**
-   * The reason for refusing the request's keys and operations, independent of their meaning; empty
-   * if they are valid.
+   * Returns the reason for rejecting the keys and operations of a resource, or empty if they are
+   * well-formed. The meaning of the keys is not checked.
    */
-  static Optional<String> refusalOfKeys(AlterConfigsResource resource) {
+  static Optional<String> validateKeys(AlterConfigsResource resource) {
     Set<String> seen = new HashSet<>();
     Set<String> withoutValue = new TreeSet<>();
     for (AlterableConfig config : resource.configs()) {
@@ -82,7 +82,7 @@ public final class IncrementalAlterConfigsApi
                 + operation
                 + " for "
                 + config.name()
-                + ": 0 set, 1 delete, 2 append, 3 subtract");
+                + ". Valid operations are 0 (SET), 1 (DELETE), 2 (APPEND) and 3 (SUBTRACT).");
       }
       if (!seen.add(config.name())) {
         return Optional.of("Error due to duplicate config keys");
@@ -99,11 +99,13 @@ public final class IncrementalAlterConfigsApi
   @Override
   public IncrementalAlterConfigsResponseData response(
       IncrementalAlterConfigsRequestData request, CommandResult commandResult, short version) {
-    List<Wanted> wanted = wanted(request);
-    List<CommandResult.Result> results = ConfigTypes.results(wanted, commandResult);
+    List<RequestedChange> requested = requested(request);
+    List<CommandResult.Result> results = ConfigTypes.results(requested, commandResult);
     var response = new IncrementalAlterConfigsResponseData();
     for (int i = 0; i < results.size(); i++) {
-      response.responses().add(result(wanted.get(i).type(), wanted.get(i).name(), results.get(i)));
+      response
+          .responses()
+          .add(result(requested.get(i).type(), requested.get(i).name(), results.get(i)));
     }
     return response;
   }
@@ -117,15 +119,15 @@ public final class IncrementalAlterConfigsApi
   }
 
   @Override
-  public IncrementalAlterConfigsResponseData refused(
+  public IncrementalAlterConfigsResponseData rejected(
       IncrementalAlterConfigsRequestData request, WireError error, String reason) {
     return response(
         request,
-        new CommandResult.Refused(new CommandResult.Result(error, Optional.of(reason))),
+        new CommandResult.Rejected(new CommandResult.Result(error, Optional.of(reason))),
         (short) 0);
   }
 
-  /** ALTER_CONFIGS on each topic and group, and on the cluster for everything else. */
+  /** Requires ALTER_CONFIGS on each topic and group, and on the cluster for all other resources. */
   @Override
   public AccessRule<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData>
       accessRule() {
@@ -136,12 +138,12 @@ public final class IncrementalAlterConfigsApi
         IncrementalAlterConfigsResponseData::responses);
   }
 
-  /** A malformed entry is not checked, because it is refused anyway. */
+  /** Authorizes an entry. Malformed entries are skipped because they are rejected anyway. */
   private static Optional<AlterConfigsResourceResponse> denial(
       AlterConfigsResource resource, Access access) {
     byte type = resource.resourceType();
     String name = resource.resourceName();
-    return wanted(resource)
+    return requested(resource)
         .alteration()
         .flatMap(_ -> ConfigTypes.denial(access, AclOperation.ALTER_CONFIGS, type, name))
         .map(denial ->
@@ -159,10 +161,10 @@ public final class IncrementalAlterConfigsApi
       IncrementalAlterConfigsRequestData request,
       IncrementalAlterConfigsResponseData response,
       ClusterImage image) {
-    List<Wanted> wanted = wanted(request);
-    for (int i = 0; i < wanted.size() && !request.validateOnly(); i++) {
+    List<RequestedChange> requested = requested(request);
+    for (int i = 0; i < requested.size() && !request.validateOnly(); i++) {
       boolean done = response.responses().get(i).errorCode() == WireError.NONE.code();
-      if (done && !ConfigTypes.isVisible(wanted.get(i), image)) {
+      if (done && !ConfigTypes.isVisible(requested.get(i), image)) {
         return false;
       }
     }

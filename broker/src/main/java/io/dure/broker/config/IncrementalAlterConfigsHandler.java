@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 
 /**
- * IncrementalAlterConfigs (API key 44). Log levels belong to this process and are set here; all
+ * IncrementalAlterConfigs (API key 44). Log levels are local to this process and are set here. All
  * other changes are forwarded to the controller.
  */
 public final class IncrementalAlterConfigsHandler
@@ -47,23 +47,25 @@ public final class IncrementalAlterConfigsHandler
       IncrementalAlterConfigsRequestData request,
       RequestContext context,
       Reply<IncrementalAlterConfigsResponseData> reply) {
-    List<AlterConfigsResource> ofLoggers = new ArrayList<>();
+    List<AlterConfigsResource> loggerResources = new ArrayList<>();
     var rest = new IncrementalAlterConfigsRequestData().setValidateOnly(request.validateOnly());
     for (AlterConfigsResource resource : request.resources()) {
       if (resource.resourceType() == ConfigTypes.BROKER_LOGGER) {
-        ofLoggers.add(resource);
+        loggerResources.add(resource);
       } else {
         rest.resources().add(resource.duplicate());
       }
     }
     List<AlterConfigsResourceResponse> done = new ArrayList<>();
-    for (AlterConfigsResource resource : ofLoggers) {
+    for (AlterConfigsResource resource : loggerResources) {
       boolean repeated =
-          ofLoggers.stream().filter(r -> r.resourceName().equals(resource.resourceName())).count()
+          loggerResources.stream()
+                  .filter(r -> r.resourceName().equals(resource.resourceName()))
+                  .count()
               > 1;
       CommandResult.Result result =
           repeated
-              ? refused(WireError.INVALID_REQUEST, "Each resource must appear at most once.")
+              ? rejected(WireError.INVALID_REQUEST, "Each resource must appear at most once.")
               : alter(resource, request.validateOnly(), context.access());
       done.add(
           IncrementalAlterConfigsApi.result(
@@ -82,32 +84,32 @@ public final class IncrementalAlterConfigsHandler
         });
   }
 
-  private static CommandResult.Result refused(WireError error, String reason) {
+  private static CommandResult.Result rejected(WireError error, String reason) {
     return new CommandResult.Result(error, Optional.of(reason));
   }
 
   private CommandResult.Result alter(
       AlterConfigsResource resource, boolean validateOnly, Access access) {
-    Optional<String> malformed = IncrementalAlterConfigsApi.refusalOfKeys(resource);
+    Optional<String> malformed = IncrementalAlterConfigsApi.validateKeys(resource);
     if (malformed.isPresent()) {
-      return refused(WireError.INVALID_REQUEST, malformed.get());
+      return rejected(WireError.INVALID_REQUEST, malformed.get());
     }
     Optional<Denial> denial = Denial.onCluster(access, AclOperation.ALTER_CONFIGS);
     if (denial.isPresent()) {
-      return refused(denial.get().error(), denial.get().text());
+      return rejected(denial.get().error(), denial.get().text());
     }
     String self = Integer.toString(cluster.self().value());
     if (!resource.resourceName().equals(self)) {
-      return refused(
+      return rejected(
           WireError.INVALID_REQUEST,
           "Unexpected broker id, expected %s, but received %s"
               .formatted(self, resource.resourceName()));
     }
     Map<String, String> known = loggers.levels();
     for (AlterableConfig config : resource.configs()) {
-      Optional<CommandResult.Result> refusal = refusal(config, known);
-      if (refusal.isPresent()) {
-        return refusal.get();
+      Optional<CommandResult.Result> rejection = rejection(config, known);
+      if (rejection.isPresent()) {
+        return rejection.get();
       }
     }
     if (!validateOnly) {
@@ -126,22 +128,22 @@ public final class IncrementalAlterConfigsHandler
     return Command.Change.values()[config.configOperation()];
   }
 
-  private static Optional<CommandResult.Result> refusal(
+  private static Optional<CommandResult.Result> rejection(
       AlterableConfig config, Map<String, String> known) {
     if (!known.containsKey(config.name())) {
       return Optional.of(
-          refused(
+          rejected(
               WireError.INVALID_CONFIG,
               "Logger "
                   + config.name()
-                  + " does not exist! Describe the broker's loggers for their names."));
+                  + " does not exist! Describe the broker's loggers to list the valid names."));
     }
     return switch (change(config)) {
       case SET ->
           Loggers.allowed().contains(config.value())
               ? Optional.empty()
               : Optional.of(
-                  refused(
+                  rejected(
                       WireError.INVALID_CONFIG,
                       "Cannot set the log level of %s to %s as it is not a supported log level. Valid log levels are %s"
                           .formatted(
@@ -151,13 +153,13 @@ public final class IncrementalAlterConfigsHandler
       case DELETE ->
           config.name().equals(ROOT)
               ? Optional.of(
-                  refused(
+                  rejected(
                       WireError.INVALID_REQUEST,
                       "Removing the log level of the root logger is not allowed"))
               : Optional.empty();
       case APPEND, SUBTRACT ->
           Optional.of(
-              refused(
+              rejected(
                   WireError.INVALID_REQUEST,
                   change(config) + " operation is not allowed for the BROKER_LOGGER resource"));
     };

@@ -16,8 +16,8 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 
 /**
- * ListConfigResources (API key 74): the resources that have settings. Version 0 lists only client
- * metrics subscriptions.
+ * ListConfigResources (API key 74): lists the resources that have settings. Version 0 lists only
+ * client metrics subscriptions.
  */
 public final class ListConfigResourcesHandler
     implements Handler<ListConfigResourcesRequestData, ListConfigResourcesResponseData> {

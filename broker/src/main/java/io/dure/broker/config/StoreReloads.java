@@ -25,8 +25,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Reloads a listener's key store and trust store when a client sets one of their settings to its
- * current value, which is how Kafka's tools announce a renewed certificate. Such entries are
- * removed from the request and not stored; the rest goes to the usual handler.
+ * current value, which is how Kafka's tools signal a renewed certificate. Such entries are removed
+ * from the request and are not stored. The remaining entries are passed to the regular handler.
  */
 public final class StoreReloads {
   private final String self;
@@ -39,16 +39,16 @@ public final class StoreReloads {
     this.blocking = blocking;
   }
 
-  /** The handler of IncrementalAlterConfigs, with reloads. */
+  /** Wraps the IncrementalAlterConfigs handler to support store reloads. */
   public Handler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData>
       incremental(
           Handler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> next) {
     return (request, context, reply) -> {
       List<String> keys = new ArrayList<>();
       for (var resource : request.resources()) {
-        if (isOwn(resource.resourceType(), resource.resourceName(), context)) {
+        if (canAlterThisBroker(resource.resourceType(), resource.resourceName(), context)) {
           keys.addAll(
-              take(
+              removeMatching(
                   resource.configs(),
                   config -> config.name(),
                   config ->
@@ -64,7 +64,8 @@ public final class StoreReloads {
           failure -> {
             request
                 .resources()
-                .removeIf(each -> isOwn(each.resourceType(), each.resourceName(), context));
+                .removeIf(
+                    each -> canAlterThisBroker(each.resourceType(), each.resourceName(), context));
             var error =
                 new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
                     .setResourceType(ConfigTypes.BROKER)
@@ -77,15 +78,18 @@ public final class StoreReloads {
     };
   }
 
-  /** The handler of AlterConfigs, which Kafka's tools used for brokers before 4.0, with reloads. */
+  /**
+   * Wraps the AlterConfigs handler to support store reloads. Kafka's tools used this API for
+   * brokers before 4.0.
+   */
   public Handler<AlterConfigsRequestData, AlterConfigsResponseData> replacing(
       Handler<AlterConfigsRequestData, AlterConfigsResponseData> next) {
     return (request, context, reply) -> {
       List<String> keys = new ArrayList<>();
       for (var resource : request.resources()) {
-        if (isOwn(resource.resourceType(), resource.resourceName(), context)) {
+        if (canAlterThisBroker(resource.resourceType(), resource.resourceName(), context)) {
           keys.addAll(
-              take(
+              removeMatching(
                   resource.configs(),
                   config -> config.name(),
                   config ->
@@ -99,7 +103,8 @@ public final class StoreReloads {
           failure -> {
             request
                 .resources()
-                .removeIf(each -> isOwn(each.resourceType(), each.resourceName(), context));
+                .removeIf(
+                    each -> canAlterThisBroker(each.resourceType(), each.resourceName(), context));
             var error =
                 new AlterConfigsResponseData.AlterConfigsResourceResponse()
                     .setResourceType(ConfigTypes.BROKER)
@@ -112,24 +117,25 @@ public final class StoreReloads {
     };
   }
 
-  /** Whether the resource is this broker, and the client may alter it. */
-  private boolean isOwn(byte type, String name, RequestContext context) {
+  /** Returns true if the resource is this broker and the client is authorized to alter it. */
+  private boolean canAlterThisBroker(byte type, String name, RequestContext context) {
     return type == ConfigTypes.BROKER
         && name.equals(self)
         && context
             .access()
-            .shows(AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+            .allowsQuietly(
+                AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
   }
 
   /** Removes the matching entries and returns their keys. */
-  private static <C> List<String> take(
+  private static <C> List<String> removeMatching(
       Collection<C> configs, Function<C, String> key, Predicate<C> matches) {
     List<String> keys = configs.stream().filter(matches).map(key).distinct().toList();
     configs.removeIf(matches);
     return keys;
   }
 
-  /** Reloads on another thread, and continues on the event loop of the request. */
+  /** Reloads the stores on another thread and then continues on the request's event loop. */
   private void reload(
       List<String> keys, RequestContext context, Runnable onSuccess, Consumer<String> onFailure) {
     if (keys.isEmpty()) {
@@ -144,7 +150,8 @@ public final class StoreReloads {
         context.loop().execute(onSuccess);
       } catch (GeneralSecurityException | RuntimeException e) {
         String failure =
-            "The stores cannot be loaded, so the earlier certificates stay in use: "
+            "Failed to reload the key store or trust store; the previous certificates remain"
+                + " in use: "
                 + e.getMessage();
         context.loop().execute(() -> onFailure.accept(failure));
       }
@@ -160,13 +167,13 @@ public final class StoreReloads {
     }
 
     @Override
-    public void silence() {
-      reply.silence();
+    public void completeWithoutResponse() {
+      reply.completeWithoutResponse();
     }
 
     @Override
-    public void hangUp(String reason) {
-      reply.hangUp(reason);
+    public void closeConnection(String reason) {
+      reply.closeConnection(reason);
     }
   }
 }

@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 
-/** Maps topic settings to Kafka's messages. */
+/** Converts topic settings to Kafka protocol messages. */
 public final class TopicConfigs {
   private TopicConfigs() {}
 
-  /** The settings of a new topic, for the CreateTopics response. */
-  public static List<CreatableTopicConfigs> echo(TopicSettings inForce) {
+  /** Returns the settings of a new topic for the CreateTopics response. */
+  public static List<CreatableTopicConfigs> echo(TopicSettings settings) {
     List<CreatableTopicConfigs> echo = new ArrayList<>();
-    for (Setting<?> setting : inForce.shown()) {
-      TopicSettings.Layer effective = inForce.layers(setting).getFirst();
+    for (Setting<?> setting : settings.visibleSettings()) {
+      TopicSettings.Layer effective = settings.layers(setting).getFirst();
       echo.add(
           new CreatableTopicConfigs()
               .setName(setting.key())

@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatureResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** UpdateFeatures (API key 57): changes the levels of the cluster's features. */
+/** UpdateFeatures (API key 57): changes the cluster's feature levels. */
 public final class UpdateFeaturesApi
     implements ForwardedApi<UpdateFeaturesRequestData, UpdateFeaturesResponseData> {
   private static final byte UPGRADE = 1;
@@ -30,19 +30,19 @@ public final class UpdateFeaturesApi
   @Override
   public Command command(UpdateFeaturesRequestData request) {
     List<Command.FeatureUpdate> updates = new ArrayList<>();
-    if (!isOfKnownKinds(request)) {
+    if (!hasValidUpgradeTypes(request)) {
       return new Command.UpdateFeatures(updates, true);
     }
     for (FeatureUpdateKey update : request.featureUpdates()) {
-      boolean mayFall = update.allowDowngrade() || update.upgradeType() > UPGRADE;
+      boolean allowDowngrade = update.allowDowngrade() || update.upgradeType() > UPGRADE;
       updates.add(
           new Command.FeatureUpdate(
-              update.feature(), Math.max(0, update.maxVersionLevel()), mayFall));
+              update.feature(), Math.max(0, update.maxVersionLevel()), allowDowngrade));
     }
     return new Command.UpdateFeatures(updates, request.validateOnly());
   }
 
-  private static boolean isOfKnownKinds(UpdateFeaturesRequestData request) {
+  private static boolean hasValidUpgradeTypes(UpdateFeaturesRequestData request) {
     return request.featureUpdates().stream()
         .allMatch(update -> update.upgradeType() >= UPGRADE && update.upgradeType() <= UNSAFE);
   }
@@ -51,11 +51,11 @@ public final class UpdateFeaturesApi
   public UpdateFeaturesResponseData response(
       UpdateFeaturesRequestData request, CommandResult commandResult, short version) {
     if (!(commandResult instanceof CommandResult.FeaturesUpdated updated)) {
-      CommandResult.Result refusal = ControllerErrors.of(commandResult);
-      return refused(request, refusal.error(), refusal.message().orElse(""));
+      CommandResult.Result rejection = ControllerErrors.of(commandResult);
+      return rejected(request, rejection.error(), rejection.message().orElse(""));
     }
-    if (!isOfKnownKinds(request)) {
-      return refused(
+    if (!hasValidUpgradeTypes(request)) {
+      return rejected(
           request,
           WireError.INVALID_UPDATE_VERSION,
           "The controller does not support the given upgrade type.");
@@ -73,7 +73,7 @@ public final class UpdateFeaturesApi
                     .setErrorMessage(WireError.NONE.name()));
       }
       if (!result.isDone()) {
-        return refused(
+        return rejected(
             request,
             result.error(),
             "The update failed for all features since the following feature had an error: "
@@ -84,7 +84,7 @@ public final class UpdateFeaturesApi
   }
 
   @Override
-  public UpdateFeaturesResponseData refused(
+  public UpdateFeaturesResponseData rejected(
       UpdateFeaturesRequestData request, WireError error, String reason) {
     return new UpdateFeaturesResponseData()
         .setErrorCode(error.code())
@@ -99,10 +99,10 @@ public final class UpdateFeaturesApi
   @Override
   public boolean isVisible(
       UpdateFeaturesRequestData request, UpdateFeaturesResponseData response, ClusterImage image) {
-    boolean refused =
+    boolean rejected =
         response.errorCode() != WireError.NONE.code()
             || response.results().stream().anyMatch(r -> r.errorCode() != WireError.NONE.code());
-    return refused
+    return rejected
         || request.validateOnly()
         || request.featureUpdates().stream()
             .allMatch(update ->

@@ -1,4 +1,4 @@
-/** Settings of topics, brokers, groups and client metrics, and the levels of features. */
+/** The APIs for topic, broker, group and client metrics settings, and for feature levels. */
 @NullMarked
 package io.dure.broker.config;
 

@@ -8,53 +8,56 @@ import io.dure.metadata.ClusterImage;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
 
 /**
- * State machine of one coordinator, without I/O; its state is replayed from one partition. Its
- * {@link CoordinatorHost} calls it on the partition's event loop. The core applies each decision to
- * its own state at once; if the append then fails, the host drops this core and replays the log
- * into a new one.
+ * The state machine of a coordinator. It performs no I/O, and its state is replayed from a single
+ * partition. The {@link CoordinatorHost} calls it on the partition's event loop. The core applies
+ * each decision to its state immediately. If the append then fails, the host discards the core and
+ * replays the log into a new one.
  *
  * <pre>
- *   new ── replay(record) … ──▶ resume ── decide, tick … ──▶ dropped
+ *   new ── replay(record) … ──▶ resume ── decide, tick … ──▶ discarded
  * </pre>
  *
- * @param <C> type of its commands
- * @param <A> type of its answers
+ * @param <C> the command type
+ * @param <A> the response type
  */
 public interface CoordinatorCore<C, A> {
-  /** Applies a committed record of the partition; called only before {@link #resume}. */
+  /** Applies a committed record from the partition. Only called before {@link #resume}. */
   void replay(LogRecord record);
 
-  /** Ends the replay; from now on the core decides commands. */
+  /** Completes the replay. After this call the core processes commands. */
   Decision<KeyValue, A, Runnable> resume(Moment now, ClusterImage image);
 
   /**
-   * True for a command that only reads committed state. No append is refused for it if another node
-   * leads the partition by now, so the host has to check the leadership first.
+   * Returns true if the command only reads committed state. Such a command appends nothing, so a
+   * leader change would go undetected unless the host verifies its leadership first.
    */
-  default boolean asksForNewest(C command) {
+  default boolean requiresLeadershipCheck(C command) {
     return false;
   }
 
   /**
-   * True for a response that fences a client or fails its operation permanently. A replaced
-   * coordinator would reject every client that its successor has admitted, so the host confirms the
-   * leadership before it sends such an answer.
+   * Returns true if the response fences a client or fails its operation permanently. A stale
+   * coordinator would reject every client admitted by its successor, so the host verifies its
+   * leadership before sending such a response.
    */
-  default boolean rejectsClient(A answer) {
+  default boolean rejectsClient(A response) {
     return false;
   }
 
   /**
-   * Decides a command. The reply to {@code ticket} is in the returned decision or in a later one.
+   * Processes a command. The reply for {@code ticket} is part of the returned decision or of a
+   * later one.
    */
   Decision<KeyValue, A, Runnable> decide(long ticket, C command, Moment now);
 
   /**
-   * Called when the marker of a transaction that wrote into this partition is committed. Markers
-   * that were committed before {@link #resume} are part of the replay instead.
+   * Called when the marker of a transaction that wrote to this partition is committed. Markers
+   * committed before {@link #resume} are delivered by the replay instead.
    */
-  default void ended(TxnMarker marker) {}
+  default void onTransactionEnded(TxnMarker marker) {}
 
-  /** Called about every 50 ms for timeouts; {@code image} is the newest that this node knows. */
+  /**
+   * Called about every 50 ms to process timeouts. {@code image} is the latest image on this node.
+   */
   Decision<KeyValue, A, Runnable> tick(Moment now, ClusterImage image);
 }

@@ -29,28 +29,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one coordinator: replays its partition, passes commands to the core, appends the resulting
- * records, and releases replies and effects when all records appended before them are committed.
- * Confined to the partition's event loop, except {@link #submit} and {@link #prepare}.
+ * Runs a coordinator. The host replays the partition, passes commands to the core, appends the
+ * resulting records, and releases replies and effects once all records appended before them are
+ * committed. Confined to the partition's event loop, except for {@link #submit} and {@link
+ * #prepare}.
  *
  * <pre>
- *   Loading ── log replayed ─▶ Serving ── append failed ─▶ Loading (anew, after a pause)
+ *   Loading ── log replayed ─▶ Serving ── append failed ─▶ Loading (after a backoff)
  *   any ── resigned ─▶ Closed
  * </pre>
  *
- * <p>Records of a failed append may or may not be in the log. So the core is dropped and the log
- * replayed, once everything in it is committed.
+ * <p>The records of a failed append may or may not be in the log. The host therefore discards the
+ * core and replays the log once all of it is committed.
  *
- * @param <C> type of the core's commands
- * @param <A> type of the core's answers
+ * @param <C> the command type of the core
+ * @param <A> the response type of the core
  */
 public final class CoordinatorHost<C, A> {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorHost.class);
 
   /**
-   * Maximum number of unanswered commands, including joins and syncs that wait for other members.
+   * The maximum number of pending commands, including joins and syncs that are waiting for other
+   * members.
    */
-  private static final int MAX_WAITING = 50_000;
+  private static final int MAX_PENDING_COMMANDS = 50_000;
 
   /** Records are appended in batches of about this size. */
   private static final int BATCH_BYTES = 512 * 1024;
@@ -58,25 +60,25 @@ public final class CoordinatorHost<C, A> {
   private static final int REPLAY_BYTES = 1 << 20;
   private static final long PAUSE_AFTER_FAILURE_MS = 300;
 
-  /** Creates an empty core, once for each replay. */
+  /** Creates an empty core for each replay. */
   public interface CoreFactory<C, A> {
-    CoordinatorCore<C, A> make(CoordinatorContext<C> context);
+    CoordinatorCore<C, A> create(CoordinatorContext<C> context);
   }
 
   /**
    * The environment of a core.
    *
-   * @param epoch leader epoch in which this node leads the partition
-   * @param tell submits a command of the coordinator itself, which gets no answer. Call it on the
-   *     partition's event loop. Commands are dropped during the replay, and after it, as another
-   *     core then has the state
-   * @param memory limits and counts the core's state
+   * @param epoch the leader epoch in which this node leads the partition
+   * @param submitInternal submits an internal command, which has no response. Must be called on the
+   *     partition's event loop. Commands are dropped during a replay, and also once this core has
+   *     been replaced by another
+   * @param memory limits and tracks the size of the core's state
    */
   public record CoordinatorContext<C>(
       PartitionId partition,
       int epoch,
       LedPartition log,
-      Consumer<C> tell,
+      Consumer<C> submitInternal,
       MemoryAllowance memory) {}
 
   private enum Phase {
@@ -87,7 +89,7 @@ public final class CoordinatorHost<C, A> {
 
   private record Waiter<A>(Loop caller, Consumer<CoordinatorReply<A>> done) {}
 
-  /** A reply or effect to release when {@code batches} batches are committed. */
+  /** A reply or effect to release once {@code batches} batches are committed. */
   private record Held(long batches, Runnable release) {}
 
   private final PartitionId partition;
@@ -101,15 +103,15 @@ public final class CoordinatorHost<C, A> {
   private final ArrayDeque<Held> held = new ArrayDeque<>();
 
   /**
-   * By producer id: the offset at which its open transaction begins, if it wrote into the partition
-   * since the replay.
+   * The first offset of each open transaction that has written to the partition since the replay,
+   * by producer ID.
    */
-  private final Map<Long, Long> beginnings = new HashMap<>();
+  private final Map<Long, Long> transactionStartOffsets = new HashMap<>();
 
   private CoordinatorCore<C, A> core;
   private Phase phase = Phase.LOADING;
-  private WireError whileLoading = WireError.COORDINATOR_LOAD_IN_PROGRESS;
-  private int life;
+  private WireError loadingError = WireError.COORDINATOR_LOAD_IN_PROGRESS;
+  private int incarnation;
   private long nextTicket;
   private long replayedTo;
   private boolean replayPosted;
@@ -132,7 +134,7 @@ public final class CoordinatorHost<C, A> {
     this.clock = clock;
     this.cluster = cluster;
     this.memory = memory;
-    this.core = makeCore();
+    this.core = createCore();
   }
 
   // ---- loading
@@ -141,39 +143,40 @@ public final class CoordinatorHost<C, A> {
     load(0);
   }
 
-  private CoordinatorCore<C, A> makeCore() {
-    int madeIn = life;
-    Consumer<C> tell =
+  private CoordinatorCore<C, A> createCore() {
+    int createdIn = incarnation;
+    Consumer<C> submitInternal =
         command -> {
-          if (life == madeIn) {
-            tell(command);
+          if (incarnation == createdIn) {
+            submitInternal(command);
           }
         };
-    return cores.make(
-        new CoordinatorContext<>(partition, epoch, log, tell, memory.renew(cluster.image())));
+    return cores.create(
+        new CoordinatorContext<>(
+            partition, epoch, log, submitInternal, memory.renew(cluster.image())));
   }
 
   private void load(long pauseMs) {
-    life++;
+    incarnation++;
     phase = Phase.LOADING;
-    core = makeCore();
+    core = createCore();
     held.clear();
-    beginnings.clear();
+    transactionStartOffsets.clear();
     appendedBatches = 0;
     committedBatches = 0;
     replayedTo = log.startOffset();
     replayFromMs = clock.nowMs() + pauseMs;
     if (pauseMs == 0) {
-      replaySome();
+      replayNextChunk();
     }
   }
 
   /**
-   * Replays one piece of the log and posts itself for the next, so that a long log does not block
-   * the event loop. The replay ends at the current log end, as transaction markers may be appended
-   * meanwhile.
+   * Replays one chunk of the log and schedules the next, so that a long log does not block the
+   * event loop. The replay continues to the current log end offset, because transaction markers may
+   * be appended while it is running.
    */
-  private void replaySome() {
+  private void replayNextChunk() {
     Optional<ByteBuffer> piece =
         replayedTo < log.endOffset()
             ? log.readCommitted(replayedTo, REPLAY_BYTES).filter(ByteBuffer::hasRemaining)
@@ -181,24 +184,24 @@ public final class CoordinatorHost<C, A> {
     if (piece.isPresent()) {
       RecordWalk.replay(piece.get(), replayedTo, new Replay());
       replayedTo = LogRecord.endOf(piece.get());
-      int loading = life;
+      int loading = incarnation;
       replayPosted = true;
       log.loop()
           .execute(() -> {
             replayPosted = false;
-            if (phase == Phase.LOADING && life == loading) {
-              replaySome();
+            if (phase == Phase.LOADING && incarnation == loading) {
+              replayNextChunk();
             }
           });
     } else if (replayedTo >= log.endOffset()) {
       phase = Phase.SERVING;
-      whileLoading = WireError.COORDINATOR_LOAD_IN_PROGRESS;
+      loadingError = WireError.COORDINATOR_LOAD_IN_PROGRESS;
       applyDecision(core.resume(now(), cluster.image()));
     }
-    // Otherwise the rest is not committed yet; the next tick tries again.
+    // Otherwise the remaining records are not committed yet, and the next tick retries.
   }
 
-  /** Skips what no coordinator has written. */
+  /** Replays records, skipping any that were not written by a coordinator. */
   private final class Replay implements RecordWalk.Reader {
     @Override
     public boolean record(LogRecord record) {
@@ -208,7 +211,7 @@ public final class CoordinatorHost<C, A> {
         }
       } catch (MalformedData e) {
         LOG.warn(
-            "the coordinator of {} passes over the record at {}: {}",
+            "the coordinator for {} is skipping the malformed record at offset {}: {}",
             partition,
             record.offset(),
             e.getMessage());
@@ -219,8 +222,8 @@ public final class CoordinatorHost<C, A> {
     @Override
     public boolean unreadable(long from, long to) {
       LOG.warn(
-          "the coordinator of {} passes over the records from {} to {} (exclusive), as they cannot"
-              + " be unpacked",
+          "the coordinator for {} is skipping offsets {} to {} (exclusive) because the"
+              + " records cannot be decoded",
           partition,
           from,
           to);
@@ -236,21 +239,21 @@ public final class CoordinatorHost<C, A> {
 
   // ---- commands
 
-  /** Submits a command. Callable from any thread; the reply is delivered on {@code caller}. */
+  /** Submits a command. May be called from any thread. The reply is delivered on {@code caller}. */
   void submit(C command, Loop caller, Consumer<CoordinatorReply<A>> done) {
     var waiter = new Waiter<>(caller, done);
     log.loop()
         .execute(() -> {
-          if (phase == Phase.SERVING && core.asksForNewest(command)) {
-            log.checkLeadership(newest -> decideIf(newest, command, waiter));
+          if (phase == Phase.SERVING && core.requiresLeadershipCheck(command)) {
+            log.checkLeadership(isLeader -> decideIf(isLeader, command, waiter));
           } else {
             decide(command, Optional.empty(), waiter);
           }
         });
   }
 
-  private void decideIf(boolean newest, C command, Waiter<A> waiter) {
-    if (newest) {
+  private void decideIf(boolean isLeader, C command, Waiter<A> waiter) {
+    if (isLeader) {
       decide(command, Optional.empty(), waiter);
     } else {
       fail(waiter, WireError.NOT_COORDINATOR);
@@ -259,16 +262,17 @@ public final class CoordinatorHost<C, A> {
 
   /**
    * Like {@link #submit}, but the resulting records become part of a producer's transaction. If the
-   * partition would refuse such an append, nothing is decided and the reply has the error.
+   * partition would reject such an append, the command is not processed and the reply contains the
+   * error.
    */
   void submit(
-      C command, VerifiedTransaction pass, Loop caller, Consumer<CoordinatorReply<A>> done) {
-    log.loop().execute(() -> decide(command, Optional.of(pass), new Waiter<>(caller, done)));
+      C command, VerifiedTransaction transaction, Loop caller, Consumer<CoordinatorReply<A>> done) {
+    log.loop().execute(() -> decide(command, Optional.of(transaction), new Waiter<>(caller, done)));
   }
 
   /**
-   * Tells whether a producer's transaction is open on the partition or its coordinator has to
-   * confirm it first. Callable from any thread.
+   * Determines whether a producer's transaction is already open on the partition or must first be
+   * verified with its coordinator. May be called from any thread.
    */
   void prepare(
       long producerId,
@@ -280,7 +284,7 @@ public final class CoordinatorHost<C, A> {
           CoordinatorReply<Preparation> coordinatorReply =
               switch (phase) {
                 case CLOSED -> new CoordinatorReply.Unavailable<>(WireError.NOT_COORDINATOR);
-                case LOADING -> new CoordinatorReply.Unavailable<>(whileLoading);
+                case LOADING -> new CoordinatorReply.Unavailable<>(loadingError);
                 case SERVING ->
                     new CoordinatorReply.Answered<>(
                         log.prepareTransactional(producerId, producerEpoch));
@@ -289,60 +293,62 @@ public final class CoordinatorHost<C, A> {
         });
   }
 
-  private void decide(C command, Optional<VerifiedTransaction> pass, Waiter<A> waiter) {
+  private void decide(C command, Optional<VerifiedTransaction> transaction, Waiter<A> waiter) {
     switch (phase) {
       case CLOSED -> fail(waiter, WireError.NOT_COORDINATOR);
-      case LOADING -> fail(waiter, whileLoading);
+      case LOADING -> fail(waiter, loadingError);
       case SERVING -> {
-        Optional<WireError> refusal =
-            waiters.size() >= MAX_WAITING
+        Optional<WireError> rejection =
+            waiters.size() >= MAX_PENDING_COMMANDS
                 ? Optional.of(WireError.COORDINATOR_NOT_AVAILABLE)
-                : pass.flatMap(this::refusal);
-        if (refusal.isPresent()) {
-          fail(waiter, refusal.get());
+                : transaction.flatMap(this::rejection);
+        if (rejection.isPresent()) {
+          fail(waiter, rejection.get());
           return;
         }
         long ticket = nextTicket++;
         waiters.put(ticket, waiter);
-        decide(ticket, command, pass);
+        decide(ticket, command, transaction);
       }
     }
   }
 
   /**
-   * The error with which the partition would refuse an append. Checked before the core decides, as
-   * a decision cannot be undone.
+   * Returns the error with which the partition would reject an append, if any. This is checked
+   * before the core processes the command, because a decision cannot be undone.
    */
-  private Optional<WireError> refusal(VerifiedTransaction pass) {
-    return log.transactionalRefusal(pass.producerId(), pass.producerEpoch(), pass.guard())
-        .map(AppendOutcome.Refused::error);
+  private Optional<WireError> rejection(VerifiedTransaction transaction) {
+    return log.transactionalRejection(
+            transaction.producerId(), transaction.producerEpoch(), transaction.guard())
+        .map(AppendOutcome.Rejected::error);
   }
 
-  /** Submits a command of the coordinator itself; dropped during the replay. */
-  private void tell(C command) {
+  /** Submits an internal command. The command is dropped if a replay is in progress. */
+  private void submitInternal(C command) {
     if (phase == Phase.SERVING) {
       decide(Decision.OWN_TICKET, command, Optional.empty());
     }
   }
 
-  private void decide(long ticket, C command, Optional<VerifiedTransaction> pass) {
+  private void decide(long ticket, C command, Optional<VerifiedTransaction> transaction) {
     Decision<KeyValue, A, Runnable> decision;
     try {
       decision = core.decide(ticket, command, now());
     } catch (RuntimeException e) {
-      startOver(command, e);
+      reload(command, e);
       return;
     }
-    applyDecision(decision, pass);
+    applyDecision(decision, transaction);
   }
 
   /**
-   * Reloads the coordinator after its core threw. This delays the clients of one partition; an
-   * uncaught exception would stop the whole node.
+   * Reloads the coordinator after its core threw an exception. This only delays the clients of one
+   * partition, whereas an uncaught exception would stop the whole node.
    */
-  private void startOver(C command, RuntimeException e) {
-    LOG.error("{}: the coordinator starts over, as it failed at {}", partition, command, e);
-    whileLoading = WireError.COORDINATOR_NOT_AVAILABLE;
+  private void reload(C command, RuntimeException e) {
+    LOG.error(
+        "{}: reloading the coordinator because it failed to process {}", partition, command, e);
+    loadingError = WireError.COORDINATOR_NOT_AVAILABLE;
     failAll(WireError.COORDINATOR_NOT_AVAILABLE);
     load(PAUSE_AFTER_FAILURE_MS);
   }
@@ -352,19 +358,20 @@ public final class CoordinatorHost<C, A> {
   }
 
   /**
-   * Passes a committed transaction marker to the core. During the replay it does nothing: the
-   * replay reads up to the log end and so meets the marker there.
+   * Passes a committed transaction marker to the core. Does nothing during a replay, which reads to
+   * the log end and therefore encounters the marker itself.
    *
-   * <p>A marker that stands before the first record of the producer's open transaction is a
-   * duplicate for the previous transaction and is ignored. The core knows its own records when they
-   * are appended, but markers only when they are committed, which may be much later.
+   * <p>A marker that precedes the first record of the producer's open transaction is a duplicate
+   * from the previous transaction and is ignored. The core sees its own records when they are
+   * appended, but sees markers only when they are committed, which may be much later.
    */
   void markerCommitted(TxnMarker marker, long offset) {
-    if (phase != Phase.SERVING || offset < beginnings.getOrDefault(marker.producerId(), 0L)) {
+    if (phase != Phase.SERVING
+        || offset < transactionStartOffsets.getOrDefault(marker.producerId(), 0L)) {
       return;
     }
-    beginnings.remove(marker.producerId());
-    core.ended(marker);
+    transactionStartOffsets.remove(marker.producerId());
+    core.onTransactionEnded(marker);
   }
 
   void tick() {
@@ -373,7 +380,7 @@ public final class CoordinatorHost<C, A> {
       case CLOSED -> {}
       case LOADING -> {
         if (!replayPosted && clock.nowMs() >= replayFromMs) {
-          replaySome();
+          replayNextChunk();
         }
       }
       case SERVING -> applyDecision(core.tick(now(), cluster.image()));
@@ -391,16 +398,16 @@ public final class CoordinatorHost<C, A> {
   }
 
   private void applyDecision(
-      Decision<KeyValue, A, Runnable> decision, Optional<VerifiedTransaction> pass) {
-    int deciding = life;
+      Decision<KeyValue, A, Runnable> decision, Optional<VerifiedTransaction> transaction) {
+    int deciding = incarnation;
     for (List<KeyValue> batch : batches(decision.records())) {
-      if (life == deciding && phase == Phase.SERVING) {
+      if (incarnation == deciding && phase == Phase.SERVING) {
         appendedBatches++;
-        append(batch, pass, outcome -> onOutcome(deciding, outcome));
+        append(batch, transaction, outcome -> onOutcome(deciding, outcome));
       }
     }
-    if (life != deciding || phase != Phase.SERVING) {
-      return; // the append was refused at once, which has failed all waiting commands
+    if (incarnation != deciding || phase != Phase.SERVING) {
+      return; // the append was rejected immediately, which failed all pending commands
     }
     for (Runnable effect : decision.effects()) {
       held.add(new Held(appendedBatches, effect));
@@ -412,10 +419,12 @@ public final class CoordinatorHost<C, A> {
   }
 
   private void append(
-      List<KeyValue> batch, Optional<VerifiedTransaction> pass, Consumer<AppendOutcome> done) {
-    if (pass.isPresent()) {
-      VerifiedTransaction p = pass.get();
-      beginnings.putIfAbsent(p.producerId(), log.endOffset());
+      List<KeyValue> batch,
+      Optional<VerifiedTransaction> transaction,
+      Consumer<AppendOutcome> done) {
+    if (transaction.isPresent()) {
+      VerifiedTransaction p = transaction.get();
+      transactionStartOffsets.putIfAbsent(p.producerId(), log.endOffset());
       log.appendTransactional(p.producerId(), p.producerEpoch(), p.guard(), batch, done);
     } else {
       log.append(batch, done);
@@ -443,25 +452,26 @@ public final class CoordinatorHost<C, A> {
   }
 
   private void onOutcome(int appendedIn, AppendOutcome outcome) {
-    if (appendedIn != life || phase == Phase.CLOSED) {
+    if (appendedIn != incarnation || phase == Phase.CLOSED) {
       return;
     }
     switch (outcome) {
       case AppendOutcome.Committed _ -> {
         committedBatches++;
-        Check.that(committedBatches <= appendedBatches, "more committed than appended");
+        Check.that(
+            committedBatches <= appendedBatches, "more batches were committed than appended");
         runCommitted();
       }
-      case AppendOutcome.Refused refused -> {
-        if (refused.error() != WireError.NOT_LEADER_OR_FOLLOWER) {
+      case AppendOutcome.Rejected rejected -> {
+        if (rejected.error() != WireError.NOT_LEADER_OR_FOLLOWER) {
           LOG.info(
-              "the coordinator of {} starts over, as its append was refused: {} {}",
+              "reloading the coordinator for {} because an append was rejected: {} {}",
               partition,
-              refused.error(),
-              refused.reason());
+              rejected.error(),
+              rejected.reason());
         }
-        whileLoading = asCoordinator(refused.error());
-        failAll(whileLoading);
+        loadingError = toCoordinatorError(rejected.error());
+        failAll(loadingError);
         load(PAUSE_AFTER_FAILURE_MS);
       }
     }
@@ -478,28 +488,28 @@ public final class CoordinatorHost<C, A> {
     if (waiter == null) {
       return;
     }
-    if (core.rejectsClient(reply.answer())) {
+    if (core.rejectsClient(reply.response())) {
       log.checkLeadership(confirmed -> {
         if (confirmed) {
-          send(waiter, reply.answer());
+          send(waiter, reply.response());
         } else {
           fail(waiter, WireError.NOT_COORDINATOR);
         }
       });
     } else {
-      send(waiter, reply.answer());
+      send(waiter, reply.response());
     }
   }
 
-  private static <A> void send(Waiter<A> waiter, A answer) {
-    waiter.caller().run(() -> waiter.done().accept(new CoordinatorReply.Answered<>(answer)));
+  private static <A> void send(Waiter<A> waiter, A response) {
+    waiter.caller().run(() -> waiter.done().accept(new CoordinatorReply.Answered<>(response)));
   }
 
   /**
-   * Maps the error of an append to one that group members and producers expect, as Kafka's
+   * Maps an append error to an error that group members and producers expect, as Kafka's
    * coordinator does.
    */
-  private static WireError asCoordinator(WireError error) {
+  private static WireError toCoordinatorError(WireError error) {
     return switch (error) {
       case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, KAFKA_STORAGE_ERROR ->
           WireError.NOT_COORDINATOR;
@@ -519,7 +529,7 @@ public final class CoordinatorHost<C, A> {
   void close() {
     phase = Phase.CLOSED;
     memory.release();
-    life++;
+    incarnation++;
     failAll(WireError.NOT_COORDINATOR);
   }
 }

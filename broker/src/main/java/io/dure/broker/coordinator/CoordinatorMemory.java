@@ -6,9 +6,9 @@ import io.dure.metadata.ClusterImage;
 import io.dure.runtime.loop.ShareReporter;
 
 /**
- * The memory of one coordinator. Each partition of the internal topic gets an equal part of the
- * share, wherever it is led, so that a single broker can load all of them. Confined to the
- * partition's event loop.
+ * The memory accounting of a coordinator. Each partition of the internal topic gets an equal part
+ * of the memory share, regardless of which broker leads it, so that a single broker can load all
+ * partitions. Confined to the partition's event loop.
  */
 final class CoordinatorMemory {
   private final ShareReporter share;
@@ -30,7 +30,7 @@ final class CoordinatorMemory {
     return allowance;
   }
 
-  /** Reports use and rejections, and follows a change in the number of partitions. */
+  /** Reports usage and rejections, and adjusts the limit to the current partition count. */
   void report(ClusterImage image) {
     int partitions = image.topic(partition.topic()).map(t -> t.partitions().size()).orElse(1);
     allowance.setLimitBytes(share.limitBytes() / Math.max(partitions, 1));
@@ -39,7 +39,7 @@ final class CoordinatorMemory {
     share.countRejections(allowance.takeRejections(), partitionName);
   }
 
-  /** Gives back the memory of a core that is dropped. */
+  /** Releases the memory of a discarded core. */
   void release() {
     share.countRejections(allowance.takeRejections(), partitionName);
     share.add(-reportedBytes);

@@ -18,12 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The coordinators of one kind on this node: one {@link CoordinatorHost} for each partition of
- * their internal topic that this node leads. Callable from any thread; each host is confined to the
- * event loop of its partition. A subclass names the topic, the memory share and the core.
+ * The coordinators of one type on this node, with one {@link CoordinatorHost} for each partition of
+ * their internal topic that this node leads. Thread-safe; each host is confined to the event loop
+ * of its partition. Subclasses specify the topic, the memory share and the core.
  *
- * @param <C> type of their commands
- * @param <A> type of their answers
+ * @param <C> the command type
+ * @param <A> the response type
  */
 public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
     implements Partitions.LeadershipListener {
@@ -35,8 +35,8 @@ public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
   private final Map<Integer, CoordinatorHost<C, A>> hosts = new ConcurrentHashMap<>();
 
   /**
-   * @param topic internal topic that stores their state
-   * @param share the memory of all partitions of that topic together
+   * @param topic the internal topic that stores the coordinator state
+   * @param share the memory share for all partitions of the topic combined
    */
   protected Coordinators(
       String topic,
@@ -52,12 +52,13 @@ public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
   }
 
   /**
-   * Submits a command to the coordinator of {@code id}. The reply comes exactly once, on {@code
-   * caller}, possibly much later; it is NOT_COORDINATOR if the coordinator is not on this node.
+   * Submits a command to the coordinator for {@code id}. The reply is delivered exactly once, on
+   * {@code caller}, possibly much later. It is NOT_COORDINATOR if the coordinator is not on this
+   * node.
    */
   public <T extends A> void submit(
       String id, CoordinatorCommand<T> command, Loop caller, Consumer<CoordinatorReply<T>> done) {
-    hostOf(id, caller, done, host -> host.submit(own(command), caller, typed(done)));
+    hostOf(id, caller, done, host -> host.submit(cast(command), caller, typed(done)));
   }
 
   /** Like {@link #submit}, for the coordinator on the given partition. */
@@ -70,32 +71,32 @@ public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
         Optional.of(partition),
         caller,
         done,
-        host -> host.submit(own(command), caller, typed(done)));
+        host -> host.submit(cast(command), caller, typed(done)));
   }
 
   /** Like {@link #submit}, but the resulting records become part of a producer's transaction. */
   public <T extends A> void submit(
       String id,
       CoordinatorCommand<T> command,
-      VerifiedTransaction pass,
+      VerifiedTransaction transaction,
       Loop caller,
       Consumer<CoordinatorReply<T>> done) {
-    hostOf(id, caller, done, host -> host.submit(own(command), pass, caller, typed(done)));
+    hostOf(id, caller, done, host -> host.submit(cast(command), transaction, caller, typed(done)));
   }
 
-  @SuppressWarnings("unchecked") // only the commands of this kind have its answers
-  private C own(CoordinatorCommand<? extends A> command) {
+  @SuppressWarnings("unchecked") // only commands of type C have responses of type A
+  private C cast(CoordinatorCommand<? extends A> command) {
     return (C) command;
   }
 
-  @SuppressWarnings("unchecked") // a command's type says which answer it gets
+  @SuppressWarnings("unchecked") // the command type determines the response type
   private <T extends A> Consumer<CoordinatorReply<A>> typed(Consumer<CoordinatorReply<T>> done) {
     return reply -> done.accept((CoordinatorReply<T>) reply);
   }
 
   /**
-   * Tells whether a producer's transaction is open on the partition that stores {@code id}, or has
-   * to be confirmed first. Replies as {@link #submit} does.
+   * Determines whether a producer's transaction is already open on the partition that stores {@code
+   * id} or must be verified first. The reply is delivered as in {@link #submit}.
    */
   public void prepare(
       String id,
@@ -114,7 +115,10 @@ public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
     host(coordinatorOf(id).map(PartitionId::index), caller, done, found);
   }
 
-  /** Replies NOT_COORDINATOR also while the internal topic does not exist, as Kafka does. */
+  /**
+   * Looks up the host of a partition. As in Kafka, the reply is NOT_COORDINATOR even if the
+   * internal topic does not exist yet.
+   */
   private <T> void host(
       Optional<Integer> partition,
       Loop caller,
@@ -129,15 +133,15 @@ public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
   }
 
   /**
-   * The partition that stores {@code id}, by Kafka's hash rule; empty while the topic does not
-   * exist.
+   * Returns the partition that stores {@code id}, using Kafka's hash function, or empty if the
+   * topic does not exist yet.
    */
   public Optional<PartitionId> coordinatorOf(String id) {
-    return homeOf(cluster.image(), topic, id);
+    return partitionFor(cluster.image(), topic, id);
   }
 
-  /** Like {@link #coordinatorOf}, in a given image. */
-  public static Optional<PartitionId> homeOf(ClusterImage image, String topic, String id) {
+  /** Like {@link #coordinatorOf}, but uses the given image. */
+  public static Optional<PartitionId> partitionFor(ClusterImage image, String topic, String id) {
     return image
         .topic(topic)
         .filter(each -> !each.partitions().isEmpty())
@@ -149,8 +153,8 @@ public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
     return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % topic.partitions().size();
   }
 
-  /** Indexes of the partitions whose coordinators are on this node. */
-  public Set<Integer> here() {
+  /** Returns the indexes of the partitions whose coordinators are on this node. */
+  public Set<Integer> localPartitions() {
     return Set.copyOf(hosts.keySet());
   }
 

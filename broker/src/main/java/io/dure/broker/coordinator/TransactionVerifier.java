@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Asks the coordinator of a transactional id, on whichever node it is, before a partition accepts
- * records of a transaction (KIP-890). Callable from any thread.
+ * Verifies a transaction with the coordinator of its transactional ID, which may be on any node,
+ * before a partition accepts transactional records (KIP-890). May be called from any thread.
  */
 public interface TransactionVerifier {
-  /** A verifier without a coordinator: every partition gets COORDINATOR_NOT_AVAILABLE. */
+  /** Returns a verifier that fails every partition with COORDINATOR_NOT_AVAILABLE. */
   static TransactionVerifier closed() {
     return (_, _, _, parts, _, _, caller, done) -> {
       Map<NamedPartition, WireError> errors = new HashMap<>();
@@ -23,15 +23,16 @@ public interface TransactionVerifier {
   }
 
   /**
-   * Asks whether partitions belong to the ongoing transaction of a producer or, with {@code add},
-   * adds them to it (and begins a transaction if none is ongoing).
+   * Verifies that the partitions belong to the producer's ongoing transaction or, if {@code add} is
+   * set, adds them to it, starting a transaction if necessary.
    *
-   * <p>Replies exactly once, on {@code caller}, with an error code for each partition: NONE if it
-   * is part of the transaction. If the coordinator is unreachable or moving, all partitions get
-   * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS; while the
-   * transaction is being completed, CONCURRENT_TRANSACTIONS.
+   * <p>The reply is delivered exactly once, on {@code caller}, and has an error code for each
+   * partition, which is NONE if the partition is part of the transaction. If the coordinator is
+   * unreachable or moving, all partitions get COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR or
+   * COORDINATOR_LOAD_IN_PROGRESS. While the transaction is being completed, they get
+   * CONCURRENT_TRANSACTIONS.
    *
-   * @param deadlineMs monotonic time at which the wait ends
+   * @param deadlineMs the monotonic time at which the request times out
    */
   void confirm(
       String transactionalId,

@@ -1,6 +1,7 @@
 /**
- * Runs a coordinator on the partition that stores its state: replays the log, applies commands, and
- * answers when the records they produced are committed. Groups and transactions use the same host.
+ * Runs a coordinator on the partition that stores its state. The host replays the log, applies
+ * commands, and responds once the resulting records are committed. The group and transaction
+ * coordinators share this host.
  */
 @NullMarked
 package io.dure.broker.coordinator;

@@ -30,17 +30,17 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Fetch (API key 1): returns committed records and waits for new ones up to the time that the
- * consumer allows.
+ * Fetch (API key 1): returns committed records, waiting for new records up to the consumer's
+ * maximum wait time.
  *
- * <p>Runs on the connection's event loop without blocking it. Followers of this cluster do not
- * fetch, their leaders send them the records; a request with a replica id is refused, as Kafka
- * refuses it to an unauthorized client.
+ * <p>Runs on the connection's event loop without blocking it. Followers do not fetch, because
+ * leaders push records to them. A request with a replica ID is rejected in the same way that Kafka
+ * rejects it from an unauthorized client.
  */
 public final class FetchHandler implements Handler<FetchRequestData, FetchResponseData> {
   /**
-   * Maximum wait in milliseconds; then the response has the records found so far, and the client
-   * fetches again.
+   * The maximum wait time in milliseconds. When it expires, the records found so far are returned
+   * and the client fetches again.
    */
   static final int MAX_WAIT_MS = 60_000;
 
@@ -52,7 +52,7 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
   private final MemoryAccounts memory;
   private final Rng rng;
 
-  /** Fetch sessions per event loop; there are as many loops as the machine has cores. */
+  /** The fetch sessions of each event loop. There is one loop per CPU core. */
   private final Map<Loop, FetchSessions> sessions = new ConcurrentHashMap<>();
 
   public FetchHandler(
@@ -71,14 +71,15 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
   @Override
   public void handle(
       FetchRequestData request, RequestContext context, Reply<FetchResponseData> reply) {
-    FetchSessions ofLoop =
+    FetchSessions loopSessions =
         sessions.computeIfAbsent(
             context.loop(), _ -> new FetchSessions(settings.fetchSessionsPerLoop(), memory, rng));
-    FetchPlan plan = ofLoop.plan(request, context.version(), cluster.nowMs());
+    FetchPlan plan = loopSessions.plan(request, context.version(), cluster.nowMs());
     PendingFetch.Done done =
-        (found, answer) -> reply.send(response(plan, ofLoop, context.allowance(), found, answer));
+        (found, builder) ->
+            reply.send(response(plan, loopSessions, context.allowance(), found, builder));
     switch (plan) {
-      case FetchPlan.Refused(WireError error) ->
+      case FetchPlan.Rejected(WireError error) ->
           reply.send(new FetchResponseData().setErrorCode(error.code()));
       case FetchPlan.Sessionless(List<FetchItem> items) -> read(request, context, items, done);
       case FetchPlan.Full(FetchSession session) -> read(request, context, session.items(), done);
@@ -92,9 +93,9 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
       FetchSessions sessions,
       Allowance allowance,
       Map<FetchItem.Key, PartitionData> found,
-      FetchResponseBuilder answer) {
-    boolean sent = !allowance.isLimited() || allowance.takeFetch(recordBytes(found));
-    return (sent ? response(plan, found, answer) : withheld(plan, sessions, answer))
+      FetchResponseBuilder builder) {
+    boolean sent = !allowance.isLimited() || allowance.tryCountFetch(recordBytes(found));
+    return (sent ? response(plan, found, builder) : throttledResponse(plan, sessions, builder))
         .setThrottleTimeMs(allowance.waitMs());
   }
 
@@ -103,42 +104,42 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
   }
 
   private static FetchResponseData response(
-      FetchPlan plan, Map<FetchItem.Key, PartitionData> found, FetchResponseBuilder answer) {
+      FetchPlan plan, Map<FetchItem.Key, PartitionData> found, FetchResponseBuilder builder) {
     return switch (plan) {
-      case FetchPlan.Refused _, FetchPlan.Sessionless _ ->
-          answer.with(FetchMetadata.INVALID_SESSION_ID, found);
+      case FetchPlan.Rejected _, FetchPlan.Sessionless _ ->
+          builder.build(FetchMetadata.INVALID_SESSION_ID, found);
       case FetchPlan.Full(FetchSession session) ->
-          answer.with(session.id(), session.select(found, true));
+          builder.build(session.id(), session.select(found, true));
       case FetchPlan.Incremental(FetchSession session, int epoch) ->
-          incremental(session, epoch, found, answer);
+          incremental(session, epoch, found, builder);
     };
   }
 
   /**
-   * The response for a client that has to wait for its quota first: as in Kafka it has no
-   * partitions, and the client asks for them again.
+   * Builds the response for a throttled client. As in Kafka, it contains no partitions, and the
+   * client fetches them again.
    */
-  private static FetchResponseData withheld(
-      FetchPlan plan, FetchSessions sessions, FetchResponseBuilder answer) {
+  private static FetchResponseData throttledResponse(
+      FetchPlan plan, FetchSessions sessions, FetchResponseBuilder builder) {
     if (plan instanceof FetchPlan.Full(FetchSession session)) {
-      sessions.end(session);
-      return answer.with(FetchMetadata.INVALID_SESSION_ID, Map.of());
+      sessions.discard(session);
+      return builder.build(FetchMetadata.INVALID_SESSION_ID, Map.of());
     }
-    return response(plan, Map.of(), answer);
+    return response(plan, Map.of(), builder);
   }
 
   private static FetchResponseData incremental(
       FetchSession session,
       int epoch,
       Map<FetchItem.Key, PartitionData> found,
-      FetchResponseBuilder answer) {
+      FetchResponseBuilder builder) {
     if (session.epoch() != epoch) {
-      // The session received another request while this one waited.
-      return answer
-          .with(session.id(), Map.of())
+      // The session received another request while this one was waiting.
+      return builder
+          .build(session.id(), Map.of())
           .setErrorCode(WireError.INVALID_FETCH_SESSION_EPOCH.code());
     }
-    return answer.with(session.id(), session.select(found, false));
+    return builder.build(session.id(), session.select(found, false));
   }
 
   private void read(
@@ -147,18 +148,18 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
       List<FetchItem> items,
       PendingFetch.Done done) {
     Isolation isolation = isolation(request.isolationLevel());
-    var answer =
+    var builder =
         new FetchResponseBuilder(
             context, cluster, isolation, TopicAccess.of(AclOperation.READ, context.access()));
     if (FetchRequest.isValidBrokerId(FetchRequest.replicaId(request))) {
-      Map<FetchItem.Key, PartitionData> refused = new LinkedHashMap<>();
+      Map<FetchItem.Key, PartitionData> rejected = new LinkedHashMap<>();
       items.forEach(item ->
-          refused.put(
+          rejected.put(
               item.key(),
-              answer
-                  .refused(item.key(), WireError.TOPIC_AUTHORIZATION_FAILED)
+              builder
+                  .rejected(item.key(), WireError.TOPIC_AUTHORIZATION_FAILED)
                   .setAbortedTransactions(List.of())));
-      done.accept(refused, answer);
+      done.accept(rejected, builder);
       return;
     }
     int maxBytes =
@@ -171,14 +172,17 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
             maxBytes,
             cluster.nowMs() + Math.clamp(request.maxWaitMs(), 0, MAX_WAIT_MS),
             isolation,
-            near(request.rackId()));
-    var round = new PendingFetch(cluster, partitions, context.loop(), items, limits, answer, done);
+            brokersInRack(request.rackId()));
+    var round = new PendingFetch(cluster, partitions, context.loop(), items, limits, builder, done);
     context.signals().whenAwaited(round::completeNow);
     round.start();
   }
 
-  /** The live brokers in the consumer's rack, which the request has from version 11 on. */
-  private Set<NodeId> near(String rack) {
+  /**
+   * Returns the live brokers in the consumer's rack. The request includes the rack starting with
+   * version 11.
+   */
+  private Set<NodeId> brokersInRack(String rack) {
     if (!settings.readNearby() || rack.isEmpty()) {
       return Set.of();
     }

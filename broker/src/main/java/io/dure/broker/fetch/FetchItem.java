@@ -3,16 +3,16 @@ package io.dure.broker.fetch;
 import org.apache.kafka.common.Uuid;
 
 /**
- * One partition of a fetch request.
+ * A partition in a fetch request.
  *
- * @param offset first requested offset (inclusive)
- * @param leaderEpoch current leader epoch as the consumer knows it, or -1
- * @param lastFetchedEpoch epoch of the last record that the consumer fetched, or -1
+ * @param offset the first requested offset (inclusive)
+ * @param leaderEpoch the current leader epoch known to the consumer, or -1
+ * @param lastFetchedEpoch the epoch of the last record that the consumer fetched, or -1
  */
 record FetchItem(Key key, long offset, int maxBytes, int leaderEpoch, int lastFetchedEpoch) {
   /**
-   * Topic and partition as in the request: up to version 12 by name, with a zero id; from version
-   * 13 on by id, with an empty name.
+   * The topic and partition as specified in the request. Versions up to 12 use the topic name and a
+   * zero ID; version 13 and later use the topic ID and an empty name.
    */
   record Key(String topic, Uuid topicId, int partition) {}
 }

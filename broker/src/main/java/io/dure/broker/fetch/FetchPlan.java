@@ -3,20 +3,17 @@ package io.dure.broker.fetch;
 import io.dure.wire.WireError;
 import java.util.List;
 
-/** How to answer a fetch request, given the state of its fetch session (KIP-227). */
+/** Describes how to serve a fetch request, given the state of its fetch session (KIP-227). */
 sealed interface FetchPlan {
-  /** The request does not match its session: the response has only an error. */
-  record Refused(WireError error) implements FetchPlan {}
+  /** The request does not match its session. The response contains only an error. */
+  record Rejected(WireError error) implements FetchPlan {}
 
-  /**
-   * A request outside of any session: it names all its partitions, and the response has all of
-   * them.
-   */
+  /** A request without a session. Both the request and the response contain all partitions. */
   record Sessionless(List<FetchItem> items) implements FetchPlan {}
 
-  /** The first request of a session: the response has all partitions. */
+  /** The first request of a session. The response contains all partitions. */
   record Full(FetchSession session) implements FetchPlan {}
 
-  /** A later request of a session: the response has only partitions that changed. */
+  /** A subsequent request of a session. The response contains only the partitions that changed. */
   record Incremental(FetchSession session, int epoch) implements FetchPlan {}
 }

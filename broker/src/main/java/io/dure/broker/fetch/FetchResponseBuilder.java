@@ -28,8 +28,8 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Builds the response of one fetch in the request's version, from one image of the cluster.
- * Confined to the connection's event loop.
+ * Builds a fetch response in the version of the request, using a single cluster image. Confined to
+ * the connection's event loop.
  */
 final class FetchResponseBuilder {
   private static final short FIRST_VERSION_WITH_CURRENT_LEADER = 12;
@@ -54,7 +54,10 @@ final class FetchResponseBuilder {
     this.hints = new LeaderHints(cluster, image, context.arrivedAt());
   }
 
-  /** The partition to read for a key; empty if it does not exist or the client may not read it. */
+  /**
+   * Returns the partition to read for a key, or empty if it does not exist or the client is not
+   * authorized to read it.
+   */
   Optional<PartitionId> partition(FetchItem.Key key) {
     Optional<TopicImage> topic = topic(key);
     return topic
@@ -65,13 +68,16 @@ final class FetchResponseBuilder {
         .map(t -> new PartitionId(t.id(), key.partition()));
   }
 
-  /** The result for a partition that was not read. */
+  /** Returns the result for a partition that was not read. */
   PartitionData unread(FetchItem.Key key) {
-    return refused(key, reasonNotToRead(key)).setAbortedTransactions(List.of());
+    return rejected(key, unreadError(key)).setAbortedTransactions(List.of());
   }
 
-  /** A client that may not read a topic does not learn whether it exists. */
-  private WireError reasonNotToRead(FetchItem.Key key) {
+  /**
+   * Returns the error for a partition that was not read. The error does not reveal to an
+   * unauthorized client whether the topic exists.
+   */
+  private WireError unreadError(FetchItem.Key key) {
     Optional<TopicImage> topic = topic(key);
     if (topic.isEmpty() && version >= FIRST_VERSION_WITH_TOPIC_IDS) {
       return WireError.UNKNOWN_TOPIC_ID;
@@ -81,20 +87,21 @@ final class FetchResponseBuilder {
         : WireError.TOPIC_AUTHORIZATION_FAILED;
   }
 
-  PartitionData refused(FetchItem.Key key, WireError error) {
+  PartitionData rejected(FetchItem.Key key, WireError error) {
     return empty(key, FetchResponse.INVALID_HIGH_WATERMARK, FetchResponse.INVALID_LOG_START_OFFSET)
         .setErrorCode(error.code());
   }
 
   /**
-   * True if this error does not tell the consumer of another broker to ask. The consumer then
-   * repeats the request here at once, until its metadata or this node's is newer.
+   * Returns true if this error does not redirect the consumer to another broker. In that case the
+   * consumer retries on this node immediately, until either its metadata or this node's metadata is
+   * updated.
    */
-  boolean leavesReaderHere(ReadOutcome.Refused refused) {
-    return switch (refused.error()) {
+  boolean lacksRedirect(ReadOutcome.Rejected rejected) {
+    return switch (rejected.error()) {
       case UNKNOWN_LEADER_EPOCH, OFFSET_NOT_AVAILABLE -> true;
       case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH ->
-          version < FIRST_VERSION_WITH_ENDPOINTS || refused.where().isEmpty();
+          version < FIRST_VERSION_WITH_ENDPOINTS || rejected.where().isEmpty();
       default -> false;
     };
   }
@@ -117,7 +124,7 @@ final class FetchResponseBuilder {
         }
         yield data;
       }
-      case ReadOutcome.Nearer n ->
+      case ReadOutcome.PreferredReplica n ->
           empty(key, n.highWatermark(), n.logStart())
               .setLastStableOffset(n.lastStable())
               .setPreferredReadReplica(n.follower().value());
@@ -128,11 +135,11 @@ final class FetchResponseBuilder {
                   new EpochEndOffset()
                       .setEpoch(d.common().lastEpoch())
                       .setEndOffset(d.common().end()));
-      case ReadOutcome.Refused r -> {
-        PartitionData data = refused(key, r.error());
+      case ReadOutcome.Rejected r -> {
+        PartitionData data = rejected(key, r.error());
         if (version >= FIRST_VERSION_WITH_CURRENT_LEADER) {
           hints
-              .beside(r.error(), r.where())
+              .leaderFor(r.error(), r.where())
               .ifPresent(leader ->
                   data.setCurrentLeader(
                       new LeaderIdAndEpoch()
@@ -154,10 +161,10 @@ final class FetchResponseBuilder {
   }
 
   /**
-   * Builds the response with the partitions in request order. As in Kafka, a topic appears again if
-   * another topic stands between two of its partitions.
+   * Builds the response with the partitions in request order. As in Kafka, a topic is repeated if
+   * its partitions are interleaved with those of another topic.
    */
-  FetchResponseData with(int sessionId, Map<FetchItem.Key, PartitionData> partitions) {
+  FetchResponseData build(int sessionId, Map<FetchItem.Key, PartitionData> partitions) {
     var topics = new ArrayList<FetchableTopicResponse>();
     partitions.forEach((key, data) -> {
       if (topics.isEmpty() || !isOf(topics.getLast(), key)) {
@@ -166,7 +173,7 @@ final class FetchResponseBuilder {
       topics.getLast().partitions().add(data);
     });
     var response = new FetchResponseData().setSessionId(sessionId).setResponses(topics);
-    // The field exists from version 16 on; for older versions the codec accepts only an empty list.
+    // The field was added in version 16. For older versions the codec accepts only an empty list.
     if (version >= FIRST_VERSION_WITH_ENDPOINTS) {
       hints.addresses().forEach(leader -> response.nodeEndpoints().add(endpoint(leader)));
     }

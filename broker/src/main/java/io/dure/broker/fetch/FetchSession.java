@@ -10,18 +10,22 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * An incremental fetch session (KIP-227): the partitions that one consumer fetches repeatedly, so
- * that its requests need not list them. Confined to the event loop of the connection that created
- * it.
+ * An incremental fetch session (KIP-227). It caches the partitions that a consumer fetches
+ * repeatedly, so that requests do not need to list them. Confined to the event loop of the
+ * connection that created it.
  *
  * <p>The partitions are kept in the order in which they are served. A partition that returned
- * records moves to the end, so that none starves when the response is too small for all.
+ * records moves to the end, so that no partition starves when the response is too small for all of
+ * them.
  */
 final class FetchSession {
-  /** The session with its empty table, and its entry in the cache. */
+  /** The estimated size of an empty session, including its cache entry. */
   private static final int SESSION_BYTES = 256;
 
-  /** A partition with its key, its entry in the table, and a topic id or an empty name. */
+  /**
+   * The estimated size of a partition, including its key, its map entry, and a topic ID or an empty
+   * name.
+   */
   private static final int PARTITION_BYTES = 200;
 
   private final int id;
@@ -34,8 +38,8 @@ final class FetchSession {
   /** A partition of the session, with the offsets that the client last received for it. */
   private static final class Entry {
     private FetchItem item;
-    private long toldHighWatermark = -1;
-    private long toldLogStart = -1;
+    private long sentHighWatermark = -1;
+    private long sentLogStart = -1;
 
     private Entry(FetchItem item) {
       this.item = item;
@@ -53,7 +57,7 @@ final class FetchSession {
     return id;
   }
 
-  /** The session epoch that the next request must have. */
+  /** Returns the session epoch expected in the next request. */
   int epoch() {
     return epoch;
   }
@@ -70,7 +74,7 @@ final class FetchSession {
     return entries.isEmpty();
   }
 
-  void used(long nowMs) {
+  void markUsed(long nowMs) {
     lastUsedMs = nowMs;
     epoch = FetchMetadata.nextEpoch(epoch);
   }
@@ -92,12 +96,15 @@ final class FetchSession {
     }
   }
 
-  /** An estimate of the heap that the session takes. */
+  /** Returns the estimated heap size of the session. */
   long sizeBytes() {
     return sizeBytes;
   }
 
-  /** The name counts twice: the key and the latest item may come from different requests. */
+  /**
+   * Returns the estimated size of a partition. The name is counted twice, because the key and the
+   * latest item may come from different requests.
+   */
   private static long sizeBytes(FetchItem.Key key) {
     return PARTITION_BYTES + 2L * key.topic().length();
   }
@@ -109,14 +116,14 @@ final class FetchSession {
   }
 
   /**
-   * Returns the partitions to send and remembers their offsets. Leaves out partitions without news
-   * for the client, unless {@code all}.
+   * Returns the partitions to send and records their offsets. Unchanged partitions are omitted
+   * unless {@code all} is set.
    */
   Map<FetchItem.Key, PartitionData> select(Map<FetchItem.Key, PartitionData> found, boolean all) {
     Map<FetchItem.Key, PartitionData> selected = new LinkedHashMap<>();
     found.forEach((key, data) -> {
       Entry entry = entries.get(key);
-      if (all || entry == null || isNews(entry, data)) {
+      if (all || entry == null || mustRespond(entry, data)) {
         selected.put(key, data);
       }
       if (entry != null) {
@@ -126,20 +133,20 @@ final class FetchSession {
     return selected;
   }
 
-  private static boolean isNews(Entry entry, PartitionData data) {
+  private static boolean mustRespond(Entry entry, PartitionData data) {
     return FetchResponse.recordsSize(data) > 0
         || data.errorCode() != WireError.NONE.code()
-        || data.highWatermark() != entry.toldHighWatermark
-        || data.logStartOffset() != entry.toldLogStart
+        || data.highWatermark() != entry.sentHighWatermark
+        || data.logStartOffset() != entry.sentLogStart
         || FetchResponse.isDivergingEpoch(data)
         || FetchResponse.isPreferredReplica(data);
   }
 
   private void remember(FetchItem.Key key, Entry entry, PartitionData data) {
     boolean failed = data.errorCode() != WireError.NONE.code();
-    // After an error the next successful result must be sent even if no offset changed.
-    entry.toldHighWatermark = failed ? -1 : data.highWatermark();
-    entry.toldLogStart = data.logStartOffset();
+    // After an error, the next successful result must be sent even if no offset changed.
+    entry.sentHighWatermark = failed ? -1 : data.highWatermark();
+    entry.sentLogStart = data.logStartOffset();
     if (FetchResponse.recordsSize(data) > 0) {
       entries.remove(key);
       entries.put(key, entry);

@@ -17,13 +17,13 @@ import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
- * The fetch sessions of one event loop, confined to it. If a client reconnects to another loop, its
- * session is unknown there; it creates a new one, which costs one full request.
+ * The fetch sessions of an event loop. Confined to that loop. If a client reconnects to a different
+ * loop, its session is not found and it creates a new one, which costs one full request.
  *
- * <p>There are at most {@code max} sessions, and those of all loops together stay within their
- * share of the heap. When space is short, sessions that were idle for more than two minutes are
- * evicted, the least recently used first. If that is not enough, a new client is served without a
- * session, and a session that grows is closed.
+ * <p>There are at most {@code max} sessions, and the sessions of all loops combined stay within
+ * their share of the heap. When space runs out, sessions that have been idle for more than two
+ * minutes are evicted in LRU order. If that is not enough, new clients are served without a
+ * session, and sessions that grow are closed.
  */
 public final class FetchSessions {
   public static final long EVICTABLE_AFTER_MS = 120_000;
@@ -33,7 +33,7 @@ public final class FetchSessions {
   private final MemoryAccounts memory;
   private final Rng rng;
 
-  /** By id, the least recently used first. */
+  /** The sessions by ID, least recently used first. */
   private final LinkedHashMap<Integer, FetchSession> sessions = new LinkedHashMap<>();
 
   FetchSessions(int max, MemoryAccounts memory, Rng rng) {
@@ -49,7 +49,7 @@ public final class FetchSessions {
   FetchPlan plan(FetchRequestData request, short version, long nowMs) {
     var metadata = new FetchMetadata(request.sessionId(), request.sessionEpoch());
     boolean byTopicId = version >= FIRST_VERSION_WITH_TOPIC_IDS;
-    // Not only on demand: a loop cannot evict the idle sessions of another loop.
+    // Evict proactively, because a loop cannot evict the idle sessions of another loop.
     while (memory.used(FETCH_SESSIONS) > memory.limit(FETCH_SESSIONS) / 4 * 3
         && evictIdle(nowMs, request.sessionId())) {
       memory.countEvictions(FETCH_SESSIONS, 1);
@@ -60,23 +60,23 @@ public final class FetchSessions {
       if (metadata.epoch() == FetchMetadata.FINAL_EPOCH) {
         return new FetchPlan.Sessionless(items);
       }
-      return begin(items, byTopicId, nowMs)
+      return create(items, byTopicId, nowMs)
           .<FetchPlan>map(FetchPlan.Full::new)
           .orElseGet(() -> new FetchPlan.Sessionless(items));
     }
-    return proceed(request, byTopicId, nowMs);
+    return continueSession(request, byTopicId, nowMs);
   }
 
-  private FetchPlan proceed(FetchRequestData request, boolean byTopicId, long nowMs) {
+  private FetchPlan continueSession(FetchRequestData request, boolean byTopicId, long nowMs) {
     FetchSession session = sessions.get(request.sessionId());
     if (session == null) {
-      return new FetchPlan.Refused(WireError.FETCH_SESSION_ID_NOT_FOUND);
+      return new FetchPlan.Rejected(WireError.FETCH_SESSION_ID_NOT_FOUND);
     }
     if (session.epoch() != request.sessionEpoch()) {
-      return new FetchPlan.Refused(WireError.INVALID_FETCH_SESSION_EPOCH);
+      return new FetchPlan.Rejected(WireError.INVALID_FETCH_SESSION_EPOCH);
     }
     if (session.byTopicId() != byTopicId) {
-      return new FetchPlan.Refused(WireError.FETCH_SESSION_TOPIC_ID_ERROR);
+      return new FetchPlan.Rejected(WireError.FETCH_SESSION_TOPIC_ID_ERROR);
     }
     long beforeBytes = session.sizeBytes();
     session.update(items(request, byTopicId), forgotten(request, byTopicId));
@@ -88,23 +88,23 @@ public final class FetchSessions {
       remove(session.id());
       return new FetchPlan.Sessionless(List.of());
     }
-    if (growth > 0 && !hasRoomFor(0, nowMs, session.id())) {
+    if (growth > 0 && !makeRoomFor(0, nowMs, session.id())) {
       remove(session.id());
       memory.countEvictions(FETCH_SESSIONS, 1);
-      return new FetchPlan.Refused(WireError.FETCH_SESSION_ID_NOT_FOUND);
+      return new FetchPlan.Rejected(WireError.FETCH_SESSION_ID_NOT_FOUND);
     }
     sessions.remove(session.id());
     sessions.put(session.id(), session);
-    session.used(nowMs);
+    session.markUsed(nowMs);
     return new FetchPlan.Incremental(session, session.epoch());
   }
 
-  /** Forgets a session of which the client has not been told. */
-  void end(FetchSession session) {
+  /** Removes a session whose ID has not been sent to the client. */
+  void discard(FetchSession session) {
     remove(session.id());
   }
 
-  private Optional<FetchSession> begin(List<FetchItem> items, boolean byTopicId, long nowMs) {
+  private Optional<FetchSession> create(List<FetchItem> items, boolean byTopicId, long nowMs) {
     if (sessions.size() >= max && !evictIdle(nowMs, FetchMetadata.INVALID_SESSION_ID)) {
       return Optional.empty();
     }
@@ -113,7 +113,7 @@ public final class FetchSessions {
       id = 1 + rng.below(Integer.MAX_VALUE - 1);
     }
     var session = new FetchSession(id, byTopicId, items, nowMs);
-    if (!hasRoomFor(session.sizeBytes(), nowMs, id)) {
+    if (!makeRoomFor(session.sizeBytes(), nowMs, id)) {
       memory.countRejection(FETCH_SESSIONS);
       return Optional.empty();
     }
@@ -123,7 +123,7 @@ public final class FetchSessions {
   }
 
   /** Evicts idle sessions other than {@code keptId} until {@code bytes} more fit into the share. */
-  private boolean hasRoomFor(long bytes, long nowMs, int keptId) {
+  private boolean makeRoomFor(long bytes, long nowMs, int keptId) {
     while (memory.used(FETCH_SESSIONS) + bytes > memory.limit(FETCH_SESSIONS)) {
       if (!evictIdle(nowMs, keptId)) {
         return false;

@@ -27,11 +27,11 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartit
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 
 /**
- * ListOffsets (API key 2): the first and the last offset of a partition, and the first record with
- * a given timestamp.
+ * ListOffsets (API key 2): returns the earliest or latest offset of a partition, or the offset of
+ * the first record with a given timestamp.
  *
- * <p>"Latest" is the high watermark or, for read_committed consumers, the last stable offset;
- * timestamp searches for them end there, too. Followers do not use this API.
+ * <p>The latest offset is the high watermark or, for read_committed consumers, the last stable
+ * offset, which also bounds their timestamp searches. Followers do not use this API.
  */
 public final class ListOffsetsHandler
     implements Handler<ListOffsetsRequestData, ListOffsetsResponseData> {
@@ -42,8 +42,8 @@ public final class ListOffsetsHandler
   static final long LATEST_TIERED = -5;
   static final long EARLIEST_PENDING_UPLOAD = -6;
 
-  /** First API version that has each special timestamp. */
-  private static final Map<Long, Integer> SINCE =
+  /** The first API version that supports each special timestamp. */
+  private static final Map<Long, Integer> MIN_VERSIONS =
       Map.of(
           LATEST, 0,
           EARLIEST, 0,
@@ -70,12 +70,12 @@ public final class ListOffsetsHandler
     var response = new ListOffsetsResponseData();
     var completionCounter = new CompletionCounter(() -> reply.send(response));
     Set<String> seen = new HashSet<>();
-    Set<String> twice = new HashSet<>();
+    Set<String> duplicates = new HashSet<>();
     for (ListOffsetsTopic topic : request.topics()) {
       for (ListOffsetsPartition partition : topic.partitions()) {
         String name = topic.name() + "-" + partition.partitionIndex();
         if (!seen.add(name)) {
-          twice.add(name);
+          duplicates.add(name);
         }
       }
     }
@@ -89,12 +89,12 @@ public final class ListOffsetsHandler
       Optional<TopicImage> found = image.topic(topic.name());
       for (ListOffsetsPartition partition : topic.partitions()) {
         String name = topic.name() + "-" + partition.partitionIndex();
-        if (twice.contains(name) && !seen.remove(name)) {
+        if (duplicates.contains(name) && !seen.remove(name)) {
           continue; // a duplicate is reported once
         }
         var into = new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
         of.partitions().add(into);
-        if (twice.contains(name)) {
+        if (duplicates.contains(name)) {
           into.setErrorCode(WireError.INVALID_REQUEST.code());
         } else {
           locate(found, partition, isolation, context, into, completionCounter);
@@ -104,37 +104,38 @@ public final class ListOffsetsHandler
     completionCounter.close();
   }
 
-  private static ListOffsetsPartitionResponse forbidden(ListOffsetsPartition asked) {
+  private static ListOffsetsPartitionResponse forbidden(ListOffsetsPartition requested) {
     return new ListOffsetsPartitionResponse()
-        .setPartitionIndex(asked.partitionIndex())
+        .setPartitionIndex(requested.partitionIndex())
         .setErrorCode(WireError.TOPIC_AUTHORIZATION_FAILED.code());
   }
 
   private void locate(
       Optional<TopicImage> topic,
-      ListOffsetsPartition asked,
+      ListOffsetsPartition requested,
       Isolation isolation,
       RequestContext context,
       ListOffsetsPartitionResponse into,
       CompletionCounter completionCounter) {
-    int index = asked.partitionIndex();
+    int index = requested.partitionIndex();
     if (topic.isEmpty() || index < 0 || index >= topic.get().partitions().size()) {
       into.setErrorCode(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
       return;
     }
-    long timestamp = asked.timestamp();
-    if (timestamp < 0 && SINCE.getOrDefault(timestamp, Integer.MAX_VALUE) > context.version()) {
+    long timestamp = requested.timestamp();
+    if (timestamp < 0
+        && MIN_VERSIONS.getOrDefault(timestamp, Integer.MAX_VALUE) > context.version()) {
       into.setErrorCode(WireError.UNSUPPORTED_VERSION.code());
       return;
     }
     if (timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD) {
-      return; // there is no tiered storage: offset -1 without an error
+      return; // tiered storage is not supported, so return offset -1 without an error
     }
     completionCounter.open();
     partitions.locate(
         new PartitionId(topic.get().id(), index),
-        what(timestamp, isolation),
-        asked.currentLeaderEpoch(),
+        toLocate(timestamp, isolation),
+        requested.currentLeaderEpoch(),
         context.loop(),
         outcome -> {
           fill(into, outcome, timestamp, context.version());
@@ -142,7 +143,7 @@ public final class ListOffsetsHandler
         });
   }
 
-  private static Locate what(long timestamp, Isolation isolation) {
+  private static Locate toLocate(long timestamp, Isolation isolation) {
     if (timestamp == LATEST) {
       return new Locate.Latest(isolation);
     }
@@ -155,16 +156,16 @@ public final class ListOffsetsHandler
   }
 
   private static void fill(
-      ListOffsetsPartitionResponse into, LocateOutcome outcome, long asked, short version) {
+      ListOffsetsPartitionResponse into, LocateOutcome outcome, long requested, short version) {
     switch (outcome) {
       case LocateOutcome.Found f -> {
-        boolean ofRecord = asked >= 0 || asked == MAX_TIMESTAMP;
+        boolean ofRecord = requested >= 0 || requested == MAX_TIMESTAMP;
         into.setOffset(f.offset()).setTimestamp(ofRecord ? f.timestampMs() : -1);
         if (version >= 4) {
           into.setLeaderEpoch(f.epoch());
         }
       }
-      case LocateOutcome.Refused r -> {
+      case LocateOutcome.Rejected r -> {
         boolean unknownToClient = r.error() == WireError.OFFSET_NOT_AVAILABLE && version < 5;
         into.setErrorCode((unknownToClient ? WireError.LEADER_NOT_AVAILABLE : r.error()).code());
       }

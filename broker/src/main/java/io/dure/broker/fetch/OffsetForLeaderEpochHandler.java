@@ -24,8 +24,8 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEnd
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 
 /**
- * OffsetForLeaderEpoch (API key 23): the end offset of a leader epoch. Consumers use it to detect
- * that records they have read were truncated.
+ * OffsetForLeaderEpoch (API key 23): returns the end offset of a leader epoch. Consumers use it to
+ * detect that records they have read were truncated.
  */
 public final class OffsetForLeaderEpochHandler
     implements Handler<OffsetForLeaderEpochRequestData, OffsetForLeaderEpochResponseData> {
@@ -48,26 +48,26 @@ public final class OffsetForLeaderEpochHandler
     for (OffsetForLeaderTopic topic : request.topics()) {
       var of = new OffsetForLeaderTopicResult().setTopic(topic.topic());
       response.topics().add(of);
-      boolean allowed = mayAsk(context.access(), topic.topic());
+      boolean allowed = isAuthorized(context.access(), topic.topic());
       Optional<TopicImage> found = image.topic(topic.topic());
-      for (OffsetForLeaderPartition asked : topic.partitions()) {
-        var into = new EpochEndOffset().setPartition(asked.partition());
+      for (OffsetForLeaderPartition requested : topic.partitions()) {
+        var into = new EpochEndOffset().setPartition(requested.partition());
         of.partitions().add(into);
         if (!allowed) {
           into.setErrorCode(WireError.TOPIC_AUTHORIZATION_FAILED.code());
           continue;
         }
         if (found.isEmpty()
-            || asked.partition() < 0
-            || asked.partition() >= found.get().partitions().size()) {
+            || requested.partition() < 0
+            || requested.partition() >= found.get().partitions().size()) {
           into.setErrorCode(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
           continue;
         }
         completionCounter.open();
         partitions.locate(
-            new PartitionId(found.get().id(), asked.partition()),
-            new Locate.EndOfEpoch(asked.leaderEpoch()),
-            asked.currentLeaderEpoch(),
+            new PartitionId(found.get().id(), requested.partition()),
+            new Locate.EndOfEpoch(requested.leaderEpoch()),
+            requested.currentLeaderEpoch(),
             context.loop(),
             outcome -> {
               fill(into, outcome);
@@ -78,16 +78,19 @@ public final class OffsetForLeaderEpochHandler
     completionCounter.close();
   }
 
-  /** Kafka also allows it to brokers, which have used this API before consumers did. */
-  private static boolean mayAsk(Access access, String topic) {
-    return access.showsOnCluster(AclOperation.CLUSTER_ACTION)
+  /**
+   * Authorizes a topic. As in Kafka, CLUSTER_ACTION is also sufficient, because brokers used this
+   * API before consumers did.
+   */
+  private static boolean isAuthorized(Access access, String topic) {
+    return access.allowsQuietlyOnCluster(AclOperation.CLUSTER_ACTION)
         || access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
   }
 
   private static void fill(EpochEndOffset into, LocateOutcome outcome) {
     switch (outcome) {
       case LocateOutcome.Found f -> into.setLeaderEpoch(f.epoch()).setEndOffset(f.offset());
-      case LocateOutcome.Refused r -> into.setErrorCode(r.error().code());
+      case LocateOutcome.Rejected r -> into.setErrorCode(r.error().code());
     }
   }
 }

@@ -22,30 +22,30 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 /**
  * A fetch request in flight. Confined to the connection's event loop.
  *
- * <p>Reads all partitions at once. If that yields fewer bytes than the consumer's minimum, it
- * watches every partition from the end of its records on and reads again the partitions that
- * changed, until there are enough bytes, the deadline passes, or the client sends another request.
+ * <p>All partitions are read concurrently. If that yields fewer bytes than the consumer's minimum,
+ * the fetch watches each partition for new records and rereads the partitions that changed, until
+ * there are enough bytes, the deadline passes, or the client sends another request.
  *
  * <pre>
- *   reading ── all read, enough or too late ─▶ done
- *      ▲ └──── all read, not enough ─▶ watching ── time is up ─▶ done
+ *   reading ── all read, enough or expired ─▶ done
+ *      ▲ └──── all read, not enough ─▶ watching ── expired ─▶ done
  *      └──────────── records committed ────┘
  * </pre>
  */
 public final class PendingFetch {
   /**
-   * Delay in milliseconds of an error without the leader's address. After a leader change, other
-   * brokers know the new leader by then, so that the client, which asks one of them next, is not
-   * sent back here.
+   * The delay in milliseconds before returning an error that lacks the leader's address. After a
+   * leader change, this gives the other brokers time to learn the new leader, so that the client's
+   * next metadata request does not direct it back here.
    */
-  public static final long REFUSAL_PAUSE_MS = 50;
+  public static final long REJECTION_PAUSE_MS = 50;
 
   /** Receives the partitions of the response, in request order. */
   interface Done extends BiConsumer<Map<FetchItem.Key, PartitionData>, FetchResponseBuilder> {}
 
   /**
-   * @param deadlineMs monotonic time at which the response is sent, with or without records
-   * @param near brokers in the consumer's rack, if it may read from followers
+   * @param deadlineMs the monotonic time at which the response is sent, with or without records
+   * @param near the brokers in the consumer's rack, if it may fetch from followers
    */
   record Limits(
       int minBytes, int maxBytes, long deadlineMs, Isolation isolation, Set<NodeId> near) {}
@@ -67,7 +67,7 @@ public final class PendingFetch {
   private final Partitions partitions;
   private final Loop loop;
   private final Limits limits;
-  private final FetchResponseBuilder answer;
+  private final FetchResponseBuilder builder;
   private final Done done;
   private final List<Slot> slots = new ArrayList<>();
   private final BitSet woken = new BitSet();
@@ -75,7 +75,7 @@ public final class PendingFetch {
   private int reading;
   private boolean waiting;
   private boolean rereadPosted;
-  private boolean hurried;
+  private boolean forceComplete;
   private boolean pausing;
   private boolean paused;
   private boolean finished;
@@ -86,28 +86,28 @@ public final class PendingFetch {
       Loop loop,
       List<FetchItem> items,
       Limits limits,
-      FetchResponseBuilder answer,
+      FetchResponseBuilder builder,
       Done done) {
     this.cluster = cluster;
     this.partitions = partitions;
     this.loop = loop;
     this.limits = limits;
-    this.answer = answer;
+    this.builder = builder;
     this.done = done;
-    items.forEach(item -> slots.add(new Slot(item, answer.partition(item.key()))));
+    items.forEach(item -> slots.add(new Slot(item, builder.partition(item.key()))));
   }
 
   void start() {
     reading =
-        1; // counts this method itself, as reads may complete in place and must not end the round
-    // early
+        1; // count this method too, since reads may complete synchronously and must not end the
+    // round early
     slots.forEach(this::read);
-    readOne();
+    onReadComplete();
   }
 
   /** Sends the response as soon as no read is in flight, with or without records. */
   void completeNow() {
-    hurried = true;
+    forceComplete = true;
     if (waiting && reading == 0) {
       finish();
     }
@@ -133,16 +133,16 @@ public final class PendingFetch {
         loop,
         outcome -> {
           slot.outcome = Optional.of(outcome);
-          readOne();
+          onReadComplete();
         });
   }
 
-  private void readOne() {
+  private void onReadComplete() {
     reading--;
     if (reading > 0 || finished) {
       return;
     }
-    if (isEnough() || hurried || cluster.nowMs() >= limits.deadlineMs()) {
+    if (canComplete() || forceComplete || cluster.nowMs() >= limits.deadlineMs()) {
       finish();
     } else {
       await();
@@ -150,11 +150,12 @@ public final class PendingFetch {
   }
 
   /**
-   * True if the response can be sent. As in Kafka, an error of an existing partition ends the wait,
-   * and an unknown or forbidden partition does not: a consumer that keeps asking for one would get
-   * every response at once. For the same reason some errors wait for {@link #REFUSAL_PAUSE_MS}.
+   * Returns true if the response can be sent. As in Kafka, an error on an existing partition
+   * completes the fetch, but an unknown or unauthorized partition does not, because a consumer that
+   * keeps requesting such a partition would otherwise spin. For the same reason, some errors are
+   * delayed by {@link #REJECTION_PAUSE_MS}.
    */
-  private boolean isEnough() {
+  private boolean canComplete() {
     long bytes = 0;
     boolean none = true;
     for (Slot slot : slots) {
@@ -162,8 +163,8 @@ public final class PendingFetch {
         none = false;
         switch (slot.outcome.orElseThrow()) {
           case ReadOutcome.Found _ -> bytes += recordBytes(slot);
-          case ReadOutcome.Refused refused when !paused && answer.leavesReaderHere(refused) -> {}
-          case ReadOutcome.Nearer _, ReadOutcome.Diverged _, ReadOutcome.Refused _ -> {
+          case ReadOutcome.Rejected rejected when !paused && builder.lacksRedirect(rejected) -> {}
+          case ReadOutcome.PreferredReplica _, ReadOutcome.Diverged _, ReadOutcome.Rejected _ -> {
             return true;
           }
         }
@@ -173,8 +174,8 @@ public final class PendingFetch {
   }
 
   /**
-   * Bytes that count towards the minimum. An empty batch counts as none: clients skip it and would
-   * fetch again at once.
+   * Returns the bytes that count toward the minimum. An empty batch counts as zero bytes, because
+   * clients skip it and would fetch again immediately.
    */
   private static int recordBytes(Slot slot) {
     return slot.outcome.orElse(null) instanceof ReadOutcome.Found found
@@ -188,9 +189,9 @@ public final class PendingFetch {
       waiting = true;
       cancelDeadline = loop.scheduleTimeout(limits.deadlineMs() - cluster.nowMs(), this::finish);
     }
-    if (!pausing && slots.stream().anyMatch(PendingFetch::isRefused)) {
+    if (!pausing && slots.stream().anyMatch(PendingFetch::isRejected)) {
       pausing = true;
-      loop.schedule(REFUSAL_PAUSE_MS, this::endPause);
+      loop.schedule(REJECTION_PAUSE_MS, this::endPause);
     }
     for (int i = 0; i < slots.size(); i++) {
       Slot slot = slots.get(i);
@@ -210,15 +211,15 @@ public final class PendingFetch {
     }
   }
 
-  private static boolean isRefused(Slot slot) {
-    return slot.outcome.orElse(null) instanceof ReadOutcome.Refused;
+  private static boolean isRejected(Slot slot) {
+    return slot.outcome.orElse(null) instanceof ReadOutcome.Rejected;
   }
 
-  /** Reads the refused partitions again; if one is still refused, the response is sent. */
+  /** Rereads the partitions that returned an error. If an error persists, the response is sent. */
   private void endPause() {
     paused = true;
     for (int i = 0; i < slots.size(); i++) {
-      if (isRefused(slots.get(i))) {
+      if (isRejected(slots.get(i))) {
         wake(i);
       }
     }
@@ -231,7 +232,7 @@ public final class PendingFetch {
     slots.get(index).watched = false;
     woken.set(index);
     if (!rereadPosted) {
-      // Several partitions often change in one turn of the event loop; read them together.
+      // Several partitions often change in one event loop iteration, so read them together.
       rereadPosted = true;
       loop.execute(this::reread);
     }
@@ -245,7 +246,7 @@ public final class PendingFetch {
     reading++;
     woken.stream().forEach(index -> read(slots.get(index)));
     woken.clear();
-    readOne();
+    onReadComplete();
   }
 
   private void finish() {
@@ -261,21 +262,22 @@ public final class PendingFetch {
       slot.watch.ifPresent(Watch::close);
       FetchItem.Key key = slot.item.key();
       if (slot.partition.isEmpty()) {
-        found.put(key, answer.unread(key));
+        found.put(key, builder.unread(key));
         continue;
       }
       int sizeBytes = sizeBytes(slot);
-      // The first batch is sent whole even if it exceeds all limits; otherwise the consumer could
-      // never get past it.
+      // The first batch is sent in full even if it exceeds all limits, so that the consumer can
+      // make progress.
       boolean fits = sizeBytes > 0 && (first || sizeBytes <= left);
       if (fits) {
         first &= recordBytes(slot) == 0;
         left -= sizeBytes;
       }
       found.put(
-          key, slot.outcome.map(o -> answer.of(key, o, fits)).orElseGet(() -> answer.unread(key)));
+          key,
+          slot.outcome.map(o -> builder.of(key, o, fits)).orElseGet(() -> builder.unread(key)));
     }
-    done.accept(found, answer);
+    done.accept(found, builder);
   }
 
   private static int sizeBytes(Slot slot) {

@@ -1,5 +1,5 @@
 /**
- * Fetch with its sessions, and the APIs by which consumers find offsets: ListOffsets and
+ * The Fetch API and fetch sessions, and the offset lookup APIs ListOffsets and
  * OffsetForLeaderEpoch.
  */
 @NullMarked

@@ -9,17 +9,17 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The rights that clients need for the requests of one forwarded API. The broker that receives a
- * request checks them, as the controller trusts the nodes of its cluster.
+ * The permissions required by the requests of a forwarded API. The broker that receives a request
+ * checks them, because the controller trusts the nodes of its cluster.
  */
 @FunctionalInterface
 public interface AccessRule<Q extends ApiMessage, R extends ApiMessage> {
   /**
-   * The part of a request that the client has the rights for.
+   * The authorized part of a request.
    *
-   * @param request empty if there is no such part; then nothing is forwarded
-   * @param completed turns the controller's response into the client's, with an error for each part
-   *     that was not forwarded; gets an empty response if nothing was
+   * @param request empty if no part is authorized, in which case nothing is forwarded
+   * @param completed converts the controller's response to the client's response by adding an error
+   *     for each part that was not forwarded; receives an empty response if nothing was forwarded
    */
   record Permitted<Q extends ApiMessage, R extends ApiMessage>(
       Optional<Q> request, UnaryOperator<R> completed) {
@@ -34,14 +34,14 @@ public interface AccessRule<Q extends ApiMessage, R extends ApiMessage> {
 
   Permitted<Q, R> check(Q request, Access access, ClusterImage image);
 
-  /** The rule of an API whose requests need one operation on the cluster. */
+  /** Returns the rule for an API that requires a single operation on the cluster. */
   static <Q extends ApiMessage, R extends ApiMessage> AccessRule<Q, R> onCluster(
       AclOperation operation, ForwardedApi<Q, R> api) {
     return (request, access, image) ->
         Denial.onCluster(access, operation)
             .map(denial ->
                 new Permitted<Q, R>(
-                    Optional.empty(), _ -> api.refused(request, denial.error(), denial.text())))
+                    Optional.empty(), _ -> api.rejected(request, denial.error(), denial.text())))
             .orElseGet(() -> Permitted.whole(request));
   }
 }

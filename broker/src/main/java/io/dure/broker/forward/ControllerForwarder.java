@@ -11,21 +11,21 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Forwards requests to the active controller, on whichever node it runs, and returns its responses.
- * A response is delayed until this node's image shows its changes, so that a client which continues
- * on this node finds, for example, the topic that it created; the delay is at most {@value
- * #SEE_WITHIN_MS} ms.
+ * Forwards requests to the active controller, which may be on any node, and returns its responses.
+ * A response is delayed for up to {@value #VISIBILITY_TIMEOUT_MS} ms until this node's image
+ * reflects the changes, so that a client that keeps using this node finds, for example, the topic
+ * that it just created.
  */
 public final class ControllerForwarder {
   /**
-   * Minimum wait for a controller, in milliseconds. Electing a new one takes about a second; a
-   * shorter wait would only make clients retry.
+   * The minimum time to wait for a controller, in milliseconds. An election takes about a second,
+   * so a shorter wait would only cause clients to retry.
    */
   public static final int MIN_WAIT_MS = 3_000;
 
   static final int MAX_WAIT_MS = 30_000;
-  public static final int SEE_WITHIN_MS = 1_000;
-  private static final int LOOK_EVERY_MS = 4;
+  public static final int VISIBILITY_TIMEOUT_MS = 1_000;
+  private static final int CHECK_INTERVAL_MS = 4;
 
   private final Cluster cluster;
 
@@ -47,11 +47,11 @@ public final class ControllerForwarder {
         ForwardedRequestCodec.request(api.key(), version, clientId, request),
         deadlineMs,
         loop,
-        bytes -> decided(api, request, version, bytes, loop, done));
+        bytes -> onResponse(api, request, version, bytes, loop, done));
   }
 
-  @SuppressWarnings("unchecked") // the codec makes the body from the same API key
-  private <Q extends ApiMessage, R extends ApiMessage> void decided(
+  @SuppressWarnings("unchecked") // the codec decodes the body using the same API key
+  private <Q extends ApiMessage, R extends ApiMessage> void onResponse(
       ForwardedApi<Q, R> api,
       Q request,
       short version,
@@ -60,25 +60,26 @@ public final class ControllerForwarder {
       Consumer<R> done) {
     if (bytes.isEmpty()) {
       done.accept(
-          api.refused(
+          api.rejected(
               request,
               WireError.REQUEST_TIMED_OUT,
-              "No active controller could be reached in time."));
+              "Timed out waiting for the active controller."));
       return;
     }
     R response = (R) ForwardedRequestCodec.response(api.key(), version, bytes.get());
-    whenSeen(api, request, response, cluster.nowMs() + SEE_WITHIN_MS, loop, done);
+    awaitVisible(api, request, response, cluster.nowMs() + VISIBILITY_TIMEOUT_MS, loop, done);
   }
 
-  private <Q extends ApiMessage, R extends ApiMessage> void whenSeen(
+  private <Q extends ApiMessage, R extends ApiMessage> void awaitVisible(
       ForwardedApi<Q, R> api, Q request, R response, long untilMs, Loop loop, Consumer<R> done) {
     ClusterImage image = cluster.image();
     if (api.isVisible(request, response, image)) {
       done.accept(response);
     } else if (cluster.nowMs() >= untilMs) {
-      done.accept(api.unseen(request, response, image));
+      done.accept(api.onVisibilityTimeout(request, response, image));
     } else {
-      loop.schedule(LOOK_EVERY_MS, () -> whenSeen(api, request, response, untilMs, loop, done));
+      loop.schedule(
+          CHECK_INTERVAL_MS, () -> awaitVisible(api, request, response, untilMs, loop, done));
     }
   }
 }

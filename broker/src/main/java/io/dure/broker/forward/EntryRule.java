@@ -13,39 +13,40 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The rule of an API whose requests have entries with rights of their own, such as one for each
- * topic. Entries without the right are not forwarded. An entry that appears more than once is not
- * checked, because the API refuses it anyway.
+ * The rule for an API whose request entries are authorized individually, such as one entry per
+ * topic. Unauthorized entries are not forwarded. Duplicate entries are not checked, because the API
+ * rejects them anyway.
  *
- * @param entries the modifiable entries of a request
- * @param key what an entry is about
- * @param refusal the result for an entry that the client has no right for; empty if it has
- * @param results the modifiable results of a response
+ * @param entries returns the mutable entries of a request
+ * @param key returns the resource that an entry refers to
+ * @param rejection returns the result for an unauthorized entry, or empty if the entry is
+ *     authorized
+ * @param results returns the mutable results of a response
  */
 public record EntryRule<Q extends ApiMessage, R extends ApiMessage, E, X>(
     Function<Q, Collection<E>> entries,
     Function<E, Object> key,
-    BiFunction<E, Access, Optional<X>> refusal,
+    BiFunction<E, Access, Optional<X>> rejection,
     Function<R, Collection<X>> results)
     implements AccessRule<Q, R> {
   @Override
   public Permitted<Q, R> check(Q request, Access access, ClusterImage image) {
-    Map<Object, X> refused = refused(request, access);
-    if (refused.isEmpty()) {
+    Map<Object, X> rejected = rejected(request, access);
+    if (rejected.isEmpty()) {
       return Permitted.whole(request);
     }
-    @SuppressWarnings("unchecked") // a duplicate has the type of its original
+    @SuppressWarnings("unchecked") // a duplicate has the same type as the original
     Q rest = (Q) request.duplicate();
-    entries.apply(rest).removeIf(entry -> refused.containsKey(key.apply(entry)));
+    entries.apply(rest).removeIf(entry -> rejected.containsKey(key.apply(entry)));
     return new Permitted<>(
         entries.apply(rest).isEmpty() ? Optional.empty() : Optional.of(rest),
         response -> {
-          results.apply(response).addAll(refused.values());
+          results.apply(response).addAll(rejected.values());
           return response;
         });
   }
 
-  private Map<Object, X> refused(Q request, Access access) {
+  private Map<Object, X> rejected(Q request, Access access) {
     Set<Object> seen = new HashSet<>();
     Set<Object> repeated = new HashSet<>();
     for (E entry : entries.apply(request)) {
@@ -53,12 +54,12 @@ public record EntryRule<Q extends ApiMessage, R extends ApiMessage, E, X>(
         repeated.add(key.apply(entry));
       }
     }
-    Map<Object, X> refused = new LinkedHashMap<>();
+    Map<Object, X> rejected = new LinkedHashMap<>();
     for (E entry : entries.apply(request)) {
       if (!repeated.contains(key.apply(entry))) {
-        refusal.apply(entry, access).ifPresent(result -> refused.put(key.apply(entry), result));
+        rejection.apply(entry, access).ifPresent(result -> rejected.put(key.apply(entry), result));
       }
     }
-    return refused;
+    return rejected;
   }
 }

@@ -10,45 +10,48 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * An API whose requests the controller decides: maps the request to a controller command and the
- * command's result to the response. Stateless; used on the node that received the request and on
- * the controller's node.
+ * An API whose requests are handled by the controller. It maps a request to a controller command,
+ * and the command's result to a response. Stateless; used both on the node that received the
+ * request and on the controller.
  */
 public interface ForwardedApi<Q extends ApiMessage, R extends ApiMessage> {
   ApiKeys key();
 
   /**
-   * The command for the controller. Invalid entries are left out; {@link #response} refuses them.
+   * Returns the command for the controller. Invalid entries are omitted, and {@link #response}
+   * rejects them.
    */
   Command command(Q request);
 
-  /** The response to {@code request}, with one result for each entry. */
+  /** Returns the response to {@code request}, with one result for each entry. */
   R response(Q request, CommandResult commandResult, short version);
 
-  /** A response with the same error for every entry. */
-  R refused(Q request, WireError error, String reason);
+  /** Returns a response with the same error for every entry. */
+  R rejected(Q request, WireError error, String reason);
 
   int timeoutMs(Q request);
 
-  /** What clients need for these requests; unless an API says otherwise, ALTER on the cluster. */
+  /** Returns the permissions that these requests require. The default is ALTER on the cluster. */
   default AccessRule<Q, R> accessRule() {
     return AccessRule.onCluster(AclOperation.ALTER, this);
   }
 
   /**
-   * The part of a request that the client's quota allows, and how long the client has to wait for
-   * more. Asked only if quotas are set.
+   * Returns the part of a request that is within the client's quota, and applies the throttle time.
+   * Only called if quotas are configured.
    */
   default AccessRule.Permitted<Q, R> withinQuota(
       Q request, RequestContext context, ClusterImage image) {
     return AccessRule.Permitted.whole(request);
   }
 
-  /** True if {@code image} has all changes that {@code response} reports as done. */
+  /**
+   * Returns true if {@code image} contains all changes that {@code response} reports as successful.
+   */
   boolean isVisible(Q request, R response, ClusterImage image);
 
-  /** The response if the changes did not become visible in time. */
-  default R unseen(Q request, R response, ClusterImage image) {
+  /** Returns the response to send if the changes did not become visible in time. */
+  default R onVisibilityTimeout(Q request, R response, ClusterImage image) {
     return response;
   }
 }

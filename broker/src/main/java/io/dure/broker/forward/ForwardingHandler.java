@@ -8,10 +8,7 @@ import io.dure.metadata.ClusterImage;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/**
- * Handler that forwards the requests of one API to the active controller, as far as the client has
- * the rights for them.
- */
+/** A handler that forwards the authorized parts of an API's requests to the active controller. */
 public final class ForwardingHandler<Q extends ApiMessage, R extends ApiMessage>
     implements Handler<Q, R> {
   private final ForwardedApi<Q, R> api;
@@ -52,14 +49,16 @@ public final class ForwardingHandler<Q extends ApiMessage, R extends ApiMessage>
 
   private AccessRule.Permitted<Q, R> permitted(Q request, RequestContext context) {
     ClusterImage image = cluster.image();
-    AccessRule.Permitted<Q, R> byRights = api.accessRule().check(request, context.access(), image);
-    if (byRights.request().isEmpty() || !context.allowance().isLimited()) {
-      return byRights;
+    AccessRule.Permitted<Q, R> byPermissions =
+        api.accessRule().check(request, context.access(), image);
+    if (byPermissions.request().isEmpty() || !context.allowance().isLimited()) {
+      return byPermissions;
     }
-    AccessRule.Permitted<Q, R> byQuota = api.withinQuota(byRights.request().get(), context, image);
+    AccessRule.Permitted<Q, R> byQuota =
+        api.withinQuota(byPermissions.request().get(), context, image);
     return new AccessRule.Permitted<>(
         byQuota.request(),
-        response -> byRights.completed().apply(byQuota.completed().apply(response)));
+        response -> byPermissions.completed().apply(byQuota.completed().apply(response)));
   }
 
   @SuppressWarnings("unchecked") // the API key determines the type

@@ -6,33 +6,34 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The partitions that one request creates or deletes, counted against the quota of its client.
- * Confined to the event loop of the connection.
+ * Counts the partitions that a request creates or deletes against the client's quota. Confined to
+ * the connection's event loop.
  */
 public final class PartitionChanges {
-  /** Kafka's words. */
-  public static final String REFUSAL = "The throttling quota has been exceeded.";
+  /** The same error message as in Kafka. */
+  public static final String REJECTION = "The throttling quota has been exceeded.";
 
   private final Allowance allowance;
-  private final boolean refuses;
+  private final boolean strict;
   private final Map<Object, Integer> counted = new HashMap<>();
-  private boolean refused;
+  private boolean rejected;
 
   /**
-   * @param refusingFrom the first version in which entries beyond the quota are refused. Older
-   *     clients would not try again, so for them everything is done, and they have to wait then
+   * @param firstStrictVersion the first version in which entries that exceed the quota are
+   *     rejected. Older clients would not retry, so their requests are executed in full and they
+   *     are throttled afterward
    */
-  public PartitionChanges(RequestContext context, int refusingFrom) {
+  public PartitionChanges(RequestContext context, int firstStrictVersion) {
     this.allowance = context.allowance();
-    this.refuses = context.version() >= refusingFrom;
+    this.strict = context.version() >= firstStrictVersion;
   }
 
-  /** Counts an entry of the request. Returns false if it has to be refused. */
-  public boolean take(Object entry, int partitions) {
-    if (!refuses) {
+  /** Counts an entry of the request. Returns false if the entry must be rejected. */
+  public boolean tryRecord(Object entry, int partitions) {
+    if (!strict) {
       allowance.countPartitions(partitions);
-    } else if (!allowance.takePartitions(partitions)) {
-      refused = true;
+    } else if (!allowance.tryCountPartitions(partitions)) {
+      rejected = true;
       return false;
     }
     counted.put(entry, partitions);
@@ -42,16 +43,16 @@ public final class PartitionChanges {
   /**
    * Corrects the count of an entry.
    *
-   * @param partitions how many were created or deleted after all
+   * @param partitions the number of partitions actually created or deleted
    */
-  public void settle(Object entry, int partitions) {
+  public void adjust(Object entry, int partitions) {
     allowance.countPartitions(partitions - counted.getOrDefault(entry, partitions));
   }
 
-  /** Has the client wait if it went beyond its quota. Returns how long. */
-  public int waitMs() {
-    if (refused || !refuses) {
-      allowance.awaitPartitions();
+  /** Throttles the client if it exceeded its quota, and returns the throttle time. */
+  public int throttle() {
+    if (rejected || !strict) {
+      allowance.throttlePartitions();
     }
     return allowance.waitMs();
   }

@@ -1,6 +1,6 @@
 /**
- * Requests that only the active controller may decide: the broker that receives one forwards it and
- * returns the controller's response.
+ * Support for requests that only the active controller can handle. The broker that receives such a
+ * request forwards it and returns the controller's response.
  */
 @NullMarked
 package io.dure.broker.forward;

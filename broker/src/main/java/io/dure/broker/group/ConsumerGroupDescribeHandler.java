@@ -8,8 +8,8 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.group.consumer.ConsumerMember;
 import io.dure.group.consumer.MemberSubscription;
 import io.dure.group.consumer.PartitionSet;
@@ -29,8 +29,8 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
 
 /**
- * ConsumerGroupDescribe (API key 69): epochs, members, and current and target assignments of groups
- * of the consumer protocol (KIP-848).
+ * ConsumerGroupDescribe (API key 69): returns the epochs, members, and current and target
+ * assignments of groups that use the consumer protocol (KIP-848).
  */
 public final class ConsumerGroupDescribeHandler
     implements Handler<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> {
@@ -51,17 +51,18 @@ public final class ConsumerGroupDescribeHandler
       ConsumerGroupDescribeRequestData request,
       RequestContext context,
       Reply<ConsumerGroupDescribeResponseData> reply) {
-    List<String> asked = request.groupIds();
-    var answers = new DescribedGroup[asked.size()];
+    List<String> requested = request.groupIds();
+    var responses = new DescribedGroup[requested.size()];
     var completionCounter =
-        new CompletionCounter(
-            () -> reply.send(new ConsumerGroupDescribeResponseData().setGroups(List.of(answers))));
-    for (int i = 0; i < asked.size(); i++) {
+        new CompletionCounter(() ->
+            reply.send(new ConsumerGroupDescribeResponseData().setGroups(List.of(responses))));
+    for (int i = 0; i < requested.size(); i++) {
       int at = i;
-      String groupId = asked.get(i);
-      Optional<WireError> refusal = refusal(groupId, context.access());
-      if (refusal.isPresent()) {
-        answers[i] = new DescribedGroup().setGroupId(groupId).setErrorCode(refusal.get().code());
+      String groupId = requested.get(i);
+      Optional<WireError> rejection = rejection(groupId, context.access());
+      if (rejection.isPresent()) {
+        responses[i] =
+            new DescribedGroup().setGroupId(groupId).setErrorCode(rejection.get().code());
         continue;
       }
       completionCounter.open();
@@ -70,15 +71,15 @@ public final class ConsumerGroupDescribeHandler
           new GroupCommand.ConsumerDescribe(groupId),
           context.loop(),
           outcome -> {
-            answers[at] =
+            responses[at] =
                 GroupResponses.either(
                         outcome,
                         described -> described(described, context),
                         error -> new DescribedGroup().setErrorCode(error.code()))
                     .setGroupId(groupId);
             if (request.includeAuthorizedOperations()
-                && answers[at].errorCode() == WireError.NONE.code()) {
-              answers[at].setAuthorizedOperations(
+                && responses[at].errorCode() == WireError.NONE.code()) {
+              responses[at].setAuthorizedOperations(
                   context.access().operations(ResourceType.GROUP, groupId));
             }
             completionCounter.close();
@@ -87,8 +88,8 @@ public final class ConsumerGroupDescribeHandler
     completionCounter.close();
   }
 
-  private Optional<WireError> refusal(String groupId, Access access) {
-    if (cluster.image().isOff(Feature.GROUP_VERSION)) {
+  private Optional<WireError> rejection(String groupId, Access access) {
+    if (cluster.image().isDisabled(Feature.GROUP_VERSION)) {
       return Optional.of(WireError.UNSUPPORTED_VERSION);
     }
     if (!access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, groupId)) {
@@ -98,7 +99,7 @@ public final class ConsumerGroupDescribeHandler
   }
 
   private static DescribedGroup described(
-      GroupAnswer.ConsumerDescribed described, RequestContext context) {
+      GroupResponse.ConsumerDescribed described, RequestContext context) {
     if (described.error() != WireError.NONE) {
       return new DescribedGroup()
           .setErrorCode(described.error().code())
@@ -108,7 +109,8 @@ public final class ConsumerGroupDescribeHandler
       return new DescribedGroup()
           .setErrorCode(WireError.TOPIC_AUTHORIZATION_FAILED.code())
           .setErrorMessage(
-              "Topic authorization failed: you need DESCRIBE on each topic that the group reads.");
+              "Topic authorization failed: DESCRIBE permission is required on every topic"
+                  + " that the group consumes.");
     }
     var members = new ArrayList<Member>();
     for (ConsumerMember member : described.members()) {
@@ -122,16 +124,18 @@ public final class ConsumerGroupDescribeHandler
         .setMembers(members);
   }
 
-  /** Whether the client may describe each topic of which a member has or gets partitions. */
+  /**
+   * Returns true if the client may describe every topic in a member's current or target assignment.
+   */
   private static boolean allTopicsAreVisible(
-      GroupAnswer.ConsumerDescribed described, Access access) {
+      GroupResponse.ConsumerDescribed described, Access access) {
     return described.topicNames().values().stream()
         .allMatch(topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
   }
 
   private static Member member(
-      ConsumerMember member, GroupAnswer.ConsumerDescribed described, short version) {
-    MemberSubscription terms = member.terms();
+      ConsumerMember member, GroupResponse.ConsumerDescribed described, short version) {
+    MemberSubscription terms = member.subscription();
     PartitionSet target = described.targets().getOrDefault(member.id(), PartitionSet.NONE);
     var wire =
         new Member()
@@ -143,7 +147,8 @@ public final class ConsumerGroupDescribeHandler
             .setClientHost(terms.clientHost())
             .setSubscribedTopicNames(List.copyOf(terms.topics()))
             .setSubscribedTopicRegex(terms.regex().orElse(""))
-            // Includes partitions that the member has to revoke: it reads them until it confirms.
+            // Includes partitions pending revocation, which the member consumes until it
+            // acknowledges.
             .setAssignment(assignment(member.memberAssignment().held(), described.topicNames()))
             .setTargetAssignment(assignment(target, described.topicNames()));
     return version >= FIRST_WITH_MEMBER_TYPE
@@ -151,7 +156,7 @@ public final class ConsumerGroupDescribeHandler
         : wire;
   }
 
-  /** Converts an assignment. Deleted topics have no name any more and are omitted. */
+  /** Converts an assignment. Deleted topics no longer have a name and are omitted. */
   private static Assignment assignment(PartitionSet partitions, Map<TopicId, String> names) {
     var topics = new ArrayList<TopicPartitions>();
     for (TopicId topic : partitions.topics()) {

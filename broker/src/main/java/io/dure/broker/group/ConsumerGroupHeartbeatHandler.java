@@ -8,12 +8,12 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.PartitionSet;
-import io.dure.group.consumer.TopicRights;
+import io.dure.group.consumer.TopicPermissions;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
 import io.dure.security.AclOperation;
@@ -29,12 +29,12 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPa
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 
 /**
- * ConsumerGroupHeartbeat (API key 68): a member of a group of the consumer protocol (KIP-848)
- * joins, reports the partitions that it owns, receives its assignment, and leaves.
+ * ConsumerGroupHeartbeat (API key 68): used by members of the consumer protocol (KIP-848) to join a
+ * group, report their owned partitions, receive their assignment, and leave.
  */
 public final class ConsumerGroupHeartbeatHandler
     implements Handler<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
-  private static final short FIRST_WITH_IDS_OF_THEIR_OWN = 1;
+  private static final short FIRST_WITH_CLIENT_GENERATED_IDS = 1;
 
   private final Cluster cluster;
   private final GroupShards groups;
@@ -51,31 +51,31 @@ public final class ConsumerGroupHeartbeatHandler
       ConsumerGroupHeartbeatRequestData request,
       RequestContext context,
       Reply<ConsumerGroupHeartbeatResponseData> reply) {
-    WireError refusal = refusal(request, context.access());
-    if (refusal != WireError.NONE) {
-      reply.send(response(HeartbeatResponse.refused(refusal, "")));
+    WireError rejection = rejection(request, context.access());
+    if (rejection != WireError.NONE) {
+      reply.send(response(HeartbeatResponse.rejected(rejection, "")));
       return;
     }
-    HeartbeatRequest heartbeatRequest = beat(request, context);
+    HeartbeatRequest heartbeatRequest = toHeartbeat(request, context);
     groups.submit(
         request.groupId(),
         new GroupCommand.ConsumerHeartbeat(heartbeatRequest),
         context.loop(),
         coordinatorReply -> {
-          HeartbeatResponse answer =
+          HeartbeatResponse response =
               GroupResponses.either(
                   coordinatorReply,
-                  GroupAnswer.ConsumerHeartbeatAccepted::answer,
-                  error -> HeartbeatResponse.refused(error, ""));
-          if (answer.error() == WireError.NONE && answer.memberEpoch() >= 0) {
-            hintAtItsEnd(heartbeatRequest, answer.memberId(), context);
+                  GroupResponse.ConsumerHeartbeatAccepted::response,
+                  error -> HeartbeatResponse.rejected(error, ""));
+          if (response.error() == WireError.NONE && response.memberEpoch() >= 0) {
+            notifyOnDisconnect(heartbeatRequest, response.memberId(), context);
           }
-          reply.send(response(answer));
+          reply.send(response(response));
         });
   }
 
-  private WireError refusal(ConsumerGroupHeartbeatRequestData request, Access access) {
-    if (cluster.image().isOff(Feature.GROUP_VERSION)) {
+  private WireError rejection(ConsumerGroupHeartbeatRequestData request, Access access) {
+    if (cluster.image().isDisabled(Feature.GROUP_VERSION)) {
       return WireError.UNSUPPORTED_VERSION;
     }
     if (!access.allows(AclOperation.READ, ResourceType.GROUP, request.groupId())) {
@@ -90,28 +90,29 @@ public final class ConsumerGroupHeartbeatHandler
   }
 
   /**
-   * Notifies the coordinator when the connection of the last heartbeat ends, as the member may be
-   * dead then.
+   * Notifies the coordinator when the connection of the latest heartbeat closes, since the member
+   * may have failed.
    */
-  private void hintAtItsEnd(
+  private void notifyOnDisconnect(
       HeartbeatRequest heartbeatRequest, String memberId, RequestContext context) {
     var hint =
         new GroupCommand.ConnectionLost(
             heartbeatRequest.groupId(), memberId, heartbeatRequest.freshId());
     context
         .signals()
-        .whenEnded(
+        .whenClosed(
             heartbeatRequest.groupId() + "/" + memberId,
             () -> groups.submit(heartbeatRequest.groupId(), hint, context.loop(), _ -> {}));
   }
 
-  private HeartbeatRequest beat(ConsumerGroupHeartbeatRequestData request, RequestContext context) {
+  private HeartbeatRequest toHeartbeat(
+      ConsumerGroupHeartbeatRequestData request, RequestContext context) {
     return new HeartbeatRequest(
         request.groupId(),
         request.memberId(),
         request.memberEpoch(),
         Ids.wire(new UUID(rng.nextLong(), rng.nextLong())).toString(),
-        context.version() >= FIRST_WITH_IDS_OF_THEIR_OWN,
+        context.version() >= FIRST_WITH_CLIENT_GENERATED_IDS,
         Optional.ofNullable(request.instanceId()),
         Optional.ofNullable(request.rackId()),
         context.clientId(),
@@ -125,16 +126,16 @@ public final class ConsumerGroupHeartbeatHandler
         visibleTopics(context.access()));
   }
 
-  private static TopicRights visibleTopics(Access access) {
+  private static TopicPermissions visibleTopics(Access access) {
     return image -> {
       Access now = access.asOf(image);
-      return topic -> now.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+      return topic -> now.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
     };
   }
 
-  /** The reported partitions, without those that do not exist. */
+  /** Returns the reported partitions, excluding those that do not exist. */
   private static PartitionSet existing(List<TopicPartitions> topics, ClusterImage image) {
-    var draft = new PartitionSet.Draft();
+    var draft = new PartitionSet.Builder();
     for (TopicPartitions topic : topics) {
       TopicId id = Ids.topic(topic.topicId());
       int end = image.topic(id).map(t -> t.partitions().size()).orElse(0);
@@ -144,7 +145,7 @@ public final class ConsumerGroupHeartbeatHandler
         }
       }
     }
-    return draft.done();
+    return draft.build();
   }
 
   private static ConsumerGroupHeartbeatResponseData response(HeartbeatResponse answer) {

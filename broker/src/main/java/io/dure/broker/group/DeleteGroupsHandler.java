@@ -5,8 +5,8 @@ import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
@@ -17,10 +17,10 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 
-/** DeleteGroups (API key 42): deletes groups without members, and their offsets. */
+/** DeleteGroups (API key 42): deletes empty groups and their committed offsets. */
 public final class DeleteGroupsHandler
     implements Handler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
-  private static final short FIRST_WITH_A_MESSAGE = 3;
+  private static final short FIRST_WITH_ERROR_MESSAGE = 3;
 
   private final GroupShards groups;
 
@@ -50,7 +50,7 @@ public final class DeleteGroupsHandler
           context.loop(),
           coordinatorReply -> {
             WireError error =
-                GroupResponses.either(coordinatorReply, GroupAnswer.Deleted::error, e -> e);
+                GroupResponses.either(coordinatorReply, GroupResponse.Deleted::error, e -> e);
             response.results().add(result(groupId, error, context.version()));
             completionCounter.close();
           });
@@ -62,18 +62,18 @@ public final class DeleteGroupsHandler
     return new DeletableGroupResult()
         .setGroupId(groupId)
         .setErrorCode(denial.error().code())
-        .setErrorMessage(version >= FIRST_WITH_A_MESSAGE ? denial.text() : null);
+        .setErrorMessage(version >= FIRST_WITH_ERROR_MESSAGE ? denial.text() : null);
   }
 
   private static DeletableGroupResult result(String groupId, WireError error, short version) {
     var result = new DeletableGroupResult().setGroupId(groupId).setErrorCode(error.code());
-    if (error != WireError.NONE && version >= FIRST_WITH_A_MESSAGE) {
+    if (error != WireError.NONE && version >= FIRST_WITH_ERROR_MESSAGE) {
       result.setErrorMessage(
           GroupResponses.message(
               switch (error) {
-                case NON_EMPTY_GROUP -> "group " + groupId + " has members; stop them first";
-                case GROUP_ID_NOT_FOUND -> "there is no group " + groupId;
-                default -> "the coordinator of group " + groupId + " is not available; try again";
+                case NON_EMPTY_GROUP -> "group " + groupId + " has active members; stop them first";
+                case GROUP_ID_NOT_FOUND -> "group " + groupId + " does not exist";
+                default -> "the coordinator for group " + groupId + " is not available; try again";
               }));
     }
     return result;

@@ -4,8 +4,8 @@ import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
@@ -15,10 +15,10 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 
-/** DescribeGroups (API key 15): state and members of groups. */
+/** DescribeGroups (API key 15): returns the state and members of groups. */
 public final class DescribeGroupsHandler
     implements Handler<DescribeGroupsRequestData, DescribeGroupsResponseData> {
-  private static final short FIRST_THAT_KNOWS_NOT_FOUND = 6;
+  private static final short FIRST_WITH_GROUP_ID_NOT_FOUND = 6;
 
   private final GroupShards groups;
 
@@ -31,16 +31,16 @@ public final class DescribeGroupsHandler
       DescribeGroupsRequestData request,
       RequestContext context,
       Reply<DescribeGroupsResponseData> reply) {
-    List<String> asked = request.groups();
-    var answers = new DescribedGroup[asked.size()];
+    List<String> requested = request.groups();
+    var responses = new DescribedGroup[requested.size()];
     var completionCounter =
         new CompletionCounter(
-            () -> reply.send(new DescribeGroupsResponseData().setGroups(List.of(answers))));
-    for (int i = 0; i < asked.size(); i++) {
+            () -> reply.send(new DescribeGroupsResponseData().setGroups(List.of(responses))));
+    for (int i = 0; i < requested.size(); i++) {
       int at = i;
-      String groupId = asked.get(i);
+      String groupId = requested.get(i);
       if (!context.access().allows(AclOperation.DESCRIBE, ResourceType.GROUP, groupId)) {
-        answers[i] =
+        responses[i] =
             new DescribedGroup()
                 .setGroupId(groupId)
                 .setErrorCode(WireError.GROUP_AUTHORIZATION_FAILED.code());
@@ -52,15 +52,15 @@ public final class DescribeGroupsHandler
           new GroupCommand.Describe(groupId),
           context.loop(),
           outcome -> {
-            answers[at] =
+            responses[at] =
                 GroupResponses.either(
                         outcome,
                         described -> described(described, context.version()),
                         error -> new DescribedGroup().setErrorCode(error.code()))
                     .setGroupId(groupId);
             if (request.includeAuthorizedOperations()
-                && answers[at].errorCode() == WireError.NONE.code()) {
-              answers[at].setAuthorizedOperations(
+                && responses[at].errorCode() == WireError.NONE.code()) {
+              responses[at].setAuthorizedOperations(
                   context.access().operations(ResourceType.GROUP, groupId));
             }
             completionCounter.close();
@@ -69,13 +69,13 @@ public final class DescribeGroupsHandler
     completionCounter.close();
   }
 
-  private static DescribedGroup described(GroupAnswer.Described described, short version) {
+  private static DescribedGroup described(GroupResponse.Described described, short version) {
     var group =
         new DescribedGroup()
             .setGroupState(described.state())
             .setProtocolType(described.protocolType())
             .setProtocolData(described.protocol());
-    if (described.error() != WireError.NONE && version >= FIRST_THAT_KNOWS_NOT_FOUND) {
+    if (described.error() != WireError.NONE && version >= FIRST_WITH_GROUP_ID_NOT_FOUND) {
       group
           .setErrorCode(described.error().code())
           .setErrorMessage(GroupResponses.message(described.reason()));

@@ -24,10 +24,11 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 
 /**
- * FindCoordinator (API key 10): the broker that coordinates a group or a transactional id. Creates
- * the internal topic that stores their state if it does not exist.
+ * FindCoordinator (API key 10): returns the broker that coordinates a group or a transactional ID.
+ * The internal topic that stores the coordinator state is created if it does not exist.
  *
- * <p>Waits for the creation without blocking a thread, but only briefly, as clients retry.
+ * <p>The handler waits for the topic to be created without blocking a thread. The wait is short
+ * because clients retry.
  */
 public final class FindCoordinatorHandler
     implements Handler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
@@ -57,17 +58,17 @@ public final class FindCoordinatorHandler
     Optional<String> missing =
         topic(request.keyType()).filter(name -> cluster.image().topic(name).isEmpty());
     if (missing.isEmpty() || denials.keySet().containsAll(keys)) {
-      reply.send(answer(request, denials, context));
+      reply.send(buildResponse(request, denials, context));
       return;
     }
     creation.create(
         List.of(missing.get()),
         cluster.nowMs() + CREATION_WAIT_MS,
         context,
-        () -> reply.send(answer(request, denials, context)));
+        () -> reply.send(buildResponse(request, denials, context)));
   }
 
-  /** The groups or transactional ids that the client may not describe. */
+  /** Returns the groups or transactional IDs that the client is not authorized to describe. */
   private static Map<String, Denial> denials(byte keyType, List<String> keys, Access access) {
     if (topic(keyType).isEmpty()) {
       return Map.of();
@@ -81,10 +82,7 @@ public final class FindCoordinatorHandler
     return denials;
   }
 
-  /**
-   * The internal topic for a type of coordinator; empty for a type that this cluster does not
-   * support.
-   */
+  /** Returns the internal topic for a coordinator type, or empty if the type is not supported. */
   private static Optional<String> topic(byte keyType) {
     return switch (keyType) {
       case GROUP -> Optional.of(InternalTopics.OFFSETS);
@@ -93,7 +91,7 @@ public final class FindCoordinatorHandler
     };
   }
 
-  private FindCoordinatorResponseData answer(
+  private FindCoordinatorResponseData buildResponse(
       FindCoordinatorRequestData request, Map<String, Denial> denials, RequestContext context) {
     if (context.version() < FIRST_BATCHED_VERSION) {
       Coordinator one = coordinator(request.keyType(), request.key(), denials, context);
@@ -115,22 +113,26 @@ public final class FindCoordinatorHandler
       byte keyType, String key, Map<String, Denial> denials, RequestContext context) {
     Denial denial = denials.get(key);
     if (denial != null) {
-      return refused(key, denial.error(), denial.text());
+      return rejected(key, denial.error(), denial.text());
     }
     Optional<String> topic = topic(keyType);
     if (topic.isEmpty()) {
       String kind = keyType == 2 ? "share groups are" : "coordinators of type " + keyType + " are";
-      return refused(key, WireError.INVALID_REQUEST, kind + " not served by this cluster");
+      return rejected(key, WireError.INVALID_REQUEST, kind + " not supported by this cluster");
     }
     Optional<BrokerImage> leader = leader(topic.get(), key);
     if (leader.isEmpty()) {
-      return refused(
-          key, WireError.COORDINATOR_NOT_AVAILABLE, "its partition has no leader at the moment");
+      return rejected(
+          key,
+          WireError.COORDINATOR_NOT_AVAILABLE,
+          "the coordinator's partition currently has no leader");
     }
     Optional<Endpoint> address = cluster.addressOf(leader.get(), context.arrivedAt());
     if (address.isEmpty()) {
-      return refused(
-          key, WireError.COORDINATOR_NOT_AVAILABLE, "its broker is not known on this listener");
+      return rejected(
+          key,
+          WireError.COORDINATOR_NOT_AVAILABLE,
+          "the coordinator has no endpoint for this listener");
     }
     return new Coordinator()
         .setKey(key)
@@ -141,13 +143,13 @@ public final class FindCoordinatorHandler
   }
 
   private Optional<BrokerImage> leader(String topic, String key) {
-    return Coordinators.homeOf(cluster.image(), topic, key)
+    return Coordinators.partitionFor(cluster.image(), topic, key)
         .flatMap(cluster::leaderForClients)
         .map(Leadership::leader)
         .flatMap(cluster.image()::broker);
   }
 
-  private static Coordinator refused(String key, WireError error, String reason) {
+  private static Coordinator rejected(String key, WireError error, String reason) {
     return new Coordinator()
         .setKey(key)
         .setNodeId(-1)

@@ -8,9 +8,9 @@ import io.dure.broker.coordinator.CoordinatorCore;
 import io.dure.broker.coordinator.CoordinatorHost;
 import io.dure.coordinator.Decision;
 import io.dure.coordinator.ProducerRef;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupRecord;
+import io.dure.group.GroupResponse;
 import io.dure.group.GroupSettings;
 import io.dure.group.GroupShard;
 import io.dure.group.RecordCodec;
@@ -25,11 +25,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Adapts a {@link GroupShard} to its {@link CoordinatorHost}: encodes and decodes its records, and
- * passes it changes of the cluster's topics. Confined to the partition's event loop.
+ * Adapts a {@link GroupShard} to its {@link CoordinatorHost}. It encodes and decodes the shard's
+ * records and notifies the shard of topic changes. Confined to the partition's event loop.
  */
-final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
-  /** Errors that tell a member that it does not belong to the current generation of its group. */
+final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse> {
+  /** The errors indicating that a member does not belong to the current generation of its group. */
   private static final Set<WireError> MEMBER_REJECTIONS =
       Set.of(
           WireError.UNKNOWN_MEMBER_ID,
@@ -53,7 +53,7 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
   @Override
   public void replay(LogRecord record) {
     if (record.marker().isPresent()) {
-      ended(record.marker().get());
+      onTransactionEnded(record.marker().get());
     } else if (record.key().isPresent()) {
       decoded(record, record.key().get()).ifPresent(shard::apply);
     }
@@ -69,52 +69,53 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
   }
 
   @Override
-  public void ended(TxnMarker marker) {
+  public void onTransactionEnded(TxnMarker marker) {
     shard.endTransaction(marker.producerId(), marker.commit());
   }
 
   @Override
-  public Decision<KeyValue, GroupAnswer, Runnable> resume(Moment now, ClusterImage image) {
+  public Decision<KeyValue, GroupResponse, Runnable> resume(Moment now, ClusterImage image) {
     nextTopicsCheckMs = now.nowMs() + TOPICS_CHECK_MS;
     topicsSeen = image;
     return encoded(shard.resume(image, now));
   }
 
   @Override
-  public boolean asksForNewest(GroupCommand<?> command) {
+  public boolean requiresLeadershipCheck(GroupCommand<?> command) {
     return command instanceof GroupCommand.FetchOffsets
         || command instanceof GroupCommand.FetchAllOffsets;
   }
 
   @Override
-  public boolean rejectsClient(GroupAnswer answer) {
-    return switch (answer) {
-      case GroupAnswer.Committed committed ->
+  public boolean rejectsClient(GroupResponse response) {
+    return switch (response) {
+      case GroupResponse.Committed committed ->
           committed.errors().stream().anyMatch(MEMBER_REJECTIONS::contains);
-      case GroupAnswer.Joined joined -> MEMBER_REJECTIONS.contains(joined.error());
-      case GroupAnswer.Synced synced -> MEMBER_REJECTIONS.contains(synced.error());
-      case GroupAnswer.HeartbeatAccepted heartbeat -> MEMBER_REJECTIONS.contains(heartbeat.error());
-      case GroupAnswer.ConsumerHeartbeatAccepted heartbeat ->
-          MEMBER_REJECTIONS.contains(heartbeat.answer().error());
+      case GroupResponse.Joined joined -> MEMBER_REJECTIONS.contains(joined.error());
+      case GroupResponse.Synced synced -> MEMBER_REJECTIONS.contains(synced.error());
+      case GroupResponse.HeartbeatAccepted heartbeat ->
+          MEMBER_REJECTIONS.contains(heartbeat.error());
+      case GroupResponse.ConsumerHeartbeatAccepted heartbeat ->
+          MEMBER_REJECTIONS.contains(heartbeat.response().error());
       default -> false;
     };
   }
 
   @Override
-  public Decision<KeyValue, GroupAnswer, Runnable> decide(
+  public Decision<KeyValue, GroupResponse, Runnable> decide(
       long ticket, GroupCommand<?> command, Moment now) {
     return encoded(shard.decide(ticket, command, now));
   }
 
   @Override
-  public Decision<KeyValue, GroupAnswer, Runnable> tick(Moment now, ClusterImage image) {
+  public Decision<KeyValue, GroupResponse, Runnable> tick(Moment now, ClusterImage image) {
     if (!Identity.same(image, topicsSeen)) {
       if (!image.changedSince(topicsSeen).removedTopics().isEmpty()) {
         nextTopicsCheckMs = now.nowMs();
       }
       topicsSeen = image;
     }
-    Decision<KeyValue, GroupAnswer, Runnable> decision =
+    Decision<KeyValue, GroupResponse, Runnable> decision =
         encoded(shard.onImage(image, now)).and(encoded(shard.tick(now)));
     return now.nowMs() >= nextTopicsCheckMs
         ? decision.and(forgetMissingTopics(now, image))
@@ -122,11 +123,11 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
   }
 
   /**
-   * Removes the offsets of deleted topics. This runs at once when the image shows a deletion. A
-   * periodic check finds the rest: topics deleted while this partition had no leader, and offsets
-   * committed late for a deleted topic.
+   * Removes the offsets of deleted topics. This runs as soon as the image shows a deletion. It also
+   * runs periodically to catch topics deleted while this partition had no leader, and offsets
+   * committed after their topic was deleted.
    */
-  private Decision<KeyValue, GroupAnswer, Runnable> forgetMissingTopics(
+  private Decision<KeyValue, GroupResponse, Runnable> forgetMissingTopics(
       Moment now, ClusterImage image) {
     nextTopicsCheckMs = now.nowMs() + TOPICS_CHECK_MS;
     return decide(
@@ -135,8 +136,8 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
         now);
   }
 
-  private static Decision<KeyValue, GroupAnswer, Runnable> encoded(
-      Decision<GroupRecord, GroupAnswer, Void> decision) {
+  private static Decision<KeyValue, GroupResponse, Runnable> encoded(
+      Decision<GroupRecord, GroupResponse, Void> decision) {
     return decision.encoded(
         record -> new KeyValue(RecordCodec.key(record), RecordCodec.value(record)), _ -> {});
   }

@@ -1,20 +1,23 @@
 package io.dure.broker.group;
 
 import io.dure.broker.coordinator.CoordinatorReply;
-import io.dure.group.GroupAnswer;
+import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
 import io.dure.wire.WireError;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Code shared by the handlers of group APIs. */
+/** Helpers shared by the group API handlers. */
 final class GroupResponses {
-  /** So many characters fit into a string of a response, whatever they are. */
+  /** The number of characters that always fit into a response string, even at three bytes each. */
   private static final int MAX_MESSAGE_CHARS = Short.MAX_VALUE / 3;
 
   private GroupResponses() {}
 
-  /** Shortens an error message that quotes ids which may fill a whole string themselves. */
+  /**
+   * Truncates an error message, which may contain IDs that are themselves of the maximum string
+   * length.
+   */
   static String message(String text) {
     int half = MAX_MESSAGE_CHARS / 2 - 2;
     return text.length() <= MAX_MESSAGE_CHARS
@@ -26,13 +29,15 @@ final class GroupResponses {
     return new MemberRef(memberId, Optional.ofNullable(instanceId));
   }
 
-  /** Maps the coordinator's answer, or the error if there is none, to a response. */
-  static <A extends GroupAnswer, R> R either(
+  /**
+   * Maps the coordinator's result, or the error if the coordinator is unavailable, to a response.
+   */
+  static <A extends GroupResponse, R> R either(
       CoordinatorReply<A> coordinatorReply,
       Function<A, R> answered,
       Function<WireError, R> unavailable) {
     return switch (coordinatorReply) {
-      case CoordinatorReply.Answered<A>(A answer) -> answered.apply(answer);
+      case CoordinatorReply.Answered<A>(A response) -> answered.apply(response);
       case CoordinatorReply.Unavailable<A>(WireError error) -> unavailable.apply(error);
     };
   }

@@ -5,21 +5,22 @@ import io.dure.base.MemoryShare;
 import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.group.GroupSettings;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.ShareReporter;
 
 /**
- * The group coordinators of this node: one for each partition of {@code __consumer_offsets} that
- * this node leads. Callable from any thread.
+ * The group coordinators on this node, one for each partition of {@code __consumer_offsets} that
+ * this node leads. Thread-safe.
  */
-public final class GroupShards extends Coordinators<GroupCommand<?>, GroupAnswer> {
+public final class GroupShards extends Coordinators<GroupCommand<?>, GroupResponse> {
   private static final String ADVICE =
-      "Each partition has an equal part of the share. New groups are rejected with"
-          + " POLICY_VIOLATION, and then additional offsets, members and assigned partitions."
-          + " Delete unused groups (dure group delete), or give all brokers a larger heap.";
+      "The share is divided equally among the partitions. New groups are rejected with"
+          + " POLICY_VIOLATION first, followed by additional offsets, members and assigned"
+          + " partitions. Delete unused groups (dure group delete), or increase the heap size of"
+          + " all brokers.";
 
   public GroupShards(Cluster cluster, GroupSettings settings, MemoryAccounts memory, Clock clock) {
     super(

@@ -3,15 +3,18 @@ package io.dure.broker.group;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 
-/** Heartbeat (API key 12): keeps a member's session alive; the response tells it when to rejoin. */
+/**
+ * Heartbeat (API key 12): keeps a member's session alive. The response indicates whether the member
+ * must rejoin.
+ */
 public final class HeartbeatHandler
     implements Handler<HeartbeatRequestData, HeartbeatResponseData> {
   private final GroupShards groups;
@@ -41,7 +44,7 @@ public final class HeartbeatHandler
                 response(
                     GroupResponses.either(
                         coordinatorReply,
-                        GroupAnswer.HeartbeatAccepted::error,
+                        GroupResponse.HeartbeatAccepted::error,
                         HeartbeatHandler::whileUnavailable))));
   }
 
@@ -50,8 +53,8 @@ public final class HeartbeatHandler
   }
 
   /**
-   * Accepts heartbeats while the coordinator replays its log, as some clients end their session
-   * upon any error. After the replay the sessions of all members start anew.
+   * Accepts heartbeats while the coordinator replays its log, because some clients end their
+   * session on any error. The session timeouts of all members restart after the replay.
    */
   private static WireError whileUnavailable(WireError error) {
     return error == WireError.COORDINATOR_LOAD_IN_PROGRESS ? WireError.NONE : error;

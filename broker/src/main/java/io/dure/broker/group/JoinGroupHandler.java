@@ -5,8 +5,8 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.codec.Blob;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.group.Protocol;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -20,14 +20,14 @@ import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMe
 
 /**
  * JoinGroup (API key 11): adds a member to the next generation of its group. The response is sent
- * when the other members have joined, too.
+ * once the other members have also joined.
  */
 public final class JoinGroupHandler
     implements Handler<JoinGroupRequestData, JoinGroupResponseData> {
   private static final short FIRST_WITH_REBALANCE_TIMEOUT = 1;
-  private static final short FIRST_THAT_NEEDS_A_MEMBER_ID = 4;
+  private static final short FIRST_REQUIRING_MEMBER_ID = 4;
   private static final short FIRST_WITH_PROTOCOL_TYPE = 7;
-  private static final short FIRST_THAT_MAY_SKIP_ASSIGNMENT = 9;
+  private static final short FIRST_WITH_SKIP_ASSIGNMENT = 9;
 
   private final GroupShards groups;
   private final Rng rng;
@@ -41,7 +41,7 @@ public final class JoinGroupHandler
   public void handle(
       JoinGroupRequestData request, RequestContext context, Reply<JoinGroupResponseData> reply) {
     if (!context.access().allows(AclOperation.READ, ResourceType.GROUP, request.groupId())) {
-      reply.send(refused(WireError.GROUP_AUTHORIZATION_FAILED, "", context.version()));
+      reply.send(rejected(WireError.GROUP_AUTHORIZATION_FAILED, "", context.version()));
       return;
     }
     groups.submit(
@@ -53,13 +53,13 @@ public final class JoinGroupHandler
                 GroupResponses.either(
                     coordinatorReply,
                     joined -> response(joined, context.version()),
-                    error -> refused(error, request.memberId(), context.version()))));
+                    error -> rejected(error, request.memberId(), context.version()))));
   }
 
   private GroupCommand.Join command(JoinGroupRequestData request, RequestContext context) {
     List<Protocol> protocols = new ArrayList<>();
     request.protocols().forEach(p -> protocols.add(new Protocol(p.name(), Blob.of(p.metadata()))));
-    boolean tellsRebalanceTimeout = context.version() >= FIRST_WITH_REBALANCE_TIMEOUT;
+    boolean hasRebalanceTimeout = context.version() >= FIRST_WITH_REBALANCE_TIMEOUT;
     return new GroupCommand.Join(
         request.groupId(),
         GroupResponses.member(request.memberId(), request.groupInstanceId()),
@@ -67,16 +67,16 @@ public final class JoinGroupHandler
         context.clientId(),
         "/" + context.clientHost(),
         request.sessionTimeoutMs(),
-        tellsRebalanceTimeout ? request.rebalanceTimeoutMs() : request.sessionTimeoutMs(),
+        hasRebalanceTimeout ? request.rebalanceTimeoutMs() : request.sessionTimeoutMs(),
         request.protocolType(),
         protocols,
-        context.version() >= FIRST_THAT_NEEDS_A_MEMBER_ID,
-        context.version() >= FIRST_THAT_MAY_SKIP_ASSIGNMENT);
+        context.version() >= FIRST_REQUIRING_MEMBER_ID,
+        context.version() >= FIRST_WITH_SKIP_ASSIGNMENT);
   }
 
-  private static JoinGroupResponseData response(GroupAnswer.Joined joined, short version) {
+  private static JoinGroupResponseData response(GroupResponse.Joined joined, short version) {
     if (joined.error() != WireError.NONE) {
-      return refused(joined.error(), joined.memberId(), version);
+      return rejected(joined.error(), joined.memberId(), version);
     }
     var response =
         new JoinGroupResponseData()
@@ -100,7 +100,7 @@ public final class JoinGroupHandler
     return response;
   }
 
-  private static JoinGroupResponseData refused(WireError error, String memberId, short version) {
+  private static JoinGroupResponseData rejected(WireError error, String memberId, short version) {
     return new JoinGroupResponseData()
         .setErrorCode(error.code())
         .setGenerationId(-1)

@@ -23,43 +23,43 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Forwards the request of a leaving member to the current coordinator of its group. Clients send it
- * only once, to the last coordinator that they knew, and then close. If it were refused with an
- * error, as in Kafka, no member would read the partitions until the session times out, after 45 s
- * by default.
+ * Forwards the request of a leaving member to the current coordinator of its group. Clients send
+ * this request only once, to their last known coordinator, and then close. If it were rejected, as
+ * it is in Kafka, the member's partitions would not be consumed until its session times out, which
+ * takes 45 seconds by default.
  */
 public final class LeaveForwarding<Q extends ApiMessage, R extends ApiMessage>
     implements Handler<Q, R> {
-  private static final Set<WireError> COORDINATED_ELSEWHERE =
+  private static final Set<WireError> RETRIABLE_ERRORS =
       Set.of(
           WireError.NOT_COORDINATOR,
           WireError.COORDINATOR_NOT_AVAILABLE,
           WireError.COORDINATOR_LOAD_IN_PROGRESS);
 
   /**
-   * Maximum time for finding the coordinator, in milliseconds: enough to replace one, and no longer
-   * than a closing client waits.
+   * The maximum time to find the coordinator, in milliseconds. This is long enough for a
+   * coordinator failover, and no longer than a closing client waits.
    */
-  private static final long TRY_FOR_MS = 5_000;
+  private static final long TIMEOUT_MS = 5_000;
 
   /**
-   * Pause before each attempt, in milliseconds: a new coordinator has to replay the group's
-   * partition first.
+   * The backoff before each attempt, in milliseconds. A new coordinator must first replay the
+   * group's partition.
    */
-  private static final long PAUSE_MS = 50;
+  private static final long RETRY_BACKOFF_MS = 50;
 
   private final ApiKeys api;
-  private final Handler<Q, R> here;
+  private final Handler<Q, R> local;
   private final Cluster cluster;
-  private final Predicate<Q> leaves;
+  private final Predicate<Q> isLeave;
   private final Function<Q, String> groupId;
   private final Function<R, Short> errorCode;
 
   public static Handler<LeaveGroupRequestData, LeaveGroupResponseData> of(
-      Cluster cluster, LeaveGroupHandler here) {
+      Cluster cluster, LeaveGroupHandler local) {
     return new LeaveForwarding<>(
         ApiKeys.LEAVE_GROUP,
-        here,
+        local,
         cluster,
         _ -> true,
         LeaveGroupRequestData::groupId,
@@ -67,10 +67,10 @@ public final class LeaveForwarding<Q extends ApiMessage, R extends ApiMessage>
   }
 
   public static Handler<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> of(
-      Cluster cluster, ConsumerGroupHeartbeatHandler here) {
+      Cluster cluster, ConsumerGroupHeartbeatHandler local) {
     return new LeaveForwarding<>(
         ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-        here,
+        local,
         cluster,
         beat -> beat.memberEpoch() < 0,
         ConsumerGroupHeartbeatRequestData::groupId,
@@ -78,38 +78,39 @@ public final class LeaveForwarding<Q extends ApiMessage, R extends ApiMessage>
   }
 
   /**
-   * @param here handler of this node, which gets every request first
-   * @param leaves true for the requests to forward if the coordinator is elsewhere
+   * @param local the local handler, which receives every request first
+   * @param isLeave true for requests that are forwarded if the coordinator is on another node
    */
   private LeaveForwarding(
       ApiKeys api,
-      Handler<Q, R> here,
+      Handler<Q, R> local,
       Cluster cluster,
-      Predicate<Q> leaves,
+      Predicate<Q> isLeave,
       Function<Q, String> groupId,
       Function<R, Short> errorCode) {
     this.api = api;
-    this.here = here;
+    this.local = local;
     this.cluster = cluster;
-    this.leaves = leaves;
+    this.isLeave = isLeave;
     this.groupId = groupId;
     this.errorCode = errorCode;
   }
 
   @Override
   public void handle(Q request, RequestContext context, Reply<R> reply) {
-    boolean forwarded = leaves.test(request) && !context.isOfNode();
-    here.handle(request, context, forwarded ? new Way(request, context, reply) : reply);
+    boolean forwarded = isLeave.test(request) && !context.isFromNode();
+    local.handle(
+        request, context, forwarded ? new ForwardingReply(request, context, reply) : reply);
   }
 
-  /** The reply to one leave request. Confined to the event loop of the client's connection. */
-  private final class Way implements Reply<R> {
+  /** The reply to a leave request. Confined to the event loop of the client's connection. */
+  private final class ForwardingReply implements Reply<R> {
     private final Q request;
     private final RequestContext context;
     private final Reply<R> client;
-    private final long deadlineMs = cluster.nowMs() + TRY_FOR_MS;
+    private final long deadlineMs = cluster.nowMs() + TIMEOUT_MS;
 
-    Way(Q request, RequestContext context, Reply<R> client) {
+    ForwardingReply(Q request, RequestContext context, Reply<R> client) {
       this.request = request;
       this.context = context;
       this.client = client;
@@ -118,21 +119,21 @@ public final class LeaveForwarding<Q extends ApiMessage, R extends ApiMessage>
     @Override
     public void send(R response) {
       Optional<PartitionId> home =
-          Coordinators.homeOf(cluster.image(), InternalTopics.OFFSETS, groupId.apply(request));
+          Coordinators.partitionFor(
+              cluster.image(), InternalTopics.OFFSETS, groupId.apply(request));
       boolean elsewhere =
-          COORDINATED_ELSEWHERE.contains(WireError.of(errorCode.apply(response)))
-              && home.isPresent();
+          RETRIABLE_ERRORS.contains(WireError.of(errorCode.apply(response))) && home.isPresent();
       if (elsewhere && cluster.nowMs() < deadlineMs) {
-        context.loop().schedule(PAUSE_MS, () -> ask(home.get(), response));
+        context.loop().schedule(RETRY_BACKOFF_MS, () -> forward(home.get(), response));
       } else {
         client.send(response);
       }
     }
 
     /**
-     * @param last response to use if the coordinator does not answer
+     * @param last the response to use if the coordinator does not respond
      */
-    private void ask(PartitionId home, R last) {
+    private void forward(PartitionId home, R last) {
       Optional<Leadership> coordinator = cluster.leaderForClients(home);
       if (coordinator.isEmpty()) {
         send(last);
@@ -146,19 +147,19 @@ public final class LeaveForwarding<Q extends ApiMessage, R extends ApiMessage>
           answer -> send(answer.map(this::response).orElse(last)));
     }
 
-    @SuppressWarnings("unchecked") // the codec makes the body from the same API key
+    @SuppressWarnings("unchecked") // the codec decodes the body using the same API key
     private R response(ByteBuffer bytes) {
       return (R) ForwardedRequestCodec.response(api, context.version(), bytes.duplicate());
     }
 
     @Override
-    public void silence() {
-      client.silence();
+    public void completeWithoutResponse() {
+      client.completeWithoutResponse();
     }
 
     @Override
-    public void hangUp(String reason) {
-      client.hangUp(reason);
+    public void closeConnection(String reason) {
+      client.closeConnection(reason);
     }
   }
 }

@@ -3,8 +3,8 @@ package io.dure.broker.group;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -15,8 +15,9 @@ import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 
 /**
- * LeaveGroup (API key 13): removes members from a group. Up to version 2 a request names one
- * member; later ones may name several, also static members that an administrator removes.
+ * LeaveGroup (API key 13): removes members from a group. Up to version 2, a request contains a
+ * single member. Later versions may contain several, including static members removed by an
+ * administrator.
  */
 public final class LeaveGroupHandler
     implements Handler<LeaveGroupRequestData, LeaveGroupResponseData> {
@@ -32,7 +33,7 @@ public final class LeaveGroupHandler
   public void handle(
       LeaveGroupRequestData request, RequestContext context, Reply<LeaveGroupResponseData> reply) {
     if (!context.access().allows(AclOperation.READ, ResourceType.GROUP, request.groupId())) {
-      reply.send(refused(WireError.GROUP_AUTHORIZATION_FAILED));
+      reply.send(rejected(WireError.GROUP_AUTHORIZATION_FAILED));
       return;
     }
     boolean several = context.version() >= FIRST_WITH_SEVERAL_MEMBERS;
@@ -50,16 +51,16 @@ public final class LeaveGroupHandler
             reply.send(
                 GroupResponses.either(
                     coordinatorReply,
-                    left -> several ? response(left) : refused(onlyError(left)),
-                    LeaveGroupHandler::refused)));
+                    left -> several ? response(left) : rejected(onlyError(left)),
+                    LeaveGroupHandler::rejected)));
   }
 
-  private static WireError onlyError(GroupAnswer.Left left) {
+  private static WireError onlyError(GroupResponse.Left left) {
     return left.members().isEmpty() ? left.error() : left.members().getFirst().error();
   }
 
-  private static LeaveGroupResponseData response(GroupAnswer.Left left) {
-    LeaveGroupResponseData response = refused(left.error());
+  private static LeaveGroupResponseData response(GroupResponse.Left left) {
+    LeaveGroupResponseData response = rejected(left.error());
     left.members()
         .forEach(m ->
             response
@@ -72,7 +73,7 @@ public final class LeaveGroupHandler
     return response;
   }
 
-  private static LeaveGroupResponseData refused(WireError error) {
+  private static LeaveGroupResponseData rejected(WireError error) {
     return new LeaveGroupResponseData().setErrorCode(error.code());
   }
 }

@@ -6,8 +6,8 @@ import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
@@ -20,8 +20,8 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 
 /**
- * ListGroups (API key 16): the groups whose coordinator is on this node, optionally filtered by
- * state and type. Groups that the client may not see are left out.
+ * ListGroups (API key 16): lists the groups whose coordinator is on this node, optionally filtered
+ * by state and type. Groups that the client is not authorized to describe are omitted.
  */
 public final class ListGroupsHandler
     implements Handler<ListGroupsRequestData, ListGroupsResponseData> {
@@ -41,7 +41,7 @@ public final class ListGroupsHandler
     Predicate<String> visible = visible(context.access());
     List<ListedGroup> found = new ArrayList<>();
     var completionCounter = new CompletionCounter(() -> reply.send(response.setGroups(found)));
-    for (int partition : groups.here()) {
+    for (int partition : groups.localPartitions()) {
       completionCounter.open();
       groups.submit(
           partition,
@@ -49,12 +49,13 @@ public final class ListGroupsHandler
           context.loop(),
           coordinatorReply -> {
             switch (coordinatorReply) {
-              case CoordinatorReply.Answered<GroupAnswer.Listed>(GroupAnswer.Listed listed) ->
+              case CoordinatorReply.Answered<GroupResponse.Listed>(GroupResponse.Listed listed) ->
                   listed.groups().stream()
                       .filter(group -> visible.test(group.groupId()))
                       .forEach(group -> found.add(wire(group)));
-              case CoordinatorReply.Unavailable<GroupAnswer.Listed>(WireError error) -> {
-                // The partition has moved: its new coordinator lists these groups.
+              case CoordinatorReply.Unavailable<GroupResponse.Listed>(WireError error) -> {
+                // NOT_COORDINATOR means that the partition has moved; its new coordinator lists
+                // these groups.
                 if (error != WireError.NOT_COORDINATOR) {
                   response.setErrorCode(error.code());
                 }
@@ -66,13 +67,17 @@ public final class ListGroupsHandler
     completionCounter.close();
   }
 
-  /** Who may describe the cluster sees all groups, others those that they may describe. */
+  /**
+   * Returns the group filter. A client with DESCRIBE on the cluster sees all groups; other clients
+   * see only the groups that they may describe.
+   */
   private static Predicate<String> visible(Access access) {
-    boolean all = access.showsOnCluster(AclOperation.DESCRIBE);
-    return groupId -> all || access.shows(AclOperation.DESCRIBE, ResourceType.GROUP, groupId);
+    boolean all = access.allowsQuietlyOnCluster(AclOperation.DESCRIBE);
+    return groupId ->
+        all || access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, groupId);
   }
 
-  private static ListedGroup wire(GroupAnswer.ListedGroup group) {
+  private static ListedGroup wire(GroupResponse.ListedGroup group) {
     return new ListedGroup()
         .setGroupId(group.groupId())
         .setProtocolType(group.protocolType())

@@ -25,15 +25,15 @@ import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResp
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 
 /**
- * OffsetCommit (API key 8): stores the offsets of a group. This handler refuses unknown topics and
- * partitions, and topics that the client may not read; the group's coordinator decides the rest.
- * Offsets are always stored with the topic id, in every version, so that they never apply to a
- * later topic of the same name.
+ * OffsetCommit (API key 8): stores the offsets of a group. This handler rejects unknown topics and
+ * partitions, and topics that the client is not authorized to read. The remaining offsets are
+ * passed to the group coordinator. In every version, offsets are stored with the topic ID so that
+ * they never apply to a recreated topic with the same name.
  */
 public final class OffsetCommitHandler
     implements Handler<OffsetCommitRequestData, OffsetCommitResponseData> {
   private static final short LAST_WITH_RETENTION = 4;
-  private static final short FIRST_THAT_KNOWS_NOT_FOUND = 9;
+  private static final short FIRST_WITH_GROUP_ID_NOT_FOUND = 9;
   private static final short FIRST_WITH_TOPIC_IDS = 10;
 
   private final Cluster cluster;
@@ -56,20 +56,20 @@ public final class OffsetCommitHandler
     boolean mayCommit =
         context.access().allows(AclOperation.READ, ResourceType.GROUP, request.groupId());
     for (OffsetCommitRequestTopic topic : request.topics()) {
-      var answers =
+      var responses =
           new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
-      response.topics().add(answers);
+      response.topics().add(responses);
       OffsetTopic known =
           mayCommit
               ? topic(image, topic, context)
-              : OffsetTopic.refused(WireError.GROUP_AUTHORIZATION_FAILED);
+              : OffsetTopic.rejected(WireError.GROUP_AUTHORIZATION_FAILED);
       for (OffsetCommitRequestPartition partition : topic.partitions()) {
         var answer =
             new OffsetCommitResponsePartition().setPartitionIndex(partition.partitionIndex());
-        answers.partitions().add(answer);
-        WireError refusal = known.refusalOf(partition.partitionIndex());
-        answer.setErrorCode(refusal.code());
-        if (refusal == WireError.NONE) {
+        responses.partitions().add(answer);
+        WireError rejection = known.rejectionOf(partition.partitionIndex());
+        answer.setErrorCode(rejection.code());
+        if (rejection == WireError.NONE) {
           offsets.add(offset(known.image().orElseThrow(), partition));
           undecided.add(answer);
         }
@@ -119,7 +119,7 @@ public final class OffsetCommitHandler
         GroupResponses.member(request.memberId(), request.groupInstanceId()),
         request.generationIdOrMemberEpoch(),
         context.version() <= LAST_WITH_RETENTION ? request.retentionTimeMs() : -1,
-        context.version() >= FIRST_THAT_KNOWS_NOT_FOUND,
+        context.version() >= FIRST_WITH_GROUP_ID_NOT_FOUND,
         offsets);
   }
 }

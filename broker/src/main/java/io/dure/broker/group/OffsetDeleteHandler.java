@@ -5,8 +5,8 @@ import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.group.OffsetKey;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -20,8 +20,8 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResp
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
 
 /**
- * OffsetDelete (API key 47): deletes a group's offsets of topics that the group does not consume
- * any more.
+ * OffsetDelete (API key 47): deletes a group's committed offsets for topics that the group no
+ * longer consumes.
  */
 public final class OffsetDeleteHandler
     implements Handler<OffsetDeleteRequestData, OffsetDeleteResponseData> {
@@ -51,18 +51,18 @@ public final class OffsetDeleteHandler
     List<OffsetKey> keys = new ArrayList<>();
     List<OffsetDeleteResponsePartition> undecided = new ArrayList<>();
     for (OffsetDeleteRequestTopic topic : request.topics()) {
-      var answers = new OffsetDeleteResponseTopic().setName(topic.name());
-      response.topics().add(answers);
+      var responses = new OffsetDeleteResponseTopic().setName(topic.name());
+      response.topics().add(responses);
       OffsetTopic known =
           OffsetTopic.named(topic.name(), cluster.image().topic(topic.name()), context.access());
       topic
           .partitions()
           .forEach(p -> {
             var answer = new OffsetDeleteResponsePartition().setPartitionIndex(p.partitionIndex());
-            answers.partitions().add(answer);
-            WireError refusal = known.refusalOf(p.partitionIndex());
-            answer.setErrorCode(refusal.code());
-            if (refusal == WireError.NONE) {
+            responses.partitions().add(answer);
+            WireError rejection = known.rejectionOf(p.partitionIndex());
+            answer.setErrorCode(rejection.code());
+            if (rejection == WireError.NONE) {
               keys.add(new OffsetKey(topic.name(), TopicId.ZERO, p.partitionIndex()));
               undecided.add(answer);
             }
@@ -76,13 +76,13 @@ public final class OffsetDeleteHandler
             reply.send(
                 GroupResponses.either(
                     coordinatorReply,
-                    deleted -> told(response, deleted, undecided),
+                    deleted -> completeResponse(response, deleted, undecided),
                     error -> new OffsetDeleteResponseData().setErrorCode(error.code()))));
   }
 
-  private static OffsetDeleteResponseData told(
+  private static OffsetDeleteResponseData completeResponse(
       OffsetDeleteResponseData response,
-      GroupAnswer.OffsetsDeleted deleted,
+      GroupResponse.OffsetsDeleted deleted,
       List<OffsetDeleteResponsePartition> undecided) {
     if (deleted.error() != WireError.NONE) {
       return new OffsetDeleteResponseData().setErrorCode(deleted.error().code());

@@ -21,14 +21,14 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
 
 /**
- * OffsetFetch (API key 9): the committed offsets of groups.
+ * OffsetFetch (API key 9): returns the committed offsets of groups.
  *
- * <p>Works with the model of version 8 (several groups) and converts requests and responses of
- * older versions.
+ * <p>The handler uses the batched format of version 8 internally, and converts the requests and
+ * responses of older versions.
  */
 public final class OffsetFetchHandler
     implements Handler<OffsetFetchRequestData, OffsetFetchResponseData> {
-  private static final short FIRST_WITH_AN_ERROR_OF_ITS_OWN = 2;
+  private static final short FIRST_WITH_TOP_LEVEL_ERROR = 2;
   private static final short FIRST_WITH_SEVERAL_GROUPS = 8;
 
   private final Cluster cluster;
@@ -44,17 +44,19 @@ public final class OffsetFetchHandler
       OffsetFetchRequestData request,
       RequestContext context,
       Reply<OffsetFetchResponseData> reply) {
-    List<OffsetFetchRequestGroup> asked =
-        context.version() >= FIRST_WITH_SEVERAL_GROUPS ? request.groups() : List.of(only(request));
-    var answers = new OffsetFetchResponseGroup[asked.size()];
+    List<OffsetFetchRequestGroup> requested =
+        context.version() >= FIRST_WITH_SEVERAL_GROUPS
+            ? request.groups()
+            : List.of(singleGroup(request));
+    var responses = new OffsetFetchResponseGroup[requested.size()];
     var completionCounter =
-        new CompletionCounter(() -> reply.send(response(List.of(answers), context.version())));
+        new CompletionCounter(() -> reply.send(response(List.of(responses), context.version())));
     ClusterImage image = cluster.image();
-    for (int i = 0; i < asked.size(); i++) {
+    for (int i = 0; i < requested.size(); i++) {
       int at = i;
-      OffsetFetchRequestGroup group = asked.get(i);
+      OffsetFetchRequestGroup group = requested.get(i);
       if (!context.access().allows(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
-        answers[i] = OffsetQuery.refused(group, WireError.GROUP_AUTHORIZATION_FAILED);
+        responses[i] = OffsetQuery.rejected(group, WireError.GROUP_AUTHORIZATION_FAILED);
         continue;
       }
       var query = new OffsetQuery(group, image, context);
@@ -64,16 +66,16 @@ public final class OffsetFetchHandler
           query.command(request.requireStable()),
           context.loop(),
           outcome -> {
-            answers[at] =
+            responses[at] =
                 GroupResponses.either(
-                    outcome, query::answer, error -> OffsetQuery.refused(group, error));
+                    outcome, query::toResponse, error -> OffsetQuery.rejected(group, error));
             completionCounter.close();
           });
     }
     completionCounter.close();
   }
 
-  private static OffsetFetchRequestGroup only(OffsetFetchRequestData request) {
+  private static OffsetFetchRequestGroup singleGroup(OffsetFetchRequestData request) {
     var group = new OffsetFetchRequestGroup().setGroupId(request.groupId());
     if (request.topics() == null) {
       return group.setTopics(null);
@@ -95,15 +97,16 @@ public final class OffsetFetchHandler
       groups.stream().filter(g -> g.errorCode() != 0).forEach(g -> g.setTopics(List.of()));
       return new OffsetFetchResponseData().setGroups(groups);
     }
-    OffsetFetchResponseGroup only = groups.getFirst();
+    OffsetFetchResponseGroup singleGroup = groups.getFirst();
     var response = new OffsetFetchResponseData();
-    if (version >= FIRST_WITH_AN_ERROR_OF_ITS_OWN) {
-      response.setErrorCode(only.errorCode());
-      if (only.errorCode() != 0) {
+    if (version >= FIRST_WITH_TOP_LEVEL_ERROR) {
+      response.setErrorCode(singleGroup.errorCode());
+      if (singleGroup.errorCode() != 0) {
         return response;
       }
     }
-    only.topics()
+    singleGroup
+        .topics()
         .forEach(t ->
             response
                 .topics()
@@ -111,11 +114,11 @@ public final class OffsetFetchHandler
                     new OffsetFetchResponseTopic()
                         .setName(t.name())
                         .setPartitions(
-                            t.partitions().stream().map(OffsetFetchHandler::old).toList())));
+                            t.partitions().stream().map(OffsetFetchHandler::toLegacy).toList())));
     return response;
   }
 
-  private static OffsetFetchResponsePartition old(OffsetFetchResponsePartitions partition) {
+  private static OffsetFetchResponsePartition toLegacy(OffsetFetchResponsePartitions partition) {
     return new OffsetFetchResponsePartition()
         .setPartitionIndex(partition.partitionIndex())
         .setCommittedOffset(partition.committedOffset())

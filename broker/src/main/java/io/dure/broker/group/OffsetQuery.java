@@ -3,9 +3,9 @@ package io.dure.broker.group;
 import io.dure.base.TopicId;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.RequestContext;
-import io.dure.group.GroupAnswer;
-import io.dure.group.GroupAnswer.FetchedOffset;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
+import io.dure.group.GroupResponse.FetchedOffset;
 import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
 import io.dure.metadata.ClusterImage;
@@ -26,9 +26,10 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 
 /**
- * The part of an OffsetFetch request about one group: a command for the group's coordinator, and
- * the response that its answer becomes. Offsets are only shown of topics that the client may
- * describe: others are refused if the client names them, and left out if it asks for all.
+ * The part of an OffsetFetch request for a single group. It builds the command for the group
+ * coordinator and converts the result to a response. Offsets are returned only for topics that the
+ * client may describe. Other topics are rejected if they were requested explicitly, and omitted if
+ * all topics were requested.
  */
 final class OffsetQuery {
   private static final short FIRST_WITH_TOPIC_IDS = 10;
@@ -38,18 +39,18 @@ final class OffsetQuery {
   private final ClusterImage image;
   private final RequestContext context;
   private final List<OffsetKey> keys = new ArrayList<>();
-  private final List<OffsetFetchResponseTopics> refusedTopics = new ArrayList<>();
+  private final List<OffsetFetchResponseTopics> rejectedTopics = new ArrayList<>();
 
   OffsetQuery(OffsetFetchRequestGroup group, ClusterImage image, RequestContext context) {
     this.group = group;
     this.image = image;
     this.context = context;
-    if (!asksForAll()) {
+    if (!isAllTopics()) {
       group.topics().forEach(this::add);
     }
   }
 
-  private boolean asksForAll() {
+  private boolean isAllTopics() {
     return group.topics() == null;
   }
 
@@ -58,7 +59,7 @@ final class OffsetQuery {
     Optional<TopicImage> known =
         byId ? image.topic(Ids.topic(topic.topicId())) : image.topic(topic.name());
     if (byId && known.isEmpty()) {
-      refusedTopics.add(refused(topic, WireError.UNKNOWN_TOPIC_ID));
+      rejectedTopics.add(rejected(topic, WireError.UNKNOWN_TOPIC_ID));
       return;
     }
     String name = known.map(TopicImage::name).orElse(topic.name());
@@ -66,28 +67,28 @@ final class OffsetQuery {
       TopicId id = known.map(TopicImage::id).orElse(TopicId.ZERO);
       topic.partitionIndexes().forEach(p -> keys.add(new OffsetKey(name, id, p)));
     } else {
-      refusedTopics.add(refused(topic, WireError.TOPIC_AUTHORIZATION_FAILED));
+      rejectedTopics.add(rejected(topic, WireError.TOPIC_AUTHORIZATION_FAILED));
     }
   }
 
-  GroupCommand<GroupAnswer.Fetched> command(boolean requireStable) {
+  GroupCommand<GroupResponse.Fetched> command(boolean requireStable) {
     var reader =
         new OffsetReader(Optional.ofNullable(group.memberId()), group.memberEpoch(), requireStable);
-    return asksForAll()
+    return isAllTopics()
         ? new GroupCommand.FetchAllOffsets(group.groupId(), reader)
         : new GroupCommand.FetchOffsets(group.groupId(), reader, keys);
   }
 
-  OffsetFetchResponseGroup answer(GroupAnswer.Fetched fetched) {
+  OffsetFetchResponseGroup toResponse(GroupResponse.Fetched fetched) {
     if (fetched.error() != WireError.NONE) {
-      return refused(group, fetched.error());
+      return rejected(group, fetched.error());
     }
     Map<String, OffsetFetchResponseTopics> topics = new LinkedHashMap<>();
     for (FetchedOffset offset : fetched.offsets()) {
       OffsetKey key = offset.key();
       Optional<TopicImage> existing = image.topic(key.topic());
       boolean gone = existing.map(t -> !t.id().equals(key.topicId())).orElse(true);
-      if (asksForAll() && gone && !key.topicId().equals(TopicId.ZERO)) {
+      if (isAllTopics() && gone && !key.topicId().equals(TopicId.ZERO)) {
         continue; // the topic was deleted
       }
       Uuid id = existing.map(t -> Ids.wire(t.id())).orElse(Uuid.ZERO_UUID);
@@ -97,32 +98,32 @@ final class OffsetQuery {
           .partitions()
           .add(partition(key.partition(), offset));
     }
-    if (asksForAll()) {
-      topics.keySet().removeIf(name -> !shows(name));
+    if (isAllTopics()) {
+      topics.keySet().removeIf(name -> !isVisible(name));
     }
-    var answers = new ArrayList<>(topics.values());
-    answers.addAll(refusedTopics);
-    return new OffsetFetchResponseGroup().setGroupId(group.groupId()).setTopics(answers);
+    var responses = new ArrayList<>(topics.values());
+    responses.addAll(rejectedTopics);
+    return new OffsetFetchResponseGroup().setGroupId(group.groupId()).setTopics(responses);
   }
 
-  private boolean shows(String topic) {
-    return context.access().shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+  private boolean isVisible(String topic) {
+    return context.access().allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
   }
 
   /**
-   * A response with an error for the group and, for version 1, which has no such field, for each
-   * partition.
+   * Returns a response with an error for the group and, because version 1 has no group-level error,
+   * for each partition.
    */
-  static OffsetFetchResponseGroup refused(OffsetFetchRequestGroup group, WireError error) {
-    var answer =
+  static OffsetFetchResponseGroup rejected(OffsetFetchRequestGroup group, WireError error) {
+    var response =
         new OffsetFetchResponseGroup().setGroupId(group.groupId()).setErrorCode(error.code());
     if (group.topics() != null) {
-      group.topics().forEach(topic -> answer.topics().add(refused(topic, error)));
+      group.topics().forEach(topic -> response.topics().add(rejected(topic, error)));
     }
-    return answer;
+    return response;
   }
 
-  private static OffsetFetchResponseTopics refused(
+  private static OffsetFetchResponseTopics rejected(
       OffsetFetchRequestTopics topic, WireError error) {
     return new OffsetFetchResponseTopics()
         .setName(topic.name())

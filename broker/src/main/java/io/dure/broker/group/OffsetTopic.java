@@ -8,13 +8,14 @@ import io.dure.wire.WireError;
 import java.util.Optional;
 
 /**
- * A topic whose offsets a client wants to commit or to delete.
+ * A topic whose offsets a client wants to commit or delete.
  *
- * @param image empty if there is no such topic
- * @param refusal why the client may not change offsets of any partition; NONE if it may
+ * @param image empty if the topic does not exist
+ * @param rejection the error that applies to all partitions of the topic; NONE if the client may
+ *     change their offsets
  */
-record OffsetTopic(Optional<TopicImage> image, WireError refusal) {
-  /** The topic in a request that names it. */
+record OffsetTopic(Optional<TopicImage> image, WireError rejection) {
+  /** Resolves a topic that the request specifies by name. */
   static OffsetTopic named(String name, Optional<TopicImage> image, Access access) {
     if (!access.allows(AclOperation.READ, ResourceType.TOPIC, name)) {
       return new OffsetTopic(image, WireError.TOPIC_AUTHORIZATION_FAILED);
@@ -23,21 +24,24 @@ record OffsetTopic(Optional<TopicImage> image, WireError refusal) {
         image, image.isPresent() ? WireError.NONE : WireError.UNKNOWN_TOPIC_OR_PARTITION);
   }
 
-  /** The topic in a request that has its id. */
+  /** Resolves a topic that the request specifies by ID. */
   static OffsetTopic withId(Optional<TopicImage> image, Access access) {
     return image
         .map(topic -> named(topic.name(), image, access))
         .orElseGet(() -> new OffsetTopic(image, WireError.UNKNOWN_TOPIC_ID));
   }
 
-  /** For requests that are refused as a whole, in versions that have errors only by partition. */
-  static OffsetTopic refused(WireError error) {
+  /**
+   * Returns a rejected topic, for requests that are rejected as a whole in versions that have only
+   * partition-level errors.
+   */
+  static OffsetTopic rejected(WireError error) {
     return new OffsetTopic(Optional.empty(), error);
   }
 
-  WireError refusalOf(int partition) {
-    if (refusal != WireError.NONE) {
-      return refusal;
+  WireError rejectionOf(int partition) {
+    if (rejection != WireError.NONE) {
+      return rejection;
     }
     boolean exists = partition >= 0 && partition < image.orElseThrow().partitions().size();
     return exists ? WireError.NONE : WireError.UNKNOWN_TOPIC_OR_PARTITION;

@@ -4,8 +4,8 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.codec.Blob;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 
 /**
- * SyncGroup (API key 14): returns a member's assignment, as soon as the group's leader has sent the
+ * SyncGroup (API key 14): returns a member's assignment once the group leader has sent the
  * assignments.
  */
 public final class SyncGroupHandler
@@ -34,11 +34,11 @@ public final class SyncGroupHandler
       SyncGroupRequestData request, RequestContext context, Reply<SyncGroupResponseData> reply) {
     if (context.version() >= FIRST_WITH_PROTOCOL_TYPE
         && (request.protocolType() == null || request.protocolName() == null)) {
-      reply.send(refused(WireError.INCONSISTENT_GROUP_PROTOCOL));
+      reply.send(rejected(WireError.INCONSISTENT_GROUP_PROTOCOL));
       return;
     }
     if (!context.access().allows(AclOperation.READ, ResourceType.GROUP, request.groupId())) {
-      reply.send(refused(WireError.GROUP_AUTHORIZATION_FAILED));
+      reply.send(rejected(WireError.GROUP_AUTHORIZATION_FAILED));
       return;
     }
     Map<String, Blob> assignments = new HashMap<>();
@@ -58,10 +58,10 @@ public final class SyncGroupHandler
         coordinatorReply ->
             reply.send(
                 GroupResponses.either(
-                    coordinatorReply, SyncGroupHandler::response, SyncGroupHandler::refused)));
+                    coordinatorReply, SyncGroupHandler::response, SyncGroupHandler::rejected)));
   }
 
-  private static SyncGroupResponseData response(GroupAnswer.Synced synced) {
+  private static SyncGroupResponseData response(GroupResponse.Synced synced) {
     return new SyncGroupResponseData()
         .setErrorCode(synced.error().code())
         .setProtocolType(synced.protocolType().orElse(null))
@@ -69,7 +69,7 @@ public final class SyncGroupHandler
         .setAssignment(synced.assignment().toArray());
   }
 
-  private static SyncGroupResponseData refused(WireError error) {
+  private static SyncGroupResponseData rejected(WireError error) {
     return new SyncGroupResponseData().setErrorCode(error.code());
   }
 }

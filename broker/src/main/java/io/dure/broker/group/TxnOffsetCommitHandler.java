@@ -11,9 +11,9 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.coordinator.ProducerRef;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupCommand.OffsetToCommit;
+import io.dure.group.GroupResponse;
 import io.dure.group.OffsetKey;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.metadata.ClusterImage;
@@ -35,32 +35,33 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
 
 /**
- * TxnOffsetCommit (API key 28): stores offsets of a group as part of a producer's transaction, in
- * three steps after the client's rights are checked. Check whether the transaction is open on the
- * group's partition. If not, the transaction coordinator confirms it or adds the partition to it
- * (KIP-890). Then the group's coordinator decides.
+ * TxnOffsetCommit (API key 28): stores a group's offsets as part of a producer's transaction. After
+ * authorization there are three steps. First, the handler checks whether the transaction is open on
+ * the group's partition. If it is not, the transaction coordinator verifies it or adds the
+ * partition to it (KIP-890). Finally, the group coordinator processes the commit.
  */
 public final class TxnOffsetCommitHandler
     implements Handler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
-  private static final short FIRST_THAT_KNOWS_LOADING = 2;
-  private static final short FIRST_THAT_KNOWS_ABORTABLE = 4;
-  private static final short FIRST_THAT_ADDS_THE_PARTITION = 5;
+  private static final short FIRST_WITH_LOAD_IN_PROGRESS = 2;
+  private static final short FIRST_WITH_TRANSACTION_ABORTABLE = 4;
+  private static final short FIRST_WITH_IMPLICIT_ADD = 5;
   private static final short FIRST_WITH_TOPIC_IDS = 6;
-  private static final short FIRST_THAT_KNOWS_EPOCHS = 6;
+  private static final short FIRST_WITH_MEMBER_EPOCHS = 6;
 
   /**
-   * Maximum wait for the transaction coordinator, in milliseconds; the client retries afterwards.
+   * The maximum time to wait for the transaction coordinator, in milliseconds. After that the
+   * client retries.
    */
-  private static final long CONFIRM_WITHIN_MS = 5_000;
+  private static final long VERIFICATION_TIMEOUT_MS = 5_000;
 
   private final Cluster cluster;
   private final GroupShards groups;
-  private final TransactionVerifier gate;
+  private final TransactionVerifier verifier;
 
-  public TxnOffsetCommitHandler(Cluster cluster, GroupShards groups, TransactionVerifier gate) {
+  public TxnOffsetCommitHandler(Cluster cluster, GroupShards groups, TransactionVerifier verifier) {
     this.cluster = cluster;
     this.groups = groups;
-    this.gate = gate;
+    this.verifier = verifier;
   }
 
   @Override
@@ -72,22 +73,22 @@ public final class TxnOffsetCommitHandler
     List<OffsetToCommit> offsets = new ArrayList<>();
     List<TxnOffsetCommitResponsePartition> undecided = new ArrayList<>();
     ClusterImage image = cluster.image();
-    WireError refusalOfAll = refusal(request, context.access());
+    WireError requestError = rejection(request, context.access());
     for (TxnOffsetCommitRequestTopic topic : request.topics()) {
-      var answers =
+      var responses =
           new TxnOffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
-      response.topics().add(answers);
+      response.topics().add(responses);
       OffsetTopic known =
-          refusalOfAll == WireError.NONE
+          requestError == WireError.NONE
               ? topic(image, topic, context)
-              : OffsetTopic.refused(refusalOfAll);
+              : OffsetTopic.rejected(requestError);
       for (TxnOffsetCommitRequestPartition partition : topic.partitions()) {
         var answer =
             new TxnOffsetCommitResponsePartition().setPartitionIndex(partition.partitionIndex());
-        answers.partitions().add(answer);
-        WireError refusal = known.refusalOf(partition.partitionIndex());
-        answer.setErrorCode(refusal.code());
-        if (refusal == WireError.NONE) {
+        responses.partitions().add(answer);
+        WireError rejection = known.rejectionOf(partition.partitionIndex());
+        answer.setErrorCode(rejection.code());
+        if (rejection == WireError.NONE) {
           offsets.add(offset(known.image().orElseThrow(), partition));
           undecided.add(answer);
         }
@@ -103,14 +104,14 @@ public final class TxnOffsetCommitHandler
         offsets,
         errors -> {
           for (int i = 0; i < undecided.size(); i++) {
-            undecided.get(i).setErrorCode(told(errors.get(i), context.version()).code());
+            undecided.get(i).setErrorCode(errorForVersion(errors.get(i), context.version()).code());
           }
           reply.send(response);
         });
   }
 
-  /** Why nothing of the request is done, whatever its topics are; NONE if they decide. */
-  private static WireError refusal(TxnOffsetCommitRequestData request, Access access) {
+  /** Returns the error that applies to the whole request regardless of its topics, or NONE. */
+  private static WireError rejection(TxnOffsetCommitRequestData request, Access access) {
     String transactionalId = request.transactionalId();
     if (!access.allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId)) {
       return WireError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
@@ -144,7 +145,7 @@ public final class TxnOffsetCommitHandler
       RequestContext context,
       List<OffsetToCommit> offsets,
       Consumer<List<WireError>> done) {
-    Consumer<WireError> refused = error -> done.accept(offsets.stream().map(_ -> error).toList());
+    Consumer<WireError> rejected = error -> done.accept(offsets.stream().map(_ -> error).toList());
     groups.prepare(
         request.groupId(),
         request.producerId(),
@@ -153,18 +154,18 @@ public final class TxnOffsetCommitHandler
         coordinatorReply -> {
           switch (coordinatorReply) {
             case CoordinatorReply.Unavailable<Preparation>(WireError error) ->
-                refused.accept(error);
+                rejected.accept(error);
             case CoordinatorReply.Answered<Preparation>(Preparation preparation) -> {
               switch (preparation) {
                 case Preparation.Open _ ->
                     decide(request, context, VerificationGuard.NONE, offsets, done);
-                case Preparation.ToConfirm(VerificationGuard guard) ->
+                case Preparation.NeedsVerification(VerificationGuard guard) ->
                     confirm(
                         request,
                         context,
                         () -> decide(request, context, guard, offsets, done),
-                        refused);
-                case Preparation.Refused r -> refused.accept(r.error());
+                        rejected);
+                case Preparation.Rejected r -> rejected.accept(r.error());
               }
             }
           }
@@ -175,23 +176,23 @@ public final class TxnOffsetCommitHandler
       TxnOffsetCommitRequestData request,
       RequestContext context,
       Runnable confirmed,
-      Consumer<WireError> refused) {
+      Consumer<WireError> rejected) {
     int index = groups.coordinatorOf(request.groupId()).map(p -> p.index()).orElse(-1);
     var partition = new NamedPartition(InternalTopics.OFFSETS, index);
-    gate.confirm(
+    verifier.confirm(
         request.transactionalId(),
         request.producerId(),
         request.producerEpoch(),
         List.of(partition),
-        context.version() >= FIRST_THAT_ADDS_THE_PARTITION,
-        cluster.nowMs() + CONFIRM_WITHIN_MS,
+        context.version() >= FIRST_WITH_IMPLICIT_ADD,
+        cluster.nowMs() + VERIFICATION_TIMEOUT_MS,
         context.loop(),
         errors -> {
           WireError error = errors.getOrDefault(partition, WireError.UNKNOWN_SERVER_ERROR);
           if (error == WireError.NONE) {
             confirmed.run();
           } else {
-            refused.accept(error);
+            rejected.accept(error);
           }
         });
   }
@@ -208,7 +209,7 @@ public final class TxnOffsetCommitHandler
             new ProducerRef(request.producerId(), request.producerEpoch()),
             GroupResponses.member(request.memberId(), request.groupInstanceId()),
             request.generationIdOrMemberEpoch(),
-            context.version() >= FIRST_THAT_KNOWS_EPOCHS,
+            context.version() >= FIRST_WITH_MEMBER_EPOCHS,
             offsets);
     groups.submit(
         request.groupId(),
@@ -219,23 +220,23 @@ public final class TxnOffsetCommitHandler
             done.accept(
                 GroupResponses.either(
                     coordinatorReply,
-                    GroupAnswer.Committed::errors,
+                    GroupResponse.Committed::errors,
                     error -> offsets.stream().map(_ -> error).toList())));
   }
 
   /**
-   * Maps an error to one that clients of this version handle correctly: a retry without a search
-   * for another coordinator, or the end of this transaction.
+   * Maps an error to one that clients of this version handle correctly, either by retrying without
+   * rediscovering the coordinator or by ending the transaction.
    */
-  private static WireError told(WireError error, short version) {
+  private static WireError errorForVersion(WireError error, short version) {
     return switch (error) {
       case NOT_ENOUGH_REPLICAS, NETWORK_EXCEPTION, COORDINATOR_LOAD_IN_PROGRESS ->
-          tryAgain(version);
+          retriableError(version);
       case CONCURRENT_TRANSACTIONS ->
-          version >= FIRST_THAT_ADDS_THE_PARTITION ? error : tryAgain(version);
+          version >= FIRST_WITH_IMPLICIT_ADD ? error : retriableError(version);
       case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH -> WireError.NOT_COORDINATOR;
       case INVALID_TXN_STATE, TRANSACTION_ABORTABLE ->
-          version >= FIRST_THAT_KNOWS_ABORTABLE
+          version >= FIRST_WITH_TRANSACTION_ABORTABLE
               ? WireError.TRANSACTION_ABORTABLE
               : WireError.INVALID_TXN_STATE;
       case PRODUCER_FENCED -> WireError.INVALID_PRODUCER_EPOCH;
@@ -243,8 +244,8 @@ public final class TxnOffsetCommitHandler
     };
   }
 
-  private static WireError tryAgain(short version) {
-    return version >= FIRST_THAT_KNOWS_LOADING
+  private static WireError retriableError(short version) {
+    return version >= FIRST_WITH_LOAD_IN_PROGRESS
         ? WireError.COORDINATOR_LOAD_IN_PROGRESS
         : WireError.COORDINATOR_NOT_AVAILABLE;
   }

@@ -1,5 +1,5 @@
 /**
- * The APIs of consumer groups, and the coordinators behind them: one for each partition of {@code
+ * The consumer group APIs and the group coordinators, one for each partition of {@code
  * __consumer_offsets} that this node leads.
  */
 @NullMarked

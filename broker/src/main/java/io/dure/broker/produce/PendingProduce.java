@@ -24,13 +24,15 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 
 /**
- * A produce request in flight: collects the result of each partition. Confined to the connection's
- * event loop.
+ * A produce request in flight, which collects the result of each partition. Confined to the
+ * connection's event loop.
  */
 final class PendingProduce {
   private static final short FIRST_VERSION_WITH_HINTS = 10;
 
-  /** Once a response lists so many invalid records, it lists one for each further batch. */
+  /**
+   * Once a response lists this many invalid records, only one is listed for each additional batch.
+   */
   private static final int MAX_RECORD_ERRORS = 1_000;
 
   private final short acks;
@@ -42,7 +44,7 @@ final class PendingProduce {
   private final Cluster cluster;
   private final ConnectionSignals signals;
   private final ProduceResponseData response = new ProduceResponseData();
-  private int underWay = 1; // counts the handler itself until it has started all appends
+  private int inFlight = 1; // includes the handler itself until it has started all appends
   private Optional<String> firstFailure = Optional.empty();
   private boolean notLeader;
   private int recordErrors;
@@ -63,7 +65,7 @@ final class PendingProduce {
     this.signals = context.signals();
   }
 
-  /** Adds one partition of the request to the response. */
+  /** Adds a partition of the request to the response. */
   Slot slot(TopicProduceData topic, PartitionProduceData data) {
     TopicProduceResponse of = response.responses().find(topic.name(), topic.topicId());
     if (of == null) {
@@ -72,7 +74,7 @@ final class PendingProduce {
     }
     var into = new PartitionProduceResponse().setIndex(data.index()).setBaseOffset(-1);
     of.partitionResponses().add(into);
-    underWay++;
+    inFlight++;
     return new Slot(topic, into);
   }
 
@@ -91,20 +93,20 @@ final class PendingProduce {
   }
 
   private void finishOne() {
-    underWay--;
-    if (underWay > 0) {
+    inFlight--;
+    if (inFlight > 0) {
       return;
     }
     if (acks != 0) {
       hints.addresses().forEach(leader -> response.nodeEndpoints().add(endpoint(leader)));
       reply.send(response.setThrottleTimeMs(allowance.waitMs()));
       if (notLeader && !cluster.isCurrent()) {
-        signals.leave(); // the other brokers know who leads, if anybody does
+        signals.closeAfterResponses(); // the other brokers know the current leader, if one exists
       }
     } else if (firstFailure.isPresent()) {
-      reply.hangUp("a produce with acks=0 failed: " + firstFailure.get());
+      reply.closeConnection("a produce request with acks=0 failed: " + firstFailure.get());
     } else {
-      reply.silence();
+      reply.completeWithoutResponse();
     }
   }
 
@@ -116,7 +118,7 @@ final class PendingProduce {
         .setRack(leader.broker().rack().orElse(null));
   }
 
-  /** The result of one partition; set exactly once. */
+  /** The result of a partition. It is set exactly once. */
   final class Slot {
     private final TopicProduceData topic;
     private final PartitionProduceResponse into;
@@ -134,26 +136,29 @@ final class PendingProduce {
               .setLogStartOffset(c.logStart());
           finishOne();
         }
-        case AppendOutcome.Refused r -> refused(r.error(), r.reason(), r.where());
+        case AppendOutcome.Rejected r -> rejected(r.error(), r.reason(), r.where());
       }
     }
 
-    /** Refuses the whole batch because of single records, which the response lists. */
-    void refusedRecords(RecordValidator.Refusal refusal) {
+    /**
+     * Rejects the whole batch because of individual invalid records, which are listed in the
+     * response.
+     */
+    void rejectedRecords(RecordValidator.Rejection rejection) {
       int listed =
-          Math.min(refusal.records().size(), Math.max(1, MAX_RECORD_ERRORS - recordErrors));
+          Math.min(rejection.records().size(), Math.max(1, MAX_RECORD_ERRORS - recordErrors));
       recordErrors += listed;
-      for (RecordValidator.RecordError each : refusal.records().subList(0, listed)) {
+      for (RecordValidator.RecordError each : rejection.records().subList(0, listed)) {
         into.recordErrors()
             .add(
                 new BatchIndexAndErrorMessage()
                     .setBatchIndex(each.index())
                     .setBatchIndexErrorMessage(each.message()));
       }
-      refused(refusal.error(), refusal.reason(), Optional.empty());
+      rejected(rejection.error(), rejection.reason(), Optional.empty());
     }
 
-    void refused(WireError error, String reason, Optional<Leadership> where) {
+    void rejected(WireError error, String reason, Optional<Leadership> leadership) {
       into.setErrorCode(error.code());
       notLeader |= error == WireError.NOT_LEADER_OR_FOLLOWER;
       if (!reason.isEmpty()) {
@@ -161,7 +166,7 @@ final class PendingProduce {
       }
       if (version >= FIRST_VERSION_WITH_HINTS) {
         hints
-            .beside(error, where)
+            .leaderFor(error, leadership)
             .ifPresent(leader ->
                 into.setCurrentLeader(
                     new LeaderIdAndEpoch()

@@ -32,33 +32,37 @@ import org.apache.kafka.common.message.ProduceResponseData;
  * Produce (API key 0): appends batches to partitions that this node leads, and responds when they
  * are committed.
  *
- * <p>Runs on the connection's event loop without blocking it. acks=1 is treated as acks=all: only
- * records that a majority holds are acknowledged. With acks=0 there is no response, and an error
- * closes the connection, as in Kafka.
+ * <p>Runs on the connection's event loop without blocking it. acks=1 is treated as acks=all, so
+ * records are acknowledged only once a majority of replicas has them. With acks=0 no response is
+ * sent, and an error closes the connection, as in Kafka.
  */
 public final class ProduceHandler implements Handler<ProduceRequestData, ProduceResponseData> {
   private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
 
-  /** The client id with which Kafka lets tools write to internal topics. */
+  /** The client ID that Kafka allows to write to internal topics, for use by tools. */
   private static final String ADMIN_CLIENT_ID = "__admin_client";
 
   private final Cluster cluster;
   private final Partitions partitions;
   private final BrokerSettings settings;
-  private final TransactionVerifier gate;
+  private final TransactionVerifier verifier;
 
-  /** Per event loop, and used by that loop only. */
-  private final Map<Loop, TransactionalProduceQueues> lanes = new ConcurrentHashMap<>();
+  /** The transactional produce queues of each event loop, accessed only by that loop. */
+  private final Map<Loop, TransactionalProduceQueues> transactionalQueues =
+      new ConcurrentHashMap<>();
 
-  /** Per event loop, and used by that loop only. */
-  private final Map<Loop, ProduceSettingsCache> held = new ConcurrentHashMap<>();
+  /** The settings cache of each event loop, accessed only by that loop. */
+  private final Map<Loop, ProduceSettingsCache> settingsCaches = new ConcurrentHashMap<>();
 
   public ProduceHandler(
-      Cluster cluster, Partitions partitions, BrokerSettings settings, TransactionVerifier gate) {
+      Cluster cluster,
+      Partitions partitions,
+      BrokerSettings settings,
+      TransactionVerifier verifier) {
     this.cluster = cluster;
     this.partitions = partitions;
     this.settings = settings;
-    this.gate = gate;
+    this.verifier = verifier;
   }
 
   @Override
@@ -71,7 +75,7 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
     String transactionalId = Optional.ofNullable(request.transactionalId()).orElse("");
     var transactional =
         new TransactionalProduce(
-            gate,
+            verifier,
             partitions,
             context.loop(),
             transactionalId,
@@ -79,21 +83,21 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
             cluster.nowMs() + Math.max(0, request.timeoutMs()));
     for (TopicProduceData topicData : request.topicData()) {
       Optional<TopicImage> topic = topic(image, topicData, context.version());
-      Optional<WireError> refusal =
+      Optional<WireError> rejection =
           mayUseId
-              ? refusal(request, topicData, topic, context)
+              ? rejection(request, topicData, topic, context)
               : Optional.of(WireError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
       for (PartitionProduceData data : topicData.partitionData()) {
         PendingProduce.Slot slot = round.slot(topicData, data);
-        if (refusal.isPresent()) {
-          slot.refused(refusal.get(), "", Optional.empty());
+        if (rejection.isPresent()) {
+          slot.rejected(rejection.get(), "", Optional.empty());
         } else {
           append(request, context, image, topic.orElseThrow(), data, slot, transactional);
         }
       }
     }
     if (!transactional.isEmpty()) {
-      lanes
+      transactionalQueues
           .computeIfAbsent(context.loop(), TransactionalProduceQueues::new)
           .start(transactionalId, transactional);
     }
@@ -101,8 +105,8 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
   }
 
   /**
-   * False if the request has transactional batches without a transactional id, or with one that the
-   * client may not use. The whole request is then refused.
+   * Returns false if the request contains transactional batches and its transactional ID is missing
+   * or unauthorized. In that case the whole request is rejected.
    */
   private static boolean mayUseTransactionalId(ProduceRequestData request, Access access) {
     String id = request.transactionalId();
@@ -111,10 +115,10 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
   }
 
   /**
-   * The reason for refusing all batches of a topic. A client that may not write to a topic does not
-   * learn whether it exists.
+   * Returns the error that applies to all batches of a topic, if any. The error does not reveal to
+   * an unauthorized client whether the topic exists.
    */
-  private static Optional<WireError> refusal(
+  private static Optional<WireError> rejection(
       ProduceRequestData request,
       TopicProduceData data,
       Optional<TopicImage> topic,
@@ -155,11 +159,11 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
       PendingProduce.Slot slot,
       TransactionalProduce transactional) {
     if (data.index() < 0 || data.index() >= topic.partitions().size()) {
-      slot.refused(WireError.UNKNOWN_TOPIC_OR_PARTITION, "", Optional.empty());
+      slot.rejected(WireError.UNKNOWN_TOPIC_OR_PARTITION, "", Optional.empty());
       return;
     }
     if (topic.internal() && !context.clientId().equals(ADMIN_CLIENT_ID)) {
-      slot.refused(
+      slot.rejected(
           WireError.INVALID_TOPIC_EXCEPTION,
           "Cannot append to internal topic " + topic.name(),
           Optional.empty());
@@ -167,23 +171,25 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
     }
     ByteBuffer batches = WireRecords.of(data).orElseGet(() -> ByteBuffer.allocate(0));
     ProduceSettings rules =
-        held.computeIfAbsent(
-                context.loop(), _ -> new ProduceSettingsCache(cluster.self(), settings.started()))
+        settingsCaches
+            .computeIfAbsent(
+                context.loop(),
+                _ -> new ProduceSettingsCache(cluster.self(), settings.staticDefaults()))
             .of(topic, image);
     BatchValidator.Limits limits = rules.limits(cluster.wallMs());
-    Optional<BatchValidator.Refusal> wrong =
+    Optional<BatchValidator.Rejection> invalid =
         BatchValidator.check(batches, context.version(), limits);
-    if (wrong.isPresent()) {
-      slot.refused(wrong.get().error(), wrong.get().reason(), Optional.empty());
+    if (invalid.isPresent()) {
+      slot.rejected(invalid.get().error(), invalid.get().reason(), Optional.empty());
       return;
     }
-    RecordValidator.Outcome ruled =
+    RecordValidator.Outcome validated =
         RecordValidator.apply(batches, rules, limits, topic.name(), data.index());
-    if (ruled.refusal().isPresent()) {
-      slot.refusedRecords(ruled.refusal().get());
+    if (validated.rejection().isPresent()) {
+      slot.rejectedRecords(validated.rejection().get());
       return;
     }
-    batches = ruled.batch();
+    batches = validated.batch();
     var partition = new PartitionId(topic.id(), data.index());
     if (BatchValidator.isTransactional(batches)) {
       transactional.add(partition, new NamedPartition(topic.name(), data.index()), batches, slot);
@@ -192,7 +198,7 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
     partitions.append(
         partition,
         batches,
-        -1, // a produce request names no leader epoch
+        -1, // produce requests do not specify a leader epoch
         cluster.nowMs() + Math.max(0, request.timeoutMs()),
         context.loop(),
         slot::outcome);

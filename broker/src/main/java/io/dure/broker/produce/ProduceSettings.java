@@ -7,26 +7,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The settings of a topic that apply to produced batches, parsed once instead of for each batch.
+ * The topic settings that apply to produced batches, parsed once rather than for each batch.
  *
- * @param maxBatchBytes maximum size of a compressed batch
- * @param appendTime true if records get the time of their append as timestamp, instead of the
- *     producer's
- * @param beforeMaxMs maximum age of a timestamp; {@link #NO_LIMIT_MS} if unlimited
- * @param afterMaxMs maximum distance of a timestamp into the future
- * @param keys true if each record needs a key, as in compacted topics
- * @param packing compression in which batches are stored; empty to keep that of the producer
- * @param maxDecompressedBytes maximum size of a record in a compressed batch
+ * @param maxBatchBytes the maximum size of a batch after compression
+ * @param appendTime true if the log append time replaces the producer's timestamp
+ * @param beforeMaxMs the maximum age of a timestamp; {@link #NO_LIMIT_MS} if unlimited
+ * @param afterMaxMs how far in the future a timestamp may be
+ * @param requiresKeys true if every record requires a key, as in compacted topics
+ * @param compression the compression used to store batches; empty to retain the producer's
+ *     compression
+ * @param maxDecompressedBytes the maximum size of a record in a compressed batch
  */
 record ProduceSettings(
     int maxBatchBytes,
     boolean appendTime,
     long beforeMaxMs,
     long afterMaxMs,
-    boolean keys,
-    Optional<Recompression.Target> packing,
+    boolean requiresKeys,
+    Optional<Recompression.Target> compression,
     int maxDecompressedBytes) {
-  /** Names of the codecs; the index is the codec number in a batch's attributes. */
+  /** The codec names, indexed by the codec number in the batch attributes. */
   static final List<String> CODECS = List.of("uncompressed", "gzip", "snappy", "lz4", "zstd");
 
   static final long NO_LIMIT_MS = Long.MAX_VALUE;
@@ -54,7 +54,9 @@ record ProduceSettings(
     };
   }
 
-  /** The limits for a batch that arrives at {@code nowMs} (since 1970). */
+  /**
+   * Returns the limits for a batch that arrives at {@code nowMs} (milliseconds since the epoch).
+   */
   BatchValidator.Limits limits(long nowMs) {
     if (appendTime) {
       return new BatchValidator.Limits(maxBatchBytes, Long.MIN_VALUE, Long.MAX_VALUE);
@@ -64,13 +66,15 @@ record ProduceSettings(
         maxBatchBytes, nowMs - beforeMaxMs, latestMs < 0 ? Long.MAX_VALUE : latestMs);
   }
 
-  /** True if compressed batches have to be decompressed to check the size of their records. */
-  boolean sizes() {
+  /** Returns true if compressed batches must be decompressed to check the size of their records. */
+  boolean checksRecordSizes() {
     return maxDecompressedBytes < TopicKeys.NO_DECOMPRESSION_LIMIT;
   }
 
-  /** True if the timestamp of every record has to be checked, not only the largest one. */
-  boolean times() {
+  /**
+   * Returns true if the timestamp of every record must be checked, rather than only the maximum.
+   */
+  boolean checksAllTimestamps() {
     return !appendTime && beforeMaxMs != NO_LIMIT_MS;
   }
 }

@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks and converts single records where the topic's settings require it: keys in compacted
- * topics, limits for old timestamps or for the size of records, another compression. Batches of
- * other topics are not decompressed, as that would cost more than all other work on them, unless
- * the timestamp in the header cannot be right.
+ * Validates and converts individual records when the topic's settings require it: keys in compacted
+ * topics, limits on timestamp age or record size, or a different compression codec. For other
+ * topics, batches are decompressed only if the timestamp in the header is implausible, because
+ * decompression would cost more than all other processing combined.
  */
 final class RecordValidator {
-  private static final int SHOWN = 3;
+  private static final int MAX_ERRORS_IN_SUMMARY = 3;
 
-  /** How much larger than max.message.bytes a record may be before it is compressed. */
-  private static final int MOST_GROWTH = 8;
+  /** The maximum size of an uncompressed record, as a multiple of max.message.bytes. */
+  private static final int MAX_GROWTH = 8;
 
-  /** A refused record: its index in the batch, from 0, and the reason. */
+  /** A rejected record, with its zero-based index in the batch and the reason. */
   record RecordError(int index, String message) {
     @Override
     public String toString() {
@@ -30,16 +30,16 @@ final class RecordValidator {
     }
   }
 
-  record Refusal(WireError error, String reason, List<RecordError> records) {}
+  record Rejection(WireError error, String reason, List<RecordError> records) {}
 
-  /** The batch to append, or the reason for its refusal. */
-  record Outcome(ByteBuffer batch, Optional<Refusal> refusal) {}
+  /** The batch to append, or the reason it was rejected. */
+  record Outcome(ByteBuffer batch, Optional<Rejection> rejection) {}
 
   private RecordValidator() {}
 
   /**
-   * @param limits limits for sizes and timestamps; the batch is already within the size limit
-   * @param topic topic name, used with {@code index} in error messages
+   * @param limits the size and timestamp limits; the batch is already within the size limit
+   * @param topic the topic name, used with {@code index} in error messages
    */
   static Outcome apply(
       ByteBuffer batch,
@@ -47,13 +47,17 @@ final class RecordValidator {
       BatchValidator.Limits limits,
       String topic,
       int index) {
-    boolean repack =
-        rules.packing().isPresent() && Recompression.isNeeded(batch, rules.packing().get());
+    boolean recompress =
+        rules.compression().isPresent() && Recompression.isNeeded(batch, rules.compression().get());
     boolean doubtful =
-        BatchValidator.isUntimely(batch, limits)
-            || (!rules.appendTime() && ProducedBatches.isTimeDoubtful(batch));
-    boolean sized = rules.sizes() && BatchFormat.codec(batch, batch.position()) != 0;
-    if (!rules.keys() && !rules.times() && !doubtful && !repack && !sized) {
+        BatchValidator.isTimestampOutOfRange(batch, limits)
+            || (!rules.appendTime() && ProducedBatches.hasSuspectMaxTimestamp(batch));
+    boolean sized = rules.checksRecordSizes() && BatchFormat.codec(batch, batch.position()) != 0;
+    if (!rules.requiresKeys()
+        && !rules.checksAllTimestamps()
+        && !doubtful
+        && !recompress
+        && !sized) {
       return new Outcome(batch, Optional.empty());
     }
     int maxRecordBytes = sized ? rules.maxDecompressedBytes() : Integer.MAX_VALUE;
@@ -62,53 +66,59 @@ final class RecordValidator {
             batch,
             limits.earliestMs(),
             limits.latestMs(),
-            repack ? Math.min(maxRecordBytes, repackedBytes(limits)) : maxRecordBytes);
-    Optional<Refusal> refusal = refusal(found, rules.keys(), limits, topic + "-" + index);
-    if (refusal.isEmpty()) {
-      ProducedBatches.correctTime(batch, found.newestMs());
+            recompress
+                ? Math.min(maxRecordBytes, maxRecompressedRecordBytes(limits))
+                : maxRecordBytes);
+    Optional<Rejection> rejection =
+        rejection(found, rules.requiresKeys(), limits, topic + "-" + index);
+    if (rejection.isEmpty()) {
+      ProducedBatches.correctMaxTimestamp(batch, found.newestMs());
     }
-    return refusal.isPresent() || !repack
-        ? new Outcome(batch, refusal)
-        : repacked(batch, rules.packing().get(), limits);
+    return rejection.isPresent() || !recompress
+        ? new Outcome(batch, rejection)
+        : recompressed(batch, rules.compression().get(), limits);
   }
 
-  private static Outcome repacked(
+  private static Outcome recompressed(
       ByteBuffer batch, Recompression.Target target, BatchValidator.Limits limits) {
-    Optional<ByteBuffer> repacked =
+    Optional<ByteBuffer> recompressed =
         Recompression.of(batch, target, limits.maxBatchBytes())
             .filter(bytes -> bytes.remaining() <= limits.maxBatchBytes());
-    return repacked
+    return recompressed
         .map(bytes -> new Outcome(bytes, Optional.empty()))
         .orElseGet(() ->
             new Outcome(
                 batch,
                 Optional.of(
-                    new Refusal(
+                    new Rejection(
                         WireError.MESSAGE_TOO_LARGE,
-                        "The batch is larger in compression %s than the %d bytes that"
+                        "After recompression with %s, the batch exceeds the limit of %d bytes"
                                 .formatted(
                                     ProduceSettings.CODECS.get(target.codec()),
                                     limits.maxBatchBytes())
-                            + " max.message.bytes allows",
+                            + " set by max.message.bytes",
                         List.of()))));
   }
 
-  /** The largest unpacked record that is packed again, as it is held in memory meanwhile. */
-  private static int repackedBytes(BatchValidator.Limits limits) {
+  /**
+   * Returns the maximum size of a decompressed record that can be recompressed. It is bounded
+   * because the record is held in memory during recompression.
+   */
+  private static int maxRecompressedRecordBytes(BatchValidator.Limits limits) {
     return (int)
         Math.clamp(
-            (long) MOST_GROWTH * limits.maxBatchBytes(),
+            (long) MAX_GROWTH * limits.maxBatchBytes(),
             BatchRecords.MAX_RECORD_BYTES,
             Integer.MAX_VALUE);
   }
 
-  private static Optional<Refusal> refusal(
+  private static Optional<Rejection> rejection(
       RecordInspection found, boolean keys, BatchValidator.Limits limits, String partition) {
     if (found.broken().isPresent()) {
-      return Optional.of(new Refusal(WireError.INVALID_RECORD, found.broken().get(), List.of()));
+      return Optional.of(new Rejection(WireError.INVALID_RECORD, found.broken().get(), List.of()));
     }
     if (keys && !found.keyless().isEmpty()) {
-      return summed(
+      return summarize(
           WireError.INVALID_RECORD,
           found.keylessCount(),
           found.keyless().stream()
@@ -120,10 +130,10 @@ final class RecordValidator {
                           + "."))
               .toList());
     }
-    if (!found.untimely().isEmpty()) {
+    if (!found.invalidTimestamps().isEmpty()) {
       return Optional.of(
-          untimely(
-              found.untimely().stream()
+          invalidTimestamps(
+              found.invalidTimestamps().stream()
                   .map(u ->
                       new RecordError(
                           u.index(),
@@ -138,21 +148,22 @@ final class RecordValidator {
     return Optional.empty();
   }
 
-  private static Refusal untimely(List<RecordError> records) {
-    return new Refusal(
+  private static Rejection invalidTimestamps(List<RecordError> records) {
+    return new Rejection(
         WireError.INVALID_TIMESTAMP,
         "One or more records have been rejected due to invalid timestamp",
         records);
   }
 
-  private static Optional<Refusal> summed(WireError error, int total, List<RecordError> records) {
+  private static Optional<Rejection> summarize(
+      WireError error, int total, List<RecordError> records) {
     return Optional.of(
-        new Refusal(
+        new Rejection(
             error,
             "One or more records have been rejected due to "
                 + total
                 + " record errors in total, and only showing the first three errors at most: "
-                + records.subList(0, Math.min(SHOWN, records.size())),
+                + records.subList(0, Math.min(MAX_ERRORS_IN_SUMMARY, records.size())),
             records));
   }
 }

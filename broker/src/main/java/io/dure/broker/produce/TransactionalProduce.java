@@ -16,51 +16,51 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The transactional batches of one produce request. A batch is appended once its transaction is
- * known to be open on the partition. If the partition does not know that, the transaction
- * coordinator has to confirm it, with one request for all such partitions (KIP-890). Confined to
- * the connection's event loop, without blocking it.
+ * The transactional batches of a produce request. A batch is appended once its transaction is known
+ * to be open on the partition. Otherwise the transaction coordinator must verify the transaction
+ * first, with a single request for all such partitions (KIP-890). Confined to the connection's
+ * event loop, which it never blocks.
  *
  * <pre>
- *   prepare at each partition ── open there ─────────────────────────▶ append
- *        ├── to be confirmed ── coordinator: verify, or add (v12 on) ─▶ append with the guard
- *        └── marker of the previous transaction pending ─▶ retry after a pause
+ *   prepare each partition ── transaction open ───────────────────────▶ append
+ *        ├── needs verification ── coordinator: verify, or add (v12+) ─▶ append with the guard
+ *        └── marker of the previous transaction pending ─▶ retry after a backoff
  * </pre>
  */
 final class TransactionalProduce {
   private static final short FIRST_VERSION_WITH_ABORTABLE = 11;
-  private static final short FIRST_VERSION_THAT_ADDS = 12;
+  private static final short FIRST_VERSION_WITH_IMPLICIT_ADD = 12;
 
   /**
-   * Maximum number of attempts while markers of the previous transaction are being written.
-   * Retrying here is faster than an error, after which the client would wait for its retry back-off
+   * The maximum number of attempts while the markers of the previous transaction are being written.
+   * Retrying here is faster than returning an error, which would cost the client its retry backoff
    * in every transaction.
    */
-  private static final int MAX_TRIES = 20;
+  private static final int MAX_ATTEMPTS = 20;
 
-  private static final long PAUSE_MS = 5;
+  private static final long RETRY_BACKOFF_MS = 5;
   private static final String NOT_ADDED = "Partition was not added to the transaction";
-  private static final String UNABLE =
+  private static final String UNABLE_TO_VERIFY =
       "Unable to verify the partition has been added to the transaction. Underlying error: ";
 
-  private final TransactionVerifier gate;
+  private final TransactionVerifier verifier;
   private final Partitions partitions;
   private final Loop loop;
   private final String transactionalId;
   private final short version;
   private final long deadlineMs;
 
-  /** Batches to prepare, now or in the next attempt. */
+  /** The batches to prepare in the current or next attempt. */
   private final List<Item> items = new ArrayList<>();
 
   private final List<Guarded> toConfirm = new ArrayList<>();
   private int preparing;
-  private int tries;
-  private Runnable handedOver = () -> {};
+  private int attempts;
+  private Runnable onSubmitted = () -> {};
 
   /**
-   * The batch of one partition; {@code part} is the partition by topic name, as transactions
-   * identify it.
+   * The batch for a partition. {@code part} identifies the partition by topic name, as transactions
+   * do.
    */
   private record Item(
       PartitionId partition, NamedPartition part, ByteBuffer batch, PendingProduce.Slot slot) {}
@@ -68,13 +68,13 @@ final class TransactionalProduce {
   private record Guarded(Item item, VerificationGuard guard) {}
 
   TransactionalProduce(
-      TransactionVerifier gate,
+      TransactionVerifier verifier,
       Partitions partitions,
       Loop loop,
       String transactionalId,
       short version,
       long deadlineMs) {
-    this.gate = gate;
+    this.verifier = verifier;
     this.partitions = partitions;
     this.loop = loop;
     this.transactionalId = transactionalId;
@@ -91,34 +91,34 @@ final class TransactionalProduce {
   }
 
   /**
-   * Starts the appends. Called once, after all batches were added.
+   * Starts the appends. Called once, after all batches have been added.
    *
-   * @param handedOver runs once, when every batch has been passed to its partition or refused
+   * @param onSubmitted runs once, when every batch has been passed to its partition or rejected
    */
-  void start(Runnable handedOver) {
-    this.handedOver = handedOver;
+  void start(Runnable onSubmitted) {
+    this.onSubmitted = onSubmitted;
     prepare();
   }
 
   private void prepare() {
     long producer = BatchValidator.producerId(items.getFirst().batch());
     short epoch = BatchValidator.producerEpoch(items.getFirst().batch());
-    boolean one =
+    boolean sameProducer =
         items.stream()
             .allMatch(item ->
                 BatchValidator.producerId(item.batch()) == producer
                     && BatchValidator.producerEpoch(item.batch()) == epoch);
-    if (!one) {
+    if (!sameProducer) {
       items.forEach(item ->
           item.slot()
-              .refused(
+              .rejected(
                   WireError.INVALID_PRODUCER_ID_MAPPING,
                   "Transactional records contained more than one producer ID",
                   Optional.empty()));
-      handedOver.run();
+      onSubmitted.run();
       return;
     }
-    tries++;
+    attempts++;
     List<Item> all = List.copyOf(items);
     items.clear();
     preparing = all.size();
@@ -128,7 +128,7 @@ final class TransactionalProduce {
               producer,
               epoch,
               BatchValidator.baseSequence(item.batch()),
-              version >= FIRST_VERSION_THAT_ADDS);
+              version >= FIRST_VERSION_WITH_IMPLICIT_ADD);
       partitions.prepareTransactional(
           item.partition(),
           writer,
@@ -140,11 +140,11 @@ final class TransactionalProduce {
   private void prepared(Item item, Preparation preparation, long producer, short epoch) {
     switch (preparation) {
       case Preparation.Open _ -> append(item, VerificationGuard.NONE);
-      case Preparation.ToConfirm(VerificationGuard guard) ->
+      case Preparation.NeedsVerification(VerificationGuard guard) ->
           toConfirm.add(new Guarded(item, guard));
-      case Preparation.Refused r when r.error() == WireError.CONCURRENT_TRANSACTIONS ->
-          unfinishedBefore(item);
-      case Preparation.Refused r -> item.slot().refused(r.error(), r.reason(), r.where());
+      case Preparation.Rejected r when r.error() == WireError.CONCURRENT_TRANSACTIONS ->
+          onConcurrentTransaction(item);
+      case Preparation.Rejected r -> item.slot().rejected(r.error(), r.reason(), r.where());
     }
     preparing--;
     if (preparing > 0) {
@@ -153,12 +153,12 @@ final class TransactionalProduce {
     if (toConfirm.isEmpty()) {
       endRound();
     } else {
-      gate.confirm(
+      verifier.confirm(
           transactionalId,
           producer,
           epoch,
           toConfirm.stream().map(each -> each.item().part()).toList(),
-          version >= FIRST_VERSION_THAT_ADDS,
+          version >= FIRST_VERSION_WITH_IMPLICIT_ADD,
           deadlineMs,
           loop,
           this::confirmed);
@@ -166,36 +166,36 @@ final class TransactionalProduce {
   }
 
   private void confirmed(Map<NamedPartition, WireError> errors) {
-    List<Guarded> asked = List.copyOf(toConfirm);
+    List<Guarded> requested = List.copyOf(toConfirm);
     toConfirm.clear();
-    for (Guarded each : asked) {
+    for (Guarded each : requested) {
       WireError error =
           errors.getOrDefault(each.item().part(), WireError.COORDINATOR_NOT_AVAILABLE);
       if (error == WireError.NONE) {
         append(each.item(), each.guard());
       } else if (error == WireError.CONCURRENT_TRANSACTIONS) {
-        unfinishedBefore(each.item());
+        onConcurrentTransaction(each.item());
       } else {
-        refuse(each.item().slot(), error);
+        reject(each.item().slot(), error);
       }
     }
     endRound();
   }
 
-  private void unfinishedBefore(Item item) {
-    if (version >= FIRST_VERSION_THAT_ADDS && tries < MAX_TRIES) {
+  private void onConcurrentTransaction(Item item) {
+    if (version >= FIRST_VERSION_WITH_IMPLICIT_ADD && attempts < MAX_ATTEMPTS) {
       items.add(item);
     } else {
-      refuse(item.slot(), WireError.CONCURRENT_TRANSACTIONS);
+      reject(item.slot(), WireError.CONCURRENT_TRANSACTIONS);
     }
   }
 
   private void endRound() {
     if (items.isEmpty()) {
-      handedOver.run();
+      onSubmitted.run();
     } else {
-      // The marker invalidates the guard, so the next attempt has to prepare again.
-      loop.schedule(PAUSE_MS, this::prepare);
+      // The marker invalidates the guard, so the next attempt must prepare again.
+      loop.schedule(RETRY_BACKOFF_MS, this::prepare);
     }
   }
 
@@ -205,22 +205,23 @@ final class TransactionalProduce {
   }
 
   /**
-   * Maps a coordinator's error to one that producers of this version understand. Producers before
-   * version 12 get transient errors as NOT_ENOUGH_REPLICAS, upon which they retry only the batch.
+   * Maps a coordinator error to one that producers of this version understand. Before version 12,
+   * transient errors are returned as NOT_ENOUGH_REPLICAS, which makes the producer retry only the
+   * batch.
    */
-  private void refuse(PendingProduce.Slot slot, WireError error) {
+  private void reject(PendingProduce.Slot slot, WireError error) {
     switch (error) {
-      case PRODUCER_FENCED -> slot.refused(WireError.INVALID_PRODUCER_EPOCH, "", Optional.empty());
+      case PRODUCER_FENCED -> slot.rejected(WireError.INVALID_PRODUCER_EPOCH, "", Optional.empty());
       case TRANSACTION_ABORTABLE ->
-          slot.refused(
+          slot.rejected(
               version >= FIRST_VERSION_WITH_ABORTABLE ? error : WireError.INVALID_TXN_STATE,
               version >= FIRST_VERSION_WITH_ABORTABLE ? "" : NOT_ADDED,
               Optional.empty());
-      case INVALID_TXN_STATE -> slot.refused(error, NOT_ADDED, Optional.empty());
+      case INVALID_TXN_STATE -> slot.rejected(error, NOT_ADDED, Optional.empty());
       case CONCURRENT_TRANSACTIONS ->
-          slot.refused(
-              version >= FIRST_VERSION_THAT_ADDS ? error : WireError.NOT_ENOUGH_REPLICAS,
-              version >= FIRST_VERSION_THAT_ADDS ? "" : UNABLE + error,
+          slot.rejected(
+              version >= FIRST_VERSION_WITH_IMPLICIT_ADD ? error : WireError.NOT_ENOUGH_REPLICAS,
+              version >= FIRST_VERSION_WITH_IMPLICIT_ADD ? "" : UNABLE_TO_VERIFY + error,
               Optional.empty());
       case NETWORK_EXCEPTION,
           REQUEST_TIMED_OUT,
@@ -228,8 +229,8 @@ final class TransactionalProduce {
           COORDINATOR_NOT_AVAILABLE,
           NOT_COORDINATOR,
           NOT_ENOUGH_REPLICAS ->
-          slot.refused(WireError.NOT_ENOUGH_REPLICAS, UNABLE + error, Optional.empty());
-      default -> slot.refused(error, "", Optional.empty());
+          slot.rejected(WireError.NOT_ENOUGH_REPLICAS, UNABLE_TO_VERIFY + error, Optional.empty());
+      default -> slot.rejected(error, "", Optional.empty());
     }
   }
 }

@@ -1,10 +1,11 @@
 package io.dure.broker.quota;
 
 /**
- * Those whose use is counted together: a user with one client id, a user, or a client id.
+ * The clients that share a quota, identified by a user and a client ID, a user alone, or a client
+ * ID alone.
  *
- * @param user without its type; empty for all users
- * @param id the client id; empty for all, and for clients that have sent none
+ * @param user the principal name without its type; empty for all users
+ * @param id the client ID; empty for all client IDs, and for clients that did not send one
  */
 record Client(String user, String id) {
   /**

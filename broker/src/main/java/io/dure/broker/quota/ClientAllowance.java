@@ -5,7 +5,10 @@ import io.dure.metadata.QuotasImage;
 import io.dure.wire.ConnectionSignals;
 import java.util.Optional;
 
-/** The quotas of the client that has sent one request. Confined to its connection's event loop. */
+/**
+ * The quotas of the client that sent a request. Confined to the event loop of the client's
+ * connection.
+ */
 final class ClientAllowance implements Allowance {
   private static final double PERCENT_PER_NS = 100 / 1e9;
 
@@ -17,7 +20,7 @@ final class ClientAllowance implements Allowance {
   private final long startedNs;
   private int waitMs;
 
-  /** Monotonic time at which {@link #waitMs} was found. */
+  /** The monotonic time at which {@link #waitMs} was computed. */
   private long sinceMs;
 
   ClientAllowance(
@@ -44,7 +47,7 @@ final class ClientAllowance implements Allowance {
     all.produce()
         .of(quotas, client)
         .ifPresent(
-            limit -> await(QuotaKind.PRODUCE, limit, all.produce().count(limit, requestBytes)));
+            limit -> throttle(QuotaKind.PRODUCE, limit, all.produce().count(limit, requestBytes)));
   }
 
   @Override
@@ -56,22 +59,22 @@ final class ClientAllowance implements Allowance {
   }
 
   @Override
-  public boolean takeFetch(long bytes) {
+  public boolean tryCountFetch(long bytes) {
     Optional<ClientQuota.Limit> limit = all.fetch().of(quotas, client);
     if (limit.isEmpty() || bytes == 0) {
       return true;
     }
     long overMs = all.fetch().waitMs(limit.get());
     if (overMs == 0) {
-      await(QuotaKind.FETCH, limit.get(), all.fetch().count(limit.get(), bytes));
+      throttle(QuotaKind.FETCH, limit.get(), all.fetch().count(limit.get(), bytes));
     } else {
-      await(QuotaKind.FETCH, limit.get(), overMs);
+      throttle(QuotaKind.FETCH, limit.get(), overMs);
     }
     return overMs == 0;
   }
 
   @Override
-  public boolean takePartitions(int count) {
+  public boolean tryCountPartitions(int count) {
     Optional<ClientQuota.Limit> limit = all.partitions().of(quotas, client);
     if (limit.isEmpty() || count == 0) {
       return true;
@@ -89,13 +92,13 @@ final class ClientAllowance implements Allowance {
   }
 
   @Override
-  public void awaitPartitions() {
+  public void throttlePartitions() {
     all.partitions()
         .of(quotas, client)
-        .ifPresent(limit -> await(QuotaKind.PARTITIONS, limit, all.partitions().waitMs(limit)));
+        .ifPresent(limit -> throttle(QuotaKind.PARTITIONS, limit, all.partitions().waitMs(limit)));
   }
 
-  /** Kafka limits this wait in the same way. */
+  /** Records the request time. The throttle time is capped at one sample, as in Kafka. */
   @Override
   public void countTime() {
     all.requestTime()
@@ -103,19 +106,19 @@ final class ClientAllowance implements Allowance {
         .ifPresent(limit -> {
           double percentSeconds = (all.nowNs() - startedNs) * PERCENT_PER_NS;
           long overMs = all.requestTime().count(limit, percentSeconds);
-          await(
+          throttle(
               QuotaKind.REQUEST_TIME,
               limit,
               Math.min(overMs, all.window().sampleSeconds() * 1_000L));
         });
   }
 
-  private void await(QuotaKind kind, ClientQuota.Limit limit, long ms) {
+  private void throttle(QuotaKind kind, ClientQuota.Limit limit, long ms) {
     if (ms > 0) {
       waitMs = (int) Math.min(ms, Integer.MAX_VALUE);
       sinceMs = all.nowMs();
       long longerMs = connection.pause(waitMs);
-      all.noteWait(kind, limit.sharedBy(), limit.quota(), limit.perSecond(), longerMs);
+      all.recordThrottle(kind, limit.sharedBy(), limit.quota(), limit.perSecond(), longerMs);
     }
   }
 

@@ -7,11 +7,11 @@ import io.dure.metadata.QuotasImage;
 import java.util.List;
 import java.util.Optional;
 
-/** One kind of quota for users and client ids, and what they have used of it. Thread-safe. */
+/** One type of quota for users and client IDs, and their usage of it. Thread-safe. */
 final class ClientQuota {
   /**
-   * @param quota whom it was set for
-   * @param sharedBy those who use the quota together
+   * @param quota the entity for which the quota is configured
+   * @param sharedBy the clients that share the quota
    */
   record Limit(double perSecond, QuotaEntity quota, Client sharedBy) {}
 
@@ -24,7 +24,7 @@ final class ClientQuota {
     this.usage = usage;
   }
 
-  /** The quota that applies to a client; empty if it may use as much as it likes. */
+  /** Returns the quota that applies to a client, or empty if the client is unlimited. */
   Optional<Limit> of(QuotasImage quotas, Client client) {
     return limits.of(quotas, client);
   }
@@ -33,14 +33,14 @@ final class ClientQuota {
     return usage.waitMs(limit.sharedBy(), limit.perSecond());
   }
 
-  /** Returns how long the client has to wait after this use. */
+  /** Records usage and returns the resulting throttle time. */
   long count(Limit limit, double amount) {
     return usage.count(limit.sharedBy(), amount, limit.perSecond());
   }
 
   /**
-   * Kafka's order of precedence: users before client ids, and with a user, its own quotas before
-   * those for every user.
+   * Finds the quota in Kafka's order of precedence: user quotas before client ID quotas, and a
+   * specific user's quotas before the default user's.
    */
   private Optional<Limit> find(QuotasImage quotas, Client client) {
     var user = new Part(Kind.USER, Optional.of(client.user()));

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Enforces the client quotas in the newest image that this node has. What clients use is counted on
- * each node by itself, as in Kafka. Thread-safe.
+ * Enforces the client quotas in this node's latest image. As in Kafka, each node tracks usage
+ * independently. Thread-safe.
  */
 public final class ClientQuotas {
   private static final Client OTHER_CLIENTS = new Client("", "");
@@ -32,7 +32,7 @@ public final class ClientQuotas {
   private final RecentWaits recentWaits = new RecentWaits();
 
   /**
-   * @param timers the event loop on which clients are forgotten that are idle
+   * @param timers the event loop on which idle clients are expired
    */
   public ClientQuotas(Cluster cluster, QuotaWindow window, Clock clock, Loop timers) {
     this.cluster = cluster;
@@ -52,7 +52,8 @@ public final class ClientQuotas {
       case FETCH -> fetch;
       case REQUEST_TIME -> requestTime;
       case PARTITIONS -> partitions;
-      case CONNECTIONS -> throw new IllegalArgumentException("only addresses have this quota");
+      case CONNECTIONS ->
+          throw new IllegalArgumentException("the connection quota applies only to IP addresses");
     };
   }
 
@@ -61,11 +62,11 @@ public final class ClientQuotas {
   }
 
   /**
-   * What the sender of a request may still use.
+   * Returns the remaining allowance of the sender of a request.
    *
    * @param principal in Kafka's notation
-   * @param requestBytes size of the request
-   * @param connection is paused when the client has to wait
+   * @param requestBytes the size of the request
+   * @param connection paused while the client is throttled
    */
   public Allowance of(
       String principal, String clientId, int requestBytes, ConnectionSignals connection) {
@@ -77,8 +78,8 @@ public final class ClientQuotas {
   }
 
   /**
-   * Returns how long a client without a connection, such as a user of the console, has to wait
-   * before it may use more; 0 if it is within its quota.
+   * Returns the throttle time of a client without a connection, such as a console user, or 0 if the
+   * client is within its quota.
    */
   public long waitMs(QuotaKind kind, String principal, String clientId) {
     ClientQuota quota = quota(kind);
@@ -88,7 +89,7 @@ public final class ClientQuotas {
         .orElse(0L);
   }
 
-  /** Counts what a client without a connection has used. */
+  /** Records the usage of a client without a connection. */
   public void count(QuotaKind kind, String principal, String clientId, long amount) {
     ClientQuota quota = quota(kind);
     quota
@@ -97,12 +98,12 @@ public final class ClientQuotas {
           long beforeMs = quota.waitMs(limit);
           long longerMs = quota.count(limit, (double) amount) - beforeMs;
           if (longerMs > 0) {
-            noteWait(kind, limit.sharedBy(), limit.quota(), limit.perSecond(), longerMs);
+            recordThrottle(kind, limit.sharedBy(), limit.quota(), limit.perSecond(), longerMs);
           }
         });
   }
 
-  /** Counts a new connection. Returns how long its first request has to wait. */
+  /** Records a new connection and returns how long its first request must be delayed. */
   public long connectionWaitMs(InetAddress from) {
     Optional<ConnectionQuota.Limit> limit = connections.of(cluster.image().quotas(), from);
     if (limit.isEmpty()) {
@@ -110,7 +111,7 @@ public final class ClientQuotas {
     }
     long waitMs = connections.waitMs(limit.get(), from);
     if (waitMs > 0) {
-      noteWait(
+      recordThrottle(
           QuotaKind.CONNECTIONS,
           "ip " + from.getHostAddress(),
           limit.get().quota(),
@@ -121,17 +122,19 @@ public final class ClientQuotas {
   }
 
   /**
-   * Notes that a client has to wait.
+   * Records that a client is throttled.
    *
-   * @param client those who share the quota
-   * @param quota whom it was set for
+   * @param client the clients that share the quota
+   * @param quota the entity for which the quota is configured
    */
-  void noteWait(QuotaKind kind, Object client, QuotaEntity quota, double perSecond, long ms) {
+  void recordThrottle(QuotaKind kind, Object client, QuotaEntity quota, double perSecond, long ms) {
     throttleTimes.add(kind, client, ms);
     recentWaits.add(kind, client, quota, perSecond, ms, clock.nowMs());
   }
 
-  /** Who had to wait within the last ten minutes; whoever waited longest comes first. */
+  /**
+   * Returns the clients throttled in the last ten minutes, in descending order of throttle time.
+   */
   public List<QuotaWait> recentWaits() {
     return recentWaits.all(clock.nowMs());
   }

@@ -8,16 +8,16 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** The quota for new connections of each IP address. Thread-safe. */
+/** The connection creation rate quota of each IP address. Thread-safe. */
 final class ConnectionQuota {
   /**
-   * The longest wait of a connection. Clients give up at about this time and would only connect
-   * once more.
+   * The maximum throttle time of a connection. Clients time out after about this long and would
+   * simply reconnect.
    */
-  static final long MOST_WAIT_MS = 30_000;
+  static final long MAX_WAIT_MS = 30_000;
 
   /**
-   * @param quota whom it was set for
+   * @param quota the entity for which the quota is configured
    */
   record Limit(double perSecond, QuotaEntity quota) {}
 
@@ -28,17 +28,18 @@ final class ConnectionQuota {
     this.usage = usage;
   }
 
-  /** The quota that applies to an address; empty if it may connect as often as it likes. */
+  /** Returns the quota that applies to an address, or empty if the address is unlimited. */
   Optional<Limit> of(QuotasImage quotas, InetAddress from) {
     return quotas.isEmpty() ? Optional.empty() : limits.of(quotas, from);
   }
 
-  /** Counts a new connection. Returns how long it has to wait for its turn. */
+  /** Records a new connection and returns its throttle time. */
   long waitMs(Limit limit, InetAddress from) {
-    // Connections that wait for the longest time are not counted, so that the waits do not grow.
-    return usage.waitMs(from, limit.perSecond()) >= MOST_WAIT_MS
-        ? MOST_WAIT_MS
-        : Math.min(MOST_WAIT_MS, usage.count(from, 1, limit.perSecond()));
+    // Connections throttled for the maximum time are not counted, so that the backlog does not keep
+    // growing.
+    return usage.waitMs(from, limit.perSecond()) >= MAX_WAIT_MS
+        ? MAX_WAIT_MS
+        : Math.min(MAX_WAIT_MS, usage.count(from, 1, limit.perSecond()));
   }
 
   private static Optional<Limit> find(QuotasImage quotas, InetAddress address) {
@@ -52,7 +53,7 @@ final class ConnectionQuota {
                 .map(perSecond -> new Limit(perSecond, entity)));
   }
 
-  /** One address can be written in several ways. */
+  /** Compares parsed addresses, because the same address can be written in several ways. */
   private static boolean isFor(QuotaEntity entity, InetAddress address) {
     Part part = entity.parts().getFirst();
     return part.kind() == Kind.IP

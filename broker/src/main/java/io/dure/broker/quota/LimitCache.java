@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Remembers which quota applies to whom, until quotas change. Thread-safe. */
+/** Caches the quota that applies to each key until the quotas change. Thread-safe. */
 final class LimitCache<K, L> {
-  private static final int MOST = 10_000;
+  private static final int MAX_ENTRIES = 10_000;
 
-  /** Finds the quota that applies; empty if none does. */
+  /** Finds the quota that applies, if any. */
   interface Search<K, L> {
     Optional<L> find(QuotasImage quotas, K key);
   }
 
   /**
-   * @param quotas those by which it was found
+   * @param quotas the quotas from which the limit was resolved
    */
   private record Found<L>(QuotasImage quotas, Optional<L> limit) {}
 
@@ -30,7 +30,7 @@ final class LimitCache<K, L> {
   Optional<L> of(QuotasImage quotas, K key) {
     Found<L> found = known.get(key);
     if (found == null || !Identity.same(found.quotas(), quotas)) {
-      if (known.size() >= MOST) {
+      if (known.size() >= MAX_ENTRIES) {
         known.clear();
       }
       found = new Found<>(quotas, search.find(quotas, key));

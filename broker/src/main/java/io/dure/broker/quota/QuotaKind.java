@@ -1,6 +1,6 @@
 package io.dure.broker.quota;
 
-/** What a quota limits. */
+/** The resource that a quota limits. */
 public enum QuotaKind {
   PRODUCE("producer_byte_rate"),
   FETCH("consumer_byte_rate"),
@@ -14,7 +14,7 @@ public enum QuotaKind {
     this.key = key;
   }
 
-  /** The quota's name in Kafka. */
+  /** Returns the name of the quota in Kafka. */
   public String key() {
     return key;
   }

@@ -3,18 +3,18 @@ package io.dure.broker.quota;
 import io.dure.base.Check;
 
 /**
- * How much of its quota a client may use at once after it was idle: what the quota allows in this
- * time.
+ * The window that determines the burst size. A client that has been idle may use the quota of the
+ * whole window in a single burst.
  *
- * @param samples Kafka's number of samples
- * @param sampleSeconds length of each
+ * @param samples the number of samples, as in Kafka
+ * @param sampleSeconds the length of each sample
  */
 public record QuotaWindow(int samples, int sampleSeconds) {
   /** Kafka's default. */
   public static final QuotaWindow DEFAULT = new QuotaWindow(11, 1);
 
   public QuotaWindow {
-    Check.that(samples >= 1 && sampleSeconds >= 1, "an empty quota window");
+    Check.that(samples >= 1 && sampleSeconds >= 1, "the quota window must not be empty");
   }
 
   long totalSeconds() {

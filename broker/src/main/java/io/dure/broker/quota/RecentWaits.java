@@ -10,24 +10,24 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which clients had to wait within the last ten minutes, and for which quota. While there are
- * {@value #MOST} of them, further ones are left out. Thread-safe.
+ * Tracks which clients were throttled in the last ten minutes, and by which quota. At most {@value
+ * #MAX_ENTRIES} entries are tracked, and additional ones are ignored. Thread-safe.
  */
 public final class RecentWaits {
   private static final long MINUTE_MS = 60_000;
   private static final int MINUTES = 10;
-  private static final int MOST = 200;
+  private static final int MAX_ENTRIES = 200;
 
   private record Subject(QuotaKind kind, String client) {}
 
   /**
-   * @param quota the one that applied last
-   * @param untilMs monotonic time at which the last wait ends
-   * @param waitedMs sums by the minute in which the waits began
+   * @param quota the most recently applied quota
+   * @param untilMs the monotonic time at which the last throttle period ends
+   * @param waitedMs the total throttle time, by the minute in which the throttling started
    */
   private record Sums(
       QuotaEntity quota, double perSecond, long untilMs, TreeMap<Long, Long> waitedMs) {
-    boolean isOver(long nowMs) {
+    boolean isExpired(long nowMs) {
       return waitedMs.lastKey() <= nowMs / MINUTE_MS - MINUTES;
     }
   }
@@ -37,9 +37,9 @@ public final class RecentWaits {
   void add(
       QuotaKind kind, Object client, QuotaEntity quota, double perSecond, long ms, long nowMs) {
     var subject = new Subject(kind, client.toString());
-    if (!all.containsKey(subject) && all.size() >= MOST) {
-      all.values().removeIf(each -> each.isOver(nowMs));
-      if (all.size() >= MOST) {
+    if (!all.containsKey(subject) && all.size() >= MAX_ENTRIES) {
+      all.values().removeIf(each -> each.isExpired(nowMs));
+      if (all.size() >= MAX_ENTRIES) {
         return;
       }
     }
@@ -47,7 +47,7 @@ public final class RecentWaits {
     all.compute(
         subject,
         (_, before) -> {
-          // Copied, as readers may look at the earlier one.
+          // Copy the map, because readers may still be using the previous one.
           var waitedMs = new TreeMap<Long, Long>();
           if (before != null) {
             waitedMs.putAll(before.waitedMs().tailMap(minute - MINUTES, false));
@@ -58,10 +58,10 @@ public final class RecentWaits {
         });
   }
 
-  /** Whoever waited longest comes first. */
+  /** Returns the entries in descending order of throttle time. */
   public List<QuotaWait> all(long nowMs) {
     return all.entrySet().stream()
-        .filter(each -> !each.getValue().isOver(nowMs))
+        .filter(each -> !each.getValue().isExpired(nowMs))
         .map(each -> wait(each.getKey(), each.getValue(), nowMs))
         .sorted(Comparator.comparingLong(QuotaWait::waitedMs).reversed())
         .toList();

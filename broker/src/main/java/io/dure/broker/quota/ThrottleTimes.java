@@ -8,24 +8,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How long clients had to wait because of their quotas since this node started. The first wait of
- * each is logged. After the first {@value #MOST} clients, further ones are summed up. Thread-safe.
+ * Tracks the total throttle time of clients since this node started, and logs the first time each
+ * client is throttled. After the first {@value #MAX_CLIENTS} clients, additional clients are
+ * aggregated. Thread-safe.
  */
 public final class ThrottleTimes {
   private static final Logger log = LoggerFactory.getLogger(ThrottleTimes.class);
-  private static final int MOST = 200;
+  private static final int MAX_CLIENTS = 200;
   private static final String OTHERS = "others";
 
   /**
-   * @param client whom the quota is for, for people
+   * @param client a human-readable name of the clients that the quota applies to
    */
   private record Subject(QuotaKind kind, String client) {}
 
   /**
-   * The waits that one quota has caused.
+   * The throttling caused by a quota.
    *
-   * @param client whom the quota is for, such as {@code user billing}
-   * @param waitedMs the sum over all connections
+   * @param client the clients that the quota applies to, such as {@code user billing}
+   * @param waitedMs the total throttle time across all connections
    */
   public record Throttled(QuotaKind kind, String client, long waitedMs) {}
 
@@ -33,19 +34,19 @@ public final class ThrottleTimes {
 
   void add(QuotaKind kind, Object client, long ms) {
     var subject = new Subject(kind, client.toString());
-    if (!waitedMs.containsKey(subject) && waitedMs.size() >= MOST) {
+    if (!waitedMs.containsKey(subject) && waitedMs.size() >= MAX_CLIENTS) {
       subject = new Subject(kind, OTHERS);
     }
     if (waitedMs.merge(subject, ms, Long::sum) == ms) {
       log.info(
-          "{} uses more than its quota {} and has to wait; dure_throttled_seconds_total in"
-              + " /metrics counts how long",
+          "{} exceeded its {} quota and is being throttled; see dure_throttled_seconds_total"
+              + " in /metrics for the throttle time",
           subject.client(),
           kind.key());
     }
   }
 
-  /** Whoever waited longest comes first. */
+  /** Returns the entries in descending order of throttle time. */
   public List<Throttled> all() {
     return waitedMs.entrySet().stream()
         .map(each -> new Throttled(each.getKey().kind(), each.getKey().client(), each.getValue()))

@@ -1,15 +1,16 @@
 package io.dure.broker.quota;
 
 /**
- * What one client has used lately, as a token bucket: each unit takes a token, the quota refills
- * the bucket, and it holds as many tokens as the quota allows in a whole {@link QuotaWindow}. A
- * client may take more than there are, and then has to wait until the debt is refilled. Immutable.
+ * A token bucket that tracks a client's recent usage. Each unit of usage consumes a token, the
+ * bucket is refilled at the quota rate, and its capacity is the quota of a whole {@link
+ * QuotaWindow}. A client may overdraw the bucket and is then throttled until the deficit is
+ * refilled. Immutable.
  *
- * <p>Kafka uses this for partitions, and a rate over samples for the rest. With such a rate a
- * client that has waited for as long as it was told may have to wait again.
+ * <p>Kafka uses a token bucket for partition mutations and a sampled rate for the other quotas.
+ * With a sampled rate, a client that has waited for the full throttle time may be throttled again.
  *
- * @param missing tokens that a full bucket had more, at {@code atMs} (monotonic)
- * @param perSecond the quota then
+ * @param missing the number of tokens below capacity at {@code atMs} (monotonic)
+ * @param perSecond the quota at that time
  */
 record TokenBucket(QuotaWindow window, double missing, double perSecond, long atMs) {
   static TokenBucket full(QuotaWindow window) {
@@ -17,13 +18,13 @@ record TokenBucket(QuotaWindow window, double missing, double perSecond, long at
   }
 
   /**
-   * @param tokens negative if they are given back
+   * @param tokens negative to return tokens
    */
   TokenBucket take(double tokens, double quota, long nowMs) {
     return new TokenBucket(window, Math.max(0, missing(quota, nowMs) + tokens), quota, nowMs);
   }
 
-  /** How long the client has to use nothing until it has no debt; 0 if it has none. */
+  /** Returns how long the client must be idle to clear its deficit, or 0 if it has no deficit. */
   long waitMs(double quota, long nowMs) {
     double debt = missing(quota, nowMs) - quota * window.totalSeconds();
     return Math.max(0, Math.round(debt / quota * 1_000));

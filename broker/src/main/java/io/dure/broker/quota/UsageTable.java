@@ -7,13 +7,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * What each client has used lately of one quota. Thread-safe.
+ * Tracks each client's recent usage of one quota. Thread-safe.
  *
- * <p>A client whose bucket is full again is forgotten. While there are {@value #MOST} others,
- * further ones are counted together.
+ * <p>A client is removed once its bucket is full again. While the table contains {@value
+ * #MAX_CLIENTS} clients, additional clients share a single bucket.
  */
 final class UsageTable<K> {
-  static final int MOST = 10_000;
+  static final int MAX_CLIENTS = 10_000;
 
   private final TokenBucket full;
   private final K others;
@@ -23,8 +23,8 @@ final class UsageTable<K> {
   private final Map<K, TokenBucket> used = new ConcurrentHashMap<>();
 
   /**
-   * @param others stands for the clients that are counted together
-   * @param timers the event loop on which clients are forgotten
+   * @param others the key for the clients that share a single bucket
+   * @param timers the event loop on which idle clients are removed
    */
   UsageTable(QuotaWindow window, K others, LongSupplier nowMs, Loop timers) {
     this.full = TokenBucket.full(window);
@@ -42,28 +42,28 @@ final class UsageTable<K> {
     return used.getOrDefault(counted(client), full).waitMs(quota, nowMs.getAsLong());
   }
 
-  /** Returns how long the client has to wait after this use. */
+  /** Records usage and returns the resulting throttle time. */
   long count(K client, double amount, double quota) {
     K counted = counted(client);
     long now = nowMs.getAsLong();
     TokenBucket first = full.take(amount, quota, now);
     TokenBucket left = used.merge(counted, first, (before, _) -> before.take(amount, quota, now));
     if (Identity.same(left, first)) { // the client was not in the table
-      timers.schedule(checkEveryMs, () -> forget(counted));
+      timers.schedule(checkEveryMs, () -> removeIfIdle(counted));
     }
     return left.waitMs(quota, now);
   }
 
   private K counted(K client) {
-    return used.size() < MOST || used.containsKey(client) ? client : others;
+    return used.size() < MAX_CLIENTS || used.containsKey(client) ? client : others;
   }
 
-  private void forget(K client) {
+  private void removeIfIdle(K client) {
     TokenBucket left =
         used.computeIfPresent(
             client, (_, bucket) -> bucket.isFull(nowMs.getAsLong()) ? null : bucket);
     if (left != null) {
-      timers.schedule(checkEveryMs, () -> forget(client));
+      timers.schedule(checkEveryMs, () -> removeIfIdle(client));
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Client quotas: what clients have used lately, and how long they have to wait for more. */
+/** Client quotas: tracks the recent usage of clients and computes their throttle times. */
 @NullMarked
 package io.dure.broker.quota;
 

@@ -21,7 +21,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.R
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignableTopicResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** AlterPartitionReassignments (API key 45): starts and cancels changes of replica lists. */
+/** AlterPartitionReassignments (API key 45): starts and cancels partition reassignments. */
 public final class AlterPartitionReassignmentsApi
     implements ForwardedApi<
         AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData> {
@@ -51,8 +51,8 @@ public final class AlterPartitionReassignmentsApi
   public AlterPartitionReassignmentsResponseData response(
       AlterPartitionReassignmentsRequestData request, CommandResult commandResult, short version) {
     if (!(commandResult instanceof CommandResult.PartitionsDecided decided)) {
-      CommandResult.Result refusal = ControllerErrors.of(commandResult);
-      return refused(request, refusal.error(), refusal.message().orElse(""));
+      CommandResult.Result rejection = ControllerErrors.of(commandResult);
+      return rejected(request, rejection.error(), rejection.message().orElse(""));
     }
     var response =
         new AlterPartitionReassignmentsResponseData()
@@ -79,9 +79,9 @@ public final class AlterPartitionReassignmentsApi
     return topic;
   }
 
-  /** The error is also set for each partition, as by Kafka. */
+  /** Sets the error at the top level and for each partition, as Kafka does. */
   @Override
-  public AlterPartitionReassignmentsResponseData refused(
+  public AlterPartitionReassignmentsResponseData rejected(
       AlterPartitionReassignmentsRequestData request, WireError error, String reason) {
     var response =
         new AlterPartitionReassignmentsResponseData()
@@ -109,8 +109,8 @@ public final class AlterPartitionReassignmentsApi
   }
 
   /**
-   * A partition also counts if it already has the requested replicas: a reassignment may complete
-   * before this node sees it.
+   * Also treats a partition as visible if it already has the requested replicas, because a
+   * reassignment may complete before this node sees it.
    */
   @Override
   public boolean isVisible(

@@ -9,7 +9,7 @@ import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicNames;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.partition.api.Partitions;
-import io.dure.runtime.partition.api.Partitions.Copy;
+import io.dure.runtime.partition.api.Partitions.LocalReplica;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.LinkedHashMap;
@@ -25,9 +25,9 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterRepl
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult;
 
 /**
- * AlterReplicaLogDirs (API key 34): moves replicas between the log folders of a broker. A Dure
- * broker has only one, so a request either names the folder in which the replica is, or one that
- * does not exist.
+ * AlterReplicaLogDirs (API key 34): moves replicas between the log directories of a broker. A Dure
+ * broker has only one log directory, so a request specifies either the replica's current directory
+ * or one that does not exist.
  */
 public final class AlterReplicaLogDirsHandler
     implements Handler<AlterReplicaLogDirsRequestData, AlterReplicaLogDirsResponseData> {
@@ -50,17 +50,19 @@ public final class AlterReplicaLogDirsHandler
       reply.send(response(request, (_, _, _) -> WireError.CLUSTER_AUTHORIZATION_FAILED));
       return;
     }
-    partitions.copies(
+    partitions.listReplicas(
         context.loop(),
-        copies -> {
+        replicas -> {
           ClusterImage image = cluster.image();
-          Set<PartitionId> here =
-              copies.stream().map(Copy::partition).collect(Collectors.toUnmodifiableSet());
+          Set<PartitionId> localPartitions =
+              replicas.stream()
+                  .map(LocalReplica::partition)
+                  .collect(Collectors.toUnmodifiableSet());
           reply.send(
               response(
                   request,
                   (path, topic, index) ->
-                      error(image, topic, index, path.equals(volume.path()), here)));
+                      error(image, topic, index, path.equals(volume.path()), localPartitions)));
         });
   }
 
@@ -92,17 +94,21 @@ public final class AlterReplicaLogDirsHandler
   }
 
   private static WireError error(
-      ClusterImage image, String topic, int index, boolean isOurs, Set<PartitionId> here) {
+      ClusterImage image,
+      String topic,
+      int index,
+      boolean isDataDirectory,
+      Set<PartitionId> localPartitions) {
     if (!TopicNames.valid(topic)) {
       return WireError.INVALID_TOPIC_EXCEPTION;
     }
-    if (!isOurs) {
+    if (!isDataDirectory) {
       return WireError.LOG_DIR_NOT_FOUND;
     }
     Optional<PartitionId> id = image.topic(topic).map(known -> new PartitionId(known.id(), index));
     if (id.flatMap(image::partition).isEmpty()) {
       return WireError.UNKNOWN_TOPIC_OR_PARTITION;
     }
-    return here.contains(id.get()) ? WireError.NONE : WireError.NOT_LEADER_OR_FOLLOWER;
+    return localPartitions.contains(id.get()) ? WireError.NONE : WireError.NOT_LEADER_OR_FOLLOWER;
   }
 }

@@ -8,8 +8,8 @@ import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.api.Partitions;
-import io.dure.runtime.partition.api.Partitions.Copy;
 import io.dure.runtime.partition.api.Partitions.Failure;
+import io.dure.runtime.partition.api.Partitions.LocalReplica;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 
 /**
- * DescribeLogDirs (API key 35): the size of each replica on this node's disk. A node has one data
- * folder, so replicas never move between folders.
+ * DescribeLogDirs (API key 35): returns the size of each replica on this node's disk. A node has a
+ * single data directory, so replicas never move between directories.
  */
 public final class DescribeLogDirsHandler
     implements Handler<DescribeLogDirsRequestData, DescribeLogDirsResponseData> {
@@ -52,56 +52,56 @@ public final class DescribeLogDirsHandler
               .setErrorCode(WireError.CLUSTER_AUTHORIZATION_FAILED.code()));
       return;
     }
-    partitions.copies(
+    partitions.listReplicas(
         context.loop(),
-        copies ->
+        replicas ->
             partitions.failures(
-                context.loop(), failures -> reply.send(response(request, copies, failures))));
+                context.loop(), failures -> reply.send(response(request, replicas, failures))));
   }
 
   private DescribeLogDirsResponseData response(
-      DescribeLogDirsRequestData request, List<Copy> copies, List<Failure> failures) {
-    var folder =
+      DescribeLogDirsRequestData request, List<LocalReplica> replicas, List<Failure> failures) {
+    var directory =
         new DescribeLogDirsResult()
             .setErrorCode(WireError.NONE.code())
             .setLogDir(volume.path())
             .setTotalBytes(volume.totalBytes())
             .setUsableBytes(volume.usableBytes());
-    topics(cluster.image(), request, copies).forEach((name, of) -> folder.topics().add(of));
-    List<DescribeLogDirsResult> results = new ArrayList<>(List.of(folder));
+    topics(cluster.image(), request, replicas).forEach((name, of) -> directory.topics().add(of));
+    List<DescribeLogDirsResult> results = new ArrayList<>(List.of(directory));
     for (Failure failure : failures) {
       results.add(
           new DescribeLogDirsResult()
               .setErrorCode(WireError.KAFKA_STORAGE_ERROR.code())
-              .setLogDir(volume.path() + "/" + failure.folder()));
+              .setLogDir(volume.path() + "/" + failure.directory()));
     }
     return new DescribeLogDirsResponseData().setResults(results);
   }
 
   private static Map<String, DescribeLogDirsTopic> topics(
-      ClusterImage image, DescribeLogDirsRequestData request, List<Copy> copies) {
+      ClusterImage image, DescribeLogDirsRequestData request, List<LocalReplica> replicas) {
     Map<String, DescribeLogDirsTopic> topics = new TreeMap<>();
-    for (Copy copy : copies) {
-      Optional<String> name = image.topic(copy.partition().topic()).map(TopicImage::name);
-      if (name.isPresent() && wanted(request, name.get()).test(copy.partition().index())) {
+    for (LocalReplica replica : replicas) {
+      Optional<String> name = image.topic(replica.partition().topic()).map(TopicImage::name);
+      if (name.isPresent() && requested(request, name.get()).test(replica.partition().index())) {
         topics
             .computeIfAbsent(name.get(), topic -> new DescribeLogDirsTopic().setName(topic))
             .partitions()
             .add(
                 new DescribeLogDirsPartition()
-                    .setPartitionIndex(copy.partition().index())
-                    .setPartitionSize(copy.sizeBytes())
-                    .setOffsetLag(copy.lag()));
+                    .setPartitionIndex(replica.partition().index())
+                    .setPartitionSize(replica.sizeBytes())
+                    .setOffsetLag(replica.lag()));
       }
     }
     return topics;
   }
 
   /**
-   * True for the partitions that the request asks for. A null list of topics asks for all, an empty
-   * one for none.
+   * Returns a filter for the requested partitions. A null topic list selects all partitions, and an
+   * empty list selects none.
    */
-  private static Predicate<Integer> wanted(DescribeLogDirsRequestData request, String topic) {
+  private static Predicate<Integer> requested(DescribeLogDirsRequestData request, String topic) {
     if (request.topics() == null) {
       return _ -> true;
     }

@@ -29,25 +29,25 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * DescribeQuorum (API key 55): the leader of the metadata log and the progress of its replicas.
- * Only the leader knows the progress, so other nodes forward the request to it; a forwarded request
- * is not forwarded again.
+ * DescribeQuorum (API key 55): returns the leader of the metadata log and the progress of its
+ * replicas. Only the leader knows the progress, so other nodes forward the request to it. A request
+ * is forwarded at most once.
  *
- * <p>A live follower that has the whole log is reported as caught up now, since a follower with
- * nothing to copy sends no acknowledgements.
+ * <p>A live follower that has the whole log is reported as currently caught up, because a follower
+ * with nothing to replicate sends no acknowledgments.
  */
 public final class DescribeQuorumHandler
     implements Handler<DescribeQuorumRequestData, DescribeQuorumResponseData> {
   private static final String TOPIC = "__cluster_metadata";
   private static final String LISTENER = "PLAINTEXT";
-  private static final long LEADER_WITHIN_MS = 3_000;
+  private static final long LEADER_TIMEOUT_MS = 3_000;
   private static final short FIRST_VERSION_WITH_NODES = 2;
 
   private final Cluster cluster;
   private final Supplier<MetadataStatus> status;
 
   /**
-   * @param status current state of the metadata quorum, as this node knows it
+   * @param status supplies this node's view of the metadata quorum
    */
   public DescribeQuorumHandler(Cluster cluster, Supplier<MetadataStatus> status) {
     this.cluster = cluster;
@@ -61,67 +61,69 @@ public final class DescribeQuorumHandler
       Reply<DescribeQuorumResponseData> reply) {
     Optional<Denial> denial = Denial.onCluster(context.access(), AclOperation.DESCRIBE);
     if (denial.isPresent()) {
-      reply.send(refused(denial.get().error(), denial.get().text()));
+      reply.send(rejected(denial.get().error(), denial.get().text()));
       return;
     }
     MetadataStatus now = status.get();
     Optional<NodeId> leader = now.leader();
-    boolean fromClient = !context.isOfNode();
+    boolean fromClient = !context.isFromNode();
     if (leader.equals(Optional.of(cluster.self()))) {
-      reply.send(told(request, now, context.version()));
+      reply.send(describe(request, now, context.version()));
     } else if (leader.isEmpty() || !fromClient) {
-      reply.send(unknown("who leads the metadata quorum is not known here now; ask again"));
+      reply.send(retriableError("the metadata quorum leader is currently unknown; try again"));
     } else {
       cluster.requestBroker(
           leader.get(),
           ForwardedRequestCodec.request(ApiKeys.DESCRIBE_QUORUM, context.version(), "", request),
-          cluster.nowMs() + LEADER_WITHIN_MS,
+          cluster.nowMs() + LEADER_TIMEOUT_MS,
           context.loop(),
-          answer -> reply.send(forwarded(answer, leader.get(), context.version())));
+          response -> reply.send(forwarded(response, leader.get(), context.version())));
     }
   }
 
   private static DescribeQuorumResponseData forwarded(
-      Optional<ByteBuffer> answer, NodeId leader, short version) {
-    return answer
+      Optional<ByteBuffer> response, NodeId leader, short version) {
+    return response
         .map(bytes ->
             (DescribeQuorumResponseData)
                 ForwardedRequestCodec.response(ApiKeys.DESCRIBE_QUORUM, version, bytes))
-        .orElseGet(() -> unknown("node " + leader.value() + ", which leads, does not answer"));
+        .orElseGet(() ->
+            retriableError(
+                "the metadata quorum leader, broker " + leader.value() + ", did not respond"));
   }
 
-  /** An error upon which clients retry. */
-  private static DescribeQuorumResponseData unknown(String reason) {
-    return refused(WireError.REQUEST_TIMED_OUT, reason);
+  /** Returns a response with a retriable error. */
+  private static DescribeQuorumResponseData retriableError(String reason) {
+    return rejected(WireError.REQUEST_TIMED_OUT, reason);
   }
 
-  private static DescribeQuorumResponseData refused(WireError error, String reason) {
+  private static DescribeQuorumResponseData rejected(WireError error, String reason) {
     return new DescribeQuorumResponseData().setErrorCode(error.code()).setErrorMessage(reason);
   }
 
-  private DescribeQuorumResponseData told(
+  private DescribeQuorumResponseData describe(
       DescribeQuorumRequestData request, MetadataStatus now, short version) {
     var response = new DescribeQuorumResponseData();
     for (DescribeQuorumRequestData.TopicData topic : request.topics()) {
       var of = new TopicData().setTopicName(topic.topicName());
       response.topics().add(of);
-      for (DescribeQuorumRequestData.PartitionData asked : topic.partitions()) {
-        var partition = new PartitionData().setPartitionIndex(asked.partitionIndex());
+      for (DescribeQuorumRequestData.PartitionData requested : topic.partitions()) {
+        var partition = new PartitionData().setPartitionIndex(requested.partitionIndex());
         of.partitions().add(partition);
-        if (topic.topicName().equals(TOPIC) && asked.partitionIndex() == 0) {
+        if (topic.topicName().equals(TOPIC) && requested.partitionIndex() == 0) {
           fill(partition, now);
         } else {
           partition
               .setErrorCode(WireError.UNKNOWN_TOPIC_OR_PARTITION.code())
-              .setErrorMessage("Only " + TOPIC + " 0 has a quorum.");
+              .setErrorMessage("Only partition " + TOPIC + "-0 has a quorum.");
         }
       }
     }
-    boolean told =
+    boolean anySucceeded =
         response.topics().stream()
             .flatMap(topic -> topic.partitions().stream())
             .anyMatch(partition -> partition.errorCode() == WireError.NONE.code());
-    if (version >= FIRST_VERSION_WITH_NODES && told) {
+    if (version >= FIRST_VERSION_WITH_NODES && anySucceeded) {
       addNodes(response, now);
     }
     return response;
@@ -153,16 +155,16 @@ public final class DescribeQuorumHandler
   }
 
   private void fill(ReplicaState state, NodeId node, MetadataStatus now) {
-    MetadataStatus.Copy copy = now.acknowledged().get(node);
-    if (copy == null) {
+    MetadataStatus.FollowerProgress replica = now.acknowledged().get(node);
+    if (replica == null) {
       state.setLogEndOffset(-1);
       return;
     }
     long sinceMs = cluster.wallMs() - cluster.nowMs();
-    boolean hasAll = copy.end() >= now.end() && cluster.image().isLive(node);
-    state.setLogEndOffset(copy.end()).setLastFetchTimestamp(sinceMs + copy.heardMs());
-    if (hasAll || copy.caughtUpMs() >= 0) {
-      state.setLastCaughtUpTimestamp(hasAll ? cluster.wallMs() : sinceMs + copy.caughtUpMs());
+    boolean hasAll = replica.end() >= now.end() && cluster.image().isLive(node);
+    state.setLogEndOffset(replica.end()).setLastFetchTimestamp(sinceMs + replica.heardMs());
+    if (hasAll || replica.caughtUpMs() >= 0) {
+      state.setLastCaughtUpTimestamp(hasAll ? cluster.wallMs() : sinceMs + replica.caughtUpMs());
     }
   }
 

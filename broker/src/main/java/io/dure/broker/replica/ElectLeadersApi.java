@@ -20,21 +20,25 @@ import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionR
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * ElectLeaders (API key 43): elects preferred replicas or, for an unclean election, any replica
- * that is left. The response waits, for a limited time, until the elected replicas lead.
+ * ElectLeaders (API key 43): elects preferred replicas or, in an unclean election, any remaining
+ * replica. The response is delayed for a limited time until the elected replicas have become
+ * leaders.
  */
 public final class ElectLeadersApi
     implements ForwardedApi<ElectLeadersRequestData, ElectLeadersResponseData> {
   private static final byte PREFERRED = 0;
   private static final byte UNCLEAN = 1;
 
-  /** True for an unclean election, which may lose records. */
+  /** Returns true for an unclean election, which may lose records. */
   static boolean isUnclean(ElectLeadersRequestData request) {
     return request.electionType() == UNCLEAN;
   }
 
-  /** True for a type that does not exist. Kafka does not look at it if no partition is named. */
-  static boolean isOfUnknownType(ElectLeadersRequestData request) {
+  /**
+   * Returns true if the election type is unknown. Kafka ignores the type if the partition list is
+   * empty.
+   */
+  static boolean hasUnknownType(ElectLeadersRequestData request) {
     boolean empty = request.topicPartitions() != null && request.topicPartitions().isEmpty();
     return !empty && request.electionType() != PREFERRED && !isUnclean(request);
   }
@@ -65,7 +69,7 @@ public final class ElectLeadersApi
   public ElectLeadersResponseData response(
       ElectLeadersRequestData request, CommandResult commandResult, short version) {
     if (!(commandResult instanceof CommandResult.PartitionsDecided decided)) {
-      return of(version, refused(request, ControllerErrors.of(commandResult).error(), ""));
+      return of(version, rejected(request, ControllerErrors.of(commandResult).error(), ""));
     }
     var response = new ElectLeadersResponseData();
     Map<String, ReplicaElectionResult> topics = new HashMap<>();
@@ -88,14 +92,14 @@ public final class ElectLeadersApi
     return topic;
   }
 
-  /** The response in an API version: 0 has no top-level error, only those of partitions. */
+  /** Adapts the response to an API version. Version 0 has only partition-level errors. */
   static ElectLeadersResponseData of(short version, ElectLeadersResponseData response) {
     return version == 0 ? response.setErrorCode(WireError.NONE.code()) : response;
   }
 
-  /** The error is also set for each partition. */
+  /** Sets the error at the top level and for each partition. */
   @Override
-  public ElectLeadersResponseData refused(
+  public ElectLeadersResponseData rejected(
       ElectLeadersRequestData request, WireError error, String reason) {
     var response = new ElectLeadersResponseData().setErrorCode(error.code());
     Optional.ofNullable(request.topicPartitions())
@@ -127,10 +131,10 @@ public final class ElectLeadersApi
     return response.replicaElectionResults().stream()
         .allMatch(topic ->
             topic.partitionResult().stream()
-                .allMatch(result -> isLedAsSaid(request, topic.topic(), result, image)));
+                .allMatch(result -> hasExpectedLeader(request, topic.topic(), result, image)));
   }
 
-  private static boolean isLedAsSaid(
+  private static boolean hasExpectedLeader(
       ElectLeadersRequestData request, String topic, PartitionResult result, ClusterImage image) {
     if (result.errorCode() != WireError.NONE.code()) {
       return true;
@@ -151,14 +155,14 @@ public final class ElectLeadersApi
    * replica lacked committed records.
    */
   @Override
-  public ElectLeadersResponseData unseen(
+  public ElectLeadersResponseData onVisibilityTimeout(
       ElectLeadersRequestData request, ElectLeadersResponseData response, ClusterImage image) {
     for (ReplicaElectionResult topic : response.replicaElectionResults()) {
       for (PartitionResult result : topic.partitionResult()) {
-        if (!isLedAsSaid(request, topic.topic(), result, image)) {
+        if (!hasExpectedLeader(request, topic.topic(), result, image)) {
           result
               .setErrorCode(WireError.PREFERRED_LEADER_NOT_AVAILABLE.code())
-              .setErrorMessage("The preferred leader could not take over in time.");
+              .setErrorMessage("Timed out waiting for the preferred replica to become the leader.");
         }
       }
     }

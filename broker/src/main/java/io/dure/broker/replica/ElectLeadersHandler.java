@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ElectLeaders (API key 43). Unclean elections, which may lose records, are written to the audit
- * log before they are executed, and their outcome afterwards.
+ * ElectLeaders (API key 43). An unclean election may lose records, so the request is written to the
+ * audit log before it is executed, and the outcome is written afterward.
  */
 public final class ElectLeadersHandler
     implements Handler<ElectLeadersRequestData, ElectLeadersResponseData> {
@@ -48,12 +48,12 @@ public final class ElectLeadersHandler
       Reply<ElectLeadersResponseData> reply) {
     Optional<Denial> denial = Denial.onCluster(context.access(), AclOperation.ALTER);
     if (denial.isPresent()) {
-      send(api.refused(request, denial.get().error(), denial.get().text()), context, reply);
+      send(api.rejected(request, denial.get().error(), denial.get().text()), context, reply);
       return;
     }
-    if (ElectLeadersApi.isOfUnknownType(request)) {
+    if (ElectLeadersApi.hasUnknownType(request)) {
       reply.send(
-          api.refused(
+          api.rejected(
               request,
               WireError.INVALID_REQUEST,
               "Unknown election type " + request.electionType()));
@@ -69,7 +69,7 @@ public final class ElectLeadersHandler
           response -> send(response, context, reply));
       return;
     }
-    blocking.execute(() -> noted(request, context, reply));
+    blocking.execute(() -> auditAndForward(request, context, reply));
   }
 
   private static void send(
@@ -79,11 +79,11 @@ public final class ElectLeadersHandler
     reply.send(ElectLeadersApi.of(context.version(), response));
   }
 
-  private void noted(
+  private void auditAndForward(
       ElectLeadersRequestData request,
       RequestContext context,
       Reply<ElectLeadersResponseData> reply) {
-    String who =
+    String client =
         "%s, %s at %s:%d"
             .formatted(
                 context.principal(),
@@ -91,13 +91,14 @@ public final class ElectLeadersHandler
                 context.clientHost(),
                 context.clientPort());
     try {
-      audit.note(who, "asks for unclean elections of " + named(request));
+      audit.write(client, "requested unclean elections for " + requestedPartitions(request));
     } catch (DiskException e) {
       reply.send(
-          api.refused(
+          api.rejected(
               request,
               WireError.KAFKA_STORAGE_ERROR,
-              "It could not be written down, so it is not done: " + e.getMessage()));
+              "The election was not performed because the audit log could not be written: "
+                  + e.getMessage()));
       return;
     }
     forwarder.forward(
@@ -108,24 +109,25 @@ public final class ElectLeadersHandler
         context.loop(),
         response -> {
           String outcome = outcome(response);
-          blocking.execute(() -> noteOutcome(who, outcome));
+          blocking.execute(() -> auditOutcome(client, outcome));
           reply.send(response);
         });
   }
 
   /**
-   * Logs the outcome. If the audit log cannot be written, the outcome is only in the broker's log;
-   * the election is already done, and the audit log has the request.
+   * Writes the outcome to the audit log. If that fails, the outcome appears only in the broker's
+   * log. The election has already happened, and the audit log contains the request.
    */
-  private void noteOutcome(String who, String outcome) {
+  private void auditOutcome(String client, String outcome) {
     try {
-      audit.note(who, "unclean elections: " + outcome);
+      audit.write(client, "unclean elections: " + outcome);
     } catch (DiskException e) {
-      LOG.error("the outcome of unclean elections could not be written down: {}", outcome, e);
+      LOG.error(
+          "failed to write the outcome of unclean elections to the audit log: {}", outcome, e);
     }
   }
 
-  private static String named(ElectLeadersRequestData request) {
+  private static String requestedPartitions(ElectLeadersRequestData request) {
     return request.topicPartitions() == null
         ? "all partitions without a leader"
         : request.topicPartitions().stream()
@@ -145,6 +147,6 @@ public final class ElectLeadersHandler
                             + " "
                             + Errors.forCode(result.errorCode())))
             .collect(Collectors.joining(", "));
-    return each.isEmpty() ? Errors.forCode(response.errorCode()) + ", none" : each;
+    return each.isEmpty() ? Errors.forCode(response.errorCode()) + ", no partitions" : each;
   }
 }

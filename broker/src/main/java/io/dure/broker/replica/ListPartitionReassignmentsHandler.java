@@ -20,8 +20,8 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.On
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
 
 /**
- * ListPartitionReassignments (API key 46): the partitions whose replicas are being changed. Other
- * partitions and unknown ones are omitted.
+ * ListPartitionReassignments (API key 46): lists the partitions that are being reassigned. Other
+ * partitions, including unknown ones, are omitted.
  */
 public final class ListPartitionReassignmentsHandler
     implements Handler<
@@ -47,11 +47,12 @@ public final class ListPartitionReassignmentsHandler
     }
     ClusterImage image = cluster.image();
     var response = new ListPartitionReassignmentsResponseData().setErrorMessage(null);
-    Optional<List<ListPartitionReassignmentsTopics>> asked = Optional.ofNullable(request.topics());
-    if (asked.isEmpty()) {
+    Optional<List<ListPartitionReassignmentsTopics>> requested =
+        Optional.ofNullable(request.topics());
+    if (requested.isEmpty()) {
       image.topics().forEach(topic -> add(response, topic.name(), topic.partitions()));
     } else {
-      for (ListPartitionReassignmentsTopics topic : asked.get()) {
+      for (ListPartitionReassignmentsTopics topic : requested.get()) {
         image
             .topic(topic.name())
             .ifPresent(found -> add(response, topic.name(), of(found, topic.partitionIndexes())));
@@ -73,7 +74,7 @@ public final class ListPartitionReassignmentsHandler
       List<PartitionImage> partitions) {
     List<OngoingPartitionReassignment> changing = new ArrayList<>();
     for (PartitionImage partition : partitions) {
-      if (isTold(partition)) {
+      if (isListed(partition)) {
         changing.add(
             new OngoingPartitionReassignment()
                 .setPartitionIndex(partition.id().index())
@@ -88,12 +89,13 @@ public final class ListPartitionReassignmentsHandler
   }
 
   /**
-   * True if a change is listed. A change by the balancer that only reorders the replicas is not: it
-   * copies nothing, and tools refuse new reassignments while any is listed.
+   * Returns true if the reassignment should be listed. A balancer move that only reorders the
+   * replicas is not listed, because it copies no data and tools reject new reassignments while any
+   * reassignment is listed.
    */
-  private static boolean isTold(PartitionImage partition) {
+  private static boolean isListed(PartitionImage partition) {
     return partition.isChanging()
-        && (partition.placedByHand()
+        && (partition.manuallyAssigned()
             || !partition.adding().isEmpty()
             || !partition.removing().isEmpty());
   }

@@ -12,7 +12,9 @@ import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** UnregisterBroker (API key 64): removes a broker that will not return from the metadata. */
+/**
+ * UnregisterBroker (API key 64): removes a permanently offline broker from the cluster metadata.
+ */
 public final class UnregisterBrokerApi
     implements ForwardedApi<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
   @Override
@@ -29,7 +31,7 @@ public final class UnregisterBrokerApi
   public UnregisterBrokerResponseData response(
       UnregisterBrokerRequestData request, CommandResult commandResult, short version) {
     if (request.brokerId() < 0) {
-      return refused(
+      return rejected(
           request,
           WireError.BROKER_ID_NOT_REGISTERED,
           "Broker ID " + request.brokerId() + " is not currently registered");
@@ -44,7 +46,7 @@ public final class UnregisterBrokerApi
   }
 
   @Override
-  public UnregisterBrokerResponseData refused(
+  public UnregisterBrokerResponseData rejected(
       UnregisterBrokerRequestData request, WireError error, String reason) {
     return new UnregisterBrokerResponseData().setErrorCode(error.code()).setErrorMessage(reason);
   }

@@ -1,4 +1,7 @@
-/** APIs for replicas and leaders: reassignment, elections, log folders, the metadata quorum. */
+/**
+ * The APIs for replicas and leaders: reassignments, elections, log directories and the metadata
+ * quorum.
+ */
 @NullMarked
 package io.dure.broker.replica;
 

@@ -5,11 +5,13 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 
 /**
- * What the sender of one request may do, by the access lists that are in force when the request
+ * The permissions of the sender of a request, according to the ACLs in effect when the request
  * arrives.
  */
 public interface Access {
-  /** Everything is allowed: for the cluster's own nodes, and where no authorizer is configured. */
+  /**
+   * Allows all operations. Used for the cluster's own nodes and when no authorizer is configured.
+   */
   Access ALL =
       new Access() {
         @Override
@@ -18,7 +20,7 @@ public interface Access {
         }
 
         @Override
-        public boolean shows(AclOperation operation, ResourceType type, String name) {
+        public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {
           return true;
         }
 
@@ -28,54 +30,61 @@ public interface Access {
         }
       };
 
-  /** Whether the operation is allowed. A denial is logged, with the access list that decided. */
+  /** Returns true if the operation is allowed. A denial is logged along with the matching ACL. */
   boolean allows(AclOperation operation, ResourceType type, String name);
 
   /**
-   * Like {@link #allows}, without a line in the log: for lists that leave out what the client may
-   * not see, where the client has not asked for this resource by name.
+   * Like {@link #allows}, but does not log denials. Used to filter unauthorized resources from a
+   * listing, where the client has not requested them by name.
    */
-  boolean shows(AclOperation operation, ResourceType type, String name);
+  boolean allowsQuietly(AclOperation operation, ResourceType type, String name);
 
-  /** Whether the operation is allowed on at least one resource of the type, existing or not. */
+  /**
+   * Returns true if the operation is allowed on at least one resource of the type, whether or not
+   * it exists.
+   */
   boolean allowsOnAny(AclOperation operation, ResourceType type);
 
   /**
-   * What the same client may do by the access lists in {@code image}: for decisions that are made
-   * again after the request.
+   * Returns the same client's permissions according to the ACLs in {@code image}, for decisions
+   * that are reevaluated after the request.
    */
   default Access asOf(ClusterImage image) {
     return this;
   }
 
-  /** {@link #allows} for the cluster itself. */
+  /** Calls {@link #allows} for the cluster resource. */
   default boolean allowsOnCluster(AclOperation operation) {
     return allows(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
   }
 
   /**
-   * {@link #shows} for the cluster itself: for operations that can also be allowed on single
-   * resources, such as CREATE, so that their lack on the cluster is no denial yet.
+   * Calls {@link #allowsQuietly} for the cluster resource. Used for operations such as CREATE that
+   * can also be granted on individual resources, so that a missing cluster permission is not yet a
+   * denial.
    */
-  default boolean showsOnCluster(AclOperation operation) {
-    return shows(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+  default boolean allowsQuietlyOnCluster(AclOperation operation) {
+    return allowsQuietly(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
   }
 
   /**
-   * The operations that the client may perform on the resource, as the bit field that responses
-   * have (KIP-430): each bit is the code of an operation.
+   * Returns the operations that the client may perform on the resource, as the bit field used in
+   * responses (KIP-430). Each bit position is the code of an operation.
    */
   default int operations(ResourceType type, String name) {
     int bits = 0;
     for (AclOperation operation : type.operations()) {
-      if (shows(operation, type, name)) {
+      if (allowsQuietly(operation, type, name)) {
         bits |= 1 << operation.code();
       }
     }
     return bits;
   }
 
-  /** {@link #operations} for the cluster itself; none for a client that may not describe it. */
+  /**
+   * Calls {@link #operations} for the cluster resource. Returns no operations if the client may not
+   * describe the cluster.
+   */
   default int clusterOperations() {
     return allowsOnCluster(AclOperation.DESCRIBE)
         ? operations(ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)

@@ -2,7 +2,7 @@ package io.dure.broker.request;
 
 import io.dure.wire.WireError;
 
-/** An admin request cannot be executed. The message is for the client. */
+/** Thrown when an admin request cannot be executed. The message is returned to the client. */
 public final class AdminRejection extends Exception {
   private static final long serialVersionUID = 1L;
 

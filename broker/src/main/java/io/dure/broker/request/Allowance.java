@@ -1,12 +1,12 @@
 package io.dure.broker.request;
 
 /**
- * How much the sender of one request may still use, by its quotas. A client that goes beyond them
- * has to wait: the response tells for how long, and until then its connection takes no further
- * request (KIP-219). Confined to the event loop of the connection.
+ * The remaining quota of the sender of a request. A client that exceeds its quotas is throttled:
+ * the response contains the throttle time, and the connection accepts no further requests until
+ * that time has elapsed (KIP-219). Confined to the connection's event loop.
  */
 public interface Allowance {
-  /** For the cluster's own nodes, and while no quota is set. */
+  /** The allowance for the cluster's own nodes, and for all clients if no quotas are configured. */
   Allowance UNLIMITED =
       new Allowance() {
         @Override
@@ -23,12 +23,12 @@ public interface Allowance {
         }
 
         @Override
-        public boolean takeFetch(long bytes) {
+        public boolean tryCountFetch(long bytes) {
           return true;
         }
 
         @Override
-        public boolean takePartitions(int partitions) {
+        public boolean tryCountPartitions(int partitions) {
           return true;
         }
 
@@ -36,7 +36,7 @@ public interface Allowance {
         public void countPartitions(int partitions) {}
 
         @Override
-        public void awaitPartitions() {}
+        public void throttlePartitions() {}
 
         @Override
         public void countTime() {}
@@ -47,42 +47,44 @@ public interface Allowance {
         }
       };
 
-  /** False if any use is free, so that nothing has to be counted. */
+  /** Returns false if usage is unlimited and does not need to be recorded. */
   boolean isLimited();
 
-  /** Counts a produce request, whose records are taken in any case. */
+  /** Records a produce request. Its records are accepted even if the quota is exceeded. */
   void countProduce();
 
-  /** The largest fetch that does not make a client wait that has not fetched lately. */
+  /**
+   * Returns the largest fetch size that does not cause a previously idle client to be throttled.
+   */
   int fetchBytes();
 
   /**
-   * Counts records for a fetch response. Returns false, without counting them, if the client has
-   * used more than its quota already and gets no records before it has waited.
+   * Records the bytes of a fetch response. Returns false without recording them if the client has
+   * already exceeded its quota and must be throttled before it receives more records.
    */
-  boolean takeFetch(long bytes);
+  boolean tryCountFetch(long bytes);
 
   /**
-   * Counts partitions to create or delete. Returns false, without counting them, if the client has
-   * used more than its quota already.
+   * Records partitions to be created or deleted. Returns false without recording them if the client
+   * has already exceeded its quota.
    */
-  boolean takePartitions(int partitions);
+  boolean tryCountPartitions(int partitions);
 
   /**
-   * Counts partitions that are created or deleted in any case. A negative number gives back what
-   * was counted and came to nothing.
+   * Records partitions that are created or deleted regardless of the quota. A negative number
+   * refunds partitions that were recorded but not actually changed.
    */
   void countPartitions(int partitions);
 
-  /** Has the client wait until its quota allows it to create or delete partitions again. */
-  void awaitPartitions();
+  /** Throttles the client until its quota allows it to create or delete partitions again. */
+  void throttlePartitions();
 
   /**
-   * Counts the time that the event loop has spent on the request so far. The wait for it is short,
-   * and not every response tells of it.
+   * Records the time that the event loop has spent on the request so far. The resulting throttle
+   * time is short and is not reported in every response.
    */
   void countTime();
 
-  /** How long the client still has to wait: {@code throttle_time_ms} of the response. */
+  /** Returns the remaining throttle time, which is the {@code throttle_time_ms} of the response. */
   int waitMs();
 }

@@ -1,14 +1,14 @@
 package io.dure.broker.request;
 
 /**
- * Durable log of requests that may lose records, with the client of each. Callable from any thread;
+ * A durable log of requests that may lose records, and of the clients that sent them. Thread-safe;
  * may block.
  */
 public interface Audit {
   /**
-   * Writes one line, which is durable on return.
+   * Writes a line, which is durable when this method returns.
    *
-   * @param who the client's principal, id and address
+   * @param client the client's principal, client ID and address
    */
-  void note(String who, String what);
+  void write(String client, String message);
 }

@@ -3,9 +3,10 @@ package io.dure.broker.request;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Handler of one API that may block: each request runs on its own virtual thread. It owns no state.
+ * An API handler that may block. Each request runs on a separate virtual thread. The handler owns
+ * no state.
  */
 @FunctionalInterface
 public interface BlockingHandler<Q extends ApiMessage, R extends ApiMessage> {
-  R answer(Q request, RequestContext context);
+  R handle(Q request, RequestContext context);
 }

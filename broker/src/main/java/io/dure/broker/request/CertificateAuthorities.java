@@ -2,16 +2,21 @@ package io.dure.broker.request;
 
 import io.dure.rpc.AdminRequest;
 
-/** The certificate authorities of a secure cluster, which all its nodes change together. */
+/**
+ * The certificate authorities (CAs) of a secure cluster. Changes are applied on all nodes together.
+ */
 public interface CertificateAuthorities {
-  /** For a node that was not started with {@code --secure}: it has none. */
+  /**
+   * The implementation for a node that was not started with {@code --secure} and therefore has no
+   * CAs.
+   */
   CertificateAuthorities NONE =
       (_, _) -> {
         throw new AdminRejection(
-            "There are no authorities to change: this cluster was not made by --secure.");
+            "There are no CAs to manage because this cluster was not created with --secure.");
       };
 
-  /** What to do with the authorities; the last two take the name of one. */
+  /** An operation on the CAs. USE and DROP take the name of a CA. */
   enum Step {
     SHOW,
     ADD,
@@ -20,10 +25,10 @@ public interface CertificateAuthorities {
   }
 
   /**
-   * Asks all nodes, and has them take a step together. Blocks.
+   * Queries all nodes and executes a step on all of them. This call blocks.
    *
-   * @param name of an authority; empty if the step takes none
-   * @throws AdminRejection if not all nodes have taken the step
+   * @param name the name of a CA; empty if the step does not require one
+   * @throws AdminRejection if the step was not executed on all nodes
    */
-  AdminRequest.Authorities take(Step step, String name) throws AdminRejection;
+  AdminRequest.Authorities execute(Step step, String name) throws AdminRejection;
 }

@@ -4,15 +4,15 @@ import io.dure.base.Endpoint;
 import io.dure.metadata.BrokerImage;
 import java.util.Optional;
 
-/** The addresses at which clients reach the brokers. Callable from any thread. */
+/** The broker addresses advertised to clients. Thread-safe. */
 public interface ClientAddresses {
-  /** Every broker has one address, for all clients. */
-  ClientAddresses ONE_EACH = (broker, _) -> Optional.of(broker.endpoint());
+  /** Advertises a single address per broker to all clients. */
+  ClientAddresses SINGLE_LISTENER = (broker, _) -> Optional.of(broker.endpoint());
 
   /**
-   * The address of {@code broker} for a client that reached this node at {@code arrivedAt}: that of
-   * the same listener. Empty if the broker has no such listener, or this node has not met it since
-   * its own start; clients ask again then.
+   * Returns the address of {@code broker} on the listener through which a client reached this node
+   * at {@code arrivedAt}. Returns empty if the broker has no such listener or this node has not
+   * been in contact with it since startup, in which case clients retry.
    */
   Optional<Endpoint> of(BrokerImage broker, Endpoint arrivedAt);
 }

@@ -17,21 +17,21 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The handlers' view of the cluster: its metadata, and requests to other nodes. Callable from any
- * thread.
+ * The handlers' view of the cluster, which provides its metadata and sends requests to other nodes.
+ * Thread-safe.
  */
 public interface Cluster {
   NodeId self();
 
   /**
-   * The committed metadata that this node knows. A handler takes the image once per request and
-   * uses it throughout.
+   * Returns the committed metadata known to this node. A handler reads the image once per request
+   * and uses it throughout.
    */
   ClusterImage image();
 
   /**
-   * True if the image is current, so that a topic which is missing in it does not exist (see {@link
-   * io.dure.runtime.Node#isCurrent}).
+   * Returns true if the image is current, which means that a topic missing from it does not exist
+   * (see {@link io.dure.runtime.Node#isCurrent}).
    */
   boolean isCurrent();
 
@@ -39,26 +39,26 @@ public interface Cluster {
   boolean hasCaughtUp();
 
   /**
-   * The leader to which clients are directed for a partition (see {@link
+   * Returns the leader to which clients are directed for a partition (see {@link
    * io.dure.runtime.Node#leaderForClients}).
    */
   Optional<Leadership> leaderForClients(PartitionId partition);
 
   /**
-   * The address of {@code broker} for a client that reached this node at {@code arrivedAt}; see
-   * {@link ClientAddresses#of}.
+   * Returns the address of {@code broker} for a client that reached this node at {@code arrivedAt}.
+   * See {@link ClientAddresses#of}.
    */
   Optional<Endpoint> addressOf(BrokerImage broker, Endpoint arrivedAt);
 
   /**
-   * The node with the active controller, as far as this node knows. Empty while this node is cut
-   * off from the majority of the metadata quorum.
+   * Returns the active controller known to this node, or empty while this node is partitioned from
+   * the majority of the metadata quorum.
    */
   Optional<NodeId> controller();
 
   /**
-   * The node to which clients send requests for the controller. Every broker forwards them, so a
-   * live broker is named in place of a controller-only node.
+   * Returns the node to which clients should send controller requests. Every broker forwards them,
+   * so a live broker is returned in place of a controller-only node.
    */
   default Optional<NodeId> controllerForClients() {
     ClusterImage image = image();
@@ -70,23 +70,27 @@ public interface Cluster {
   }
 
   /**
-   * Live nodes from which this node receives nothing (see {@link io.dure.runtime.Node#unheard}).
+   * Returns the live nodes from which this node is not receiving messages (see {@link
+   * io.dure.runtime.Node#silentPeers}).
    */
-  Map<NodeId, Long> unheard();
+  Map<NodeId, Long> silentPeers();
 
   /** See {@link io.dure.runtime.Node#acknowledgesUnflushed}. */
   boolean acknowledgesUnflushed(TopicImage topic);
 
-  /** Monotonic milliseconds, for deadlines. */
+  /** Returns the monotonic time in milliseconds, for deadlines. */
   long nowMs();
 
-  /** Milliseconds since 1970, for the timestamps of records. */
+  /** Returns the wall-clock time in milliseconds since the epoch, for record timestamps. */
   long wallMs();
 
-  /** Sends typed requests to the nodes of the cluster. */
+  /** Returns the client that sends typed requests to the nodes of the cluster. */
   BrokerRequests requests();
 
-  /** Sends a Kafka request, with its header, to the active controller; the response is a body. */
+  /**
+   * Sends a Kafka request, including its header, to the active controller. The response has no
+   * header.
+   */
   default void requestController(
       ByteBuffer request, long deadlineMs, Executor caller, Consumer<Optional<ByteBuffer>> done) {
     requests()
@@ -97,7 +101,7 @@ public interface Cluster {
             it -> done.accept(it.map(Kafka.Response::body)));
   }
 
-  /** Sends a Kafka request, with its header, to one node; the response is a body. */
+  /** Sends a Kafka request, including its header, to a node. The response has no header. */
   default void requestBroker(
       NodeId to,
       ByteBuffer request,

@@ -1,13 +1,13 @@
 package io.dure.broker.request;
 
-/** The data folder of this node and the capacity of its file system. Callable from any thread. */
+/** The data directory of this node and the capacity of its file system. Thread-safe. */
 public interface DataVolume {
-  /** The data folder, as an absolute path. */
+  /** Returns the absolute path of the data directory. */
   String path();
 
-  /** Size of the file system that holds the data folder. */
+  /** Returns the size of the file system that contains the data directory. */
   long totalBytes();
 
-  /** Bytes that can still be written to that file system. */
+  /** Returns the number of bytes available on that file system. */
   long usableBytes();
 }

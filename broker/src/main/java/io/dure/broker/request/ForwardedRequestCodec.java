@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.RequestHeader;
  */
 public final class ForwardedRequestCodec {
   /** A decoded request. */
-  public record Asked(ApiKeys api, short version, ApiMessage body) {}
+  public record DecodedRequest(ApiKeys api, short version, ApiMessage body) {}
 
   private ForwardedRequestCodec() {}
 
@@ -32,22 +32,22 @@ public final class ForwardedRequestCodec {
     return bytes.flip();
   }
 
-  public static Asked asked(ByteBuffer request) {
+  public static DecodedRequest decodeRequest(ByteBuffer request) {
     short key = request.getShort(request.position());
     short version = request.getShort(request.position() + 2);
     ApiKeys api = ApiKeys.forId(key);
-    var in = new ByteBufferAccessor(api == ApiKeys.PRODUCE ? own(request) : request);
+    var in = new ByteBufferAccessor(api == ApiKeys.PRODUCE ? writableCopy(request) : request);
     new RequestHeaderData(in, api.requestHeaderVersion(version));
     ApiMessage body = api.messageType.newRequest();
     body.read(in, version);
-    return new Asked(api, version, body);
+    return new DecodedRequest(api, version, body);
   }
 
   /**
-   * Copies the request, as the log writes offsets into a producer's batches in place and the
+   * Copies the request, because the log assigns offsets in a producer's batches in place and the
    * received buffer may be read-only.
    */
-  private static ByteBuffer own(ByteBuffer request) {
+  private static ByteBuffer writableCopy(ByteBuffer request) {
     return ByteBuffer.allocate(request.remaining()).put(request).flip();
   }
 

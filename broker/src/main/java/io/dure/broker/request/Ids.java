@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.UUID;
 import org.apache.kafka.common.Uuid;
 
-/** Converts ids between Dure's types and those of Kafka's messages. */
+/** Converts IDs between Dure's types and the types used in Kafka protocol messages. */
 public final class Ids {
   private Ids() {}
 
@@ -19,8 +19,8 @@ public final class Ids {
   }
 
   /**
-   * Maps a negative id, which is invalid, to the largest one: no broker has it, so the controller
-   * refuses it as unknown.
+   * Converts a node ID. A negative ID is invalid and is mapped to the largest ID, which no broker
+   * has, so that the controller rejects it as unknown.
    */
   public static NodeId node(int id) {
     return new NodeId(id < 0 ? Integer.MAX_VALUE : id);

@@ -9,10 +9,7 @@ public final class InternalTopics {
   public static final String OFFSETS = "__consumer_offsets";
   public static final String TRANSACTIONS = "__transaction_state";
 
-  /**
-   * Kafka's settings for them: compacted, small segments, batches keep the compression of their
-   * producer.
-   */
+  /** The same settings as in Kafka: compaction, small segments, and the producer's compression. */
   private static final Map<String, String> CONFIGS =
       Map.of(
           "cleanup.policy", "compact",

@@ -5,8 +5,8 @@ import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 
 /**
- * Creates, lists and revokes the join tokens of a secure cluster. The methods may block. A {@code
- * client} is a principal and its address.
+ * Creates, lists and revokes the join tokens of a secure cluster. The methods may block. The {@code
+ * client} parameter is a principal and its address.
  */
 public interface JoinTokens {
   CreateJoinToken.Response create(CreateJoinToken request, String client) throws AdminRejection;

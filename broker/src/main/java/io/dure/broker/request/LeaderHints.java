@@ -12,18 +12,18 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Collects the leaders that one response names, so that it can include their addresses (KIP-951). A
- * client that asked the wrong broker then finds the leader without a Metadata request. Confined to
- * the construction of one response.
+ * Collects the leaders referenced in a response so that the response can include their addresses
+ * (KIP-951). A client that contacted the wrong broker can then find the leader without a Metadata
+ * request. Each instance is used to build a single response.
  */
 public final class LeaderHints {
-  /** Where the client finds a leader. */
+  /** The address at which the client can reach a leader. */
   public record Address(BrokerImage broker, Endpoint endpoint) {}
 
   private final Cluster cluster;
   private final ClusterImage image;
   private final Endpoint arrivedAt;
-  private final TreeSet<NodeId> named = new TreeSet<>();
+  private final TreeSet<NodeId> leaders = new TreeSet<>();
 
   /**
    * @param arrivedAt the address of this node that the client used
@@ -34,18 +34,21 @@ public final class LeaderHints {
     this.arrivedAt = arrivedAt;
   }
 
-  /** The leader to add to an error response, if the leader explains {@code error}. */
-  public Optional<Leadership> beside(WireError error, Optional<Leadership> where) {
+  /**
+   * Returns the leader to include in an error response, if {@code error} is caused by a leader
+   * change.
+   */
+  public Optional<Leadership> leaderFor(WireError error, Optional<Leadership> current) {
     if (error != WireError.NOT_LEADER_OR_FOLLOWER && error != WireError.FENCED_LEADER_EPOCH) {
       return Optional.empty();
     }
-    where.ifPresent(leadership -> named.add(leadership.leader()));
-    return where;
+    current.ifPresent(leadership -> leaders.add(leadership.leader()));
+    return current;
   }
 
   public List<Address> addresses() {
     List<Address> addresses = new ArrayList<>();
-    for (NodeId node : named) {
+    for (NodeId node : leaders) {
       image
           .broker(node)
           .ifPresent(broker ->

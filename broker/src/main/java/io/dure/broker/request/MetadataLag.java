@@ -5,25 +5,25 @@ import io.dure.runtime.loop.Loop;
 import java.util.function.Predicate;
 
 /**
- * Waits for changes that the controller has just made, and that this node's image may not have yet:
- * a client may ask one broker for the topic that another one has created for it.
+ * Waits for recent controller changes that this node's image may not contain yet. For example, a
+ * client may query one broker for a topic that it just created through another.
  */
 public final class MetadataLag {
   /**
-   * Maximum wait in milliseconds. By then every broker has the controller's changes, unless it is
-   * cut off.
+   * The maximum wait in milliseconds. Every broker receives the controller's changes within this
+   * time unless it is partitioned from the controller.
    */
   private static final long MAX_WAIT_MS = 200;
 
-  private static final long LOOK_AGAIN_MS = 10;
+  private static final long CHECK_INTERVAL_MS = 10;
 
   private MetadataLag() {}
 
   /**
-   * Runs {@code then} once: as soon as the image passes the test, which may be at once, or after
-   * {@value #MAX_WAIT_MS} ms.
+   * Runs {@code then} once, as soon as the image satisfies the predicate (possibly immediately), or
+   * after {@value #MAX_WAIT_MS} ms.
    *
-   * @param loop the event loop that calls this, and runs {@code then}
+   * @param loop the calling event loop, which also runs {@code then}
    */
   public static void await(
       Cluster cluster, Loop loop, Predicate<ClusterImage> isComplete, Runnable then) {
@@ -35,7 +35,7 @@ public final class MetadataLag {
     if (isComplete.test(cluster.image()) || cluster.nowMs() >= untilMs) {
       then.run();
     } else {
-      loop.schedule(LOOK_AGAIN_MS, () -> await(cluster, loop, isComplete, then, untilMs));
+      loop.schedule(CHECK_INTERVAL_MS, () -> await(cluster, loop, isComplete, then, untilMs));
     }
   }
 }

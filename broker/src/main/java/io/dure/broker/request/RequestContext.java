@@ -7,20 +7,20 @@ import io.dure.wire.ConnectionSignals;
 import io.dure.wire.Request;
 
 /**
- * Metadata of a request: its header and its connection.
+ * The metadata of a request, taken from its header and its connection.
  *
- * @param version API version, one of those announced
- * @param clientId client id from the request header; empty if the client sent none
- * @param clientHost the client's IP address, as text; empty for a request of another node
+ * @param version the API version, which is one of the advertised versions
+ * @param clientId the client ID from the request header; empty if the client did not send one
+ * @param clientHost the client's IP address as text; empty for a request from another node
  * @param clientPort the client's port
- * @param principal who the client is, in Kafka's notation: {@code User:NAME}, and {@code
- *     User:ANONYMOUS} without authentication
- * @param access what the client may do
- * @param allowance how much it may still use
- * @param software name and version of the client software, from ApiVersions
- * @param arrivedAt address at which the client reached this node; without a host for a request of
- *     another node
- * @param signals notifies of changes of the connection, such as its end
+ * @param principal the client's principal in Kafka's notation: {@code User:NAME}, or {@code
+ *     User:ANONYMOUS} if unauthenticated
+ * @param access the client's permissions
+ * @param allowance the client's remaining quota
+ * @param software the name and version of the client software, from ApiVersions
+ * @param arrivedAt the address at which the client reached this node; has an empty host for a
+ *     request from another node
+ * @param signals reports connection events, such as a disconnect
  * @param loop the event loop that owns the connection
  */
 public record RequestContext(
@@ -36,11 +36,12 @@ public record RequestContext(
     ConnectionSignals signals,
     Loop loop) {
   /**
-   * Stands for the address at which a request of another node arrived; it appears in no response.
+   * A placeholder for the local address of a request from another node. It never appears in a
+   * response.
    */
-  private static final Endpoint NOWHERE = new Endpoint("", 0);
+  private static final Endpoint NO_ENDPOINT = new Endpoint("", 0);
 
-  /** The context of a request that another node of the cluster sent. */
+  /** Returns the context for a request from another node of the cluster. */
   public static RequestContext ofNode(short version, Loop home) {
     return new RequestContext(
         version,
@@ -51,12 +52,12 @@ public record RequestContext(
         Access.ALL,
         Allowance.UNLIMITED,
         ClientSoftware.UNKNOWN,
-        NOWHERE,
+        NO_ENDPOINT,
         ConnectionSignals.NONE,
         home);
   }
 
-  public boolean isOfNode() {
+  public boolean isFromNode() {
     return clientHost.isEmpty();
   }
 }

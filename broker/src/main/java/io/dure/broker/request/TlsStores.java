@@ -2,9 +2,9 @@ package io.dure.broker.request;
 
 import java.security.GeneralSecurityException;
 
-/** The key stores and trust stores of this broker's listeners. Callable from any thread. */
+/** The key stores and trust stores of this broker's listeners. Thread-safe. */
 public interface TlsStores {
-  /** A broker without TLS. */
+  /** The implementation for a broker without TLS. */
   TlsStores NONE =
       new TlsStores() {
         @Override
@@ -17,15 +17,17 @@ public interface TlsStores {
       };
 
   /**
-   * Whether {@code key} is a store setting of a listener, such as {@code
-   * listener.name.NAME.ssl.keystore.location}, and has this value.
+   * Returns true if {@code key} is a store setting of a listener, such as {@code
+   * listener.name.NAME.ssl.keystore.location}, and currently has this value.
    */
   boolean isCurrent(String key, String value);
 
   /**
-   * Reads the stores of the listener that {@code key} names, for new connections. Blocks.
+   * Reloads the stores of the listener specified by {@code key}, for use by new connections. This
+   * call blocks.
    *
-   * @throws GeneralSecurityException if they are invalid; the earlier certificates stay in use
+   * @throws GeneralSecurityException if the stores are invalid, in which case the previous
+   *     certificates remain in use
    */
   void reload(String key) throws GeneralSecurityException;
 }

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The topics with which the sender of one request may do one thing. Each topic is decided once,
- * however many of its partitions the request has. Confined to one event loop.
+ * Authorizes one operation on the topics of a request. Each topic is authorized once, regardless of
+ * how many of its partitions the request contains. Confined to one event loop.
  */
 public final class TopicAccess {
   private static final TopicAccess ALL = new TopicAccess(AclOperation.ALL, Access.ALL);
@@ -21,7 +21,7 @@ public final class TopicAccess {
     this.access = access;
   }
 
-  /** Costs nothing where everything is allowed. */
+  /** Returns an instance for the operation, without allocating if all operations are allowed. */
   public static TopicAccess of(AclOperation operation, Access access) {
     return access.equals(Access.ALL) ? ALL : new TopicAccess(operation, access);
   }

@@ -10,18 +10,18 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Maps topics and brokers of one cluster image to the values that clients receive. Immutable. */
+/** Maps the topics and brokers of a cluster image to the values returned to clients. Immutable. */
 public record TopicCatalog(ClusterImage image, Cluster cluster) {
   public static TopicCatalog of(Cluster cluster) {
     return new TopicCatalog(cluster.image(), cluster);
   }
 
-  /** The live brokers, by id. */
+  /** Returns the live brokers, ordered by ID. */
   public List<BrokerImage> liveBrokers() {
     return image.brokers().stream().filter(BrokerImage::live).toList();
   }
 
-  /** The leader of a partition; empty while no live broker leads it. */
+  /** Returns the leader of a partition, or empty if no live broker leads it. */
   public Optional<Leadership> leader(PartitionImage partition) {
     return cluster.leaderForClients(partition.id());
   }
@@ -31,8 +31,8 @@ public record TopicCatalog(ClusterImage image, Cluster cluster) {
   }
 
   /**
-   * The in-sync replicas in the order of the replica list, as Kafka's tools print them. Always
-   * includes the leader, and never a dead broker.
+   * Returns the ISR in the order of the replica list, as Kafka's tools print it. The result always
+   * includes the leader and never includes an offline broker.
    */
   public List<Integer> inSync(PartitionImage partition) {
     Optional<NodeId> leader = leader(partition).map(Leadership::leader);

@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of what clients may not do, with Kafka's logger and wording, and the latest denials for
- * people to look at. Thread-safe.
+ * Logs denied operations with Kafka's logger name and message format, and retains the most recent
+ * denials for display. Thread-safe.
  *
- * <p>A denial that is repeated is logged once a minute, since clients ask again several times a
- * second. At level DEBUG every decision is logged, at TRACE also those for lists that leave out
- * what a client may not see.
+ * <p>A repeated denial is logged once per minute, because clients retry several times per second.
+ * At DEBUG level every decision is logged. At TRACE level this includes the decisions made to
+ * filter listings.
  */
 public final class AccessLog {
   /** The name of the logger, as in Kafka. */
@@ -27,20 +27,22 @@ public final class AccessLog {
   private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
 
   private static final long REPEAT_MS = 60_000;
-  private static final int MOST_DENIALS = 500;
+  private static final int MAX_DENIALS = 500;
 
-  /** So that a client which asks for thousands of topics holds up nobody. */
-  private static final int MOST_LINES_PER_SECOND = 100;
+  /**
+   * Limits logging so that a client that requests thousands of topics does not delay other clients.
+   */
+  private static final int MAX_LINES_PER_SECOND = 100;
 
   private final LongSupplier wallMs;
   private final Map<DeniedOperation.Subject, Entry> denials = new ConcurrentHashMap<>();
   private final Map<Long, Integer> linesBySecond = new ConcurrentHashMap<>();
 
   /**
-   * @param loggedMs when it was last logged
-   * @param logs whether the last time is to be logged
+   * @param loggedMs the time at which the denial was last logged
+   * @param shouldLog whether the latest occurrence should be logged
    */
-  private record Entry(DeniedOperation denial, long loggedMs, boolean logs) {
+  private record Entry(DeniedOperation denial, long loggedMs, boolean shouldLog) {
     static Entry first(DeniedOperation denial) {
       return new Entry(denial, denial.lastMs(), true);
     }
@@ -56,13 +58,13 @@ public final class AccessLog {
   }
 
   /**
-   * @param wallMs milliseconds since 1970
+   * @param wallMs supplies the time in milliseconds since the epoch
    */
   public AccessLog(LongSupplier wallMs) {
     this.wallMs = wallMs;
   }
 
-  /** The latest denials, the last one first. */
+  /** Returns the recent denials, most recent first. */
   public List<DeniedOperation> denials() {
     return denials.values().stream()
         .map(Entry::denial)
@@ -70,33 +72,36 @@ public final class AccessLog {
         .toList();
   }
 
-  /** A client has asked for something, and was allowed or denied it. */
-  void decided(String api, DeniedOperation.Subject subject, Decision decision) {
+  /** Logs the decision on an operation that a client requested explicitly. */
+  void logDecision(String api, DeniedOperation.Subject subject, Decision decision) {
     if (decision.allowed()) {
       if (LOG.isDebugEnabled()) {
         LOG.debug("{}", line(api, subject, decision));
       }
-    } else if (isDue(subject, decision)) {
+    } else if (recordDenial(subject, decision)) {
       LOG.info("{}", line(api, subject, decision));
     } else if (LOG.isDebugEnabled()) {
       LOG.debug("{}", line(api, subject, decision));
     }
   }
 
-  /** A list has, or has not, something that the client did not ask for by name. */
-  void filtered(String api, DeniedOperation.Subject subject, Decision decision) {
+  /**
+   * Logs the decision on whether to include a resource in a listing, where the client did not
+   * request it by name.
+   */
+  void logFiltered(String api, DeniedOperation.Subject subject, Decision decision) {
     if (LOG.isTraceEnabled()) {
       LOG.trace("{}", line(api, subject, decision));
     }
   }
 
-  /** Counts a denial. Returns whether it is to be logged. */
-  private boolean isDue(DeniedOperation.Subject subject, Decision decision) {
+  /** Records a denial and returns true if it should be logged. */
+  private boolean recordDenial(DeniedOperation.Subject subject, Decision decision) {
     long nowMs = wallMs.getAsLong();
-    if (!denials.containsKey(subject) && denials.size() >= MOST_DENIALS) {
+    if (!denials.containsKey(subject) && denials.size() >= MAX_DENIALS) {
       denials.values().stream()
           .sorted(Comparator.comparingLong(Entry::lastMs))
-          .limit(MOST_DENIALS / 2)
+          .limit(MAX_DENIALS / 2)
           .forEach(oldest -> denials.remove(oldest.denial().subject()));
     }
     return denials
@@ -104,22 +109,22 @@ public final class AccessLog {
                 subject,
                 Entry.first(DeniedOperation.first(subject, decision, nowMs)),
                 (before, _) -> before.again(decision, nowMs))
-            .logs()
-        && hasRoom(nowMs / 1_000);
+            .shouldLog()
+        && tryAcquireLine(nowMs / 1_000);
   }
 
-  private boolean hasRoom(long second) {
+  private boolean tryAcquireLine(long second) {
     int lines = linesBySecond.merge(second, 1, Integer::sum);
     if (lines == 1) {
       linesBySecond.keySet().removeIf(each -> each != second);
-    } else if (lines == MOST_LINES_PER_SECOND + 1) {
-      LOG.warn("more than {} denials within a second: the others are left out", lines - 1);
+    } else if (lines == MAX_LINES_PER_SECOND + 1) {
+      LOG.warn("more than {} denials in one second; suppressing the rest", lines - 1);
     }
-    return lines <= MOST_LINES_PER_SECOND;
+    return lines <= MAX_LINES_PER_SECOND;
   }
 
   private static String line(String api, DeniedOperation.Subject subject, Decision decision) {
-    // Names are free text of the client: control characters in them must not start another line.
+    // Names are arbitrary client input, so escape control characters that could start a new line.
     return PrintableText.escape(
         "Principal = %s is %s operation = %s from host = %s on resource = %s:LITERAL:%s for request = %s with resourceRefCount = 1 based on rule %s"
             .formatted(

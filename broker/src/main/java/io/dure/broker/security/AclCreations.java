@@ -10,15 +10,15 @@ import io.dure.security.ResourceType;
 import java.util.Optional;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 
-/** Reads the ACLs of CreateAcls requests, with Kafka's error messages. */
+/** Parses the ACLs in CreateAcls requests, using Kafka's error messages. */
 final class AclCreations {
   private static final int ANY = 1;
   private static final int MATCH = 2;
 
   private AclCreations() {}
 
-  /** Why there can be no such ACL; empty if there can. */
-  static Optional<String> fault(AclCreation acl) {
+  /** Returns the reason the ACL is invalid, or empty if it is valid. */
+  static Optional<String> validate(AclCreation acl) {
     if (acl.resourceType() == ResourceType.CLUSTER.code()
         && !acl.resourceName().equals(ResourceType.CLUSTER_NAME)) {
       return Optional.of(
@@ -60,7 +60,7 @@ final class AclCreations {
     return code == ANY ? "ANY" : "UNKNOWN";
   }
 
-  /** The ACL of a creation without {@link #fault}. */
+  /** Converts a creation to an ACL. The creation must have passed {@link #validate}. */
   static Acl read(AclCreation acl) {
     return new Acl(
         new ResourcePattern(

@@ -61,8 +61,8 @@ public final class AlterCredentialsApi
   public AlterUserScramCredentialsResponseData response(
       AlterUserScramCredentialsRequestData request, CommandResult commandResult, short version) {
     if (!(commandResult instanceof CommandResult.CredentialsAltered altered)) {
-      CommandResult.Result refusal = ControllerErrors.of(commandResult);
-      return refused(request, refusal.error(), refusal.message().orElse(""));
+      CommandResult.Result rejection = ControllerErrors.of(commandResult);
+      return rejected(request, rejection.error(), rejection.message().orElse(""));
     }
     var response = new AlterUserScramCredentialsResponseData();
     for (String user : users(request)) {
@@ -86,7 +86,7 @@ public final class AlterCredentialsApi
   }
 
   @Override
-  public AlterUserScramCredentialsResponseData refused(
+  public AlterUserScramCredentialsResponseData rejected(
       AlterUserScramCredentialsRequestData request, WireError error, String reason) {
     return new AlterUserScramCredentialsResponseData()
         .setResults(

@@ -21,7 +21,10 @@ import org.apache.kafka.common.message.AlterClientQuotasResponseData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData.EntryData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** AlterClientQuotas (API key 49). An entity that a request names twice is not changed. */
+/**
+ * AlterClientQuotas (API key 49). An entity that appears more than once in a request is not
+ * changed.
+ */
 public final class AlterQuotasApi
     implements ForwardedApi<AlterClientQuotasRequestData, AlterClientQuotasResponseData> {
   @Override
@@ -29,7 +32,7 @@ public final class AlterQuotasApi
     return ApiKeys.ALTER_CLIENT_QUOTAS;
   }
 
-  /** One alteration for each entity. */
+  /** Returns one alteration for each entity. */
   private static List<QuotaAlteration> alterations(AlterClientQuotasRequestData request) {
     var byEntity = new LinkedHashMap<Map<String, Optional<String>>, QuotaAlteration>();
     for (AlterClientQuotasRequestData.EntryData entry : request.entries()) {
@@ -78,7 +81,7 @@ public final class AlterQuotasApi
   }
 
   @Override
-  public AlterClientQuotasResponseData refused(
+  public AlterClientQuotasResponseData rejected(
       AlterClientQuotasRequestData request, WireError error, String reason) {
     return new AlterClientQuotasResponseData()
         .setEntries(
@@ -102,9 +105,9 @@ public final class AlterQuotasApi
       AlterClientQuotasRequestData request,
       AlterClientQuotasResponseData response,
       ClusterImage image) {
-    boolean refused =
+    boolean rejected =
         response.entries().stream().anyMatch(each -> each.errorCode() != WireError.NONE.code());
-    return refused
+    return rejected
         || request.validateOnly()
         || alterations(request).stream()
             .flatMap(each -> each.change().stream())

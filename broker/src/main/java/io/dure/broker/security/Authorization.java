@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Finds out what the sender of each request may do, by the ACLs in the newest image that this node
- * has. Thread-safe.
+ * Determines the permissions of the sender of each request from the ACLs in this node's latest
+ * image. Thread-safe.
  */
 public final class Authorization {
   private static final Optional<Access> EVERYTHING = Optional.of(Access.ALL);
@@ -19,7 +19,7 @@ public final class Authorization {
   private final AccessLog log;
 
   /**
-   * @param authorizer empty: everybody may do everything
+   * @param authorizer empty if all operations are allowed for all users
    */
   public Authorization(Optional<Authorizer> authorizer, Cluster cluster, AccessLog log) {
     this.authorizer = authorizer;
@@ -28,34 +28,34 @@ public final class Authorization {
   }
 
   /**
-   * What a client may do with one request. Empty while this node has not caught up with the
-   * metadata after its start: by what it has, a right that was taken away meanwhile would still be
-   * there, and a new one would not. Super users need no ACLs.
+   * Returns a client's permissions for a request. Returns empty until this node has caught up with
+   * the metadata after startup, because stale ACLs could grant a revoked permission or miss a new
+   * one. Super users do not depend on ACLs.
    *
    * @param host the client's IP address
    */
   public Optional<Access> of(ApiKeys api, String principal, String host) {
-    return of(api.name, needsRights(api), principal, host);
+    return of(api.name, needsPermissions(api), principal, host);
   }
 
-  /** As {@link #of(ApiKeys, String, String)}, for a request of the admin API. */
+  /** Like {@link #of(ApiKeys, String, String)}, but for an admin API request. */
   public Optional<Access> ofAdmin(String principal, String host) {
     return of(AdminFrame.NAME, true, principal, host);
   }
 
-  private Optional<Access> of(String api, boolean needsRights, String principal, String host) {
+  private Optional<Access> of(String api, boolean needsPermissions, String principal, String host) {
     if (authorizer.isEmpty()) {
       return EVERYTHING;
     }
     Authorizer rules = authorizer.get();
-    if (needsRights && !rules.isSuperUser(principal) && !cluster.hasCaughtUp()) {
+    if (needsPermissions && !rules.isSuperUser(principal) && !cluster.hasCaughtUp()) {
       return Optional.empty();
     }
     return Optional.of(
-        new ClientAccess(rules.rightsOf(principal, host, cluster.image().acls()), api, log));
+        new ClientAccess(rules.permissionsOf(principal, host, cluster.image().acls()), api, log));
   }
 
-  private static boolean needsRights(ApiKeys api) {
+  private static boolean needsPermissions(ApiKeys api) {
     return api != ApiKeys.API_VERSIONS
         && api != ApiKeys.SASL_HANDSHAKE
         && api != ApiKeys.SASL_AUTHENTICATE;

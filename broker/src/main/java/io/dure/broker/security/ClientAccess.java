@@ -3,37 +3,38 @@ package io.dure.broker.security;
 import io.dure.broker.request.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;
-import io.dure.security.ClientRights;
+import io.dure.security.ClientPermissions;
 import io.dure.security.Decision;
 import io.dure.security.ResourceType;
 
-/** The rights of the client that has sent one request. */
-record ClientAccess(ClientRights rights, String api, AccessLog log) implements Access {
+/** The permissions of the client that sent a request. */
+record ClientAccess(ClientPermissions permissions, String api, AccessLog log) implements Access {
   @Override
   public boolean allows(AclOperation operation, ResourceType type, String name) {
-    Decision decision = rights.decide(operation, type, name);
-    log.decided(api, subject(operation, type, name), decision);
+    Decision decision = permissions.decide(operation, type, name);
+    log.logDecision(api, subject(operation, type, name), decision);
     return decision.allowed();
   }
 
   @Override
-  public boolean shows(AclOperation operation, ResourceType type, String name) {
-    Decision decision = rights.decide(operation, type, name);
-    log.filtered(api, subject(operation, type, name), decision);
+  public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {
+    Decision decision = permissions.decide(operation, type, name);
+    log.logFiltered(api, subject(operation, type, name), decision);
     return decision.allowed();
   }
 
   @Override
   public boolean allowsOnAny(AclOperation operation, ResourceType type) {
-    return rights.allowsOnAny(operation, type);
+    return permissions.allowsOnAny(operation, type);
   }
 
   @Override
   public Access asOf(ClusterImage image) {
-    return new ClientAccess(rights.by(image.acls()), api, log);
+    return new ClientAccess(permissions.withAcls(image.acls()), api, log);
   }
 
   private DeniedOperation.Subject subject(AclOperation operation, ResourceType type, String name) {
-    return new DeniedOperation.Subject(rights.principal(), rights.host(), operation, type, name);
+    return new DeniedOperation.Subject(
+        permissions.principal(), permissions.host(), operation, type, name);
   }
 }

@@ -30,7 +30,7 @@ public final class CreateAclsApi
   public Command command(CreateAclsRequestData request) {
     return new Command.CreateAcls(
         request.creations().stream()
-            .filter(each -> AclCreations.fault(each).isEmpty())
+            .filter(each -> AclCreations.validate(each).isEmpty())
             .map(AclCreations::read)
             .toList());
   }
@@ -44,7 +44,7 @@ public final class CreateAclsApi
             : ControllerErrors.of(commandResult);
     var response = new CreateAclsResponseData();
     for (AclCreation creation : request.creations()) {
-      Optional<String> fault = AclCreations.fault(creation);
+      Optional<String> fault = AclCreations.validate(creation);
       response
           .results()
           .add(
@@ -60,7 +60,7 @@ public final class CreateAclsApi
   }
 
   @Override
-  public CreateAclsResponseData refused(
+  public CreateAclsResponseData rejected(
       CreateAclsRequestData request, WireError error, String reason) {
     return new CreateAclsResponseData()
         .setResults(request.creations().stream().map(_ -> result(error, reason)).toList());

@@ -14,8 +14,8 @@ import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
 
 /**
- * The APIs of delegation tokens (API keys 38 to 41), which this cluster does not issue. The
- * responses are those of an Apache Kafka broker without a secret key for tokens.
+ * The delegation token APIs (API keys 38 to 41). Dure does not issue delegation tokens, and
+ * responds like an Apache Kafka broker that has no token secret key configured.
  */
 public final class DelegationTokenApis {
   private static final short FIRST_VERSION_WITH_REQUESTER = 3;
@@ -23,7 +23,10 @@ public final class DelegationTokenApis {
 
   private DelegationTokenApis() {}
 
-  /** Clients that have not logged in are told that tokens are only for those who have. */
+  /**
+   * Returns the error for a request. Unauthenticated clients get the error that token requests are
+   * not allowed.
+   */
   private static WireError error(RequestContext context) {
     return isAnonymous(context)
         ? WireError.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED

@@ -32,8 +32,8 @@ public final class DeleteAclsApi
     return ApiKeys.DELETE_ACLS;
   }
 
-  /** Why a filter is refused; empty if it is not. */
-  private static Optional<String> fault(DeleteAclsFilter filter) {
+  /** Returns the reason a filter is invalid, or empty if it is valid. */
+  private static Optional<String> validate(DeleteAclsFilter filter) {
     FilterFields fields = FilterFields.of(filter);
     if (fields.hasUnknownPattern()) {
       return Optional.of("Unknown patternFilter.");
@@ -45,7 +45,7 @@ public final class DeleteAclsApi
   public Command command(DeleteAclsRequestData request) {
     return new Command.DeleteAcls(
         request.filters().stream()
-            .filter(each -> fault(each).isEmpty())
+            .filter(each -> validate(each).isEmpty())
             .map(each -> FilterFields.of(each).read())
             .toList());
   }
@@ -54,8 +54,8 @@ public final class DeleteAclsApi
   public DeleteAclsResponseData response(
       DeleteAclsRequestData request, CommandResult commandResult, short version) {
     if (!(commandResult instanceof CommandResult.AclsDeleted deleted)) {
-      CommandResult.Result refusal = ControllerErrors.of(commandResult);
-      return refused(request, refusal.error(), refusal.message().orElse(""));
+      CommandResult.Result rejection = ControllerErrors.of(commandResult);
+      return rejected(request, rejection.error(), rejection.message().orElse(""));
     }
     Iterator<List<Acl>> byFilter = deleted.byFilter().iterator();
     var response = new DeleteAclsResponseData();
@@ -63,8 +63,8 @@ public final class DeleteAclsApi
       response
           .filterResults()
           .add(
-              fault(filter)
-                  .map(text -> refused(WireError.INVALID_REQUEST, text))
+              validate(filter)
+                  .map(text -> rejected(WireError.INVALID_REQUEST, text))
                   .orElseGet(() -> deleted(byFilter.next())));
     }
     return response;
@@ -100,15 +100,15 @@ public final class DeleteAclsApi
         PermissionType.find(acl.permissionType()).orElseThrow());
   }
 
-  private static DeleteAclsFilterResult refused(WireError error, String reason) {
+  private static DeleteAclsFilterResult rejected(WireError error, String reason) {
     return new DeleteAclsFilterResult().setErrorCode(error.code()).setErrorMessage(reason);
   }
 
   @Override
-  public DeleteAclsResponseData refused(
+  public DeleteAclsResponseData rejected(
       DeleteAclsRequestData request, WireError error, String reason) {
     return new DeleteAclsResponseData()
-        .setFilterResults(request.filters().stream().map(_ -> refused(error, reason)).toList());
+        .setFilterResults(request.filters().stream().map(_ -> rejected(error, reason)).toList());
   }
 
   @Override

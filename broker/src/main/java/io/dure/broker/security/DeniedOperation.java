@@ -9,20 +9,20 @@ import io.dure.security.ResourceType;
 import java.util.Optional;
 
 /**
- * An operation that was denied to a client, once or several times.
+ * An operation that was denied to a client one or more times.
  *
- * @param decision the rule that decided the last time
- * @param times how often it was denied since {@code firstMs}
- * @param firstMs milliseconds since 1970, as {@code lastMs}
+ * @param decision the rule that applied most recently
+ * @param times the number of denials since {@code firstMs}
+ * @param firstMs in milliseconds since the epoch, as is {@code lastMs}
  */
 public record DeniedOperation(
     Subject subject, Decision decision, long times, long firstMs, long lastMs) {
   /**
-   * What was denied to whom.
+   * The client, operation and resource of a denial.
    *
    * @param principal in Kafka's notation
    * @param host the client's IP address
-   * @param name of the resource; cut where it is longer than names of topics may be
+   * @param name the resource name, truncated if it exceeds the maximum length of a topic name
    */
   public record Subject(
       String principal, String host, AclOperation operation, ResourceType type, String name) {
@@ -43,7 +43,10 @@ public record DeniedOperation(
     return new DeniedOperation(subject, now, times + 1, firstMs, wallMs);
   }
 
-  /** The ACL that would allow it; empty if another ACL denies it, which wins. */
+  /**
+   * Returns the ACL that would allow the operation, or empty if a DENY ACL matches, since that
+   * takes precedence.
+   */
   public Optional<Acl> remedy() {
     return decision instanceof Decision.ByAcl
         ? Optional.empty()

@@ -18,8 +18,8 @@ import org.apache.kafka.common.message.DescribeAclsResponseData.AclDescription;
 import org.apache.kafka.common.message.DescribeAclsResponseData.DescribeAclsResource;
 
 /**
- * DescribeAcls (API key 29): the ACLs that a filter selects, by resource. There may be very many,
- * so it does not run on the event loop.
+ * DescribeAcls (API key 29): returns the ACLs that match a filter, grouped by resource. The result
+ * can be very large, so the handler does not run on the event loop.
  */
 public final class DescribeAclsHandler
     implements BlockingHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
@@ -32,17 +32,17 @@ public final class DescribeAclsHandler
   }
 
   @Override
-  public DescribeAclsResponseData answer(DescribeAclsRequestData request, RequestContext context) {
+  public DescribeAclsResponseData handle(DescribeAclsRequestData request, RequestContext context) {
     Optional<Denial> denial = Denial.onCluster(context.access(), AclOperation.DESCRIBE);
     if (denial.isPresent()) {
-      return refused(denial.get().error(), denial.get().text());
+      return rejected(denial.get().error(), denial.get().text());
     }
     if (!hasAuthorizer) {
-      return refused(WireError.SECURITY_DISABLED, "No Authorizer is configured on the broker");
+      return rejected(WireError.SECURITY_DISABLED, "No Authorizer is configured on the broker");
     }
     FilterFields filter = FilterFields.of(request);
     if (filter.hasUnknownPattern()) {
-      return refused(WireError.INVALID_REQUEST, "Unknown patternFilter.");
+      return rejected(WireError.INVALID_REQUEST, "Unknown patternFilter.");
     }
     return new DescribeAclsResponseData()
         .setResources(
@@ -51,7 +51,7 @@ public final class DescribeAclsHandler
                 : byResource(cluster.image().acls().matching(filter.read())));
   }
 
-  private static DescribeAclsResponseData refused(WireError error, String reason) {
+  private static DescribeAclsResponseData rejected(WireError error, String reason) {
     return new DescribeAclsResponseData().setErrorCode(error.code()).setErrorMessage(reason);
   }
 

@@ -23,7 +23,10 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.CredentialInfo;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult;
 
-/** DescribeUserScramCredentials (API key 50): which users have a password, never the password. */
+/**
+ * DescribeUserScramCredentials (API key 50): lists the users that have SCRAM credentials. Passwords
+ * are never returned.
+ */
 public final class DescribeCredentialsHandler
     implements Handler<
         DescribeUserScramCredentialsRequestData, DescribeUserScramCredentialsResponseData> {
@@ -42,39 +45,44 @@ public final class DescribeCredentialsHandler
     reply.send(
         denial.isPresent()
             ? denied(request, denial.get())
-            : described(asked(request), cluster.image().credentials()));
+            : described(requestedUsers(request), cluster.image().credentials()));
   }
 
-  /** As Kafka: one more result without a name for each user of the request. */
+  /**
+   * Builds the response for an unauthorized request. As in Kafka, it also has an unnamed result for
+   * each requested user.
+   */
   private static DescribeUserScramCredentialsResponseData denied(
       DescribeUserScramCredentialsRequestData request, Denial denial) {
     var response =
         new DescribeUserScramCredentialsResponseData()
             .setErrorCode(denial.error().code())
             .setErrorMessage(denial.text());
-    asked(request).forEach(_ -> response.results().add(refused("", denial.error(), denial.text())));
+    requestedUsers(request)
+        .forEach(_ -> response.results().add(rejected("", denial.error(), denial.text())));
     return response;
   }
 
-  private static List<String> asked(DescribeUserScramCredentialsRequestData request) {
+  private static List<String> requestedUsers(DescribeUserScramCredentialsRequestData request) {
     return request.users() == null
         ? List.of()
         : request.users().stream().map(UserName::name).toList();
   }
 
-  /** An empty list asks for all users. */
+  /** Describes the requested users, or all users if the list is empty. */
   private static DescribeUserScramCredentialsResponseData described(
-      List<String> asked, CredentialsImage credentials) {
+      List<String> requestedUsers, CredentialsImage credentials) {
     Map<String, Integer> times = new HashMap<>();
-    asked.forEach(user -> times.merge(user, 1, Integer::sum));
-    Set<String> users = new LinkedHashSet<>(asked.isEmpty() ? credentials.users() : asked);
+    requestedUsers.forEach(user -> times.merge(user, 1, Integer::sum));
+    Set<String> users =
+        new LinkedHashSet<>(requestedUsers.isEmpty() ? credentials.users() : requestedUsers);
     var response = new DescribeUserScramCredentialsResponseData();
     for (String user : users) {
       response
           .results()
           .add(
               times.getOrDefault(user, 1) > 1
-                  ? refused(
+                  ? rejected(
                       user,
                       WireError.DUPLICATE_RESOURCE,
                       "Cannot describe SCRAM credentials for the same user twice in a single"
@@ -88,7 +96,7 @@ public final class DescribeCredentialsHandler
   private static DescribeUserScramCredentialsResult described(
       String user, Map<ScramMechanism, ScramCredential> credentials) {
     if (credentials.isEmpty()) {
-      return refused(
+      return rejected(
           user,
           WireError.RESOURCE_NOT_FOUND,
           "Attempt to describe a user credential that does not exist: " + user);
@@ -105,7 +113,7 @@ public final class DescribeCredentialsHandler
     return result;
   }
 
-  private static DescribeUserScramCredentialsResult refused(
+  private static DescribeUserScramCredentialsResult rejected(
       String user, WireError error, String reason) {
     return new DescribeUserScramCredentialsResult()
         .setUser(user)

@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityDa
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
 
-/** DescribeClientQuotas (API key 48): the quotas of all entities that a filter selects. */
+/** DescribeClientQuotas (API key 48): returns the quotas of all entities that match a filter. */
 public final class DescribeQuotasHandler
     implements Handler<DescribeClientQuotasRequestData, DescribeClientQuotasResponseData> {
   private static final byte EXACT = 0;
@@ -43,12 +43,12 @@ public final class DescribeQuotasHandler
       Reply<DescribeClientQuotasResponseData> reply) {
     reply.send(
         Denial.onCluster(context.access(), AclOperation.DESCRIBE_CONFIGS)
-            .map(denial -> refused(denial.error(), denial.text()))
-            .or(() -> refusal(request))
+            .map(denial -> rejected(denial.error(), denial.text()))
+            .or(() -> rejection(request))
             .orElseGet(() -> described(request, cluster.image().quotas())));
   }
 
-  private static Optional<DescribeClientQuotasResponseData> refusal(
+  private static Optional<DescribeClientQuotasResponseData> rejection(
       DescribeClientQuotasRequestData request) {
     Set<String> seen = new HashSet<>();
     for (ComponentData component : request.components()) {
@@ -61,7 +61,7 @@ public final class DescribeQuotasHandler
       }
       if (QuotaEntity.Kind.find(type).isEmpty()) {
         return Optional.of(
-            refused(WireError.UNSUPPORTED_VERSION, "Unsupported entity type " + type));
+            rejected(WireError.UNSUPPORTED_VERSION, "Unsupported entity type " + type));
       }
       if (component.matchType() < EXACT || component.matchType() > ANY) {
         return invalid("Unknown match type " + component.matchType());
@@ -81,10 +81,10 @@ public final class DescribeQuotasHandler
   }
 
   private static Optional<DescribeClientQuotasResponseData> invalid(String reason) {
-    return Optional.of(refused(WireError.INVALID_REQUEST, reason));
+    return Optional.of(rejected(WireError.INVALID_REQUEST, reason));
   }
 
-  private static DescribeClientQuotasResponseData refused(WireError error, String reason) {
+  private static DescribeClientQuotasResponseData rejected(WireError error, String reason) {
     return new DescribeClientQuotasResponseData()
         .setErrorCode(error.code())
         .setErrorMessage(reason)

@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.jspecify.annotations.Nullable;
 
-/** The fields by which DescribeAcls and DeleteAcls select ACLs, with Kafka's codes. */
+/** The ACL filter fields of DescribeAcls and DeleteAcls, using Kafka's codes. */
 record FilterFields(
     int resourceType,
     @Nullable String name,
@@ -61,7 +61,7 @@ record FilterFields(
     };
   }
 
-  /** The filter, if nothing in it is unknown. */
+  /** Converts the fields to a filter. None of the fields may have an unknown code. */
   AclFilter read() {
     return new AclFilter(
         ResourceType.find(resourceType),

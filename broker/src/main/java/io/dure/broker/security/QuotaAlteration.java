@@ -12,11 +12,11 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 
 /**
- * One entry of an AlterClientQuotas request, read with Kafka's rules and error messages.
+ * An entry of an AlterClientQuotas request, parsed with Kafka's rules and error messages.
  *
- * @param names the names by Kafka's type of entity; an empty one is the default
- * @param fault why the entry is refused; empty if it is not
- * @param change the change, if there is no fault
+ * @param names the entity names by Kafka entity type; an empty name denotes the default entity
+ * @param fault the reason the entry is rejected; empty if it is valid
+ * @param change the change, if the entry is valid
  */
 record QuotaAlteration(
     Map<String, Optional<String>> names,
@@ -36,13 +36,13 @@ record QuotaAlteration(
     }
   }
 
-  private static final Map<String, NumberKind> OF_CLIENTS =
+  private static final Map<String, NumberKind> CLIENT_QUOTA_KINDS =
       Map.of(
           "producer_byte_rate", NumberKind.LONG,
           "consumer_byte_rate", NumberKind.LONG,
           "request_percentage", NumberKind.REAL,
           "controller_mutation_rate", NumberKind.REAL);
-  private static final Map<String, NumberKind> OF_ADDRESSES =
+  private static final Map<String, NumberKind> IP_QUOTA_KINDS =
       Map.of("connection_creation_rate", NumberKind.INT);
 
   static QuotaAlteration of(AlterClientQuotasRequestData.EntryData entry) {
@@ -54,26 +54,26 @@ record QuotaAlteration(
     for (OpData op : entry.ops()) {
       Optional<Double> value = op.remove() ? Optional.empty() : Optional.of(op.value());
       if (values.put(op.key(), value) != null) {
-        return refused(names, duplicate(names));
+        return rejected(names, duplicate(names));
       }
     }
     Optional<String> fault = fault(names).or(() -> fault(names, values));
     return fault.isPresent()
-        ? refused(names, fault.get())
+        ? rejected(names, fault.get())
         : new QuotaAlteration(
             names, Optional.empty(), Optional.of(new Command.QuotaChange(entity(names), values)));
   }
 
-  private static QuotaAlteration refused(Map<String, Optional<String>> names, String fault) {
+  private static QuotaAlteration rejected(Map<String, Optional<String>> names, String fault) {
     return new QuotaAlteration(names, Optional.of(fault), Optional.empty());
   }
 
-  /** The alteration of an entity that the request names a second time. */
+  /** Returns the rejected alteration for an entity that appears more than once in the request. */
   QuotaAlteration repeated() {
-    return refused(names, duplicate(names));
+    return rejected(names, duplicate(names));
   }
 
-  /** The message for an entity, or a quota of one, that a request changes twice. */
+  /** Returns the error message for an entity or quota that a request changes twice. */
   private static String duplicate(Map<String, Optional<String>> names) {
     Map<String, String> shown = new TreeMap<>();
     names.forEach((type, name) -> shown.put(type, name.orElse("null")));
@@ -100,7 +100,7 @@ record QuotaAlteration(
     }
     return address
         .filter(text -> !isAddress(text))
-        .map(text -> text + " is not a valid IP address; names of hosts are not looked up.");
+        .map(text -> text + " is not a valid IP address; host names are not resolved.");
   }
 
   private static boolean isAddress(String text) {
@@ -118,7 +118,7 @@ record QuotaAlteration(
 
   private static Optional<String> fault(
       Map<String, Optional<String>> names, Map<String, Optional<Double>> values) {
-    Map<String, NumberKind> kinds = names.containsKey(ip()) ? OF_ADDRESSES : OF_CLIENTS;
+    Map<String, NumberKind> kinds = names.containsKey(ip()) ? IP_QUOTA_KINDS : CLIENT_QUOTA_KINDS;
     return new TreeMap<>(values)
         .entrySet().stream()
             .filter(each -> each.getValue().isPresent())

@@ -9,8 +9,8 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 
 /**
- * SaslHandshake and SaslAuthenticate (API keys 17 and 36) on a connection that needs no login or
- * has one already.
+ * Handles SaslHandshake and SaslAuthenticate (API keys 17 and 36) on a connection that requires no
+ * authentication or is already authenticated.
  */
 public final class SaslApis {
   private static final short ILLEGAL_SASL_STATE = WireError.ILLEGAL_SASL_STATE.code();
@@ -18,8 +18,9 @@ public final class SaslApis {
   private SaslApis() {}
 
   /**
-   * Refuses the handshake. The error tells a client that is configured for SASL what is wrong; if
-   * the connection were closed instead, the client would suspect the network and retry for ever.
+   * Rejects the handshake. The error lets a client configured for SASL report the actual problem.
+   * If the connection were closed instead, the client would assume a network failure and retry
+   * indefinitely.
    */
   public static void handshake(
       SaslHandshakeRequestData request,

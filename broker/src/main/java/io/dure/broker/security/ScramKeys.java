@@ -10,15 +10,15 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Computes what a broker stores of a password (RFC 5802). Clients send the salted password, with
- * which anybody could log in; the stored keys are no use for that.
+ * Derives the keys that a broker stores for a password (RFC 5802). Clients send the salted
+ * password, which is sufficient to authenticate; the stored keys are not.
  */
 public final class ScramKeys {
   private ScramKeys() {}
 
   /**
-   * @param saltedPassword the password after {@code iterations} of PBKDF2; if it is empty, the keys
-   *     are, too
+   * @param saltedPassword the password after {@code iterations} rounds of PBKDF2; if it is empty,
+   *     the keys are also empty
    */
   public static ScramCredential credential(
       ScramMechanism mechanism, byte[] salt, byte[] saltedPassword, int iterations) {
@@ -36,7 +36,8 @@ public final class ScramKeys {
           text.encodeToString(serverKey),
           iterations);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has the hash functions of SCRAM", e);
+      throw new IllegalStateException(
+          "the JDK does not provide the hash functions required for SCRAM", e);
     }
   }
 

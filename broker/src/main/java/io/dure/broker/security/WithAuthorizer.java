@@ -7,7 +7,10 @@ import io.dure.broker.request.Handler;
 import io.dure.wire.WireError;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Handlers of APIs that change ACLs. They are refused where no authorizer would read the ACLs. */
+/**
+ * Creates the handlers for APIs that change ACLs. The requests are rejected if no authorizer is
+ * configured.
+ */
 public final class WithAuthorizer {
   private WithAuthorizer() {}
 
@@ -17,6 +20,6 @@ public final class WithAuthorizer {
         ? ForwardingHandler.of(api, cluster)
         : (request, _, reply) ->
             reply.send(
-                api.refused(request, WireError.SECURITY_DISABLED, "No Authorizer is configured."));
+                api.rejected(request, WireError.SECURITY_DISABLED, "No Authorizer is configured."));
   }
 }

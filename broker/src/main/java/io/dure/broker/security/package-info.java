@@ -1,6 +1,6 @@
 /**
- * Rights of clients: what each may do, denials, and the APIs that manage access lists, credentials,
- * delegation tokens and quotas.
+ * Client authorization, the log of denials, and the APIs that manage ACLs, credentials, delegation
+ * tokens and quotas.
  */
 @NullMarked
 package io.dure.broker.security;

@@ -1,37 +1,37 @@
 package io.dure.broker.telemetry;
 
-import io.dure.broker.telemetry.Subscriptions.Wanted;
+import io.dure.broker.telemetry.Subscriptions.ClientSubscription;
 import io.dure.wire.WireError;
 
 /**
- * Rate limit and subscription of one client. Confined to the home loop.
+ * The subscription and rate limit of a client. Confined to the home loop.
  *
- * <p>A request that comes too early is refused. After the client has received its subscription, its
- * first push may come at any time, since clients spread their first pushes randomly. Later pushes
- * may come a tenth of the interval early, as clocks and networks are not exact and a refused push
- * is lost. If the client was told to fetch its subscription again, it may do so at once.
+ * <p>A request that arrives too early is rejected. After the client has received its subscription,
+ * its first push may arrive at any time, since clients add random jitter to it. Later pushes may
+ * arrive up to a tenth of the interval early, because clocks and network delays vary and a rejected
+ * push is lost. A client that was instructed to refetch its subscription may do so immediately.
  */
 final class Client {
-  private static final int TENTHS = 9;
+  private static final int MIN_INTERVAL_TENTHS = 9;
 
   private final String name;
   private final String software;
   private String address;
-  private Wanted wanted;
-  private long askedMs = Long.MIN_VALUE / 2;
+  private ClientSubscription subscription;
+  private long subscriptionRequestedMs = Long.MIN_VALUE / 2;
   private long pushedMs = Long.MIN_VALUE / 2;
-  private boolean askedSincePush;
-  private boolean mayAskAgain;
-  private boolean left;
-  private boolean told;
+  private boolean subscribedSincePush;
+  private boolean mayRefetch;
+  private boolean terminated;
+  private boolean hasReported;
 
-  Client(ClientIdentity clientIdentity, Wanted wanted) {
-    this.name = ClientMetricsStore.shortened(clientIdentity.clientId());
+  Client(ClientIdentity clientIdentity, ClientSubscription subscription) {
+    this.name = ClientMetricsStore.truncate(clientIdentity.clientId());
     this.software =
-        ClientMetricsStore.shortened(
+        ClientMetricsStore.truncate(
             clientIdentity.software().name() + " " + clientIdentity.software().version());
     this.address = clientIdentity.address();
-    this.wanted = wanted;
+    this.subscription = subscription;
   }
 
   String name() {
@@ -46,73 +46,73 @@ final class Client {
     return address;
   }
 
-  Wanted wanted() {
-    return wanted;
+  ClientSubscription subscription() {
+    return subscription;
   }
 
-  /** Sets the current subscription. If it has changed, the client may fetch it at once. */
-  void want(Wanted now, ClientIdentity clientIdentity) {
+  /** Sets the current subscription. If it has changed, the client may fetch it immediately. */
+  void updateSubscription(ClientSubscription now, ClientIdentity clientIdentity) {
     address = clientIdentity.address();
-    if (!now.equals(wanted)) {
-      wanted = now;
-      mayAskAgain = true;
+    if (!now.equals(subscription)) {
+      subscription = now;
+      mayRefetch = true;
     }
   }
 
   long lastSeenMs() {
-    return Math.max(askedMs, pushedMs);
+    return Math.max(subscriptionRequestedMs, pushedMs);
   }
 
-  /** Checks whether the client may fetch its subscription now; NONE if so. */
-  WireError ask(long nowMs) {
-    boolean due = nowMs - lastSeenMs() >= patienceMs();
-    if (!due && !mayAskAgain) {
+  /** Records a subscription request. Returns NONE if it is allowed now, or the error otherwise. */
+  WireError onSubscriptionRequest(long nowMs) {
+    boolean due = nowMs - lastSeenMs() >= minIntervalMs();
+    if (!due && !mayRefetch) {
       return WireError.THROTTLING_QUOTA_EXCEEDED;
     }
-    askedMs = nowMs;
-    askedSincePush = true;
-    mayAskAgain = false;
+    subscriptionRequestedMs = nowMs;
+    subscribedSincePush = true;
+    mayRefetch = false;
     return WireError.NONE;
   }
 
   /**
-   * Checks whether the client may push now; NONE if so. The last push of a client that closes may
-   * come early.
+   * Records a push. Returns NONE if it is allowed now, or the error otherwise. The final push of a
+   * terminating client may arrive early.
    */
   WireError push(boolean isLast, long nowMs) {
-    if (left) {
+    if (terminated) {
       return WireError.INVALID_REQUEST;
     }
-    mayAskAgain = false;
-    boolean due = askedSincePush || nowMs - pushedMs >= patienceMs();
+    mayRefetch = false;
+    boolean due = subscribedSincePush || nowMs - pushedMs >= minIntervalMs();
     if (!due && !isLast) {
       return WireError.THROTTLING_QUOTA_EXCEEDED;
     }
     pushedMs = nowMs;
-    askedSincePush = false;
+    subscribedSincePush = false;
     return WireError.NONE;
   }
 
   /**
-   * Lets the client fetch its subscription at once, as the error that it receives tells it to do
-   * so.
+   * Allows the client to refetch its subscription immediately, as required by the error that it
+   * receives.
    */
-  void isToAskAgain() {
-    mayAskAgain = true;
+  void allowRefetch() {
+    mayRefetch = true;
   }
 
-  void leave() {
-    left = true;
+  void terminate() {
+    terminated = true;
   }
 
-  /** True at the first call only. */
-  boolean tellsForTheFirstTime() {
-    boolean first = !told;
-    told = true;
+  /** Records that the client has reported metrics. Returns true only on the first call. */
+  boolean markReported() {
+    boolean first = !hasReported;
+    hasReported = true;
     return first;
   }
 
-  private long patienceMs() {
-    return wanted.intervalMs() * (long) TENTHS / 10;
+  private long minIntervalMs() {
+    return subscription.intervalMs() * (long) MIN_INTERVAL_TENTHS / 10;
   }
 }

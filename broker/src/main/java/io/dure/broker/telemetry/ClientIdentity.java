@@ -5,11 +5,11 @@ import io.dure.wire.ClientSoftware;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The attributes of a client that subscriptions match on.
+ * The client attributes that subscriptions match on.
  *
- * @param instance client instance id, assigned by this node or another one
- * @param clientId client id from the request header; empty if the client sent none
- * @param host the client's IP address, as text
+ * @param instance the client instance ID, assigned by this node or another node
+ * @param clientId the client ID from the request header; empty if the client did not send one
+ * @param host the client's IP address as text
  */
 public record ClientIdentity(
     Uuid instance, String clientId, ClientSoftware software, String host, int port) {
@@ -29,7 +29,7 @@ public record ClientIdentity(
   /**
    * @param selector one of {@link io.dure.config.ClientMetricsKeys#MATCHED}
    */
-  String is(String selector) {
+  String attribute(String selector) {
     return switch (selector) {
       case "client_instance_id" -> instance.toString();
       case "client_id" -> clientId;

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
 
 /**
- * The few figures per client that the console shows, each computed from the metrics that clients
+ * The per-client values that the console displays, each computed from the metrics that clients
  * push.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the functions and lists are immutable
 public enum ClientMetric {
   /** Average latency of a produce request in milliseconds. */
   PRODUCE_MS(Math::max, "producer.request.latency.avg", "producer.node.request.latency.avg"),
-  /** Average latency of a fetch in milliseconds, including its wait for records. */
+  /** Average fetch latency in milliseconds, including the time spent waiting for records. */
   FETCH_MS(
       Math::max, "consumer.fetch.manager.fetch.latency.avg", "consumer.node.request.latency.avg"),
   /** Requests per second. */
@@ -35,21 +35,22 @@ public enum ClientMetric {
 
   /**
    * @param sum combines the values of a metric that is reported per node or per topic
-   * @param metrics names in order of preference; the first one that the client reports is used
+   * @param metrics the metric names in order of preference; the first name that the client reports
+   *     is used
    */
   ClientMetric(DoubleBinaryOperator sum, String... metrics) {
     this.sum = sum;
     this.metrics = List.of(metrics);
   }
 
-  /** The figures for which the client has reported a metric. */
+  /** Returns the values that can be computed from the metrics that the client reported. */
   static Map<ClientMetric, Double> of(Map<PushedMetrics.Key, Double> values) {
     Map<ClientMetric, Double> figures = new EnumMap<>(ClientMetric.class);
     for (ClientMetric each : values()) {
       for (String metric : each.metrics) {
-        List<Double> told = told(PREFIX + metric, values);
-        if (!told.isEmpty()) {
-          double all = told.stream().mapToDouble(v -> v).reduce(each.sum).orElseThrow();
+        List<Double> reported = reported(PREFIX + metric, values);
+        if (!reported.isEmpty()) {
+          double all = reported.stream().mapToDouble(v -> v).reduce(each.sum).orElseThrow();
           figures.put(each, all);
           break;
         }
@@ -59,10 +60,10 @@ public enum ClientMetric {
   }
 
   /**
-   * The values of one metric. If the client reports both a total and its parts, only the total,
-   * which has the fewest attributes.
+   * Returns the values of a metric. If the client reports both a total and its parts, only the
+   * total is returned, which is the value with the fewest attributes.
    */
-  private static List<Double> told(String metric, Map<PushedMetrics.Key, Double> values) {
+  private static List<Double> reported(String metric, Map<PushedMetrics.Key, Double> values) {
     List<Map.Entry<PushedMetrics.Key, Double>> all = new ArrayList<>();
     values.entrySet().stream()
         .filter(each -> each.getKey().metric().equals(metric))

@@ -9,11 +9,11 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The latest metrics of each client. Delta values are added up, so that a stored sum counts since
- * the client's first push to this node. Confined to the home loop.
+ * Stores the latest metrics of each client. Delta values are accumulated, so a stored sum covers
+ * the time since the client's first push to this node. Confined to the home loop.
  *
- * <p>Bounded to about {@value #MAX_BYTES} bytes; the clients that have not pushed for the longest
- * time are evicted.
+ * <p>The store is bounded to about {@value #MAX_BYTES} bytes. The clients that pushed least
+ * recently are evicted first.
  */
 final class ClientMetricsStore {
   static final int MAX_BYTES = 16 << 20;
@@ -21,69 +21,69 @@ final class ClientMetricsStore {
   private static final int MAX_LABELS = 16;
   private static final int MAX_CHARS = 200;
 
-  /** Estimated bytes of an entry without its characters. */
+  /** The estimated size of an entry, excluding its characters. */
   private static final int ENTRY_BYTES = 120;
 
-  private static final class Told {
+  private static final class ClientEntry {
     private Map<String, String> labels = Map.of();
     private final Map<PushedMetrics.Key, Double> values = new HashMap<>();
     private int labelBytes;
     private int bytes;
   }
 
-  /** In the order of the last push, the most recent at the end. */
-  private final LinkedHashMap<Uuid, Told> byClient = new LinkedHashMap<>();
+  /** Ordered by last push, most recent last. */
+  private final LinkedHashMap<Uuid, ClientEntry> byClient = new LinkedHashMap<>();
 
   private int bytes;
 
   void add(Uuid client, PushedMetrics pushed) {
-    Told before = byClient.remove(client);
-    Told told = before == null ? new Told() : before;
-    byClient.putLast(client, told);
-    label(told, labels(pushed.labels()));
+    ClientEntry before = byClient.remove(client);
+    ClientEntry entry = before == null ? new ClientEntry() : before;
+    byClient.putLast(client, entry);
+    label(entry, labels(pushed.labels()));
     for (PushedMetrics.Point point : pushed.points()) {
-      Double sum = told.values.get(point.key());
+      Double sum = entry.values.get(point.key());
       if (sum != null) {
-        told.values.put(point.key(), point.isDelta() ? sum + point.value() : point.value());
-      } else if (hasRoom(told, cost(point.key()))) {
-        told.values.put(point.key(), point.value());
+        entry.values.put(point.key(), point.isDelta() ? sum + point.value() : point.value());
+      } else if (tryCharge(entry, cost(point.key()))) {
+        entry.values.put(point.key(), point.value());
       }
     }
   }
 
   /**
-   * Stores the client's labels. They are few and short, so they always fit. Their cost includes the
-   * client's own entry.
+   * Stores the client's labels. They are limited in number and length, so they always fit. Their
+   * cost includes the client's own entry.
    */
-  private void label(Told told, Map<String, String> labels) {
+  private void label(ClientEntry entry, Map<String, String> labels) {
     int cost = ENTRY_BYTES + costOf(labels);
-    charge(told, cost - told.labelBytes);
-    told.labels = labels;
-    told.labelBytes = cost;
+    charge(entry, cost - entry.labelBytes);
+    entry.labels = labels;
+    entry.labelBytes = cost;
   }
 
-  private boolean hasRoom(Told told, int cost) {
-    if (told.bytes + cost > MAX_CLIENT_BYTES) {
+  private boolean tryCharge(ClientEntry entry, int cost) {
+    if (entry.bytes + cost > MAX_CLIENT_BYTES) {
       return false;
     }
-    charge(told, cost);
+    charge(entry, cost);
     return true;
   }
 
-  private void charge(Told told, int cost) {
-    told.bytes += cost;
+  private void charge(ClientEntry entry, int cost) {
+    entry.bytes += cost;
     bytes += cost;
     while (bytes > MAX_BYTES) {
-      // This never evicts the client being updated: it is the last one, and smaller than the whole
+      // This never evicts the client being updated, which is the last entry and is smaller than the
       // limit.
-      forget(byClient.firstEntry().getKey());
+      remove(byClient.firstEntry().getKey());
     }
   }
 
-  void forget(Uuid client) {
-    Told told = byClient.remove(client);
-    if (told != null) {
-      bytes -= told.bytes;
+  void remove(Uuid client) {
+    ClientEntry entry = byClient.remove(client);
+    if (entry != null) {
+      bytes -= entry.bytes;
     }
   }
 
@@ -91,19 +91,22 @@ final class ClientMetricsStore {
     return bytes;
   }
 
-  boolean knows(Uuid client) {
+  boolean contains(Uuid client) {
     return byClient.containsKey(client);
   }
 
   Map<String, String> labels(Uuid client) {
-    Told told = byClient.get(client);
-    return told == null ? Map.of() : told.labels;
+    ClientEntry entry = byClient.get(client);
+    return entry == null ? Map.of() : entry.labels;
   }
 
-  /** The latest value of each metric; sums count since the client's first push to this node. */
+  /**
+   * Returns the latest value of each metric. Sums cover the time since the client's first push to
+   * this node.
+   */
   Map<PushedMetrics.Key, Double> values(Uuid client) {
-    Told told = byClient.get(client);
-    return told == null ? Map.of() : Collections.unmodifiableMap(told.values);
+    ClientEntry entry = byClient.get(client);
+    return entry == null ? Map.of() : Collections.unmodifiableMap(entry.values);
   }
 
   private static Map<String, String> labels(Map<String, String> labels) {
@@ -111,13 +114,13 @@ final class ClientMetricsStore {
     new TreeMap<>(labels)
         .forEach((key, value) -> {
           if (kept.size() < MAX_LABELS) {
-            kept.put(shortened(key), shortened(value));
+            kept.put(truncate(key), truncate(value));
           }
         });
     return kept;
   }
 
-  static String shortened(String text) {
+  static String truncate(String text) {
     return text.length() <= MAX_CHARS ? text : text.substring(0, MAX_CHARS);
   }
 

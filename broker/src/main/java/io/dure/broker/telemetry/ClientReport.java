@@ -4,14 +4,14 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The latest report of one client to this node.
+ * A client's latest report to this node.
  *
- * @param clientId client id from the request header. This and the other texts of the client are cut
- *     after 200 characters
- * @param software name and version of the client library
- * @param address the client's address, HOST:PORT
- * @param everyMs push interval of the client in milliseconds
- * @param labels of the client as a whole: its group, its transactional id, its rack
+ * @param clientId the client ID from the request header. This and the other client-supplied strings
+ *     are truncated to 200 characters
+ * @param software the name and version of the client library
+ * @param address the client's address, as HOST:PORT
+ * @param everyMs the client's push interval in milliseconds
+ * @param labels the client-level labels, such as its group, transactional ID and rack
  */
 public record ClientReport(
     Uuid instance,

@@ -12,31 +12,32 @@ import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
 
 /**
- * PushTelemetry (API key 72). The home loop decides whether to accept a push, another thread
- * decompresses and parses it, and the home loop stores the result.
+ * PushTelemetry (API key 72): accepts client metrics. The home loop decides whether to accept a
+ * push, another thread decompresses and parses it, and the home loop stores the result.
  */
 public final class PushTelemetryHandler
     implements Handler<PushTelemetryRequestData, PushTelemetryResponseData> {
   /**
-   * Maximum number of pushes being parsed; others are refused. One is enough, as clients push every
-   * few minutes, and parsing a highly compressed push may take a hundred megabytes.
+   * The maximum number of pushes parsed concurrently. Additional pushes are rejected. One is
+   * enough, because clients push only every few minutes, and parsing a highly compressed push may
+   * use a hundred megabytes.
    */
-  static final int MAX_BEING_READ = 1;
+  static final int MAX_CONCURRENT_PARSES = 1;
 
-  /** Limit for a decompressed push, as a multiple of the maximum size of a push. */
-  private static final int UNPACKED_TIMES = 8;
+  /** The maximum size of a decompressed push, as a multiple of the maximum push size. */
+  private static final int MAX_DECOMPRESSION_RATIO = 8;
 
   private final Telemetry telemetry;
   private final Cluster cluster;
   private final Loop home;
-  private final Executor unpackers;
-  private int beingRead;
+  private final Executor decoders;
+  private int parsesInProgress;
 
-  public PushTelemetryHandler(Telemetry telemetry, Cluster cluster, Loop home, Executor unpackers) {
+  public PushTelemetryHandler(Telemetry telemetry, Cluster cluster, Loop home, Executor decoders) {
     this.telemetry = telemetry;
     this.cluster = cluster;
     this.home = home;
-    this.unpackers = unpackers;
+    this.decoders = decoders;
   }
 
   @Override
@@ -52,45 +53,47 @@ public final class PushTelemetryHandler
       ClientIdentity clientIdentity,
       Reply<PushTelemetryResponseData> reply) {
     boolean empty = !request.metrics().hasRemaining();
-    if (!empty && beingRead >= MAX_BEING_READ) {
+    if (!empty && parsesInProgress >= MAX_CONCURRENT_PARSES) {
       reply.send(answer(WireError.THROTTLING_QUOTA_EXCEEDED));
       return;
     }
-    WireError refusal = telemetry.push(request, clientIdentity, cluster.nowMs());
-    if (refusal != WireError.NONE || empty) {
-      reply.send(answer(refusal));
+    WireError rejection = telemetry.push(request, clientIdentity, cluster.nowMs());
+    if (rejection != WireError.NONE || empty) {
+      reply.send(answer(rejection));
       return;
     }
-    beingRead++;
-    unpackers.execute(() -> read(request, clientIdentity, reply));
+    parsesInProgress++;
+    decoders.execute(() -> read(request, clientIdentity, reply));
   }
 
   /**
-   * Parses a push on a thread of its own. Even if a library throws, the client gets a response and
-   * the next push can be parsed.
+   * Parses a push on a separate thread. Even if a library throws an exception, the client receives
+   * a response and the next push can be parsed.
    */
   private void read(
       PushTelemetryRequestData request,
       ClientIdentity clientIdentity,
       Reply<PushTelemetryResponseData> reply) {
-    PushedMetrics.Read read = new PushedMetrics.Read.Malformed("not read");
+    PushedMetrics.Read read = new PushedMetrics.Read.Malformed("the payload could not be parsed");
     try {
       read =
           PushedMetrics.read(
-              request.metrics(), request.compressionType(), telemetry.maxBytes() * UNPACKED_TIMES);
+              request.metrics(),
+              request.compressionType(),
+              telemetry.maxBytes() * MAX_DECOMPRESSION_RATIO);
     } finally {
       PushedMetrics.Read found = read;
       home.execute(() -> {
-        beingRead--;
-        reply.send(answer(kept(found, clientIdentity)));
+        parsesInProgress--;
+        reply.send(answer(store(found, clientIdentity)));
       });
     }
   }
 
-  private WireError kept(PushedMetrics.Read read, ClientIdentity clientIdentity) {
+  private WireError store(PushedMetrics.Read read, ClientIdentity clientIdentity) {
     return switch (read) {
       case PushedMetrics.Read.Metrics(PushedMetrics pushed) -> {
-        telemetry.keep(clientIdentity, pushed);
+        telemetry.store(clientIdentity, pushed);
         yield WireError.NONE;
       }
       case PushedMetrics.Read.TooLarge _ -> WireError.TELEMETRY_TOO_LARGE;

@@ -11,23 +11,24 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
-/** The subscriptions to client metrics in one cluster image. Immutable. */
+/** The client metrics subscriptions in a cluster image. Immutable. */
 final class Subscriptions {
   private static final String ALL_METRICS = "*";
 
   /**
-   * The combined subscription of one client.
+   * The combined subscription of a client.
    *
-   * @param id subscription id; equal on all nodes for the same client and the same subscriptions
-   * @param metrics prefixes of metric names; empty if the client should push nothing
+   * @param id the subscription ID, which is the same on all nodes for a given client and set of
+   *     subscriptions
+   * @param metrics the metric name prefixes; empty if the client should not push any metrics
    */
-  record Wanted(int id, List<String> metrics, int intervalMs) {}
+  record ClientSubscription(int id, List<String> metrics, int intervalMs) {}
 
   private record Subscription(
       List<String> metrics, int intervalMs, Map<String, LinearPattern> matches) {
     boolean isFor(ClientIdentity clientIdentity) {
       return matches.entrySet().stream()
-          .allMatch(match -> match.getValue().matches(clientIdentity.is(match.getKey())));
+          .allMatch(match -> match.getValue().matches(clientIdentity.attribute(match.getKey())));
     }
   }
 
@@ -42,7 +43,7 @@ final class Subscriptions {
     for (String name : configs.names(ConfigResource.Kind.CLIENT_METRICS)) {
       Map<String, String> own =
           configs.of(new ConfigResource(ConfigResource.Kind.CLIENT_METRICS, name));
-      // An older version may have accepted a subscription that is invalid now; ignore it.
+      // Ignore subscriptions that an older version accepted but that are no longer valid.
       if (ClientMetricsKeys.rejection(own).isEmpty()) {
         all.add(
             new Subscription(
@@ -55,10 +56,10 @@ final class Subscriptions {
   }
 
   /**
-   * Combines all subscriptions that match the client: the union of their metrics, at the shortest
-   * of their intervals.
+   * Combines all subscriptions that match the client, using the union of their metrics and the
+   * shortest of their intervals.
    */
-  Wanted of(ClientIdentity clientIdentity) {
+  ClientSubscription of(ClientIdentity clientIdentity) {
     var metrics = new TreeSet<String>();
     int intervalMs = ClientMetricsKeys.INTERVAL_MS.parsedDefault();
     for (Subscription each : all) {
@@ -67,9 +68,9 @@ final class Subscriptions {
         intervalMs = Math.min(intervalMs, each.intervalMs());
       }
     }
-    List<String> asked =
+    List<String> requested =
         metrics.contains(ALL_METRICS) ? List.of(ALL_METRICS) : List.copyOf(metrics);
-    return new Wanted(id(clientIdentity, asked, intervalMs), asked, intervalMs);
+    return new ClientSubscription(id(clientIdentity, requested, intervalMs), requested, intervalMs);
   }
 
   private static int id(ClientIdentity clientIdentity, List<String> metrics, int intervalMs) {

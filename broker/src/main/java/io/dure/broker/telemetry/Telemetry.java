@@ -1,7 +1,7 @@
 package io.dure.broker.telemetry;
 
 import io.dure.base.Rng;
-import io.dure.broker.telemetry.Subscriptions.Wanted;
+import io.dure.broker.telemetry.Subscriptions.ClientSubscription;
 import io.dure.metadata.ConfigsImage;
 import io.dure.wire.PushedMetrics;
 import io.dure.wire.WireError;
@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells clients which metrics to push, and decides whether to accept a push (KIP-714). Confined to
- * the home loop. Each node knows only the clients that connected to it; a client that changes nodes
- * gets the same subscription id there.
+ * Serves metrics subscriptions to clients and decides whether to accept their pushes (KIP-714).
+ * Confined to the home loop. Each node tracks only the clients that have connected to it. A client
+ * that moves to another node gets the same subscription ID there.
  */
 public final class Telemetry {
   static final int MAX_CLIENTS = 16_384;
@@ -31,7 +31,7 @@ public final class Telemetry {
   private final int maxBytes;
   private final Rng rng;
 
-  /** In the order of the last request, the most recent at the end. */
+  /** Ordered by last request, most recent last. */
   private final LinkedHashMap<Uuid, Client> clients = new LinkedHashMap<>();
 
   private final ClientMetricsStore clientMetricsStore = new ClientMetricsStore();
@@ -39,7 +39,7 @@ public final class Telemetry {
   private Subscriptions subscriptions;
 
   /**
-   * @param maxBytes limit for one push, as sent (telemetry.max.bytes)
+   * @param maxBytes the maximum size of a push, as sent (telemetry.max.bytes)
    */
   public Telemetry(Supplier<ConfigsImage> configs, int maxBytes, Rng rng) {
     this.configs = configs;
@@ -53,7 +53,7 @@ public final class Telemetry {
     return maxBytes;
   }
 
-  /** The client's instance id: the one in the request, or a new one. */
+  /** Returns the client instance ID from the request, or generates a new one. */
   public Uuid instance(GetTelemetrySubscriptionsRequestData request) {
     Uuid instance = request.clientInstanceId();
     while (instance.equals(Uuid.ZERO_UUID) || instance.toString().startsWith("-")) {
@@ -62,71 +62,72 @@ public final class Telemetry {
     return instance;
   }
 
-  public GetTelemetrySubscriptionsResponseData ask(ClientIdentity clientIdentity, long nowMs) {
+  public GetTelemetrySubscriptionsResponseData getSubscriptions(
+      ClientIdentity clientIdentity, long nowMs) {
     Client client = client(clientIdentity);
-    WireError refusal = client.ask(nowMs);
-    if (refusal != WireError.NONE) {
-      return new GetTelemetrySubscriptionsResponseData().setErrorCode(refusal.code());
+    WireError rejection = client.onSubscriptionRequest(nowMs);
+    if (rejection != WireError.NONE) {
+      return new GetTelemetrySubscriptionsResponseData().setErrorCode(rejection.code());
     }
-    Wanted wanted = client.wanted();
+    ClientSubscription subscription = client.subscription();
     return new GetTelemetrySubscriptionsResponseData()
         .setClientInstanceId(clientIdentity.instance())
-        .setSubscriptionId(wanted.id())
-        .setRequestedMetrics(wanted.metrics())
+        .setSubscriptionId(subscription.id())
+        .setRequestedMetrics(subscription.metrics())
         .setAcceptedCompressionTypes(PushedMetrics.codecs())
-        .setPushIntervalMs(wanted.intervalMs())
+        .setPushIntervalMs(subscription.intervalMs())
         .setTelemetryMaxBytes(maxBytes)
         .setDeltaTemporality(true);
   }
 
-  /** Checks whether a push is accepted; NONE if so. Its payload is not parsed yet. */
+  /** Returns NONE if a push is accepted, or the error otherwise. The payload is not parsed yet. */
   WireError push(PushTelemetryRequestData request, ClientIdentity clientIdentity, long nowMs) {
     if (Uuid.RESERVED.contains(request.clientInstanceId())) {
       return WireError.INVALID_REQUEST;
     }
     Client client = client(clientIdentity);
-    WireError refusal = client.push(request.terminating(), nowMs);
-    if (refusal != WireError.NONE) {
-      return refusal;
+    WireError rejection = client.push(request.terminating(), nowMs);
+    if (rejection != WireError.NONE) {
+      return rejection;
     }
-    if (request.subscriptionId() != client.wanted().id()) {
-      client.isToAskAgain();
+    if (request.subscriptionId() != client.subscription().id()) {
+      client.allowRefetch();
       return WireError.UNKNOWN_SUBSCRIPTION_ID;
     }
     if (!PushedMetrics.isKnownCodec(request.compressionType())) {
-      client.isToAskAgain();
+      client.allowRefetch();
       return WireError.UNSUPPORTED_COMPRESSION_TYPE;
     }
     if (request.metrics().remaining() > maxBytes) {
       return WireError.TELEMETRY_TOO_LARGE;
     }
     if (request.terminating()) {
-      client.leave();
+      client.terminate();
     }
     return WireError.NONE;
   }
 
   /** Stores the metrics that a client pushed. */
-  void keep(ClientIdentity clientIdentity, PushedMetrics pushed) {
+  void store(ClientIdentity clientIdentity, PushedMetrics pushed) {
     Client client = client(clientIdentity);
     clientMetricsStore.add(clientIdentity.instance(), pushed);
-    if (client.tellsForTheFirstTime()) {
+    if (client.markReported()) {
       LOG.info(
-          "client {} ({}) of {} tells {} metrics, every {} s from now on",
+          "client {} ({}) at {} pushed {} metrics and will push every {} s",
           client.name(),
           client.software(),
           clientIdentity.host(),
           pushed.points().size(),
-          client.wanted().intervalMs() / 1_000.0);
+          client.subscription().intervalMs() / 1_000.0);
     }
   }
 
   /**
-   * The latest reports of clients that sent a request within the last three of their push
-   * intervals, the most recent first.
+   * Returns the latest reports of the clients that sent a request within their last three push
+   * intervals, most recent first.
    *
-   * @param filter a part of the client id; empty for all clients
-   * @param most maximum number of reports
+   * @param filter a substring of the client ID; empty to match all clients
+   * @param most the maximum number of reports
    */
   public List<ClientReport> reports(String filter, int most, long nowMs) {
     List<ClientReport> reports = new ArrayList<>();
@@ -135,15 +136,15 @@ public final class Telemetry {
       long silentMs = nowMs - client.lastSeenMs();
       if (reports.size() < most
           && client.name().contains(filter)
-          && silentMs <= 3L * client.wanted().intervalMs()
-          && clientMetricsStore.knows(each.getKey())) {
+          && silentMs <= 3L * client.subscription().intervalMs()
+          && clientMetricsStore.contains(each.getKey())) {
         reports.add(report(each.getKey(), client, silentMs));
       }
     }
     return reports;
   }
 
-  /** All metrics of a client, not only those behind its figures. */
+  /** Returns all metrics of a client, including those that the console does not display. */
   Map<PushedMetrics.Key, Double> valuesOf(Uuid instance) {
     return clientMetricsStore.values(instance);
   }
@@ -155,7 +156,7 @@ public final class Telemetry {
         client.software(),
         client.address(),
         silentMs,
-        client.wanted().intervalMs(),
+        client.subscription().intervalMs(),
         clientMetricsStore.labels(instance),
         ClientMetric.of(clientMetricsStore.values(instance)));
   }
@@ -166,17 +167,17 @@ public final class Telemetry {
       seen = now;
       subscriptions = Subscriptions.of(now);
     }
-    Wanted wanted = subscriptions.of(clientIdentity);
+    ClientSubscription subscription = subscriptions.of(clientIdentity);
     Client client = clients.remove(clientIdentity.instance());
     if (client != null) {
-      client.want(wanted, clientIdentity);
+      client.updateSubscription(subscription, clientIdentity);
       clients.putLast(clientIdentity.instance(), client);
       return client;
     }
     if (clients.size() == MAX_CLIENTS) {
-      clientMetricsStore.forget(clients.pollFirstEntry().getKey());
+      clientMetricsStore.remove(clients.pollFirstEntry().getKey());
     }
-    var fresh = new Client(clientIdentity, wanted);
+    var fresh = new Client(clientIdentity, subscription);
     clients.put(clientIdentity.instance(), fresh);
     return fresh;
   }

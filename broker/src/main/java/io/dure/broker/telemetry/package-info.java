@@ -1,7 +1,6 @@
 /**
- * Metrics that clients push (KIP-714): the subscription and the latest values of each client. The
- * state is owned by the node's home loop; pushes are decompressed and parsed on threads of their
- * own.
+ * Client metrics (KIP-714): the subscription and latest pushed values of each client. The node's
+ * home loop owns the state. Pushes are decompressed and parsed on separate threads.
  */
 @NullMarked
 package io.dure.broker.telemetry;

@@ -100,15 +100,15 @@ public final class CreatePartitionsApi
   }
 
   @Override
-  public CreatePartitionsResponseData refused(
+  public CreatePartitionsResponseData rejected(
       CreatePartitionsRequestData request, WireError error, String reason) {
     return response(
         request,
-        new CommandResult.Refused(new CommandResult.Result(error, Optional.of(reason))),
+        new CommandResult.Rejected(new CommandResult.Result(error, Optional.of(reason))),
         (short) 0);
   }
 
-  /** ALTER on each topic. */
+  /** Requires ALTER on each topic. */
   @Override
   public AccessRule<CreatePartitionsRequestData, CreatePartitionsResponseData> accessRule() {
     return new EntryRule<>(
@@ -153,7 +153,7 @@ public final class CreatePartitionsApi
         .filter(topic -> topic.errorCode() == WireError.NONE.code())
         .map(topic -> image.topic(topic.name()))
         .allMatch(topic ->
-            CreateTopicsApi.isLed(topic)
+            CreateTopicsApi.hasLeaders(topic)
                 && topic.get().partitions().size() >= wanted.getOrDefault(topic.get().name(), 0));
   }
 }

@@ -108,10 +108,10 @@ public final class CreateTopicsApi
       }
       TopicCreation creation = byName.get(topic.name());
       if (repeated.contains(topic.name())) {
-        response.topics().add(refused(topic, WireError.INVALID_REQUEST, "Duplicate topic name."));
+        response.topics().add(rejected(topic, WireError.INVALID_REQUEST, "Duplicate topic name."));
       } else if (creation == null) {
         CommandResult.Result result = ControllerErrors.of(commandResult);
-        response.topics().add(refused(topic, result.error(), result.message().orElse("")));
+        response.topics().add(rejected(topic, result.error(), result.message().orElse("")));
       } else {
         response.topics().add(created(creation));
       }
@@ -136,18 +136,18 @@ public final class CreateTopicsApi
   }
 
   @Override
-  public CreateTopicsResponseData refused(
+  public CreateTopicsResponseData rejected(
       CreateTopicsRequestData request, WireError error, String reason) {
     var response = new CreateTopicsResponseData();
     for (CreatableTopic topic : request.topics()) {
       if (response.topics().find(topic.name()) == null) {
-        response.topics().add(refused(topic, error, reason));
+        response.topics().add(rejected(topic, error, reason));
       }
     }
     return response;
   }
 
-  static CreatableTopicResult refused(CreatableTopic topic, WireError error, String reason) {
+  static CreatableTopicResult rejected(CreatableTopic topic, WireError error, String reason) {
     return new CreatableTopicResult()
         .setName(topic.name())
         .setErrorCode(error.code())
@@ -155,8 +155,8 @@ public final class CreateTopicsApi
   }
 
   /**
-   * CREATE on the cluster or on each topic; DESCRIBE_CONFIGS on a topic to see what it was created
-   * with.
+   * Requires CREATE on the cluster or on each topic. The settings of a new topic are returned only
+   * with DESCRIBE_CONFIGS on that topic.
    */
   @Override
   public AccessRule<CreateTopicsRequestData, CreateTopicsResponseData> accessRule() {
@@ -180,15 +180,16 @@ public final class CreateTopicsApi
   }
 
   private static Optional<CreatableTopicResult> denial(CreatableTopic topic, Access access) {
-    return access.showsOnCluster(AclOperation.CREATE)
+    return access.allowsQuietlyOnCluster(AclOperation.CREATE)
         ? Optional.empty()
         : Denial.of(access, AclOperation.CREATE, ResourceType.TOPIC, topic.name())
-            .map(denial -> refused(topic, denial.error(), denial.text()));
+            .map(denial -> rejected(topic, denial.error(), denial.text()));
   }
 
   private static void hideConfigs(CreatableTopicResult topic, Access access) {
     boolean created = topic.errorCode() == WireError.NONE.code();
-    if (created && !access.shows(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.name())) {
+    if (created
+        && !access.allowsQuietly(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.name())) {
       topic
           .setTopicConfigErrorCode(WireError.TOPIC_AUTHORIZATION_FAILED.code())
           .setNumPartitions(-1)
@@ -214,10 +215,10 @@ public final class CreateTopicsApi
     return request.validateOnly()
         || response.topics().stream()
             .filter(topic -> topic.errorCode() == WireError.NONE.code())
-            .allMatch(topic -> isLed(image.topic(topic.name())));
+            .allMatch(topic -> hasLeaders(image.topic(topic.name())));
   }
 
-  static boolean isLed(Optional<TopicImage> topic) {
+  static boolean hasLeaders(Optional<TopicImage> topic) {
     return topic.isPresent()
         && topic.get().partitions().stream().allMatch(partition -> partition.leader().isPresent());
   }

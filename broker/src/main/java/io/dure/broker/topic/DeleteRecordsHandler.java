@@ -35,16 +35,17 @@ public final class DeleteRecordsHandler
 
   private final Cluster cluster;
   private final Partitions partitions;
-  private final Map<String, String> started;
+  private final Map<String, String> staticDefaults;
 
   /**
-   * @param started settings that this node was started with, by the broker's key (see {@link
-   *     TopicSettings#inForce})
+   * @param staticDefaults this node's static settings, keyed by broker setting name (see {@link
+   *     TopicSettings#effective})
    */
-  public DeleteRecordsHandler(Cluster cluster, Partitions partitions, Map<String, String> started) {
+  public DeleteRecordsHandler(
+      Cluster cluster, Partitions partitions, Map<String, String> staticDefaults) {
     this.cluster = cluster;
     this.partitions = partitions;
-    this.started = started;
+    this.staticDefaults = staticDefaults;
   }
 
   @Override
@@ -68,12 +69,12 @@ public final class DeleteRecordsHandler
                 .setPartitionIndex(partition.partitionIndex())
                 .setLowWatermark(NO_LOW_WATERMARK);
         of.partitions().add(into);
-        Optional<WireError> refusal =
+        Optional<WireError> rejection =
             allowed
-                ? refusal(image, found, partition.partitionIndex())
+                ? rejection(image, found, partition.partitionIndex())
                 : Optional.of(WireError.TOPIC_AUTHORIZATION_FAILED);
-        if (refusal.isPresent()) {
-          into.setErrorCode(refusal.get().code());
+        if (rejection.isPresent()) {
+          into.setErrorCode(rejection.get().code());
         } else {
           completionCounter.open();
           partitions.deleteRecords(
@@ -91,7 +92,7 @@ public final class DeleteRecordsHandler
     completionCounter.close();
   }
 
-  private Optional<WireError> refusal(ClusterImage image, Optional<TopicImage> topic, int index) {
+  private Optional<WireError> rejection(ClusterImage image, Optional<TopicImage> topic, int index) {
     if (topic.isEmpty() || index < 0 || index >= topic.get().partitions().size()) {
       return Optional.of(WireError.UNKNOWN_TOPIC_OR_PARTITION);
     }
@@ -99,7 +100,7 @@ public final class DeleteRecordsHandler
       return Optional.of(WireError.INVALID_TOPIC_EXCEPTION);
     }
     List<String> policy =
-        TopicSettings.inForce(topic.get(), image, cluster.self(), started)
+        TopicSettings.effective(topic.get(), image, cluster.self(), staticDefaults)
             .get(TopicKeys.CLEANUP_POLICY);
     return policy.contains("compact") && !policy.contains("delete")
         ? Optional.of(WireError.POLICY_VIOLATION)
@@ -109,7 +110,7 @@ public final class DeleteRecordsHandler
   private static void fill(DeleteRecordsPartitionResult into, DeleteOutcome outcome) {
     switch (outcome) {
       case DeleteOutcome.Deleted done -> into.setLowWatermark(done.lowWatermark());
-      case DeleteOutcome.Refused refused -> into.setErrorCode(refused.error().code());
+      case DeleteOutcome.Rejected rejected -> into.setErrorCode(rejected.error().code());
     }
   }
 }

@@ -23,10 +23,10 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** DeleteTopics (API key 20). Topics are given by name or, from version 6 on, also by id. */
+/** DeleteTopics (API key 20). Topics are specified by name or, starting with version 6, by ID. */
 public final class DeleteTopicsApi
     implements ForwardedApi<DeleteTopicsRequestData, DeleteTopicsResponseData> {
-  private static final short FIRST_THAT_KNOWS_DISABLED = 3;
+  private static final short FIRST_WITH_DELETION_DISABLED = 3;
 
   @Override
   public ApiKeys key() {
@@ -45,7 +45,7 @@ public final class DeleteTopicsApi
     return new Command.DeleteTopics(topics);
   }
 
-  /** The topics of a request of any version, in the model of version 6. */
+  /** Returns the topics of a request of any version, in the format of version 6. */
   static List<DeleteTopicState> topics(DeleteTopicsRequestData request) {
     List<DeleteTopicState> topics = new ArrayList<>(request.topics());
     request.topicNames().forEach(name -> topics.add(new DeleteTopicState().setName(name)));
@@ -81,17 +81,17 @@ public final class DeleteTopicsApi
     Set<DeleteTopicState> repeated = repeated(request);
     int next = 0;
     var response = new DeleteTopicsResponseData();
-    Set<DeleteTopicState> said = new HashSet<>();
-    Set<TopicDeletion> told = new HashSet<>();
+    Set<DeleteTopicState> handled = new HashSet<>();
+    Set<TopicDeletion> reported = new HashSet<>();
     for (DeleteTopicState topic : topics(request)) {
-      if (!said.add(topic)) {
+      if (!handled.add(topic)) {
         continue;
       }
       if (!isWellFormed(topic)) {
         response
             .responses()
             .add(
-                refused(
+                rejected(
                     topic,
                     WireError.INVALID_REQUEST,
                     topic.name() == null
@@ -100,16 +100,16 @@ public final class DeleteTopicsApi
       } else if (repeated.contains(topic)) {
         response
             .responses()
-            .add(refused(topic, WireError.INVALID_REQUEST, "Duplicate topic name or id."));
+            .add(rejected(topic, WireError.INVALID_REQUEST, "Duplicate topic name or id."));
       } else if (next < deletions.size()) {
         TopicDeletion deletion = deletions.get(next++);
-        // A topic that was given both by name and by id appears once.
-        if (told.add(deletion)) {
+        // A topic specified both by name and by ID appears only once.
+        if (reported.add(deletion)) {
           response.responses().add(deleted(deletion));
         }
       } else {
         CommandResult.Result result = ControllerErrors.of(commandResult);
-        response.responses().add(refused(topic, result.error(), result.message().orElse("")));
+        response.responses().add(rejected(topic, result.error(), result.message().orElse("")));
       }
     }
     return response;
@@ -123,7 +123,7 @@ public final class DeleteTopicsApi
         .setErrorMessage(deletion.result().message().orElse(null));
   }
 
-  static DeletableTopicResult refused(DeleteTopicState topic, WireError error, String reason) {
+  static DeletableTopicResult rejected(DeleteTopicState topic, WireError error, String reason) {
     return new DeletableTopicResult()
         .setName(topic.name())
         .setTopicId(topic.topicId())
@@ -132,26 +132,26 @@ public final class DeleteTopicsApi
   }
 
   @Override
-  public DeleteTopicsResponseData refused(
+  public DeleteTopicsResponseData rejected(
       DeleteTopicsRequestData request, WireError error, String reason) {
     return response(
         request,
-        new CommandResult.Refused(new CommandResult.Result(error, Optional.of(reason))),
+        new CommandResult.Rejected(new CommandResult.Result(error, Optional.of(reason))),
         (short) 0);
   }
 
   /**
-   * The response of a node on which topic deletion is disabled. Older clients do not know the error
-   * for that.
+   * Returns the response for a node on which topic deletion is disabled. Older clients do not
+   * support TOPIC_DELETION_DISABLED.
    */
   static DeleteTopicsResponseData disabled(DeleteTopicsRequestData request, short version) {
     WireError error =
-        version < FIRST_THAT_KNOWS_DISABLED
+        version < FIRST_WITH_DELETION_DISABLED
             ? WireError.INVALID_REQUEST
             : WireError.TOPIC_DELETION_DISABLED;
     var response = new DeleteTopicsResponseData();
     for (DeleteTopicState topic : topics(request)) {
-      response.responses().add(refused(topic, error, "Topic deletion is disabled."));
+      response.responses().add(rejected(topic, error, "Topic deletion is disabled."));
     }
     return response;
   }
@@ -180,7 +180,10 @@ public final class DeleteTopicsApi
         .noneMatch(topic -> exists(topic, image));
   }
 
-  /** True if the image still has the topic. Responses before version 6 have no topic id. */
+  /**
+   * Returns true if the image still contains the topic. Responses before version 6 have no topic
+   * ID.
+   */
   private static boolean exists(DeletableTopicResult topic, ClusterImage image) {
     return topic.topicId().equals(Uuid.ZERO_UUID)
         ? image.topic(topic.name()).isPresent()

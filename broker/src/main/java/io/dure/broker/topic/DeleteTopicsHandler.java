@@ -11,9 +11,9 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 
 /**
- * DeleteTopics (API key 20), which the controller decides, unless this node does not accept it. A
- * topic that is given by id may have been created a moment ago: its name, on which the client's
- * rights depend, is then awaited briefly.
+ * DeleteTopics (API key 20): forwards the request to the controller, unless topic deletion is
+ * disabled on this node. A topic specified by ID may have just been created, so the handler waits
+ * briefly for it to appear in the image, because authorization requires its name.
  */
 public final class DeleteTopicsHandler
     implements Handler<DeleteTopicsRequestData, DeleteTopicsResponseData> {

@@ -20,14 +20,17 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 
 /**
- * The rights for DeleteTopics: DELETE on the cluster or on each topic. Who may not describe a topic
- * learns neither the name behind its id nor whether a name exists.
+ * The access rule for DeleteTopics, which requires DELETE on the cluster or on each topic. The
+ * response does not reveal a topic's name or existence to a client that may not describe the topic.
  */
 final class DeleteTopicsRule
     implements AccessRule<DeleteTopicsRequestData, DeleteTopicsResponseData> {
-  /** True if the rule can be checked: the image has all topics that the request gives by id. */
+  /**
+   * Returns true if the rule can be evaluated, which requires the image to contain all topics that
+   * the request specifies by ID.
+   */
   static boolean isDecidable(DeleteTopicsRequestData request, Access access, ClusterImage image) {
-    return access.showsOnCluster(AclOperation.DELETE)
+    return access.allowsQuietlyOnCluster(AclOperation.DELETE)
         || request.topics().stream()
             .allMatch(topic ->
                 topic.topicId().equals(Uuid.ZERO_UUID)
@@ -37,44 +40,45 @@ final class DeleteTopicsRule
   @Override
   public Permitted<DeleteTopicsRequestData, DeleteTopicsResponseData> check(
       DeleteTopicsRequestData request, Access access, ClusterImage image) {
-    if (access.showsOnCluster(AclOperation.DELETE)) {
+    if (access.allowsQuietlyOnCluster(AclOperation.DELETE)) {
       return Permitted.whole(request);
     }
-    Map<DeleteTopicState, DeletableTopicResult> refused = new LinkedHashMap<>();
+    Map<DeleteTopicState, DeletableTopicResult> rejected = new LinkedHashMap<>();
     Set<DeleteTopicState> repeated = DeleteTopicsApi.repeated(request);
     for (DeleteTopicState topic : DeleteTopicsApi.topics(request)) {
       if (DeleteTopicsApi.isWellFormed(topic) && !repeated.contains(topic)) {
-        refusal(topic, access, image).ifPresent(result -> refused.put(topic, result));
+        rejection(topic, access, image).ifPresent(result -> rejected.put(topic, result));
       }
     }
-    return without(refused, request);
+    return without(rejected, request);
   }
 
-  /** The rest of a request, and the results of the topics that are refused. */
+  /** Removes the rejected topics from a request and adds their results to the response. */
   static Permitted<DeleteTopicsRequestData, DeleteTopicsResponseData> without(
-      Map<DeleteTopicState, DeletableTopicResult> refused, DeleteTopicsRequestData request) {
-    if (refused.isEmpty()) {
+      Map<DeleteTopicState, DeletableTopicResult> rejected, DeleteTopicsRequestData request) {
+    if (rejected.isEmpty()) {
       return Permitted.whole(request);
     }
     DeleteTopicsRequestData rest = request.duplicate();
-    rest.topics().removeIf(refused::containsKey);
-    rest.topicNames().removeIf(name -> refused.containsKey(new DeleteTopicState().setName(name)));
+    rest.topics().removeIf(rejected::containsKey);
+    rest.topicNames().removeIf(name -> rejected.containsKey(new DeleteTopicState().setName(name)));
     return new Permitted<>(
         DeleteTopicsApi.topics(rest).isEmpty() ? Optional.empty() : Optional.of(rest),
         response -> {
-          response.responses().addAll(refused.values());
+          response.responses().addAll(rejected.values());
           return response;
         });
   }
 
-  private static Optional<DeletableTopicResult> refusal(
+  private static Optional<DeletableTopicResult> rejection(
       DeleteTopicState topic, Access access, ClusterImage image) {
     return topic.name() == null
-        ? ofId(topic.topicId(), access, image)
-        : ofName(topic.name(), access, image);
+        ? checkById(topic.topicId(), access, image)
+        : checkByName(topic.name(), access, image);
   }
 
-  private static Optional<DeletableTopicResult> ofId(Uuid id, Access access, ClusterImage image) {
+  private static Optional<DeletableTopicResult> checkById(
+      Uuid id, Access access, ClusterImage image) {
     Optional<String> name = image.topic(Ids.topic(id)).map(TopicImage::name);
     if (name.isEmpty()) {
       return Optional.of(
@@ -84,28 +88,28 @@ final class DeleteTopicsRule
               .setErrorCode(WireError.UNKNOWN_TOPIC_ID.code())
               .setErrorMessage("This server does not host this topic ID."));
     }
-    boolean visible = access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, name.get());
+    boolean visible = access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, name.get());
     return Denial.of(access, AclOperation.DELETE, ResourceType.TOPIC, name.get())
-        .map(denial -> refused(denial).setName(visible ? name.get() : null).setTopicId(id));
+        .map(denial -> rejected(denial).setName(visible ? name.get() : null).setTopicId(id));
   }
 
-  private static Optional<DeletableTopicResult> ofName(
+  private static Optional<DeletableTopicResult> checkByName(
       String name, Access access, ClusterImage image) {
     Optional<Denial> hidden = Denial.of(access, AclOperation.DESCRIBE, ResourceType.TOPIC, name);
     if (hidden.isPresent()) {
-      return hidden.map(denial -> refused(denial).setName(name));
+      return hidden.map(denial -> rejected(denial).setName(name));
     }
     return Denial.of(access, AclOperation.DELETE, ResourceType.TOPIC, name)
         .map(denial ->
             image.topic(name).isPresent()
-                ? refused(denial).setName(name)
+                ? rejected(denial).setName(name)
                 : new DeletableTopicResult()
                     .setName(name)
                     .setErrorCode(WireError.UNKNOWN_TOPIC_OR_PARTITION.code())
                     .setErrorMessage("This server does not host this topic-partition."));
   }
 
-  private static DeletableTopicResult refused(Denial denial) {
+  private static DeletableTopicResult rejected(Denial denial) {
     return new DeletableTopicResult()
         .setErrorCode(denial.error().code())
         .setErrorMessage(denial.text());

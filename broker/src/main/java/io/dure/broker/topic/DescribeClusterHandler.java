@@ -18,10 +18,10 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 
 /**
- * DescribeCluster (API key 60): the brokers, the controller and the cluster id; every node returns
- * the same. Every node is also listed as a controller, as it accepts what tools send to controllers
- * ({@code --bootstrap-controller}). As in Kafka, only who may alter the cluster may list the
- * controllers.
+ * DescribeCluster (API key 60): returns the brokers, the controller and the cluster ID. Every node
+ * returns the same result. Every node is also listed as a controller, because it accepts the
+ * requests that tools send to controllers ({@code --bootstrap-controller}). As in Kafka, listing
+ * the controllers requires ALTER on the cluster.
  */
 public final class DescribeClusterHandler
     implements Handler<DescribeClusterRequestData, DescribeClusterResponseData> {
@@ -42,7 +42,7 @@ public final class DescribeClusterHandler
     byte endpointType = request.endpointType();
     if (endpointType != BROKERS && endpointType != CONTROLLERS) {
       reply.send(
-          refused(
+          rejected(
               WireError.UNSUPPORTED_ENDPOINT_TYPE, "Unsupported endpoint type " + endpointType));
       return;
     }
@@ -52,7 +52,7 @@ public final class DescribeClusterHandler
             ? Denial.onCluster(access, AclOperation.ALTER)
             : Optional.empty();
     if (denial.isPresent()) {
-      reply.send(refused(denial.get().error(), denial.get().text()));
+      reply.send(rejected(denial.get().error(), denial.get().text()));
       return;
     }
     ClusterImage image = cluster.image();
@@ -86,7 +86,7 @@ public final class DescribeClusterHandler
     return version >= 2 ? described.setIsFenced(!broker.live()) : described;
   }
 
-  private static DescribeClusterResponseData refused(WireError error, String reason) {
+  private static DescribeClusterResponseData rejected(WireError error, String reason) {
     return new DescribeClusterResponseData().setErrorCode(error.code()).setErrorMessage(reason);
   }
 }

@@ -25,14 +25,15 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Descr
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
 
 /**
- * DescribeTopicPartitions (API key 75): topics by name, in pages of partitions. A request without
- * topic names asks for all topics.
+ * DescribeTopicPartitions (API key 75): describes topics in name order, paginated by partition. A
+ * request without topic names selects all topics.
  *
- * <p>Only a node with current metadata reports a topic as unknown, as in {@link MetadataHandler}.
+ * <p>As in {@link MetadataHandler}, a topic is reported as unknown only if this node's metadata is
+ * current.
  *
- * <p>A page has at most {@value #MAX_PARTITIONS} partitions, or fewer if the client asks for fewer.
- * The cursor is the first partition that did not fit; it need not exist any more when the next page
- * is requested.
+ * <p>A page contains at most {@value #MAX_PARTITIONS} partitions, or fewer if the client sets a
+ * lower limit. The cursor points to the first partition that did not fit, which may no longer exist
+ * when the next page is requested.
  */
 public final class DescribeTopicPartitionsHandler
     implements Handler<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
@@ -50,17 +51,17 @@ public final class DescribeTopicPartitionsHandler
       RequestContext context,
       Reply<DescribeTopicPartitionsResponseData> reply) {
     DescribeTopicPartitionsRequestData.Cursor cursor = request.cursor();
-    if (cursor != null && !isGood(cursor, request)) {
-      // The response has error codes only for topics, none for the whole request.
-      DescribeTopicPartitionsResponseData nothing = new DescribeTopicPartitionsResponseData();
+    if (cursor != null && !isValid(cursor, request)) {
+      // The response has only topic-level error codes.
+      DescribeTopicPartitionsResponseData errorResponse = new DescribeTopicPartitionsResponseData();
       request
           .topics()
-          .forEach(topic -> nothing.topics().add(refused(topic.name(), WireError.INVALID_REQUEST)));
-      reply.send(nothing);
+          .forEach(topic ->
+              errorResponse.topics().add(rejected(topic.name(), WireError.INVALID_REQUEST)));
+      reply.send(errorResponse);
       return;
     }
-    boolean current =
-        cluster.isCurrent(); // read before the image, so that the image is at least as new
+    boolean current = cluster.isCurrent(); // read first, so that the image is at least as recent
     TopicCatalog catalog = TopicCatalog.of(cluster);
     String from = cursor == null ? "" : cursor.topicName();
     var page =
@@ -80,8 +81,11 @@ public final class DescribeTopicPartitionsHandler
     reply.send(page.response);
   }
 
-  /** True if the cursor is valid. In a request that names topics it must be at one of them. */
-  private static boolean isGood(
+  /**
+   * Returns true if the cursor is valid. If the request lists topics, the cursor must point to one
+   * of them.
+   */
+  private static boolean isValid(
       DescribeTopicPartitionsRequestData.Cursor cursor,
       DescribeTopicPartitionsRequestData request) {
     return cursor.partitionIndex() >= 0
@@ -99,7 +103,7 @@ public final class DescribeTopicPartitionsHandler
     return names;
   }
 
-  private static DescribeTopicPartitionsResponseTopic refused(String name, WireError error) {
+  private static DescribeTopicPartitionsResponseTopic rejected(String name, WireError error) {
     return new DescribeTopicPartitionsResponseTopic().setErrorCode(error.code()).setName(name);
   }
 
@@ -112,7 +116,7 @@ public final class DescribeTopicPartitionsHandler
     private int left;
 
     /**
-     * @param current whether a topic that the image lacks does not exist
+     * @param current true if the image is current, so that a topic missing from it does not exist
      */
     private Page(int limit, boolean current, Access access) {
       this.left = limit;
@@ -121,11 +125,11 @@ public final class DescribeTopicPartitionsHandler
           current ? WireError.UNKNOWN_TOPIC_OR_PARTITION : WireError.LEADER_NOT_AVAILABLE;
     }
 
-    /** Adds a topic. Returns false if the page is full; the cursor is then set. */
+    /** Adds a topic. If the page is full, sets the cursor and returns false. */
     private boolean add(TopicCatalog catalog, String name, int first, boolean namedByClient) {
       if (!isVisible(name, namedByClient)) {
         if (namedByClient) {
-          response.topics().add(refused(name, WireError.TOPIC_AUTHORIZATION_FAILED));
+          response.topics().add(rejected(name, WireError.TOPIC_AUTHORIZATION_FAILED));
         }
         return true;
       }
@@ -139,7 +143,7 @@ public final class DescribeTopicPartitionsHandler
           response
               .topics()
               .add(
-                  refused(
+                  rejected(
                           name,
                           TopicNames.valid(name) ? missing : WireError.INVALID_TOPIC_EXCEPTION)
                       .setIsInternal(TopicNames.internal(name))
@@ -168,11 +172,11 @@ public final class DescribeTopicPartitionsHandler
       return true;
     }
 
-    /** Denials are logged only for topics that the client has named. */
+    /** Authorizes a topic. Denials are logged only for topics that the client requested by name. */
     private boolean isVisible(String topic, boolean namedByClient) {
       return namedByClient
           ? access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic)
-          : access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+          : access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
     }
 
     private static DescribeTopicPartitionsResponsePartition described(

@@ -28,18 +28,19 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
 /**
- * Metadata (API key 3): the brokers, topics and partition leaders. Creates missing topics if the
- * client and the settings allow it.
+ * Metadata (API key 3): returns the brokers, topics and partition leaders. Missing topics are
+ * created if both the request and the settings allow it.
  *
- * <p>The response is built from one image. If a topic has to be created first, the request waits,
- * without blocking a thread, until this node's image has its leaders, but at most {@value
- * #CREATION_WAIT_MS} ms. This saves the client a retry.
+ * <p>The response is built from a single image. If a topic must be created first, the request waits
+ * up to {@value #CREATION_WAIT_MS} ms, without blocking a thread, until this node's image contains
+ * its leaders. This saves the client a retry.
  *
- * <p>Topics that the client may not describe are left out or refused, whether or not they exist.
+ * <p>Topics that the client may not describe are omitted or rejected, whether or not they exist.
  *
- * <p>Only a node with current metadata reports a topic as unknown. Clients act upon that error at
- * once: librdkafka drops all records that it buffers for the topic. A node that has just started,
- * or is cut off from the majority, returns LEADER_NOT_AVAILABLE instead, upon which clients retry.
+ * <p>A topic is reported as unknown only if this node's metadata is current, because clients act on
+ * that error immediately. For example, librdkafka drops all records buffered for the topic. A node
+ * that has just started or is partitioned from the majority returns the retriable
+ * LEADER_NOT_AVAILABLE instead.
  */
 public final class MetadataHandler implements Handler<MetadataRequestData, MetadataResponseData> {
   public static final int CREATION_WAIT_MS = 1_500;
@@ -59,15 +60,16 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
   @Override
   public void handle(
       MetadataRequestData request, RequestContext context, Reply<MetadataResponseData> reply) {
-    Set<String> missing = toBeCreated(request, context);
-    Set<String> forbidden = notToBeCreated(missing, context.access());
+    Set<String> missing = topicsToCreate(request, context);
+    Set<String> forbidden = unauthorizedToCreate(missing, context.access());
     missing.removeAll(forbidden);
-    // A client takes a refusal for final, so the topic must not be one that has just been created.
+    // Clients treat an authorization error as fatal, so wait in case the topic has just been
+    // created.
     MetadataLag.await(
         cluster,
         context.loop(),
         image -> forbidden.stream().allMatch(name -> image.topic(name).isPresent()),
-        () -> create(missing, context, () -> reply.send(answer(request, context, forbidden))));
+        () -> create(missing, context, () -> reply.send(describe(request, context, forbidden))));
   }
 
   private void create(Set<String> missing, RequestContext context, Runnable then) {
@@ -78,11 +80,11 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
     }
   }
 
-  private Set<String> toBeCreated(MetadataRequestData request, RequestContext context) {
+  private Set<String> topicsToCreate(MetadataRequestData request, RequestContext context) {
     Set<String> missing = new LinkedHashSet<>();
     if (!settings.autoCreateTopics()
         || !request.allowAutoTopicCreation()
-        || wantsAll(request, context.version())) {
+        || isAllTopics(request, context.version())) {
       return missing;
     }
     ClusterImage image = cluster.image();
@@ -91,102 +93,111 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
       if (byName
           && TopicNames.valid(topic.name())
           && image.topic(topic.name()).isEmpty()
-          && context.access().shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
+          && context
+              .access()
+              .allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
         missing.add(topic.name());
       }
     }
     return missing;
   }
 
-  private static Set<String> notToBeCreated(Set<String> missing, Access access) {
-    return missing.isEmpty() || access.showsOnCluster(AclOperation.CREATE)
+  private static Set<String> unauthorizedToCreate(Set<String> missing, Access access) {
+    return missing.isEmpty() || access.allowsQuietlyOnCluster(AclOperation.CREATE)
         ? Set.of()
         : missing.stream()
             .filter(name -> !access.allows(AclOperation.CREATE, ResourceType.TOPIC, name))
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Version 0 asks for all topics with an empty list, later versions with none at all. */
-  private static boolean wantsAll(MetadataRequestData request, short version) {
+  /**
+   * Returns true if all topics are requested. Version 0 uses an empty list for this, and later
+   * versions use null.
+   */
+  private static boolean isAllTopics(MetadataRequestData request, short version) {
     return request.topics() == null
         || (version < FIRST_VERSION_WITH_NULL_FOR_ALL && request.topics().isEmpty());
   }
 
   /**
-   * @param forbidden topics that the client may not create
+   * @param forbidden the topics that the client is not authorized to create
    */
-  private MetadataResponseData answer(
+  private MetadataResponseData describe(
       MetadataRequestData request, RequestContext context, Set<String> forbidden) {
-    boolean current =
-        cluster.isCurrent(); // read before the image, so that the image is at least as new
-    var words =
+    boolean current = cluster.isCurrent(); // read first, so that the image is at least as recent
+    var builder =
         new MetadataResponseBuilder(
             TopicCatalog.of(cluster), context, request.includeTopicAuthorizedOperations());
-    MetadataResponseData response = words.cluster(request.includeClusterAuthorizedOperations());
-    if (wantsAll(request, context.version())) {
-      for (TopicImage topic : words.image().topics()) {
-        if (context.access().shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
-          response.topics().add(words.topic(topic));
+    MetadataResponseData response = builder.cluster(request.includeClusterAuthorizedOperations());
+    if (isAllTopics(request, context.version())) {
+      for (TopicImage topic : builder.image().topics()) {
+        if (context
+            .access()
+            .allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
+          response.topics().add(builder.topic(topic));
         }
       }
       return response;
     }
     for (MetadataRequestTopic topic : distinct(request)) {
-      response.topics().add(answer(topic, words, current, forbidden));
+      response.topics().add(describe(topic, builder, current, forbidden));
     }
     return response;
   }
 
-  /** The result for one topic. If {@code current}, a topic that the image lacks does not exist. */
-  private static MetadataResponseTopic answer(
+  /**
+   * Returns the result for a topic. If {@code current} is true, a topic missing from the image does
+   * not exist.
+   */
+  private static MetadataResponseTopic describe(
       MetadataRequestTopic topic,
-      MetadataResponseBuilder words,
+      MetadataResponseBuilder builder,
       boolean current,
       Set<String> forbidden) {
     boolean byId = !topic.topicId().equals(Uuid.ZERO_UUID);
-    boolean supported = words.context().version() >= FIRST_VERSION_WITH_TOPIC_IDS;
+    boolean supported = builder.context().version() >= FIRST_VERSION_WITH_TOPIC_IDS;
     if (byId ? !supported : topic.name() == null) {
-      return words.unknown(
+      return builder.unknown(
           WireError.INVALID_REQUEST, Optional.ofNullable(topic.name()).orElse(""), topic.topicId());
     }
     return byId
-        ? ofId(topic.topicId(), words, current)
-        : ofName(topic.name(), words, current, forbidden.contains(topic.name()));
+        ? describeById(topic.topicId(), builder, current)
+        : describeByName(topic.name(), builder, current, forbidden.contains(topic.name()));
   }
 
-  private static MetadataResponseTopic ofId(
-      Uuid id, MetadataResponseBuilder words, boolean current) {
-    Optional<TopicImage> topic = words.image().topic(Ids.topic(id));
+  private static MetadataResponseTopic describeById(
+      Uuid id, MetadataResponseBuilder builder, boolean current) {
+    Optional<TopicImage> topic = builder.image().topic(Ids.topic(id));
     if (topic.isEmpty()) {
-      return words.unknown(
+      return builder.unknown(
           current ? WireError.UNKNOWN_TOPIC_ID : WireError.LEADER_NOT_AVAILABLE, null, id);
     }
-    return words.mayDescribe(topic.get().name())
-        ? words.topic(topic.get())
+    return builder.mayDescribe(topic.get().name())
+        ? builder.topic(topic.get())
         : MetadataResponseBuilder.forbidden(null, id);
   }
 
-  private static MetadataResponseTopic ofName(
-      String name, MetadataResponseBuilder words, boolean current, boolean mayNotCreate) {
-    if (!words.mayDescribe(name)) {
+  private static MetadataResponseTopic describeByName(
+      String name, MetadataResponseBuilder builder, boolean current, boolean mayNotCreate) {
+    if (!builder.mayDescribe(name)) {
       return MetadataResponseBuilder.forbidden(name, Uuid.ZERO_UUID);
     }
-    Optional<TopicImage> topic = words.image().topic(name);
+    Optional<TopicImage> topic = builder.image().topic(name);
     if (topic.isPresent()) {
-      return words.topic(topic.get());
+      return builder.topic(topic.get());
     }
     if (!TopicNames.valid(name)) {
-      return words.unknown(WireError.INVALID_TOPIC_EXCEPTION, name, Uuid.ZERO_UUID);
+      return builder.unknown(WireError.INVALID_TOPIC_EXCEPTION, name, Uuid.ZERO_UUID);
     }
     if (!current) {
-      return words.unknown(WireError.LEADER_NOT_AVAILABLE, name, Uuid.ZERO_UUID);
+      return builder.unknown(WireError.LEADER_NOT_AVAILABLE, name, Uuid.ZERO_UUID);
     }
     return mayNotCreate
         ? MetadataResponseBuilder.forbidden(name, Uuid.ZERO_UUID)
-        : words.unknown(WireError.UNKNOWN_TOPIC_OR_PARTITION, name, Uuid.ZERO_UUID);
+        : builder.unknown(WireError.UNKNOWN_TOPIC_OR_PARTITION, name, Uuid.ZERO_UUID);
   }
 
-  /** The requested topics without duplicates, as the response is keyed by topic. */
+  /** Returns the requested topics without duplicates, because the response is keyed by topic. */
   private static List<MetadataRequestTopic> distinct(MetadataRequestData request) {
     return new ArrayList<>(new LinkedHashSet<>(request.topics()));
   }

@@ -22,10 +22,10 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the response to one Metadata request from one image. Immutable. */
+/** Builds the response to a Metadata request from a single image. Immutable. */
 record MetadataResponseBuilder(
     TopicCatalog catalog, RequestContext context, boolean withTopicOperations) {
-  private static final int NOBODY = -1;
+  private static final int NO_NODE = -1;
 
   ClusterImage image() {
     return catalog.image();
@@ -35,13 +35,13 @@ record MetadataResponseBuilder(
     return context.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
   }
 
-  /** The response without topics. */
+  /** Builds the response without any topics. */
   MetadataResponseData cluster(boolean withClusterOperations) {
     var response =
         new MetadataResponseData()
             .setClusterId(image().clusterId().map(id -> Ids.wire(id).toString()).orElse(null))
             .setControllerId(
-                catalog.cluster().controllerForClients().map(node -> node.value()).orElse(NOBODY));
+                catalog.cluster().controllerForClients().map(node -> node.value()).orElse(NO_NODE));
     if (withClusterOperations) {
       response.setClusterAuthorizedOperations(context.access().clusterOperations());
     }
@@ -90,8 +90,8 @@ record MetadataResponseBuilder(
   }
 
   /**
-   * The result for a topic that the client may not see or create. It has only what the client has
-   * sent: the name or the id.
+   * Returns the result for a topic that the client may not describe or create. It contains only the
+   * name or ID that the client sent.
    */
   static MetadataResponseTopic forbidden(@Nullable String name, Uuid id) {
     return new MetadataResponseTopic()
@@ -106,15 +106,14 @@ record MetadataResponseBuilder(
     List<Integer> offline = catalog.offline(partition);
     WireError error = leader.isPresent() ? WireError.NONE : WireError.LEADER_NOT_AVAILABLE;
     if (context.version() == 0 && !offline.isEmpty()) {
-      // Clients of version 0 look up every replica in the list of brokers and fail if it is missing
-      // there.
+      // Version 0 clients look up every replica in the broker list and fail if it is missing.
       replicas.removeAll(offline);
       error = leader.isPresent() ? WireError.REPLICA_NOT_AVAILABLE : error;
     }
     return new MetadataResponsePartition()
         .setErrorCode(error.code())
         .setPartitionIndex(partition.id().index())
-        .setLeaderId(leader.map(l -> l.leader().value()).orElse(NOBODY))
+        .setLeaderId(leader.map(l -> l.leader().value()).orElse(NO_NODE))
         .setLeaderEpoch(leader.map(Leadership::epoch).orElse(partition.epoch()))
         .setReplicaNodes(replicas)
         .setIsrNodes(catalog.inSync(partition))

@@ -25,14 +25,15 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 
 /**
- * What remains of requests that create or delete partitions after the quota {@code
- * controller_mutation_rate} of their client. It is enforced by the node that the client talks to:
- * for clients that look up the controller, as Kafka's do, that is one node for the whole cluster.
+ * Applies the client's {@code controller_mutation_rate} quota to requests that create or delete
+ * partitions. The quota is enforced by the node that receives the request. For clients that send
+ * these requests to the controller, as Kafka's clients do, that is a single node for the whole
+ * cluster.
  */
 final class PartitionQuota {
-  private static final int CREATE_TOPICS_REFUSING = 6;
-  private static final int DELETE_TOPICS_REFUSING = 5;
-  private static final int CREATE_PARTITIONS_REFUSING = 3;
+  private static final int CREATE_TOPICS_STRICT_VERSION = 6;
+  private static final int DELETE_TOPICS_STRICT_VERSION = 5;
+  private static final int CREATE_PARTITIONS_STRICT_VERSION = 3;
 
   private PartitionQuota() {}
 
@@ -41,7 +42,7 @@ final class PartitionQuota {
     if (request.validateOnly()) {
       return Permitted.whole(request);
     }
-    var changes = new PartitionChanges(context, CREATE_TOPICS_REFUSING);
+    var changes = new PartitionChanges(context, CREATE_TOPICS_STRICT_VERSION);
     return new EntryRule<
             CreateTopicsRequestData,
             CreateTopicsResponseData,
@@ -50,31 +51,36 @@ final class PartitionQuota {
             CreateTopicsRequestData::topics,
             CreatableTopic::name,
             (topic, _) ->
-                changes.take(topic.name(), partitions(topic, image))
+                changes.tryRecord(topic.name(), partitions(topic, image))
                     ? Optional.empty()
                     : Optional.of(
-                        CreateTopicsApi.refused(
-                            topic, WireError.THROTTLING_QUOTA_EXCEEDED, PartitionChanges.REFUSAL)),
+                        CreateTopicsApi.rejected(
+                            topic,
+                            WireError.THROTTLING_QUOTA_EXCEEDED,
+                            PartitionChanges.REJECTION)),
             CreateTopicsResponseData::topics)
         .check(request, context.access(), image)
         .then(response -> {
-          response.topics().forEach(topic -> settle(topic, changes));
-          return response.setThrottleTimeMs(changes.waitMs());
+          response.topics().forEach(topic -> adjust(topic, changes));
+          return response.setThrottleTimeMs(changes.throttle());
         });
   }
 
-  /** A topic that exists is not created. Without a number, one partition is counted at first. */
+  /**
+   * Returns the initial number of partitions to count, which is 0 if the topic exists and 1 if the
+   * request does not specify a partition count.
+   */
   private static int partitions(CreatableTopic topic, ClusterImage image) {
     return image.topic(topic.name()).isPresent()
         ? 0
         : Math.max(1, Math.max(topic.numPartitions(), topic.assignments().size()));
   }
 
-  private static void settle(CreatableTopicResult topic, PartitionChanges changes) {
+  private static void adjust(CreatableTopicResult topic, PartitionChanges changes) {
     if (topic.errorCode() != WireError.NONE.code()) {
-      changes.settle(topic.name(), 0);
+      changes.adjust(topic.name(), 0);
     } else if (topic.numPartitions() > 0) {
-      changes.settle(topic.name(), topic.numPartitions());
+      changes.adjust(topic.name(), topic.numPartitions());
     }
   }
 
@@ -83,7 +89,7 @@ final class PartitionQuota {
     if (request.validateOnly()) {
       return Permitted.whole(request);
     }
-    var changes = new PartitionChanges(context, CREATE_PARTITIONS_REFUSING);
+    var changes = new PartitionChanges(context, CREATE_PARTITIONS_STRICT_VERSION);
     return new EntryRule<
             CreatePartitionsRequestData,
             CreatePartitionsResponseData,
@@ -92,20 +98,20 @@ final class PartitionQuota {
             CreatePartitionsRequestData::topics,
             CreatePartitionsTopic::name,
             (topic, _) ->
-                changes.take(topic.name(), added(topic, image))
+                changes.tryRecord(topic.name(), added(topic, image))
                     ? Optional.empty()
                     : Optional.of(
                         new CreatePartitionsTopicResult()
                             .setName(topic.name())
                             .setErrorCode(WireError.THROTTLING_QUOTA_EXCEEDED.code())
-                            .setErrorMessage(PartitionChanges.REFUSAL)),
+                            .setErrorMessage(PartitionChanges.REJECTION)),
             CreatePartitionsResponseData::results)
         .check(request, context.access(), image)
         .then(response -> {
           response.results().stream()
               .filter(topic -> topic.errorCode() != WireError.NONE.code())
-              .forEach(topic -> changes.settle(topic.name(), 0));
-          return response.setThrottleTimeMs(changes.waitMs());
+              .forEach(topic -> changes.adjust(topic.name(), 0));
+          return response.setThrottleTimeMs(changes.throttle());
         });
   }
 
@@ -118,21 +124,21 @@ final class PartitionQuota {
 
   static Permitted<DeleteTopicsRequestData, DeleteTopicsResponseData> of(
       DeleteTopicsRequestData request, RequestContext context, ClusterImage image) {
-    var changes = new PartitionChanges(context, DELETE_TOPICS_REFUSING);
-    Map<DeleteTopicState, DeletableTopicResult> refused = new LinkedHashMap<>();
+    var changes = new PartitionChanges(context, DELETE_TOPICS_STRICT_VERSION);
+    Map<DeleteTopicState, DeletableTopicResult> rejected = new LinkedHashMap<>();
     for (DeleteTopicState topic : DeleteTopicsApi.topics(request)) {
       Optional<TopicImage> now =
           topic.name() == null
               ? image.topic(Ids.topic(topic.topicId()))
               : image.topic(topic.name());
-      if (!changes.take(topic, now.map(each -> each.partitions().size()).orElse(0))) {
-        refused.put(
+      if (!changes.tryRecord(topic, now.map(each -> each.partitions().size()).orElse(0))) {
+        rejected.put(
             topic,
-            DeleteTopicsApi.refused(
-                topic, WireError.THROTTLING_QUOTA_EXCEEDED, PartitionChanges.REFUSAL));
+            DeleteTopicsApi.rejected(
+                topic, WireError.THROTTLING_QUOTA_EXCEEDED, PartitionChanges.REJECTION));
       }
     }
-    return DeleteTopicsRule.without(refused, request)
-        .then(response -> response.setThrottleTimeMs(changes.waitMs()));
+    return DeleteTopicsRule.without(rejected, request)
+        .then(response -> response.setThrottleTimeMs(changes.throttle()));
   }
 }

@@ -19,9 +19,8 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicRe
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Creates missing topics on demand: topics that a client requests, and internal topics on first
- * use. Callers check the image afterwards, as another node may have created a topic at the same
- * time.
+ * Automatically creates missing topics that a client requests, and internal topics on first use.
+ * Callers check the image afterward, because another node may have created the topic concurrently.
  */
 public final class TopicCreation {
   private static final int MAX_WAIT_MS = 10_000;
@@ -39,15 +38,15 @@ public final class TopicCreation {
   }
 
   /**
-   * Creates topics, as far as the client's quota allows, and then runs {@code then} exactly once,
-   * on the context's event loop: when this node's image has those with leaders that exist according
-   * to the controller, or at {@code deadlineMs} (monotonic).
+   * Creates as many of the topics as the client's quota allows, and then runs {@code then} exactly
+   * once on the context's event loop. It runs when this node's image contains leaders for all
+   * topics that the controller reported as existing, or at {@code deadlineMs} (monotonic).
    */
   public void create(
       Collection<String> names, long deadlineMs, RequestContext context, Runnable then) {
     var request = new CreateTopicsRequestData().setTimeoutMs(MAX_WAIT_MS);
     names.stream()
-        .filter(name -> TopicNames.internal(name) || context.allowance().takePartitions(1))
+        .filter(name -> TopicNames.internal(name) || context.allowance().tryCountPartitions(1))
         .forEach(name -> request.topics().add(creatable(name)));
     if (request.topics().isEmpty()) {
       then.run();
@@ -69,7 +68,9 @@ public final class TopicCreation {
         });
   }
 
-  /** The created topics, and those that another node has just created. */
+  /**
+   * Returns the topics that were created, either by this request or concurrently by another node.
+   */
   private static Set<String> existing(CreateTopicsResponseData response) {
     return response.topics().stream()
         .filter(topic ->
@@ -80,8 +81,8 @@ public final class TopicCreation {
   }
 
   /**
-   * Waits until all topics have leaders, except those that neither exist according to the
-   * controller nor in this node's image, which may be behind.
+   * Waits until all topics have leaders. A topic is skipped if the controller did not report it as
+   * existing and it is also missing from this node's image, which may lag.
    */
   private void awaitTopics(
       Collection<String> names,
@@ -93,7 +94,7 @@ public final class TopicCreation {
     boolean done =
         names.stream()
             .allMatch(name ->
-                CreateTopicsApi.isLed(image.topic(name))
+                CreateTopicsApi.hasLeaders(image.topic(name))
                     || (image.topic(name).isEmpty() && !existing.contains(name)));
     if (done || once.ran || cluster.nowMs() >= deadlineMs) {
       once.run();

@@ -1,6 +1,6 @@
 /**
- * APIs for topics and cluster metadata: Metadata, creating and deleting topics, adding partitions,
- * deleting records.
+ * The APIs for topics and cluster metadata: Metadata, topic creation and deletion, partition
+ * creation, and record deletion.
  */
 @NullMarked
 package io.dure.broker.topic;

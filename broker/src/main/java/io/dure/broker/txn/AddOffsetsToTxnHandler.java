@@ -14,8 +14,8 @@ import io.dure.coordinator.ProducerRef;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.txn.NamedPartition;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
@@ -46,9 +46,9 @@ public final class AddOffsetsToTxnHandler
       AddOffsetsToTxnRequestData request,
       RequestContext context,
       Reply<AddOffsetsToTxnResponseData> reply) {
-    WireError refusal = refusal(request, context.access());
-    if (refusal != WireError.NONE) {
-      reply.send(response(refusal, context));
+    WireError rejection = rejection(request, context.access());
+    if (rejection != WireError.NONE) {
+      reply.send(response(rejection, context));
     } else if (cluster.image().topic(InternalTopics.OFFSETS).isPresent()) {
       add(request, context, reply);
     } else {
@@ -60,7 +60,7 @@ public final class AddOffsetsToTxnHandler
     }
   }
 
-  private static WireError refusal(AddOffsetsToTxnRequestData request, Access access) {
+  private static WireError rejection(AddOffsetsToTxnRequestData request, Access access) {
     String transactionalId = request.transactionalId();
     if (!access.allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId)) {
       return WireError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
@@ -76,7 +76,7 @@ public final class AddOffsetsToTxnHandler
       RequestContext context,
       Reply<AddOffsetsToTxnResponseData> reply) {
     Optional<PartitionId> group =
-        Coordinators.homeOf(cluster.image(), InternalTopics.OFFSETS, request.groupId());
+        Coordinators.partitionFor(cluster.image(), InternalTopics.OFFSETS, request.groupId());
     if (group.isEmpty()) {
       reply.send(response(WireError.COORDINATOR_NOT_AVAILABLE, context));
       return;
@@ -94,10 +94,12 @@ public final class AddOffsetsToTxnHandler
             reply.send(
                 response(
                     switch (coordinatorReply) {
-                      case CoordinatorReply.Answered<TxnAnswer>(TxnAnswer.Partitions(var errors)) ->
+                      case CoordinatorReply.Answered<TxnResponse>(
+                              TxnResponse.Partitions(var errors)) ->
                           errors.getOrDefault(part, WireError.UNKNOWN_SERVER_ERROR);
-                      case CoordinatorReply.Answered<TxnAnswer> _ -> WireError.UNKNOWN_SERVER_ERROR;
-                      case CoordinatorReply.Unavailable<TxnAnswer>(WireError error) -> error;
+                      case CoordinatorReply.Answered<TxnResponse> _ ->
+                          WireError.UNKNOWN_SERVER_ERROR;
+                      case CoordinatorReply.Unavailable<TxnResponse>(WireError error) -> error;
                     },
                     context)));
   }

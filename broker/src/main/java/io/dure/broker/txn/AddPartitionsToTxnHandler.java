@@ -13,8 +13,8 @@ import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.txn.NamedPartition;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,18 +33,18 @@ import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartiti
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection;
 
 /**
- * AddPartitionsToTxn (API key 24): adds partitions to a transaction, or tells whether they belong
- * to it. Up to version 3, clients send it before they write. From version 4 on, partition leaders
- * send it when they receive a batch, possibly for several transactions at once: they have checked
- * the rights of their client, so a client may not send these versions without CLUSTER_ACTION.
+ * AddPartitionsToTxn (API key 24): adds partitions to a transaction, or verifies that they belong
+ * to it. Up to version 3, clients send this request before they write. Starting with version 4,
+ * partition leaders send it when they receive a batch, possibly for several transactions in one
+ * request. The leader has already authorized its client, so these versions require CLUSTER_ACTION.
  *
- * <p>Only partitions in this node's image are added. So a partition that is missing when the
- * markers are written was deleted.
+ * <p>Only partitions in this node's image are added. A partition that is missing when the markers
+ * are written has therefore been deleted.
  */
 public final class AddPartitionsToTxnHandler
     implements Handler<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> {
-  private static final short LAST_OF_CLIENTS = 3;
-  private static final short FIRST_THAT_KNOWS_ABORTABLE = 5;
+  private static final short LAST_CLIENT_VERSION = 3;
+  private static final short FIRST_WITH_TRANSACTION_ABORTABLE = 5;
   private static final short VERSION_2 = 2;
 
   private final Cluster cluster;
@@ -60,7 +60,7 @@ public final class AddPartitionsToTxnHandler
       AddPartitionsToTxnRequestData request,
       RequestContext context,
       Reply<AddPartitionsToTxnResponseData> reply) {
-    if (context.version() <= LAST_OF_CLIENTS) {
+    if (context.version() <= LAST_CLIENT_VERSION) {
       addForClient(
           request,
           context,
@@ -128,13 +128,13 @@ public final class AddPartitionsToTxnHandler
       RequestContext context,
       Consumer<Map<NamedPartition, WireError>> done) {
     Set<NamedPartition> partitions = partitions(topics);
-    Map<NamedPartition, WireError> refused = refused(partitions, denied);
+    Map<NamedPartition, WireError> rejected = rejected(partitions, denied);
     if (transactionalId.isEmpty()) {
       done.accept(all(partitions, WireError.INVALID_REQUEST));
-    } else if (!refused.isEmpty()) {
-      done.accept(refused);
+    } else if (!rejected.isEmpty()) {
+      done.accept(rejected);
     } else {
-      boolean fromClient = context.version() <= LAST_OF_CLIENTS;
+      boolean fromClient = context.version() <= LAST_CLIENT_VERSION;
       TxnCommand command =
           verifyOnly
               ? new TxnCommand.Verify(transactionalId, producer, partitions)
@@ -147,11 +147,12 @@ public final class AddPartitionsToTxnHandler
           coordinatorReply ->
               done.accept(
                   switch (coordinatorReply) {
-                    case CoordinatorReply.Answered<TxnAnswer>(TxnAnswer.Partitions(var errors)) ->
+                    case CoordinatorReply.Answered<TxnResponse>(
+                            TxnResponse.Partitions(var errors)) ->
                         errors;
-                    case CoordinatorReply.Answered<TxnAnswer> _ ->
+                    case CoordinatorReply.Answered<TxnResponse> _ ->
                         all(partitions, WireError.UNKNOWN_SERVER_ERROR);
-                    case CoordinatorReply.Unavailable<TxnAnswer>(WireError error) ->
+                    case CoordinatorReply.Unavailable<TxnResponse>(WireError error) ->
                         all(partitions, error);
                   }));
     }
@@ -166,8 +167,8 @@ public final class AddPartitionsToTxnHandler
   }
 
   /**
-   * The topics that the client may not write to. Only a broker may name internal topics: it does so
-   * for offsets that are committed in a transaction.
+   * Returns the topics that the client may not write to. Only a broker may add internal topics,
+   * which it does for offsets committed in a transaction.
    */
   private static Set<String> denied(AddPartitionsToTxnTopicCollection topics, Access access) {
     Set<String> denied = new HashSet<>();
@@ -180,8 +181,10 @@ public final class AddPartitionsToTxnHandler
     return denied;
   }
 
-  /** The errors of all partitions if one of them cannot be added; otherwise empty. */
-  private Map<NamedPartition, WireError> refused(
+  /**
+   * Returns an error for every partition if any of them cannot be added, or an empty map otherwise.
+   */
+  private Map<NamedPartition, WireError> rejected(
       Set<NamedPartition> partitions, Set<String> denied) {
     ClusterImage image = cluster.image();
     Map<NamedPartition, WireError> errors = new HashMap<>();
@@ -213,9 +216,9 @@ public final class AddPartitionsToTxnHandler
   }
 
   /**
-   * One result for each topic and partition. Partitions are added in descending order: in ascending
-   * order the collections of Kafka's messages take quadratic time, here and in the reader of the
-   * response.
+   * Returns one result for each topic and partition. Partitions are added in descending order,
+   * because in ascending order Kafka's message collections take quadratic time, both here and when
+   * the response is parsed.
    */
   private static AddPartitionsToTxnTopicResultCollection results(
       AddPartitionsToTxnTopicCollection topics,
@@ -237,13 +240,15 @@ public final class AddPartitionsToTxnHandler
                     new AddPartitionsToTxnPartitionResult()
                         .setPartitionIndex(part.partition())
                         .setPartitionErrorCode(
-                            told(errors.getOrDefault(part, WireError.UNKNOWN_SERVER_ERROR), version)
+                            errorForVersion(
+                                    errors.getOrDefault(part, WireError.UNKNOWN_SERVER_ERROR),
+                                    version)
                                 .code())));
     return results;
   }
 
-  private static WireError told(WireError error, short version) {
-    return error == WireError.TRANSACTION_ABORTABLE && version < FIRST_THAT_KNOWS_ABORTABLE
+  private static WireError errorForVersion(WireError error, short version) {
+    return error == WireError.TRANSACTION_ABORTABLE && version < FIRST_WITH_TRANSACTION_ABORTABLE
         ? WireError.INVALID_TXN_STATE
         : TxnResponses.fencing(error, version);
   }

@@ -12,8 +12,8 @@ import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * AllocateProducerIds (API key 67): reserves a block of producer ids. Used only between nodes of
- * the cluster, and not announced to clients.
+ * AllocateProducerIds (API key 67): reserves a block of producer IDs. This API is used only between
+ * nodes of the cluster and is not advertised to clients.
  */
 public final class AllocateProducerIdsApi
     implements ForwardedApi<AllocateProducerIdsRequestData, AllocateProducerIdsResponseData> {
@@ -34,11 +34,11 @@ public final class AllocateProducerIdsApi
         ? new AllocateProducerIdsResponseData()
             .setProducerIdStart(ids.first())
             .setProducerIdLen(ids.count())
-        : refused(request, ControllerErrors.of(commandResult).error(), "");
+        : rejected(request, ControllerErrors.of(commandResult).error(), "");
   }
 
   @Override
-  public AllocateProducerIdsResponseData refused(
+  public AllocateProducerIdsResponseData rejected(
       AllocateProducerIdsRequestData request, WireError error, String reason) {
     return new AllocateProducerIdsResponseData().setErrorCode(error.code());
   }

@@ -24,8 +24,8 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionRe
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
 
 /**
- * DescribeProducers (API key 61): the producers that a partition on this node knows, and their open
- * transactions. Operators use it to find hanging transactions.
+ * DescribeProducers (API key 61): returns the active producers of partitions on this node, and
+ * their open transactions. Operators use it to find hanging transactions.
  */
 public final class DescribeProducersHandler
     implements Handler<DescribeProducersRequestData, DescribeProducersResponseData> {
@@ -45,21 +45,21 @@ public final class DescribeProducersHandler
     ClusterImage image = cluster.image();
     var response = new DescribeProducersResponseData();
     var completionCounter = new CompletionCounter(() -> reply.send(response));
-    for (TopicRequest asked : request.topics()) {
-      Optional<TopicImage> topic = image.topic(asked.name());
-      boolean valid = TopicNames.valid(asked.name());
+    for (TopicRequest requested : request.topics()) {
+      Optional<TopicImage> topic = image.topic(requested.name());
+      boolean valid = TopicNames.valid(requested.name());
       Optional<Denial> denial =
           valid
-              ? Denial.of(context.access(), AclOperation.READ, ResourceType.TOPIC, asked.name())
+              ? Denial.of(context.access(), AclOperation.READ, ResourceType.TOPIC, requested.name())
               : Optional.empty();
-      var of = new TopicResponse().setName(asked.name());
+      var of = new TopicResponse().setName(requested.name());
       response.topics().add(of);
-      for (int index : asked.partitionIndexes()) {
+      for (int index : requested.partitionIndexes()) {
         var into = new PartitionResponse().setPartitionIndex(index);
         of.partitions().add(into);
         if (!valid) {
           into.setErrorCode(WireError.INVALID_TOPIC_EXCEPTION.code())
-              .setErrorMessage("Topic name is invalid: " + asked.name());
+              .setErrorMessage("Topic name is invalid: " + requested.name());
           continue;
         }
         if (denial.isPresent()) {
@@ -89,7 +89,7 @@ public final class DescribeProducersHandler
           found.producers().stream()
               .map(DescribeProducersHandler::wire)
               .forEach(into.activeProducers()::add);
-      case ProducersOutcome.Refused refused -> into.setErrorCode(refused.error().code());
+      case ProducersOutcome.Rejected rejected -> into.setErrorCode(rejected.error().code());
     }
   }
 

@@ -9,8 +9,8 @@ import io.dure.broker.request.RequestContext;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.txn.Transaction;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 import java.util.LinkedHashSet;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
@@ -19,8 +19,8 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicDat
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
 
 /**
- * DescribeTransactions (API key 65): the coordinator's state of transactional ids. Topics that the
- * client may not describe are left out.
+ * DescribeTransactions (API key 65): returns the coordinator's state for transactional IDs. Topics
+ * that the client may not describe are omitted.
  */
 public final class DescribeTransactionsHandler
     implements Handler<DescribeTransactionsRequestData, DescribeTransactionsResponseData> {
@@ -62,14 +62,14 @@ public final class DescribeTransactionsHandler
     completionCounter.close();
   }
 
-  private static void fill(TransactionState state, CoordinatorReply<TxnAnswer> coordinatorReply) {
+  private static void fill(TransactionState state, CoordinatorReply<TxnResponse> coordinatorReply) {
     switch (coordinatorReply) {
-      case CoordinatorReply.Answered<TxnAnswer>(TxnAnswer.Described described)
+      case CoordinatorReply.Answered<TxnResponse>(TxnResponse.Described described)
           when described.transaction().isPresent() ->
           fill(state, described.transaction().get());
-      case CoordinatorReply.Answered<TxnAnswer> _ ->
+      case CoordinatorReply.Answered<TxnResponse> _ ->
           state.setErrorCode(WireError.TRANSACTIONAL_ID_NOT_FOUND.code());
-      case CoordinatorReply.Unavailable<TxnAnswer>(WireError error) ->
+      case CoordinatorReply.Unavailable<TxnResponse>(WireError error) ->
           state.setErrorCode(error.code());
     }
   }
@@ -77,7 +77,8 @@ public final class DescribeTransactionsHandler
   private static void hideTopics(TransactionState state, Access access) {
     state
         .topics()
-        .removeIf(topic -> !access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
+        .removeIf(topic ->
+            !access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
   }
 
   private static void fill(TransactionState state, Transaction transaction) {

@@ -6,19 +6,19 @@ import io.dure.broker.request.RequestContext;
 import io.dure.coordinator.ProducerRef;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 import java.util.OptionalLong;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 
 /**
- * EndTxn (API key 26): commits or aborts a producer's transaction. The response is sent when the
- * outcome is committed; the markers are written afterwards.
+ * EndTxn (API key 26): commits or aborts a producer's transaction. The response is sent once the
+ * outcome is committed. The markers are written afterward.
  */
 public final class EndTxnHandler implements Handler<EndTxnRequestData, EndTxnResponseData> {
-  private static final short FIRST_THAT_BUMPS = 5;
+  private static final short FIRST_WITH_EPOCH_BUMP = 5;
 
   private final TxnShards transactions;
 
@@ -33,11 +33,11 @@ public final class EndTxnHandler implements Handler<EndTxnRequestData, EndTxnRes
     if (!context
         .access()
         .allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId)) {
-      reply.send(refused(WireError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+      reply.send(rejected(WireError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
       return;
     }
     if (transactionalId.isEmpty()) {
-      reply.send(refused(WireError.INVALID_REQUEST));
+      reply.send(rejected(WireError.INVALID_REQUEST));
       return;
     }
     transactions.submitWithProducerId(
@@ -48,7 +48,7 @@ public final class EndTxnHandler implements Handler<EndTxnRequestData, EndTxnRes
             reply.send(response(TxnResponses.given(coordinatorReply), context.version())));
   }
 
-  private static EndTxnResponseData refused(WireError error) {
+  private static EndTxnResponseData rejected(WireError error) {
     return new EndTxnResponseData().setErrorCode(error.code());
   }
 
@@ -58,14 +58,14 @@ public final class EndTxnHandler implements Handler<EndTxnRequestData, EndTxnRes
         request.transactionalId(),
         new ProducerRef(request.producerId(), request.producerEpoch()),
         request.committed(),
-        version >= FIRST_THAT_BUMPS,
+        version >= FIRST_WITH_EPOCH_BUMP,
         freshId);
   }
 
-  private static EndTxnResponseData response(TxnAnswer.Given given, short version) {
+  private static EndTxnResponseData response(TxnResponse.ProducerResult given, short version) {
     var response =
         new EndTxnResponseData().setErrorCode(TxnResponses.fencing(given.error(), version).code());
-    return version >= FIRST_THAT_BUMPS
+    return version >= FIRST_WITH_EPOCH_BUMP
         ? response.setProducerId(given.producer().id()).setProducerEpoch(given.producer().epoch())
         : response;
   }

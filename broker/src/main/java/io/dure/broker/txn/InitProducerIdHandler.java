@@ -7,8 +7,8 @@ import io.dure.broker.request.RequestContext;
 import io.dure.coordinator.ProducerRef;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,14 +17,15 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * InitProducerId (API key 22): assigns a producer id. An idempotent producer gets a new id with
- * every request, as in Kafka; for a transactional producer its coordinator decides.
+ * InitProducerId (API key 22): assigns a producer ID. As in Kafka, an idempotent producer gets a
+ * new ID with every request. For a transactional producer, the transaction coordinator assigns the
+ * ID.
  */
 public final class InitProducerIdHandler
     implements Handler<InitProducerIdRequestData, InitProducerIdResponseData> {
   private static final short NO_EPOCH = -1;
   private static final long NO_ID = -1;
-  private static final short FIRST_THAT_KNOWS_FENCED = 4;
+  private static final short FIRST_WITH_PRODUCER_FENCED = 4;
 
   private final TxnShards transactions;
   private final ProducerIds ids;
@@ -39,36 +40,37 @@ public final class InitProducerIdHandler
       InitProducerIdRequestData request,
       RequestContext context,
       Reply<InitProducerIdResponseData> reply) {
-    boolean halfKnown = (request.producerId() == NO_ID) != (request.producerEpoch() == NO_EPOCH);
+    boolean onlyIdOrEpochSet =
+        (request.producerId() == NO_ID) != (request.producerEpoch() == NO_EPOCH);
     WireError denial = denial(request.transactionalId(), context.access());
     if (denial != WireError.NONE) {
-      reply.send(refused(denial));
-    } else if (halfKnown || "".equals(request.transactionalId())) {
-      reply.send(refused(WireError.INVALID_REQUEST));
+      reply.send(rejected(denial));
+    } else if (onlyIdOrEpochSet || "".equals(request.transactionalId())) {
+      reply.send(rejected(WireError.INVALID_REQUEST));
     } else if (request.transactionalId() == null) {
-      ids.take(context.loop(), id -> reply.send(idempotent(id)));
+      ids.allocate(context.loop(), id -> reply.send(idempotent(id)));
     } else {
       transactions.submitWithProducerId(
           request.transactionalId(),
           id -> command(request, id),
           context.loop(),
           coordinatorReply -> {
-            TxnAnswer.Given given = TxnResponses.given(coordinatorReply);
+            TxnResponse.ProducerResult given = TxnResponses.given(coordinatorReply);
             WireError error =
-                TxnResponses.fencing(given.error(), context.version(), FIRST_THAT_KNOWS_FENCED);
+                TxnResponses.fencing(given.error(), context.version(), FIRST_WITH_PRODUCER_FENCED);
             reply.send(
                 error == WireError.NONE
                     ? new InitProducerIdResponseData()
                         .setProducerId(given.producer().id())
                         .setProducerEpoch(given.producer().epoch())
-                    : refused(error));
+                    : rejected(error));
           });
     }
   }
 
   /**
-   * Why the client may not have a producer id; NONE if it may. Without a transactional id, the
-   * right to write to any topic is enough, as in Kafka.
+   * Returns the authorization error, or NONE if the client may obtain a producer ID. As in Kafka,
+   * WRITE permission on any topic is sufficient if the request has no transactional ID.
    */
   private static WireError denial(@Nullable String transactionalId, Access access) {
     if (transactionalId != null) {
@@ -95,10 +97,10 @@ public final class InitProducerIdHandler
   private static InitProducerIdResponseData idempotent(OptionalLong id) {
     return id.isPresent()
         ? new InitProducerIdResponseData().setProducerId(id.getAsLong()).setProducerEpoch((short) 0)
-        : refused(WireError.COORDINATOR_LOAD_IN_PROGRESS);
+        : rejected(WireError.COORDINATOR_LOAD_IN_PROGRESS);
   }
 
-  private static InitProducerIdResponseData refused(WireError error) {
+  private static InitProducerIdResponseData rejected(WireError error) {
     return new InitProducerIdResponseData()
         .setErrorCode(error.code())
         .setProducerId(NO_ID)

@@ -12,8 +12,8 @@ import io.dure.broker.request.RequestContext;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.txn.TransactionState;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,8 +25,8 @@ import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 
 /**
- * ListTransactions (API key 66): the transactional ids whose coordinator is on this node, that
- * match all filters, and that the client may describe.
+ * ListTransactions (API key 66): lists the transactional IDs that are coordinated by this node,
+ * match all filters, and may be described by the client.
  */
 public final class ListTransactionsHandler
     implements Handler<ListTransactionsRequestData, ListTransactionsResponseData> {
@@ -49,19 +49,19 @@ public final class ListTransactionsHandler
                 request.stateFilters().stream()
                     .filter(name -> !TransactionState.isName(name))
                     .toList());
-    Optional<Predicate<TxnAnswer.Entry>> wanted = filter(request);
+    Optional<Predicate<TxnResponse.Entry>> predicate = filter(request);
     boolean noneMatches =
         !request.stateFilters().isEmpty()
             && response.unknownStateFilters().size() == request.stateFilters().size();
-    if (wanted.isEmpty() || noneMatches) {
-      WireError error = wanted.isEmpty() ? WireError.INVALID_REGULAR_EXPRESSION : WireError.NONE;
+    if (predicate.isEmpty() || noneMatches) {
+      WireError error = predicate.isEmpty() ? WireError.INVALID_REGULAR_EXPRESSION : WireError.NONE;
       reply.send(response.setErrorCode(error.code()));
       return;
     }
     List<ListTransactionsResponseData.TransactionState> found = new ArrayList<>();
     var completionCounter =
         new CompletionCounter(() -> reply.send(response.setTransactionStates(found)));
-    for (int partition : transactions.here()) {
+    for (int partition : transactions.localPartitions()) {
       completionCounter.open();
       transactions.submit(
           partition,
@@ -69,15 +69,16 @@ public final class ListTransactionsHandler
           context.loop(),
           coordinatorReply -> {
             switch (coordinatorReply) {
-              case CoordinatorReply.Answered<TxnAnswer>(TxnAnswer.Listed(var entries)) ->
+              case CoordinatorReply.Answered<TxnResponse>(TxnResponse.Listed(var entries)) ->
                   entries.stream()
-                      .filter(wanted.get())
-                      .filter(each -> shows(each.transactionalId(), context.access()))
+                      .filter(predicate.get())
+                      .filter(each -> isVisible(each.transactionalId(), context.access()))
                       .forEach(e -> found.add(wire(e)));
-              case CoordinatorReply.Answered<TxnAnswer> _ ->
+              case CoordinatorReply.Answered<TxnResponse> _ ->
                   response.setErrorCode(WireError.UNKNOWN_SERVER_ERROR.code());
-              case CoordinatorReply.Unavailable<TxnAnswer>(WireError error) -> {
-                // The partition has moved: its new coordinator lists these transactions.
+              case CoordinatorReply.Unavailable<TxnResponse>(WireError error) -> {
+                // NOT_COORDINATOR means that the partition has moved; its new coordinator lists
+                // these transactions.
                 if (error != WireError.NOT_COORDINATOR) {
                   response.setErrorCode(error.code());
                 }
@@ -89,16 +90,17 @@ public final class ListTransactionsHandler
     completionCounter.close();
   }
 
-  private static boolean shows(String transactionalId, Access access) {
-    return access.shows(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, transactionalId);
+  private static boolean isVisible(String transactionalId, Access access) {
+    return access.allowsQuietly(
+        AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, transactionalId);
   }
 
-  /** The combined filter; empty if the pattern is invalid. */
-  private Optional<Predicate<TxnAnswer.Entry>> filter(ListTransactionsRequestData request) {
+  /** Returns the combined filter, or empty if the pattern is invalid. */
+  private Optional<Predicate<TxnResponse.Entry>> filter(ListTransactionsRequestData request) {
     Set<String> states = new HashSet<>(request.stateFilters());
     Set<Long> producers = new HashSet<>(request.producerIdFilters());
     long nowMs = cluster.wallMs();
-    Predicate<TxnAnswer.Entry> wanted =
+    Predicate<TxnResponse.Entry> predicate =
         each ->
             (states.isEmpty() || states.contains(each.transaction().state().text()))
                 && (producers.isEmpty() || producers.contains(each.transaction().producerId()))
@@ -106,17 +108,17 @@ public final class ListTransactionsHandler
                     || nowMs - each.transaction().startMs() > request.durationFilter());
     String pattern = request.transactionalIdPattern();
     if (pattern == null || pattern.isEmpty()) {
-      return Optional.of(wanted);
+      return Optional.of(predicate);
     }
     try {
       Pattern compiled = Pattern.compile(pattern);
-      return Optional.of(wanted.and(each -> compiled.matches(each.transactionalId())));
+      return Optional.of(predicate.and(each -> compiled.matches(each.transactionalId())));
     } catch (PatternSyntaxException e) {
       return Optional.empty();
     }
   }
 
-  private static ListTransactionsResponseData.TransactionState wire(TxnAnswer.Entry entry) {
+  private static ListTransactionsResponseData.TransactionState wire(TxnResponse.Entry entry) {
     return new ListTransactionsResponseData.TransactionState()
         .setTransactionalId(entry.transactionalId())
         .setProducerId(entry.transaction().producerId())

@@ -6,13 +6,13 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMar
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * The leader epochs of the partitions in a WriteTxnMarkers request, as the transaction coordinator
- * knows them. This is our own tagged field, which other brokers ignore.
+ * The leader epochs of the partitions in a WriteTxnMarkers request, as known to the transaction
+ * coordinator. This is a Dure-specific tagged field, which other brokers ignore.
  *
- * <p>Before transaction version 2, clients use the same producer epoch for their next transaction.
- * A delayed marker request from a broken connection could end that transaction early if the node
- * leads the partition again by then. So a marker is valid only in the leader epoch for which it was
- * sent.
+ * <p>Before transaction version 2, clients reuse the producer epoch for their next transaction. A
+ * delayed marker request from a broken connection could end that transaction prematurely if the
+ * node has become the leader of the partition again. A marker is therefore valid only in the leader
+ * epoch for which it was sent.
  */
 public final class MarkerLeaderEpochs {
   private static final int TAG = 10_000;
@@ -21,7 +21,7 @@ public final class MarkerLeaderEpochs {
   private MarkerLeaderEpochs() {}
 
   /**
-   * @param epochs in the order of the topic's partition indexes; -1 where none is known
+   * @param epochs the leader epochs in the order of the topic's partition indexes; -1 if unknown
    */
   public static void put(WritableTxnMarkerTopic topic, List<Integer> epochs) {
     ByteBuffer bytes = ByteBuffer.allocate(epochs.size() * Integer.BYTES);
@@ -30,8 +30,8 @@ public final class MarkerLeaderEpochs {
   }
 
   /**
-   * The leader epoch for the {@code i}-th partition; -1 if the sender is not a Dure broker and sent
-   * none.
+   * Returns the leader epoch of the {@code i}-th partition, or -1 if the sender is not a Dure
+   * broker and did not send one.
    */
   static int of(WritableTxnMarkerTopic topic, int i) {
     for (RawTaggedField field : topic.unknownTaggedFields()) {

@@ -13,10 +13,10 @@ import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
 import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
 
 /**
- * Allocates producer ids, each only once in the cluster, from blocks that the controller assigns to
- * this node. Confined to the home loop, except {@link #take}, which is callable from any thread.
+ * Allocates cluster-wide unique producer IDs from blocks that the controller assigns to this node.
+ * Confined to the home loop, except for {@link #allocate}, which may be called from any thread.
  *
- * <p>At most {@value #MAX_WAITING} producers wait for a block; others have to retry.
+ * <p>At most {@value #MAX_WAITING} producers wait for a block. Additional producers must retry.
  */
 public final class ProducerIds {
   static final int MAX_WAITING = 10_000;
@@ -28,7 +28,7 @@ public final class ProducerIds {
   private final Queue<Consumer<OptionalLong>> waiting = new ArrayDeque<>();
   private long next;
   private long end;
-  private boolean asked;
+  private boolean requestInFlight;
 
   public ProducerIds(Cluster cluster, Loop home) {
     this.home = home;
@@ -36,27 +36,29 @@ public final class ProducerIds {
     this.forwarder = new ControllerForwarder(cluster);
   }
 
-  /** Passes a new id to {@code done} on {@code caller}; empty if none is available now. */
-  void take(Loop caller, Consumer<OptionalLong> done) {
-    home.run(() -> onTake(id -> caller.run(() -> done.accept(id))));
+  /**
+   * Passes a new ID to {@code done} on {@code caller}, or empty if no ID is currently available.
+   */
+  void allocate(Loop caller, Consumer<OptionalLong> done) {
+    home.run(() -> onAllocate(id -> caller.run(() -> done.accept(id))));
   }
 
-  private void onTake(Consumer<OptionalLong> done) {
+  private void onAllocate(Consumer<OptionalLong> done) {
     if (next < end) {
       done.accept(OptionalLong.of(next++));
     } else if (waiting.size() >= MAX_WAITING) {
       done.accept(OptionalLong.empty());
     } else {
       waiting.add(done);
-      askForBlock();
+      requestBlock();
     }
   }
 
-  private void askForBlock() {
-    if (asked) {
+  private void requestBlock() {
+    if (requestInFlight) {
       return;
     }
-    asked = true;
+    requestInFlight = true;
     forwarder.forward(
         new AllocateProducerIdsApi(),
         new AllocateProducerIdsRequestData().setBrokerId(cluster.self().value()),
@@ -67,7 +69,7 @@ public final class ProducerIds {
   }
 
   private void onBlock(AllocateProducerIdsResponseData block) {
-    asked = false;
+    requestInFlight = false;
     if (block.errorCode() != WireError.NONE.code() || block.producerIdLen() <= 0) {
       while (!waiting.isEmpty()) {
         waiting.remove().accept(OptionalLong.empty());
@@ -84,7 +86,7 @@ public final class ProducerIds {
       first.get().accept(OptionalLong.of(next++));
     }
     if (!waiting.isEmpty()) {
-      askForBlock();
+      requestBlock();
     }
   }
 }

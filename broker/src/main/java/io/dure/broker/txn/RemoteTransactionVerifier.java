@@ -50,7 +50,7 @@ public final class RemoteTransactionVerifier implements TransactionVerifier {
       Loop caller,
       Consumer<Map<NamedPartition, WireError>> done) {
     Optional<NodeId> coordinator =
-        Coordinators.homeOf(cluster.image(), InternalTopics.TRANSACTIONS, transactionalId)
+        Coordinators.partitionFor(cluster.image(), InternalTopics.TRANSACTIONS, transactionalId)
             .flatMap(cluster::leaderForClients)
             .map(Leadership::leader);
     if (coordinator.isEmpty()) {
@@ -91,7 +91,10 @@ public final class RemoteTransactionVerifier implements TransactionVerifier {
     return topics;
   }
 
-  /** The errors in the response; partitions that it lacks get COORDINATOR_NOT_AVAILABLE. */
+  /**
+   * Returns the errors in the response. Partitions missing from the response get
+   * COORDINATOR_NOT_AVAILABLE.
+   */
   private static Map<NamedPartition, WireError> errors(
       List<NamedPartition> partitions, Optional<ByteBuffer> bytes) {
     Map<NamedPartition, WireError> errors = all(partitions, WireError.COORDINATOR_NOT_AVAILABLE);

@@ -9,20 +9,20 @@ import io.dure.log.format.LogRecord;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
 import io.dure.txn.MarkerRequest;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnRecord;
 import io.dure.txn.TxnRecordCodec;
+import io.dure.txn.TxnResponse;
 import io.dure.txn.TxnSettings;
 import io.dure.txn.TxnShard;
 import io.dure.wire.WireError;
 
 /**
- * Adapts a {@link TxnShard} to its {@link CoordinatorHost}: encodes and decodes its records, and
- * passes marker requests to a {@link TxnMarkerSender} once the outcome of their transaction is
- * committed. Confined to the partition's event loop.
+ * Adapts a {@link TxnShard} to its {@link CoordinatorHost}. It encodes and decodes the shard's
+ * records, and passes marker requests to a {@link TxnMarkerSender} once the outcome of their
+ * transaction is committed. Confined to the partition's event loop.
  */
-final class TxnCore implements CoordinatorCore<TxnCommand, TxnAnswer> {
+final class TxnCore implements CoordinatorCore<TxnCommand, TxnResponse> {
   private final TxnShard shard;
   private final TxnMarkerSender markerSender;
 
@@ -32,7 +32,8 @@ final class TxnCore implements CoordinatorCore<TxnCommand, TxnAnswer> {
       CoordinatorHost.CoordinatorContext<TxnCommand> context) {
     this.shard = new TxnShard(settings, context.memory());
     this.markerSender =
-        new TxnMarkerSender(cluster, context.epoch(), context.log().loop(), context.tell());
+        new TxnMarkerSender(
+            cluster, context.epoch(), context.log().loop(), context.submitInternal());
   }
 
   @Override
@@ -45,17 +46,17 @@ final class TxnCore implements CoordinatorCore<TxnCommand, TxnAnswer> {
   }
 
   @Override
-  public Decision<KeyValue, TxnAnswer, Runnable> resume(Moment now, ClusterImage image) {
+  public Decision<KeyValue, TxnResponse, Runnable> resume(Moment now, ClusterImage image) {
     return encoded(shard.resume(now));
   }
 
   @Override
-  public boolean rejectsClient(TxnAnswer answer) {
-    return switch (answer) {
-      case TxnAnswer.Given given -> isRejection(given.error());
-      case TxnAnswer.Partitions partitions ->
+  public boolean rejectsClient(TxnResponse response) {
+    return switch (response) {
+      case TxnResponse.ProducerResult given -> isRejection(given.error());
+      case TxnResponse.Partitions partitions ->
           partitions.errors().values().stream().anyMatch(TxnCore::isRejection);
-      case TxnAnswer.NeedsId _, TxnAnswer.Described _, TxnAnswer.Listed _ -> false;
+      case TxnResponse.NeedsId _, TxnResponse.Described _, TxnResponse.Listed _ -> false;
     };
   }
 
@@ -64,21 +65,21 @@ final class TxnCore implements CoordinatorCore<TxnCommand, TxnAnswer> {
   }
 
   @Override
-  public Decision<KeyValue, TxnAnswer, Runnable> decide(
+  public Decision<KeyValue, TxnResponse, Runnable> decide(
       long ticket, TxnCommand command, Moment now) {
     return encoded(shard.decide(ticket, command, now));
   }
 
   @Override
-  public Decision<KeyValue, TxnAnswer, Runnable> tick(Moment now, ClusterImage image) {
+  public Decision<KeyValue, TxnResponse, Runnable> tick(Moment now, ClusterImage image) {
     markerSender.tick();
     return encoded(shard.tick(now));
   }
 
-  private Decision<KeyValue, TxnAnswer, Runnable> encoded(
-      Decision<TxnRecord, TxnAnswer, MarkerRequest> decision) {
+  private Decision<KeyValue, TxnResponse, Runnable> encoded(
+      Decision<TxnRecord, TxnResponse, MarkerRequest> decision) {
     return decision.encoded(
         record -> new KeyValue(TxnRecordCodec.key(record), TxnRecordCodec.value(record)),
-        markerSender::carry);
+        markerSender::enqueue);
   }
 }

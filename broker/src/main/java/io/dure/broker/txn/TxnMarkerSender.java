@@ -25,43 +25,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends transaction markers of one coordinator partition to the leaders of the transactions'
- * partitions, on this node and others, and retries until they are written. Markers for the same
- * node share a request. Confined to the event loop of the coordinator partition. When the
- * coordinator is closed, it no longer calls {@link #tick}, which stops the retries.
+ * Sends the transaction markers of a coordinator partition to the local and remote leaders of the
+ * transactions' partitions, and retries until they are written. Markers for the same node are
+ * batched into one request. Confined to the event loop of the coordinator partition. A closed
+ * coordinator no longer calls {@link #tick}, which stops the retries.
  *
- * <p>A partition that does not exist needs no marker. It was deleted and is not merely missing in
- * an old image: the coordinator adds only partitions that are in its image, and the image of its
- * successor is newer.
+ * <p>A partition that does not exist needs no marker. It must have been deleted rather than be
+ * missing from a stale image, because the coordinator adds only partitions that are in its image,
+ * and its successor's image is newer.
  */
 public final class TxnMarkerSender {
   private static final Logger LOG = LoggerFactory.getLogger(TxnMarkerSender.class);
 
-  /** Timeout of a request in milliseconds; afterwards it is sent again, to the current leader. */
-  private static final int ANSWER_WITHIN_MS = 5_000;
+  /**
+   * The request timeout in milliseconds. After a timeout, the request is resent to the current
+   * leader.
+   */
+  private static final int REQUEST_TIMEOUT_MS = 5_000;
 
-  private static final int MAX_ASKS_PER_NODE = 32;
-  private static final int MAX_STOPS_PER_ASK = 2_000;
-  private static final long FIRST_PAUSE_MS = 20;
-  private static final long LONGEST_PAUSE_MS = 1_000;
-  private static final int COMPLAIN_AFTER = 30;
+  private static final int MAX_IN_FLIGHT_PER_NODE = 32;
+  private static final int MAX_MARKERS_PER_REQUEST = 2_000;
+  private static final long INITIAL_BACKOFF_MS = 20;
+  private static final long MAX_BACKOFF_MS = 1_000;
+  private static final int WARN_EVERY_FAILURES = 30;
 
-  /** A partition that still needs the marker of one transaction. */
-  static final class Stop {
-    private final Errand errand;
+  /** A partition that still needs the marker of a transaction. */
+  static final class PendingMarker {
+    private final PendingTransaction transaction;
     private final NamedPartition part;
-    private boolean asked;
+    private boolean inFlight;
     private int leaderEpoch = -1;
     private int failures;
     private long notBeforeMs;
 
-    private Stop(Errand errand, NamedPartition part) {
-      this.errand = errand;
+    private PendingMarker(PendingTransaction transaction, NamedPartition part) {
+      this.transaction = transaction;
       this.part = part;
     }
 
-    MarkerRequest order() {
-      return errand.order;
+    MarkerRequest markerRequest() {
+      return transaction.markerRequest;
     }
 
     NamedPartition part() {
@@ -73,13 +76,15 @@ public final class TxnMarkerSender {
     }
   }
 
-  private static final class Errand {
-    private final MarkerRequest order;
-    private final Map<NamedPartition, Stop> left = new LinkedHashMap<>();
+  private static final class PendingTransaction {
+    private final MarkerRequest markerRequest;
+    private final Map<NamedPartition, PendingMarker> remaining = new LinkedHashMap<>();
 
-    private Errand(MarkerRequest order) {
-      this.order = order;
-      order.partitions().forEach(part -> left.put(part, new Stop(this, part)));
+    private PendingTransaction(MarkerRequest markerRequest) {
+      this.markerRequest = markerRequest;
+      markerRequest
+          .partitions()
+          .forEach(part -> remaining.put(part, new PendingMarker(this, part)));
     }
   }
 
@@ -87,12 +92,12 @@ public final class TxnMarkerSender {
   private final int coordinatorEpoch;
   private final Executor loop;
   private final Consumer<TxnCommand> coordinator;
-  private final Map<String, Errand> errands = new LinkedHashMap<>();
-  private final Map<NodeId, Integer> asksUnderWay = new HashMap<>();
+  private final Map<String, PendingTransaction> transactions = new LinkedHashMap<>();
+  private final Map<NodeId, Integer> requestsInFlight = new HashMap<>();
 
   /**
-   * @param coordinator receives {@link TxnCommand.MarkersWritten} when all markers of a transaction
-   *     are written
+   * @param coordinator receives {@link TxnCommand.MarkersWritten} once all markers of a transaction
+   *     have been written
    */
   public TxnMarkerSender(
       Cluster cluster, int coordinatorEpoch, Executor loop, Consumer<TxnCommand> coordinator) {
@@ -102,89 +107,90 @@ public final class TxnMarkerSender {
     this.coordinator = coordinator;
   }
 
-  public void carry(List<MarkerRequest> orders) {
-    List<Errand> fresh = new ArrayList<>();
-    for (MarkerRequest order : orders) {
-      var errand = new Errand(order);
-      errands.put(order.transactionalId(), errand);
-      fresh.add(errand);
+  public void enqueue(List<MarkerRequest> markerRequests) {
+    List<PendingTransaction> fresh = new ArrayList<>();
+    for (MarkerRequest markerRequest : markerRequests) {
+      var transaction = new PendingTransaction(markerRequest);
+      transactions.put(markerRequest.transactionalId(), transaction);
+      fresh.add(transaction);
     }
     send(fresh);
   }
 
   public void tick() {
-    if (!errands.isEmpty()) {
-      send(List.copyOf(errands.values()));
+    if (!transactions.isEmpty()) {
+      send(List.copyOf(transactions.values()));
     }
   }
 
   // ---- requests
 
-  private void send(Collection<Errand> some) {
-    Map<NodeId, List<Stop>> byNode = new LinkedHashMap<>();
-    for (Errand errand : some) {
-      for (Stop stop : List.copyOf(errand.left.values())) {
-        if (!stop.asked && stop.notBeforeMs <= cluster.nowMs()) {
-          route(stop, byNode);
+  private void send(Collection<PendingTransaction> pending) {
+    Map<NodeId, List<PendingMarker>> byNode = new LinkedHashMap<>();
+    for (PendingTransaction transaction : pending) {
+      for (PendingMarker marker : List.copyOf(transaction.remaining.values())) {
+        if (!marker.inFlight && marker.notBeforeMs <= cluster.nowMs()) {
+          route(marker, byNode);
         }
       }
     }
-    byNode.forEach((node, stops) -> {
-      for (int from = 0; from < stops.size(); from += MAX_STOPS_PER_ASK) {
-        ask(node, stops.subList(from, Math.min(stops.size(), from + MAX_STOPS_PER_ASK)));
+    byNode.forEach((node, markers) -> {
+      for (int from = 0; from < markers.size(); from += MAX_MARKERS_PER_REQUEST) {
+        sendRequest(
+            node, markers.subList(from, Math.min(markers.size(), from + MAX_MARKERS_PER_REQUEST)));
       }
     });
   }
 
-  private void route(Stop stop, Map<NodeId, List<Stop>> byNode) {
+  private void route(PendingMarker marker, Map<NodeId, List<PendingMarker>> byNode) {
     Optional<PartitionId> partition =
         cluster
             .image()
-            .topic(stop.part.topic())
-            .filter(topic -> stop.part.partition() < topic.partitions().size())
-            .map(topic -> new PartitionId(topic.id(), stop.part.partition()));
+            .topic(marker.part.topic())
+            .filter(topic -> marker.part.partition() < topic.partitions().size())
+            .map(topic -> new PartitionId(topic.id(), marker.part.partition()));
     if (partition.isEmpty()) {
-      done(stop);
+      done(marker);
       return;
     }
     Optional<Leadership> leadership = cluster.leaderForClients(partition.get());
     if (leadership.isPresent()) {
-      stop.leaderEpoch = leadership.get().epoch();
-      byNode.computeIfAbsent(leadership.get().leader(), _ -> new ArrayList<>()).add(stop);
+      marker.leaderEpoch = leadership.get().epoch();
+      byNode.computeIfAbsent(leadership.get().leader(), _ -> new ArrayList<>()).add(marker);
     } else {
-      failed(stop, "it has no leader");
+      failed(marker, "the partition has no leader");
     }
   }
 
   /**
-   * Sends one request. If too many requests to the node are in flight, the markers stay due and a
-   * later tick sends them.
+   * Sends a request. If too many requests to the node are in flight, the markers remain pending and
+   * are sent on a later tick.
    */
-  private void ask(NodeId node, List<Stop> stops) {
-    if (asksUnderWay.getOrDefault(node, 0) >= MAX_ASKS_PER_NODE) {
+  private void sendRequest(NodeId node, List<PendingMarker> markers) {
+    if (requestsInFlight.getOrDefault(node, 0) >= MAX_IN_FLIGHT_PER_NODE) {
       return;
     }
-    asksUnderWay.merge(node, 1, Integer::sum);
-    stops.forEach(stop -> stop.asked = true);
+    requestsInFlight.merge(node, 1, Integer::sum);
+    markers.forEach(marker -> marker.inFlight = true);
     cluster.requestBroker(
         node,
         ForwardedRequestCodec.request(
             ApiKeys.WRITE_TXN_MARKERS,
             WriteTxnMarkersMapper.VERSION,
             "",
-            WriteTxnMarkersMapper.request(stops, coordinatorEpoch)),
-        cluster.nowMs() + ANSWER_WITHIN_MS,
+            WriteTxnMarkersMapper.request(markers, coordinatorEpoch)),
+        cluster.nowMs() + REQUEST_TIMEOUT_MS,
         loop,
-        response -> onAnswer(node, stops, response));
+        response -> onResponse(node, markers, response));
   }
 
   // ---- responses
 
-  private void onAnswer(NodeId node, List<Stop> stops, Optional<ByteBuffer> response) {
-    asksUnderWay.merge(node, -1, Integer::sum);
-    stops.forEach(stop -> stop.asked = false);
+  private void onResponse(NodeId node, List<PendingMarker> markers, Optional<ByteBuffer> response) {
+    requestsInFlight.merge(node, -1, Integer::sum);
+    markers.forEach(marker -> marker.inFlight = false);
     if (response.isEmpty()) {
-      stops.forEach(stop -> failed(stop, node + " did not answer"));
+      markers.forEach(marker -> failed(marker, node + " did not respond"));
       return;
     }
     var body =
@@ -194,46 +200,49 @@ public final class TxnMarkerSender {
                 WriteTxnMarkersMapper.VERSION,
                 response.get().duplicate());
     Map<WriteTxnMarkersMapper.Target, WireError> errors = WriteTxnMarkersMapper.errors(body);
-    for (Stop stop : stops) {
+    for (PendingMarker marker : markers) {
       WireError error =
-          errors.getOrDefault(WriteTxnMarkersMapper.target(stop), WireError.UNKNOWN_SERVER_ERROR);
+          errors.getOrDefault(WriteTxnMarkersMapper.target(marker), WireError.UNKNOWN_SERVER_ERROR);
       switch (error) {
-        case NONE -> done(stop);
+        case NONE -> done(marker);
         case INVALID_PRODUCER_EPOCH -> {
-          // A producer gets a higher epoch only after its transaction is complete on all
-          // partitions, so an operator must have ended this one.
+          // A producer's epoch is bumped only after its transaction has completed on all
+          // partitions, so an operator must have ended this transaction.
           LOG.warn(
-              "{}: {} needs no marker of {} any more, it knows a later epoch",
-              stop.order().transactionalId(),
-              stop.part,
-              stop.order().producer());
-          done(stop);
+              "{}: {} no longer needs the marker for {} because it has a newer producer epoch",
+              marker.markerRequest().transactionalId(),
+              marker.part,
+              marker.markerRequest().producer());
+          done(marker);
         }
-        default -> failed(stop, node + " says " + error);
+        default -> failed(marker, node + " returned " + error);
       }
     }
   }
 
-  private void done(Stop stop) {
-    Errand errand = stop.errand;
-    errand.left.remove(stop.part);
-    if (errand.left.isEmpty() && errands.remove(errand.order.transactionalId(), errand)) {
+  private void done(PendingMarker marker) {
+    PendingTransaction transaction = marker.transaction;
+    transaction.remaining.remove(marker.part);
+    if (transaction.remaining.isEmpty()
+        && transactions.remove(transaction.markerRequest.transactionalId(), transaction)) {
       coordinator.accept(
-          new TxnCommand.MarkersWritten(errand.order.transactionalId(), errand.order.producer()));
+          new TxnCommand.MarkersWritten(
+              transaction.markerRequest.transactionalId(), transaction.markerRequest.producer()));
     }
   }
 
-  private void failed(Stop stop, String reason) {
-    stop.failures++;
-    long pauseMs = FIRST_PAUSE_MS << Math.min(stop.failures - 1, 10);
-    stop.notBeforeMs = cluster.nowMs() + Math.min(pauseMs, LONGEST_PAUSE_MS);
-    if (stop.failures % COMPLAIN_AFTER == 0) {
+  private void failed(PendingMarker marker, String reason) {
+    marker.failures++;
+    long backoffMs = INITIAL_BACKOFF_MS << Math.min(marker.failures - 1, 10);
+    marker.notBeforeMs = cluster.nowMs() + Math.min(backoffMs, MAX_BACKOFF_MS);
+    if (marker.failures % WARN_EVERY_FAILURES == 0) {
       LOG.warn(
-          "the transaction of {} cannot be finished on {}: {}; tried {} times, goes on trying",
-          stop.order().transactionalId(),
-          stop.part,
+          "failed to write the marker for transactional ID {} to {}: {}; still retrying after"
+              + " {} attempts",
+          marker.markerRequest().transactionalId(),
+          marker.part,
           reason,
-          stop.failures);
+          marker.failures);
     }
   }
 }

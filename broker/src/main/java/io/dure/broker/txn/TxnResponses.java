@@ -2,34 +2,34 @@ package io.dure.broker.txn;
 
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.coordinator.ProducerRef;
-import io.dure.txn.TxnAnswer;
+import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 
-/** Code shared by the handlers of transaction APIs. */
+/** Helpers shared by the transaction API handlers. */
 final class TxnResponses {
-  private static final short FIRST_THAT_KNOWS_FENCED = 2;
+  private static final short FIRST_WITH_PRODUCER_FENCED = 2;
 
   private TxnResponses() {}
 
-  /** Maps PRODUCER_FENCED for APIs that have it from version 2 on. */
+  /** Maps PRODUCER_FENCED for the APIs that support it starting with version 2. */
   static WireError fencing(WireError error, short version) {
-    return fencing(error, version, FIRST_THAT_KNOWS_FENCED);
+    return fencing(error, version, FIRST_WITH_PRODUCER_FENCED);
   }
 
-  static WireError fencing(WireError error, short version, short firstThatKnowsFenced) {
-    return error == WireError.PRODUCER_FENCED && version < firstThatKnowsFenced
+  static WireError fencing(WireError error, short version, short firstWithProducerFenced) {
+    return error == WireError.PRODUCER_FENCED && version < firstWithProducerFenced
         ? WireError.INVALID_PRODUCER_EPOCH
         : error;
   }
 
-  /** The producer's new id and epoch, or the error. */
-  static TxnAnswer.Given given(CoordinatorReply<TxnAnswer> coordinatorReply) {
+  /** Returns the producer's new ID and epoch, or the error. */
+  static TxnResponse.ProducerResult given(CoordinatorReply<TxnResponse> coordinatorReply) {
     return switch (coordinatorReply) {
-      case CoordinatorReply.Answered<TxnAnswer>(TxnAnswer.Given given) -> given;
-      case CoordinatorReply.Answered<TxnAnswer> _ ->
-          new TxnAnswer.Given(WireError.UNKNOWN_SERVER_ERROR, ProducerRef.NONE);
-      case CoordinatorReply.Unavailable<TxnAnswer>(WireError error) ->
-          new TxnAnswer.Given(error, ProducerRef.NONE);
+      case CoordinatorReply.Answered<TxnResponse>(TxnResponse.ProducerResult given) -> given;
+      case CoordinatorReply.Answered<TxnResponse> _ ->
+          new TxnResponse.ProducerResult(WireError.UNKNOWN_SERVER_ERROR, ProducerRef.NONE);
+      case CoordinatorReply.Unavailable<TxnResponse>(WireError error) ->
+          new TxnResponse.ProducerResult(error, ProducerRef.NONE);
     };
   }
 }

@@ -9,8 +9,8 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.ShareReporter;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.WireError;
 import java.util.OptionalLong;
@@ -18,15 +18,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The transaction coordinators of this node: one for each partition of {@code __transaction_state}
- * that this node leads. Callable from any thread.
+ * The transaction coordinators on this node, one for each partition of {@code __transaction_state}
+ * that this node leads. Thread-safe.
  */
-public final class TxnShards extends Coordinators<TxnCommand, TxnAnswer> {
+public final class TxnShards extends Coordinators<TxnCommand, TxnResponse> {
   private static final String ADVICE =
-      "Each partition has an equal part of the share. New transactional ids are rejected with"
-          + " POLICY_VIOLATION, and then additional partitions of transactions. Reuse"
-          + " transactional ids, lower transactional.id.expiration.ms, or give all brokers a"
-          + " larger heap.";
+      "The share is divided equally among the partitions. New transactional IDs are"
+          + " rejected with POLICY_VIOLATION first, followed by additional partitions in"
+          + " transactions. Reuse transactional IDs, lower transactional.id.expiration.ms, or"
+          + " increase the heap size of all brokers.";
 
   private final ProducerIds ids;
 
@@ -42,34 +42,34 @@ public final class TxnShards extends Coordinators<TxnCommand, TxnAnswer> {
   }
 
   /**
-   * Like {@link #submit}, for a command that may need a new producer id: if the coordinator answers
-   * so, the command is submitted again with one.
+   * Like {@link #submit}, for a command that may need a new producer ID. If the coordinator
+   * requests one, the command is resubmitted with a new ID.
    */
   void submitWithProducerId(
       String transactionalId,
       Function<OptionalLong, TxnCommand> command,
       Loop caller,
-      Consumer<CoordinatorReply<TxnAnswer>> done) {
+      Consumer<CoordinatorReply<TxnResponse>> done) {
     submit(
         transactionalId,
         command.apply(OptionalLong.empty()),
         caller,
         coordinatorReply -> {
           if (coordinatorReply
-              instanceof CoordinatorReply.Answered<TxnAnswer>(TxnAnswer.NeedsId _)) {
-            ids.take(caller, id -> again(transactionalId, command, id, caller, done));
+              instanceof CoordinatorReply.Answered<TxnResponse>(TxnResponse.NeedsId _)) {
+            ids.allocate(caller, id -> resubmit(transactionalId, command, id, caller, done));
           } else {
             done.accept(coordinatorReply);
           }
         });
   }
 
-  private void again(
+  private void resubmit(
       String transactionalId,
       Function<OptionalLong, TxnCommand> command,
       OptionalLong id,
       Loop caller,
-      Consumer<CoordinatorReply<TxnAnswer>> done) {
+      Consumer<CoordinatorReply<TxnResponse>> done) {
     if (id.isPresent()) {
       submit(transactionalId, command.apply(id), caller, done);
     } else {

@@ -26,17 +26,20 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
 
 /**
- * WriteTxnMarkers (API key 27): ends transactions on partitions that this node leads. Sent by
- * transaction coordinators, and by operators who abort hanging transactions (kafka-transactions
- * --abort).
+ * WriteTxnMarkers (API key 27): ends transactions on partitions that this node leads. The request
+ * is sent by transaction coordinators, and by operators who abort hanging transactions
+ * (kafka-transactions --abort).
  *
- * <p>The response is sent when all markers are committed. On a partition of {@code
- * __consumer_offsets}, the group coordinator has then also applied or dropped the offsets of the
- * transaction.
+ * <p>The response is sent once all markers are committed. For a partition of {@code
+ * __consumer_offsets}, the group coordinator has by then also applied or discarded the
+ * transaction's offsets.
  */
 public final class WriteTxnMarkersHandler
     implements Handler<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData> {
-  /** Maximum wait for a marker to be committed, in milliseconds; the sender retries afterwards. */
+  /**
+   * The maximum time to wait for a marker to be committed, in milliseconds. After that the sender
+   * retries.
+   */
   static final long WAIT_MS = 30_000;
 
   private final Cluster cluster;
@@ -58,18 +61,18 @@ public final class WriteTxnMarkersHandler
     var completionCounter = new CompletionCounter(() -> reply.send(response));
     // Several markers of one producer share one result, as in Kafka.
     Map<Long, WritableTxnMarkerResult> byProducer = new LinkedHashMap<>();
-    for (WritableTxnMarker asked : request.markers()) {
+    for (WritableTxnMarker requested : request.markers()) {
       WritableTxnMarkerResult of =
           byProducer.computeIfAbsent(
-              asked.producerId(), id -> new WritableTxnMarkerResult().setProducerId(id));
+              requested.producerId(), id -> new WritableTxnMarkerResult().setProducerId(id));
       var marker =
           new TxnMarker(
-              asked.producerId(),
-              asked.producerEpoch(),
-              asked.coordinatorEpoch(),
-              asked.transactionResult(),
-              asked.transactionVersion());
-      for (WritableTxnMarkerTopic topic : asked.topics()) {
+              requested.producerId(),
+              requested.producerEpoch(),
+              requested.coordinatorEpoch(),
+              requested.transactionResult(),
+              requested.transactionVersion());
+      for (WritableTxnMarkerTopic topic : requested.topics()) {
         if (allowed) {
           write(marker, topic, image.topic(topic.name()), context, of, completionCounter);
         } else {
@@ -81,15 +84,18 @@ public final class WriteTxnMarkersHandler
     completionCounter.close();
   }
 
-  /** Operators need ALTER, other programs CLUSTER_ACTION, as in Kafka. */
+  /**
+   * Returns true if the client has ALTER (for operators) or CLUSTER_ACTION (for other programs), as
+   * in Kafka.
+   */
   private static boolean allowed(Access access) {
-    return access.showsOnCluster(AclOperation.ALTER)
+    return access.allowsQuietlyOnCluster(AclOperation.ALTER)
         || access.allowsOnCluster(AclOperation.CLUSTER_ACTION);
   }
 
-  private static WritableTxnMarkerTopicResult denied(WritableTxnMarkerTopic asked) {
-    var result = new WritableTxnMarkerTopicResult().setName(asked.name());
-    for (int index : asked.partitionIndexes()) {
+  private static WritableTxnMarkerTopicResult denied(WritableTxnMarkerTopic requested) {
+    var result = new WritableTxnMarkerTopicResult().setName(requested.name());
+    for (int index : requested.partitionIndexes()) {
       result
           .partitions()
           .add(
@@ -102,15 +108,15 @@ public final class WriteTxnMarkersHandler
 
   private void write(
       TxnMarker marker,
-      WritableTxnMarkerTopic asked,
+      WritableTxnMarkerTopic requested,
       Optional<TopicImage> topic,
       RequestContext context,
       WritableTxnMarkerResult into,
       CompletionCounter completionCounter) {
-    var of = new WritableTxnMarkerTopicResult().setName(asked.name());
+    var of = new WritableTxnMarkerTopicResult().setName(requested.name());
     into.topics().add(of);
-    for (int i = 0; i < asked.partitionIndexes().size(); i++) {
-      int index = asked.partitionIndexes().get(i);
+    for (int i = 0; i < requested.partitionIndexes().size(); i++) {
+      int index = requested.partitionIndexes().get(i);
       var result = new WritableTxnMarkerPartitionResult().setPartitionIndex(index);
       of.partitions().add(result);
       if (topic.isEmpty() || index < 0 || index >= topic.get().partitions().size()) {
@@ -121,19 +127,19 @@ public final class WriteTxnMarkersHandler
       partitions.appendMarker(
           new PartitionId(topic.get().id(), index),
           marker,
-          MarkerLeaderEpochs.of(asked, i),
+          MarkerLeaderEpochs.of(requested, i),
           cluster.nowMs() + WAIT_MS,
           context.loop(),
           outcome -> {
-            if (outcome instanceof AppendOutcome.Refused refused) {
-              result.setErrorCode(inKafkasWords(refused.error()).code());
+            if (outcome instanceof AppendOutcome.Rejected rejected) {
+              result.setErrorCode(toKafkaError(rejected.error()).code());
             }
             completionCounter.close();
           });
     }
   }
 
-  private static WireError inKafkasWords(WireError error) {
+  private static WireError toKafkaError(WireError error) {
     return switch (error) {
       case FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH -> WireError.NOT_LEADER_OR_FOLLOWER;
       default -> error;

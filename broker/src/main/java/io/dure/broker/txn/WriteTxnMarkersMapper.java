@@ -16,49 +16,56 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
 
-/** Maps marker requests to Kafka's WriteTxnMarkers request, and reads its response. Stateless. */
+/**
+ * Converts marker requests to Kafka's WriteTxnMarkers request, and parses its response. Stateless.
+ */
 public final class WriteTxnMarkersMapper {
-  /** The first version that has the transaction version. */
+  /** The first version that includes the transaction version. */
   public static final short VERSION = 2;
 
-  /** Identifies a marker within a request, as a producer has only one transaction at a time. */
+  /**
+   * Identifies a marker within a request. This is unique because a producer has only one
+   * transaction at a time.
+   */
   record Target(long producerId, NamedPartition part) {}
 
   private WriteTxnMarkersMapper() {}
 
-  static Target target(TxnMarkerSender.Stop stop) {
-    return new Target(stop.order().producer().id(), stop.part());
+  static Target target(TxnMarkerSender.PendingMarker pending) {
+    return new Target(pending.markerRequest().producer().id(), pending.part());
   }
 
   static WriteTxnMarkersRequestData request(
-      List<TxnMarkerSender.Stop> stops, int coordinatorEpoch) {
-    // By transactional id: it never has two marker requests at the same time.
-    Map<String, MarkerRequest> orders = new LinkedHashMap<>();
+      List<TxnMarkerSender.PendingMarker> pendingMarkers, int coordinatorEpoch) {
+    // Keyed by transactional ID, which never has two marker requests at the same time.
+    Map<String, MarkerRequest> markerRequests = new LinkedHashMap<>();
     Map<String, Map<String, Map<Integer, Integer>>> partitions = new LinkedHashMap<>();
-    for (TxnMarkerSender.Stop stop : stops) {
-      orders.put(stop.order().transactionalId(), stop.order());
+    for (TxnMarkerSender.PendingMarker pending : pendingMarkers) {
+      markerRequests.put(pending.markerRequest().transactionalId(), pending.markerRequest());
       partitions
-          .computeIfAbsent(stop.order().transactionalId(), _ -> new TreeMap<>())
-          .computeIfAbsent(stop.part().topic(), _ -> new LinkedHashMap<>())
-          .put(stop.part().partition(), stop.leaderEpoch());
+          .computeIfAbsent(pending.markerRequest().transactionalId(), _ -> new TreeMap<>())
+          .computeIfAbsent(pending.part().topic(), _ -> new LinkedHashMap<>())
+          .put(pending.part().partition(), pending.leaderEpoch());
     }
     var request = new WriteTxnMarkersRequestData();
-    orders.forEach((id, order) ->
+    markerRequests.forEach((id, markerRequest) ->
         request
             .markers()
-            .add(marker(order, partitions.getOrDefault(id, Map.of()), coordinatorEpoch)));
+            .add(marker(markerRequest, partitions.getOrDefault(id, Map.of()), coordinatorEpoch)));
     return request;
   }
 
   private static WritableTxnMarker marker(
-      MarkerRequest order, Map<String, Map<Integer, Integer>> topics, int coordinatorEpoch) {
+      MarkerRequest markerRequest,
+      Map<String, Map<Integer, Integer>> topics,
+      int coordinatorEpoch) {
     var marker =
         new WritableTxnMarker()
-            .setProducerId(order.producer().id())
-            .setProducerEpoch(order.producer().epoch())
-            .setTransactionResult(order.commit())
+            .setProducerId(markerRequest.producer().id())
+            .setProducerEpoch(markerRequest.producer().epoch())
+            .setTransactionResult(markerRequest.commit())
             .setCoordinatorEpoch(coordinatorEpoch)
-            .setTransactionVersion((byte) order.transactionVersion());
+            .setTransactionVersion((byte) markerRequest.transactionVersion());
     topics.forEach((topic, epochs) -> {
       var of =
           new WritableTxnMarkerTopic()

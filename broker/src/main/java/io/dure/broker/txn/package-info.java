@@ -1,6 +1,6 @@
 /**
- * The APIs of transactions and idempotent producers, and the coordinators behind them: one for each
- * partition of {@code __transaction_state} that this node leads.
+ * The APIs for transactions and idempotent producers, and the transaction coordinators, one for
+ * each partition of {@code __transaction_state} that this node leads.
  */
 @NullMarked
 package io.dure.broker.txn;

@@ -20,8 +20,8 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * Opens connections to brokers for hand-written requests, with TLS and a login where the settings
- * of the command's Kafka clients say so.
+ * Opens broker connections for raw requests, using the same TLS and SASL settings as the command's
+ * Kafka clients.
  */
 public final class ClientSockets {
   private static final int CONNECT_MS = 1_500;
@@ -39,7 +39,7 @@ public final class ClientSockets {
   }
 
   /**
-   * @param client settings of a Kafka client, as text
+   * @param client the Kafka client settings, as strings
    */
   public static ClientSockets of(Map<String, String> client) {
     if (!client.getOrDefault("security.protocol", "PLAINTEXT").strip().endsWith("SSL")) {
@@ -55,8 +55,8 @@ public final class ClientSockets {
   }
 
   /**
-   * Applies a function to Kafka's reader of key stores and trust stores, and to the parsed
-   * settings.
+   * Applies a function to Kafka's SSL engine factory, which loads the key and trust stores, and to
+   * the parsed settings.
    */
   static <T> T withCertificates(
       Map<String, String> client, BiFunction<DefaultSslEngineFactory, Map<String, Object>, T> use) {
@@ -64,13 +64,13 @@ public final class ClientSockets {
     SslConfigs.addClientSslSupport(keys);
     try (var factory = new DefaultSslEngineFactory()) {
       Map<String, Object> ssl = new HashMap<>(keys.parse(client));
-      ssl.put("ssl.client.auth", "none"); // a setting of servers, which the factory asks for
+      ssl.put("ssl.client.auth", "none"); // a server-side setting that the factory requires
       factory.configure(ssl);
       return use.apply(factory, ssl);
     } catch (KafkaException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new CommandException(
-          "the certificates that --command-config names cannot be used: " + cause.getMessage());
+          "cannot load the certificates specified in --command-config: " + cause.getMessage());
     }
   }
 
@@ -78,25 +78,26 @@ public final class ClientSockets {
     return tls.isPresent();
   }
 
-  boolean logsIn() {
+  boolean usesSasl() {
     return login.isPresent();
   }
 
   /**
-   * Logs in on a connection, if the settings say so. Before, brokers tell no more than versions.
+   * Authenticates a connection if SASL is configured. Before authentication, brokers report only
+   * API versions.
    */
-  void logIn(Socket socket) throws IOException {
+  void authenticate(Socket socket) throws IOException {
     if (login.isPresent()) {
       login.get().perform(socket);
     }
   }
 
-  /** Connects without TLS, whatever the settings say. */
-  static Socket connectPlain(InetSocketAddress target, int answerMs) throws IOException {
+  /** Connects without TLS, regardless of the settings. */
+  static Socket connectPlain(InetSocketAddress target, int timeoutMs) throws IOException {
     var socket = new Socket();
     try {
       socket.connect(target, CONNECT_MS);
-      socket.setSoTimeout(answerMs);
+      socket.setSoTimeout(timeoutMs);
       return socket;
     } catch (IOException e) {
       socket.close();
@@ -105,10 +106,10 @@ public final class ClientSockets {
   }
 
   /**
-   * Returns when the first certificate that the other side has shown ends, in milliseconds since
-   * 1970; empty without TLS.
+   * Returns the earliest expiration time of the peer's certificates, in milliseconds since the
+   * epoch, or empty without TLS.
    */
-  static Optional<Long> certificateEndsMs(Socket socket) {
+  static Optional<Long> certificateExpiryMs(Socket socket) {
     if (!(socket instanceof SSLSocket secure)) {
       return Optional.empty();
     }
@@ -122,7 +123,9 @@ public final class ClientSockets {
     }
   }
 
-  /** Returns {@code plain} after the TLS handshake, if there is TLS. */
+  /**
+   * Performs the TLS handshake on {@code plain}, or returns it unchanged if TLS is not configured.
+   */
   Socket secure(Socket plain, InetSocketAddress target) throws IOException {
     if (tls.isEmpty()) {
       return plain;

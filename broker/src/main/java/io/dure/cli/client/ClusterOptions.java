@@ -1,7 +1,7 @@
 package io.dure.cli.client;
 
 import io.dure.base.Json;
-import io.dure.cli.client.ClientPath.End;
+import io.dure.cli.client.ConnectionProbe.Result;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.ConfigException;
@@ -22,12 +22,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options of every command that connects to a cluster. */
+/** The options shared by all commands that connect to a cluster. */
 public final class ClusterOptions {
-  /**
-   * How long to wait for the first answer. A broker that takes longer may still answer the client.
-   */
-  private static final int ANSWER_MS = 1_000;
+  /** The timeout of the initial probe. A slower broker may still respond to the Kafka client. */
+  private static final int PROBE_TIMEOUT_MS = 1_000;
 
   private static final String BOOTSTRAP_SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
 
@@ -50,7 +48,7 @@ public final class ClusterOptions {
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:9092",
       description =
-          "Any broker of the cluster, or several with commas (default: as in --command-config, or"
+          "Comma-separated list of brokers to connect to (default: from --command-config, or"
               + " ${DEFAULT-VALUE}).")
   public String bootstrap = "127.0.0.1:9092";
 
@@ -58,30 +56,34 @@ public final class ClusterOptions {
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
       defaultValue = "text",
-      description = "text or json (default ${DEFAULT-VALUE}).")
+      description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
   Format format = Format.TEXT;
 
   @Option(
       names = "--timeout",
       paramLabel = "MS",
       defaultValue = "10000",
-      description = "Milliseconds to wait for the cluster (default ${DEFAULT-VALUE}).")
+      description = "Time to wait for the cluster, in milliseconds (default: ${DEFAULT-VALUE}).")
   public int timeoutMs = 10_000;
 
   @Spec(Spec.Target.MIXEE)
   @Nullable
   public CommandSpec command;
 
-  private SilentBrokers silent = SilentBrokers.NONE;
+  private UnresponsiveBrokers unresponsive = UnresponsiveBrokers.NONE;
 
   @Option(
       names = "--command-config",
       paramLabel = "FILE",
       description =
-          "A user's client file, or other settings for the connection, as for Kafka's own tools.")
+          "Properties file with client settings, such as a user's client file. Same format as"
+              + " for Kafka's tools.")
   public Optional<Path> commandConfig = Optional.empty();
 
-  /** That of {@link #commandConfig}, or the one that was found without it. */
+  /**
+   * The file given in {@link #commandConfig}, or otherwise the file that was detected
+   * automatically.
+   */
   private Optional<Path> clientFile = Optional.empty();
 
   private Optional<Map<String, String>> fromFile = Optional.empty();
@@ -91,8 +93,8 @@ public final class ClusterOptions {
   private Optional<DureAdmin> dureAdmin = Optional.empty();
 
   /**
-   * The settings of {@code --command-config}; none without it. Its addresses are in force unless
-   * {@code -b} is given.
+   * Returns the settings in the client file, or an empty map if there is no file. Its bootstrap
+   * addresses are used unless {@code -b} is given.
    */
   public Map<String, String> connection() {
     if (fromFile.isEmpty()) {
@@ -104,13 +106,13 @@ public final class ClusterOptions {
         bootstrap = addresses;
       }
       if (commandConfig.isEmpty() && !isGiven("--bootstrap")) {
-        bootstrap = LocalBrokers.orOthers(bootstrap);
+        bootstrap = LocalBrokers.withFallback(bootstrap);
       }
     }
     return fromFile.get();
   }
 
-  /** The file with the settings of the connection; empty if there is none. */
+  /** Returns the file with the connection settings, if any. */
   public Optional<Path> clientFile() {
     connection();
     return clientFile;
@@ -120,13 +122,13 @@ public final class ClusterOptions {
     return command != null && command.commandLine().getParseResult().hasMatchedOption(option);
   }
 
-  /** Any broker's address, or several with commas. */
+  /** Returns the comma-separated bootstrap addresses. */
   public String bootstrap() {
     connection();
     return bootstrap;
   }
 
-  /** The user that the command logs in as; empty if it does not log in with a password. */
+  /** Returns the user that the command authenticates as, or empty if it does not use a password. */
   public Optional<String> loginName() {
     Matcher name = LOGIN_NAME.matcher(connection().getOrDefault(SaslConfigs.SASL_JAAS_CONFIG, ""));
     if (!name.find()) {
@@ -144,7 +146,7 @@ public final class ClusterOptions {
     }
   }
 
-  /** Without {@code --timeout}, a command waits as long as the client file specifies. */
+  /** Uses the timeout from the client file unless {@code --timeout} is given. */
   private void adoptTimeout(Map<String, String> file) {
     if (!isGiven("--timeout")) {
       timeoutMs =
@@ -163,7 +165,7 @@ public final class ClusterOptions {
     }
   }
 
-  /** Opens connections for requests that no Kafka client makes. */
+  /** Returns the socket factory for requests that the Kafka clients do not support. */
   public ClientSockets sockets() {
     if (sockets.isEmpty()) {
       sockets = Optional.of(ClientSockets.of(connection()));
@@ -171,8 +173,8 @@ public final class ClusterOptions {
     return sockets.get();
   }
 
-  public ClientPath path() {
-    return new ClientPath(sockets());
+  public ConnectionProbe probe() {
+    return new ConnectionProbe(sockets());
   }
 
   public boolean json() {
@@ -180,7 +182,7 @@ public final class ClusterOptions {
   }
 
   /** Prints the result as JSON or as text. */
-  public void say(Object json, String text) {
+  public void print(Object json, String text) {
     TerminalOutput.standard().lines(json() ? Json.write(json) : text);
   }
 
@@ -188,7 +190,9 @@ public final class ClusterOptions {
     return Admin.create(client());
   }
 
-  /** Returns the client of Dure's admin API. Fails as {@link #client} does. */
+  /**
+   * Returns the client for Dure's admin API. Fails under the same conditions as {@link #client}.
+   */
   public DureAdmin dureAdmin() {
     if (dureAdmin.isEmpty()) {
       client();
@@ -196,12 +200,12 @@ public final class ClusterOptions {
     return dureAdmin.orElseThrow();
   }
 
-  /** The brokers that did not answer when the client was created. */
-  public SilentBrokers silent() {
-    return silent;
+  /** Returns the brokers that did not respond when the client was created. */
+  public UnresponsiveBrokers unresponsive() {
+    return unresponsive;
   }
 
-  /** As {@link #admin}, for what needs a majority of the brokers. */
+  /** Like {@link #admin}, but for operations that require a majority of the brokers. */
   public Admin majorityAdmin() {
     Map<String, Object> settings = client();
     requireMajority();
@@ -209,25 +213,25 @@ public final class ClusterOptions {
   }
 
   /**
-   * Fails if too few brokers answered when the client was created. With {@code --timeout} the
-   * command waits for them instead.
+   * Fails if too few brokers responded when the client was created. If {@code --timeout} is given,
+   * the command waits for them instead.
    */
   public void requireMajority() {
-    if (!isGiven("--timeout") && !silent.isEmpty()) {
-      throw new CommandException(silent.words());
+    if (!isGiven("--timeout") && !unresponsive.isEmpty()) {
+      throw new CommandException(unresponsive.describe());
     }
   }
 
   /**
-   * Returns the settings for a Kafka client. Fails at once if no broker listens, while a client
-   * would try until its timeout.
+   * Returns the settings for a Kafka client. Fails immediately if no broker is listening, whereas a
+   * client would retry until its timeout.
    */
   public Map<String, Object> client() {
-    Optional<String> answering = answeringAddress();
-    silent =
+    Optional<String> answering = reachableAddress();
+    unresponsive =
         answering
-            .map(address -> SilentBrokers.seenFrom(address, sockets()))
-            .orElse(SilentBrokers.NONE);
+            .map(address -> UnresponsiveBrokers.probe(address, sockets()))
+            .orElse(UnresponsiveBrokers.NONE);
     var settings = new HashMap<String, Object>();
     settings.put(CommonClientConfigs.CLIENT_ID_CONFIG, "dure-cli");
     settings.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, Math.min(timeoutMs, 5_000));
@@ -235,10 +239,10 @@ public final class ClusterOptions {
     settings.put(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG, 20);
     settings.put("enable.metrics.push", false);
     settings.put("metric.reporters", "");
-    if (!silent.isEmpty()) {
-      // The client tries these brokers, too.
+    if (!unresponsive.isEmpty()) {
+      // The client also tries the unresponsive brokers, so use shorter timeouts.
       settings.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, Math.min(timeoutMs, 2_000));
-      settings.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, ANSWER_MS);
+      settings.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, PROBE_TIMEOUT_MS);
     }
     settings.putAll(connection());
     int longestRequestMs = Math.max(Math.min(timeoutMs, 5_000), timeoutMs - LINGER_MARGIN_MS);
@@ -252,44 +256,51 @@ public final class ClusterOptions {
     return settings;
   }
 
-  /** Returns the first bootstrap address that answers; empty if brokers only accept connections. */
-  private Optional<String> answeringAddress() {
+  /**
+   * Returns the first bootstrap address that responds, or empty if brokers accept connections but
+   * do not respond.
+   */
+  private Optional<String> reachableAddress() {
     boolean slow = false;
-    Optional<String> stranger = Optional.empty();
+    Optional<String> nonKafkaAddress = Optional.empty();
     for (String address : bootstrap().split(",")) {
       int colon = address.lastIndexOf(':');
       if (colon < 1 || !address.substring(colon + 1).matches("\\d{1,5}")) {
-        throw new CommandException("-b takes HOST:PORT, not " + address);
+        throw new CommandException("-b expects HOST:PORT, but got " + address);
       }
-      switch (path().walk(address, ANSWER_MS)) {
-        case End.Kafka _ -> {
+      switch (probe().probe(address, PROBE_TIMEOUT_MS)) {
+        case Result.Kafka _ -> {
           return Optional.of(address);
         }
-        case End.Silent _ -> slow = true;
-        case End.NotKafka _ -> stranger = Optional.of(address);
-        case End.NeedsTls _ ->
+        case Result.Unresponsive _ -> slow = true;
+        case Result.NotKafka _ -> nonKafkaAddress = Optional.of(address);
+        case Result.NeedsTls _ ->
             throw new CommandException(
-                "the broker at %s takes TLS only%nName a file with the client's settings: --command-config FILE (security.protocol=SSL, ssl.truststore.location=…)."
+                ("the broker at %s requires TLS%nPass the client settings with"
+                        + " --command-config FILE (security.protocol=SSL, ssl.truststore.location=…).")
                     .formatted(address));
-        case End.TlsFailed(String why) ->
+        case Result.TlsFailed(String why) ->
             throw new CommandException(
-                "the TLS handshake with %s fails: %s%nDoes --command-config name the authority of the broker's certificate and, if the broker wants one, a certificate? Does the broker use TLS?"
+                ("TLS handshake with %s failed: %s%nCheck that the broker uses TLS, and that"
+                        + " --command-config specifies the CA that signed the broker's certificate and,"
+                        + " if the broker requires one, a client certificate.")
                     .formatted(address, why));
-        case End.Unresolved _, End.Refused _ -> {
-          // The next address may answer.
+        case Result.Unresolved _, Result.Rejected _ -> {
+          // Try the next address.
         }
       }
     }
     if (slow) {
       return Optional.empty();
     }
-    if (stranger.isPresent()) {
+    if (nonKafkaAddress.isPresent()) {
       throw new CommandException(
-          "what answers at %s is no broker%nIs it a broker's console? Clients go to the port that the broker was given with --listen (9092 if none was)."
-              .formatted(stranger.get()));
+          ("%s is not a Kafka port%nIt may be a broker's console port. Connect to the port"
+                  + " that the broker was given with --listen (default: 9092).")
+              .formatted(nonKafkaAddress.get()));
     }
     throw new CommandException(
-        "no broker answers at "
+        "no broker is reachable at "
             + bootstrap()
             + System.lineSeparator()
             + LocalBrokers.advice(bootstrap()));

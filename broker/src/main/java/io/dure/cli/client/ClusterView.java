@@ -27,24 +27,26 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** The brokers and partitions of a cluster, as the Admin client reports them at one moment. */
+/** A snapshot of the brokers and partitions of a cluster, as reported by the Admin client. */
 public record ClusterView(
     String clusterId, Optional<Integer> controller, List<Broker> brokers, List<Partition> topics) {
 
-  /** How long to wait for the controller, which answers at once or not at all. */
+  /**
+   * The timeout for controller requests. The controller responds either immediately or not at all.
+   */
   private static final int CONTROLLER_MS = 2_000;
 
   /**
-   * A broker. {@code live} is false if it is only registered, or only known as a replica of a
-   * partition.
+   * A broker. {@code live} is false if the broker is fenced, or appears only in the replica list of
+   * a partition.
    */
   public record Broker(int id, String address, Optional<String> rack, boolean live) {}
 
   /**
    * A partition, with its replicas in order of preference.
    *
-   * @param adding replicas that are being added and do not count yet
-   * @param removing replicas that are about to be removed
+   * @param adding the replicas that are being added and do not count toward a majority yet
+   * @param removing the replicas that are about to be removed
    */
   public record Partition(
       String topic,
@@ -54,23 +56,23 @@ public record ClusterView(
       List<Integer> inSync,
       List<Integer> adding,
       List<Integer> removing) {
-    public boolean moves() {
+    public boolean isReassigning() {
       return !adding.isEmpty() || !removing.isEmpty();
     }
 
-    /** Lists the added and removed replicas for people. */
+    /** Formats the replicas being added and removed for display. */
     public String moving() {
       return Stream.concat(
               adding.stream().map(id -> "+" + id), removing.stream().map(id -> "-" + id))
           .collect(Collectors.joining(" "));
     }
 
-    public boolean behind() {
+    public boolean isUnderReplicated() {
       return inSync.size() < replicas.size();
     }
 
     /**
-     * Returns this partition without a leader if that is one of the given brokers, which are dead.
+     * Returns this partition without a leader if its leader is one of the given offline brokers.
      */
     public Partition without(Set<Integer> silent) {
       return leader.filter(silent::contains).isEmpty()
@@ -78,7 +80,7 @@ public record ClusterView(
           : new Partition(topic, index, Optional.empty(), replicas, inSync, adding, removing);
     }
 
-    public List<Integer> missing() {
+    public List<Integer> outOfSync() {
       return replicas.stream().filter(id -> !inSync.contains(id)).toList();
     }
   }
@@ -109,7 +111,7 @@ public record ClusterView(
         partitions);
   }
 
-  /** Returns the partitions of the topics, ordered by topic and number. */
+  /** Returns the partitions of the given topics, sorted by topic and partition number. */
   public static List<Partition> partitions(Admin admin, Collection<String> topics)
       throws ExecutionException, InterruptedException {
     if (topics.isEmpty()) {
@@ -138,8 +140,8 @@ public record ClusterView(
   }
 
   /**
-   * Returns the partitions whose replicas are moving. Only the controller knows them, and without
-   * one nothing moves.
+   * Returns the ongoing reassignments. Only the controller tracks them, and without a controller no
+   * reassignment makes progress.
    */
   public static Map<TopicPartition, PartitionReassignment> moving(Admin admin)
       throws ExecutionException, InterruptedException {
@@ -169,8 +171,8 @@ public record ClusterView(
   }
 
   /**
-   * Returns this view with the given brokers dead. Without a controller no broker is fenced, so
-   * dead ones are reported as live leaders.
+   * Returns this view with the given brokers marked offline. Without a controller no broker is
+   * fenced, so offline brokers would still be reported as live leaders.
    */
   public ClusterView without(Set<Integer> silent) {
     return new ClusterView(
@@ -201,12 +203,12 @@ public record ClusterView(
     return nodes.stream().map(Node::id).toList();
   }
 
-  public long leads(int broker) {
+  public long leaderCount(int broker) {
     return topics.stream().filter(p -> p.leader().filter(id -> id == broker).isPresent()).count();
   }
 
-  /** Returns the number of replicas on a broker, including those that lead. */
-  public long copies(int broker) {
+  /** Returns the number of replicas on a broker, including leaders. */
+  public long replicaCount(int broker) {
     return topics.stream().filter(p -> p.replicas().contains(broker)).count();
   }
 
@@ -245,8 +247,8 @@ public record ClusterView(
         "address", broker.address(),
         "rack", broker.rack(),
         "live", broker.live(),
-        "leads", leads(broker.id()),
-        "copies", copies(broker.id()));
+        "leads", leaderCount(broker.id()),
+        "copies", replicaCount(broker.id()));
   }
 
   public static List<Map<String, Object>> partitionMaps(List<Partition> partitions) {
@@ -261,7 +263,7 @@ public record ClusterView(
                 p.replicas(),
                 "inSync",
                 p.inSync(),
-                "inStep", // the older name
+                "inStep", // legacy field name
                 p.inSync(),
                 "adding",
                 p.adding(),

@@ -27,25 +27,27 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * The client of Dure's admin API. Each call uses a new connection to any broker, and fails with the
- * exceptions of Kafka's Admin client. Thread-safe.
+ * The client for Dure's admin API. Each call opens a new connection to any broker and throws the
+ * same exceptions as Kafka's Admin client. Thread-safe.
  */
 public final class DureAdmin {
-  private static final int GREETING_MS = 3_000;
+  private static final int METADATA_TIMEOUT_MS = 3_000;
   private static final int RETRY_BACKOFF_MS = 200;
 
   private final Map<String, Object> client;
   private final ClientSockets sockets;
   private final int timeoutMs;
 
-  /** The brokers that have closed the connection in response to the admin API. */
+  /** The brokers that closed the connection in response to an admin API request. */
   private final Set<String> withoutAdminApi = ConcurrentHashMap.newKeySet();
 
-  /** In the order in which they are tried, beginning with the one that responded last. */
+  /**
+   * The addresses in the order in which they are tried, starting with the most recent responder.
+   */
   private volatile List<String> addresses;
 
   /**
-   * @param client the settings of a Kafka client for the same cluster
+   * @param client the Kafka client settings for the same cluster
    */
   DureAdmin(
       List<String> addresses, Map<String, Object> client, ClientSockets sockets, int timeoutMs) {
@@ -56,7 +58,7 @@ public final class DureAdmin {
   }
 
   /**
-   * @param client the settings of a Kafka client, with {@code bootstrap.servers}
+   * @param client the Kafka client settings, including {@code bootstrap.servers}
    */
   public static DureAdmin of(Map<String, String> client, int timeoutMs) {
     String bootstrap = client.getOrDefault(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, "");
@@ -68,7 +70,7 @@ public final class DureAdmin {
     return call(request, timeoutMs);
   }
 
-  /** Tries the brokers in turn until one responds or {@code waitMs} have passed. */
+  /** Tries the brokers in turn until one responds or {@code waitMs} has elapsed. */
   public <R> R call(AdminRequest<R> request, int waitMs)
       throws ExecutionException, InterruptedException {
     long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
@@ -77,7 +79,7 @@ public final class DureAdmin {
         try {
           return send(address, request, waitMs);
         } catch (SaslException e) {
-          throw loginFailure(e);
+          throw authenticationFailure(e);
         } catch (IOException e) {
           if (System.nanoTime() - deadlineNs >= 0) {
             throw new TimeoutException(
@@ -90,13 +92,13 @@ public final class DureAdmin {
   }
 
   private <R> R send(String address, AdminRequest<R> request, int waitMs) throws IOException {
-    InetSocketAddress target = ClientPath.resolve(address);
+    InetSocketAddress target = ConnectionProbe.resolve(address);
     String clientId = String.valueOf(client.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, ""));
-    try (Socket plain = ClientSockets.connectPlain(target, GREETING_MS);
+    try (Socket plain = ClientSockets.connectPlain(target, METADATA_TIMEOUT_MS);
         Socket socket = sockets.secure(plain, target)) {
-      sockets.logIn(socket);
+      sockets.authenticate(socket);
       var exchange = new KafkaExchange(socket, clientId);
-      // Metadata skips a frozen broker early, and names the brokers to use if this one stops.
+      // The Metadata request detects a frozen broker early and returns the brokers to fall back on.
       Stream<String> brokers = exchange.metadata().brokers().stream().map(RawMetadata::address);
       addresses =
           Stream.of(Stream.of(address), addresses.stream(), brokers)
@@ -133,8 +135,11 @@ public final class DureAdmin {
                 "The broker at %s does not support Dure's admin API.".formatted(address)));
   }
 
-  /** Kafka's client distinguishes the causes of a failed login, for {@link SecurityAdvice}. */
-  private RuntimeException loginFailure(SaslException failure)
+  /**
+   * Retries with Kafka's client, which distinguishes the causes of an authentication failure for
+   * {@link SecurityAdvice}.
+   */
+  private RuntimeException authenticationFailure(SaslException failure)
       throws ExecutionException, InterruptedException {
     try (Admin admin = Admin.create(client)) {
       admin.describeCluster().nodes().get();

@@ -4,24 +4,27 @@ import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.PrintableText;
 import io.dure.cli.terminal.CommandException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Turns the failure of a command into its error message. */
+/** Converts a command failure into an error message. */
 public final class FailureText {
   private FailureText() {}
 
-  /** Describes a failure for people, and says what to do if that is known. */
+  /** Returns a human-readable description of a failure, with a hint if one is known. */
   public static String of(Throwable failure, Supplier<RequiredAccess> access) {
     Throwable cause = failure;
     while (isWrapper(cause) && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    String message =
-        cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+    String message = message(cause);
     if (cause instanceof CommandException) {
       return message;
     }
@@ -29,23 +32,54 @@ public final class FailureText {
     if (cause instanceof TimeoutException) {
       return message
           + System.lineSeparator()
-          + "The brokers did not answer in time. "
+          + "The brokers did not respond in time. Run "
           + DURE
-          + " doctor tells why: a cluster without a"
-          + " majority of its nodes decides nothing, for one, and after an unclean stop a bare"
-          + " majority waits up to unclean.restart.wait.ms. Or give --timeout more milliseconds.";
+          + " doctor to find the cause, or increase --timeout. A cluster is unavailable while a"
+          + " majority of its brokers is offline, and after an unclean shutdown a bare majority"
+          + " waits for up to unclean.restart.wait.ms.";
     }
     Optional<String> advice = SecurityAdvice.of(cause, access);
     if (advice.isPresent()) {
-      // Kafka puts its own words for the whole request before this reason.
+      // Kafka prefixes the reason with a dump of the whole request.
       return message.replaceFirst("^Request Request\\(.*\\) needs", "the request needs")
           + System.lineSeparator()
           + advice.get();
     }
-    return message + " (" + cause.getClass().getSimpleName() + ")";
+    return message;
   }
 
-  /** Kafka's clients report every failure of their constructors as a plain KafkaException. */
+  /** Returns the message of an exception without Java class names or type names. */
+  public static String message(Throwable failure) {
+    String message = failure.getMessage();
+    if (message == null) {
+      return kind(failure);
+    }
+    return switch (failure) {
+      case CommandException _ -> message;
+      case NoSuchFileException _ -> message + ": no such file or directory";
+      case AccessDeniedException _ -> message + ": permission denied";
+      case FileSystemException e when e.getReason() == null -> message + ": " + kind(e);
+      default ->
+          message
+              .replaceFirst("Not a number of type (SHORT|INT|LONG)$", "Expected an integer")
+              .replaceFirst("Not a number of type DOUBLE$", "Expected a number");
+    };
+  }
+
+  /** Converts a class name such as {@code FileAlreadyExistsException} to lowercase words. */
+  private static String kind(Throwable failure) {
+    return failure
+        .getClass()
+        .getSimpleName()
+        .replaceFirst("(?<=.)Exception$", "")
+        .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
+        .toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Returns whether the exception only wraps its cause. Kafka's clients wrap every constructor
+   * failure in a plain KafkaException.
+   */
   private static boolean isWrapper(Throwable failure) {
     return failure instanceof ExecutionException
         || (failure.getClass() == KafkaException.class

@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the running brokers of {@code dure up} when one of them is down. They are recognized by
- * their command lines, which name the whole cluster. Trying the next ports instead could lead a
- * command to another cluster.
+ * Finds the running brokers of {@code dure up} when one of them is down. Brokers are identified by
+ * their command lines, which list the whole cluster. Probing adjacent ports instead could connect a
+ * command to a different cluster.
  */
 final class LocalBrokers {
   private static final String BROKER_MAIN = "io.dure.server.Main";
@@ -24,30 +24,36 @@ final class LocalBrokers {
   private LocalBrokers() {}
 
   /**
-   * Returns the address if a broker listens there, or else the other brokers of its cluster, with a
-   * warning on standard error.
+   * Returns the address if a broker is listening on it. Otherwise returns the other brokers of the
+   * same cluster and prints a warning to standard error.
    */
-  static String orOthers(String address) {
-    if (!address.matches(LOOPBACK) || !refusesConnections(address)) {
+  static String withFallback(String address) {
+    if (!address.matches(LOOPBACK) || !rejectsConnections(address)) {
       return address;
     }
     Optional<String> others = others(address);
     others.ifPresent(running ->
-        TerminalOutput.aside()
+        TerminalOutput.standardError()
             .line(
-                "warning: no broker answers at %s; using other brokers of its cluster: %s"
+                ("warning: no broker is reachable at %s; using other brokers of the same"
+                        + " cluster: %s")
                     .formatted(address, running)));
     return others.orElse(address);
   }
 
-  /** Returns what to do when no broker answers at this address. */
+  /** Returns the hint to print when no broker is reachable at the address. */
   static String advice(String address) {
     return others(address)
-        .map(running -> "Other brokers of its cluster run on this machine: -b " + running)
-        .orElse("Start a cluster here with " + DURE + " up, or name one with -b HOST:PORT.");
+        .map(running ->
+            "Other brokers of the same cluster are running on this machine. Use -b " + running)
+        .orElse(
+            "Start a local cluster with " + DURE + " up, or specify a broker with -b HOST:PORT.");
   }
 
-  /** Returns this user's running brokers of the cluster with that address, separated by commas. */
+  /**
+   * Returns the comma-separated addresses of the current user's other running brokers in the same
+   * cluster.
+   */
   private static Optional<String> others(String address) {
     Optional<String> user = ProcessHandle.current().info().user();
     return others(
@@ -82,9 +88,9 @@ final class LocalBrokers {
         : Optional.of(arguments.get(at + 1));
   }
 
-  private static boolean refusesConnections(String address) {
+  private static boolean rejectsConnections(String address) {
     try (var socket = new Socket()) {
-      socket.connect(ClientPath.resolve(address), CONNECT_TIMEOUT_MS);
+      socket.connect(ConnectionProbe.resolve(address), CONNECT_TIMEOUT_MS);
       return false;
     } catch (IOException | IllegalArgumentException e) {
       return e instanceof ConnectException;

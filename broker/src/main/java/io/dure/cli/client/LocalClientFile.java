@@ -1,6 +1,6 @@
 package io.dure.cli.client;
 
-import io.dure.cli.client.ClientPath.End;
+import io.dure.cli.client.ConnectionProbe.Result;
 import io.dure.pki.AdminFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,33 +14,38 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * The admin's client file that {@code dure start --secure} or {@code dure up --secure} has left in
- * this folder. Commands use it without being told, as long as it fits the cluster they talk to.
+ * Locates the admin client file that {@code dure start --secure} or {@code dure up --secure}
+ * created under the working directory. Commands use it automatically if it matches the cluster that
+ * they connect to.
  */
 public final class LocalClientFile {
-  private static final int ANSWER_MS = 1_000;
+  private static final int PROBE_TIMEOUT_MS = 1_000;
 
-  /** The data folders of {@code dure start} and of the first broker of {@code dure up}. */
-  public static final List<Path> USUAL_DATA =
+  /**
+   * The default data directories of {@code dure start} and of the first broker of {@code dure up}.
+   */
+  public static final List<Path> DEFAULT_DATA_DIRECTORIES =
       List.of(Path.of("dure-data"), Path.of("dure-data", "local", "node-1"));
 
   private LocalClientFile() {}
 
   /**
-   * Returns the file for a cluster; empty if there is none, or the cluster is open.
+   * Returns the client file for a cluster, or empty if no file exists or the cluster is not
+   * secured.
    *
-   * @param bootstrap addresses of the cluster
-   * @param isDefault whether nobody has named these addresses: then any secure cluster will do
+   * @param bootstrap the addresses of the cluster
+   * @param isDefault whether these are the default addresses, in which case any secure cluster
+   *     matches
    */
   static Optional<Path> find(String bootstrap, boolean isDefault) {
-    return find(USUAL_DATA, bootstrap, isDefault);
+    return find(DEFAULT_DATA_DIRECTORIES, bootstrap, isDefault);
   }
 
-  static Optional<Path> find(List<Path> dataFolders, String bootstrap, boolean isDefault) {
+  static Optional<Path> find(List<Path> dataDirectories, String bootstrap, boolean isDefault) {
     List<Path> own =
-        dataFolders.stream()
-            .map(data -> data.resolve(AdminFiles.FOLDER).resolve(AdminFiles.PROPERTIES))
-            .filter(LocalClientFile::isOwn)
+        dataDirectories.stream()
+            .map(data -> data.resolve(AdminFiles.DIRECTORY).resolve(AdminFiles.PROPERTIES))
+            .filter(LocalClientFile::isOwnedByCurrentUser)
             .toList();
     return own.stream()
         .filter(file -> !Collections.disjoint(addresses(file), List.of(bootstrap.split(","))))
@@ -49,8 +54,10 @@ public final class LocalClientFile {
         .filter(file -> !responds(bootstrap, Map.of()) || respondsWith(file, bootstrap));
   }
 
-  /** Whether this user has written the file: that of somebody else might lead anywhere. */
-  private static boolean isOwn(Path file) {
+  /**
+   * Returns whether the current user owns the file. Another user's file could point to any server.
+   */
+  private static boolean isOwnedByCurrentUser(Path file) {
     try {
       return Files.getOwner(file).getName().equals(System.getProperty("user.name"));
     } catch (IOException missing) {
@@ -73,7 +80,7 @@ public final class LocalClientFile {
     return List.of(settings(file).getOrDefault("bootstrap.servers", "").split(","));
   }
 
-  /** A cluster that is becoming secure serves clients with and without TLS. */
+  /** A cluster that is migrating to secure mode serves clients both with and without TLS. */
   private static boolean respondsWith(Path file, String bootstrap) {
     try {
       Map<String, String> settings = settings(file);
@@ -84,7 +91,7 @@ public final class LocalClientFile {
   }
 
   private static boolean responds(String bootstrap, Map<String, String> settings) {
-    var path = new ClientPath(ClientSockets.of(settings));
-    return path.walk(bootstrap.split(",")[0], ANSWER_MS) instanceof End.Kafka;
+    var path = new ConnectionProbe(ClientSockets.of(settings));
+    return path.probe(bootstrap.split(",")[0], PROBE_TIMEOUT_MS) instanceof Result.Kafka;
   }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/** Runs blocking calls in parallel, so that several brokers that do not answer cost one timeout. */
+/** Runs blocking calls in parallel, so that several unresponsive brokers cost only one timeout. */
 public final class Parallel {
   private Parallel() {}
 
@@ -27,8 +27,8 @@ public final class Parallel {
       Thread.currentThread().interrupt();
       throw new CommandException("interrupted");
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof CommandException refusal) {
-        throw refusal;
+      if (e.getCause() instanceof CommandException rejection) {
+        throw rejection;
       }
       throw new IllegalStateException(e.getCause());
     }

@@ -11,41 +11,43 @@ import javax.security.sasl.SaslException;
 import org.apache.kafka.common.Node;
 
 /**
- * The brokers in one broker's response to a Metadata request. A client library connects to these
- * addresses at once, and does not show them if they are wrong.
+ * The brokers in a single broker's Metadata response. Client libraries connect to these addresses
+ * immediately and do not report them if they are wrong.
  *
- * @param brokers those that are not fenced
+ * @param brokers the unfenced brokers
  */
 public record RawMetadata(String cluster, List<Member> brokers, Optional<Integer> controller) {
-  private static final int ANSWER_MS = 3_000;
+  private static final int RESPONSE_TIMEOUT_MS = 3_000;
 
   public record Member(int id, String address) {}
 
-  /** Asks the broker at an address; requests no topics. */
+  /** Fetches metadata, without topics, from the broker at the given address. */
   public static RawMetadata from(InetSocketAddress address, ClientSockets sockets)
       throws IOException {
-    try (Socket plain = ClientSockets.connectPlain(address, ANSWER_MS);
+    try (Socket plain = ClientSockets.connectPlain(address, RESPONSE_TIMEOUT_MS);
         Socket socket = sockets.secure(plain, address)) {
-      sockets.logIn(socket);
+      sockets.authenticate(socket);
       KafkaExchange.Metadata metadata = new KafkaExchange(socket, "").metadata();
       return new RawMetadata(
           metadata.clusterId(),
           metadata.brokers().stream().map(it -> new Member(it.id(), address(it))).toList(),
           metadata.controller());
     } catch (EOFException e) {
-      if (!sockets.logsIn() && !SaslLogin.mechanisms(address, sockets).isEmpty()) {
-        throw new LoginRequiredException();
+      if (!sockets.usesSasl() && !SaslLogin.mechanisms(address, sockets).isEmpty()) {
+        throw new AuthenticationRequiredException();
       }
       throw e;
     }
   }
 
-  /** The port answers only who has logged in, and this client does not. */
-  static final class LoginRequiredException extends SaslException {
+  /**
+   * Thrown if the listener requires SASL authentication but the client is not configured for it.
+   */
+  static final class AuthenticationRequiredException extends SaslException {
     private static final long serialVersionUID = 1L;
 
-    LoginRequiredException() {
-      super("it wants a login");
+    AuthenticationRequiredException() {
+      super("authentication is required");
     }
   }
 

@@ -12,13 +12,14 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import picocli.CommandLine;
 
 /**
- * The permissions that a command needs for its whole job. The denied request alone does not show
- * them: a producer, for example, is first denied a producer id.
+ * All permissions that a command requires. They cannot be derived from the denied request alone: a
+ * producer, for example, is first denied a producer ID.
  *
- * @param grants each is what follows {@code acl add USER}; empty if the permissions are not known
+ * @param grants the arguments that follow {@code acl add USER}, one entry per permission; empty if
+ *     the permissions are unknown
  */
 public record RequiredAccess(ClusterOptions cluster, List<String> grants) {
-  /** A command that knows which permissions it needs. */
+  /** A command that declares its required permissions. */
   public interface Known {
     RequiredAccess requiredAccess();
   }
@@ -39,10 +40,10 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants) {
     return new RequiredAccess(new ClusterOptions(), List.of());
   }
 
-  /** Returns the permission for one operation on each of these resources. */
+  /** Returns the permissions for one operation on each of the given resources. */
   public static RequiredAccess to(
       ClusterOptions cluster, AclOperation operation, ResourceType type, List<String> names) {
-    String words = AclWords.word(operation) + " " + AclWords.word(type);
+    String words = AclSyntax.word(operation) + " " + AclSyntax.word(type);
     return new RequiredAccess(cluster, names.stream().map(name -> grant(words, name)).toList());
   }
 
@@ -51,15 +52,17 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants) {
     return words + " " + CommandWords.inAcl(name, "NAME");
   }
 
-  /** Returns the lines that say how an administrator grants the permissions. */
+  /** Returns a hint that explains how an administrator can grant the permissions. */
   String advice() {
     String user = user();
-    String list = "%s acl list --user %s shows the user's rules.".formatted(DURE, user);
+    String list = "%s acl list --user %s shows the user's ACLs.".formatted(DURE, user);
     if (grants.isEmpty()) {
-      return "The user lacks a permission. An administrator can grant it with %s acl add %s.%n%s"
+      return ("The user lacks a required permission. An administrator can grant it with %s acl add"
+              + " %s.%n%s")
           .formatted(DURE, user + " OPERATION TYPE NAME", list);
     }
-    return "An administrator can grant what this command needs:%n%sA DENY rule takes precedence; %s"
+    return ("An administrator can grant the required permissions with:%n%sA DENY ACL takes"
+            + " precedence; %s")
         .formatted(
             grants.stream()
                 .map(grant -> "  %s acl add %s %s%n".formatted(DURE, user, grant))
@@ -67,7 +70,10 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants) {
             list);
   }
 
-  /** Returns a placeholder where only the broker knows the user, as for a certificate or token. */
+  /**
+   * Returns the user name, or a placeholder if only the broker can determine it, as with a
+   * certificate or token.
+   */
   private String user() {
     String protocol =
         cluster
@@ -78,7 +84,7 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants) {
     }
     return cluster
         .loginName()
-        .map(name -> AclWords.hasType(name) ? AclWords.USER_TYPE + name : name)
+        .map(name -> AclSyntax.hasType(name) ? AclSyntax.USER_TYPE + name : name)
         .map(name -> CommandWords.inAcl(name, "USER"))
         .orElse("USER");
   }

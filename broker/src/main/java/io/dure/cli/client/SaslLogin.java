@@ -27,14 +27,17 @@ import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerRefresh
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslClientCallbackHandler;
 
 /**
- * Logs in on connections for hand-written requests, by the settings and mechanisms of Kafka's
+ * Authenticates connections for raw requests, using the settings and SASL mechanisms of Kafka's
  * clients.
  */
 public final class SaslLogin {
   private static final int RESPONSE_MS = 3_000;
 
-  /** Brokers list all mechanisms whichever is requested, and log one that they do not have. */
-  private static final String USUAL_MECHANISM = "SCRAM-SHA-512";
+  /**
+   * Brokers list all enabled mechanisms regardless of the requested one, but log a request for an
+   * unsupported mechanism.
+   */
+  private static final String DEFAULT_MECHANISM = "SCRAM-SHA-512";
 
   private final Map<String, Object> settings;
   private final String mechanism;
@@ -45,24 +48,24 @@ public final class SaslLogin {
   }
 
   /**
-   * @param client settings of a Kafka client, as text
-   * @return empty if they are for connections without login
+   * @param client the Kafka client settings, as strings
+   * @return empty if the settings do not use SASL
    */
   static Optional<SaslLogin> of(Map<String, String> client) {
     if (!client.getOrDefault("security.protocol", "").strip().startsWith("SASL_")) {
       return Optional.empty();
     }
     Map<String, Object> complete = new HashMap<>(client);
-    complete.putIfAbsent("bootstrap.servers", "127.0.0.1:9092"); // not used, but required
+    complete.putIfAbsent("bootstrap.servers", "127.0.0.1:9092"); // required but unused
     return Optional.of(new SaslLogin(new HashMap<>(new AdminClientConfig(complete).values())));
   }
 
-  /** Returns the mechanisms that a port offers; none if it accepts no logins. */
+  /** Returns the mechanisms enabled on a listener, or an empty list if it does not use SASL. */
   public static List<String> mechanisms(InetSocketAddress address, ClientSockets sockets)
       throws IOException {
     try (Socket plain = ClientSockets.connectPlain(address, RESPONSE_MS);
         Socket socket = sockets.secure(plain, address)) {
-      return new KafkaExchange(socket, "").saslHandshake(USUAL_MECHANISM).mechanisms();
+      return new KafkaExchange(socket, "").saslHandshake(DEFAULT_MECHANISM).mechanisms();
     }
   }
 
@@ -70,14 +73,14 @@ public final class SaslLogin {
     return mechanism.equals(OAuthBearerLoginModule.OAUTHBEARER_MECHANISM);
   }
 
-  /** Fails with the reason if the broker refuses. */
+  /** Authenticates the connection. Fails with the broker's reason if authentication is rejected. */
   void perform(Socket socket) throws IOException {
     KafkaExchange.Handshake handshake = new KafkaExchange(socket, "").saslHandshake(mechanism);
     if (!handshake.isAccepted()) {
       throw new SaslException(
           handshake.mechanisms().isEmpty()
-              ? "it takes no logins"
-              : "it takes logins by %s, not %s"
+              ? "SASL is not enabled on this port"
+              : "the enabled SASL mechanisms are %s, but the client uses %s"
                   .formatted(String.join(", ", handshake.mechanisms()), mechanism));
     }
     try {
@@ -88,7 +91,7 @@ public final class SaslLogin {
               mechanism,
               isBearer() ? OAuthBearerRefreshingLogin.class : DefaultLogin.class,
               settings);
-      // Kafka's callbacks find name and password in the current subject.
+      // Kafka's callback handlers read the user name and password from the current subject.
       Subject.callAs(
           login.subject(),
           () -> {
@@ -96,7 +99,7 @@ public final class SaslLogin {
             return true;
           });
     } catch (LoginException | KafkaException | IllegalArgumentException e) {
-      throw new SaslException("--command-config has no usable login: " + e.getMessage(), e);
+      throw new SaslException("invalid SASL settings in --command-config: " + e.getMessage(), e);
     } catch (CompletionException e) {
       if (e.getCause() instanceof IOException failure) {
         throw failure;
@@ -114,15 +117,15 @@ public final class SaslLogin {
     SaslClient client =
         Sasl.createSaslClient(mechanisms, null, service, host, Map.of(), credentials);
     if (client == null) {
-      throw new SaslException("no login by " + mechanism + " is known here");
+      throw new SaslException("SASL mechanism " + mechanism + " is not supported by this client");
     }
     byte[] token = new byte[0];
     if (client.hasInitialResponse()) {
       token = client.evaluateChallenge(token);
     }
     while (token != null) {
-      byte[] answer = new KafkaExchange(socket, "").saslAuthenticate(token);
-      token = client.isComplete() ? null : client.evaluateChallenge(answer);
+      byte[] response = new KafkaExchange(socket, "").saslAuthenticate(token);
+      token = client.isComplete() ? null : client.evaluateChallenge(response);
     }
     client.dispose();
   }

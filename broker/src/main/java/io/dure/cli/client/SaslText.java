@@ -2,21 +2,21 @@ package io.dure.cli.client;
 
 import java.text.Normalizer;
 
-/** Which names and passwords all Kafka clients send as the same bytes. */
+/** Checks whether all Kafka clients encode a user name or password identically. */
 public final class SaslText {
   private SaslText() {}
 
   /**
-   * Returns whether SASLprep (RFC 4013) leaves the text as it is. Kafka's own client sends text
-   * unprepared and others prepare it, so with other text some of them could not log in.
+   * Returns whether SASLprep (RFC 4013) leaves the text unchanged. The Java client does not apply
+   * SASLprep but other clients do, so any other text would fail to authenticate with some clients.
    */
   public static boolean isPortable(String text) {
     return Normalizer.isNormalized(text, Normalizer.Form.NFKC)
         && text.codePoints().allMatch(SaslText::isPermitted);
   }
 
-  private static boolean isPermitted(int letter) {
-    return switch (Character.getType(letter)) {
+  private static boolean isPermitted(int codePoint) {
+    return switch (Character.getType(codePoint)) {
       case Character.CONTROL,
           Character.FORMAT,
           Character.LINE_SEPARATOR,
@@ -25,7 +25,7 @@ public final class SaslText {
           Character.SURROGATE,
           Character.UNASSIGNED ->
           false;
-      case Character.SPACE_SEPARATOR -> letter == ' ';
+      case Character.SPACE_SEPARATOR -> codePoint == ' ';
       default -> true;
     };
   }

@@ -11,36 +11,37 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 
-/** What to do when brokers refuse a login or a request. */
+/** Hints for authentication and authorization failures. */
 final class SecurityAdvice {
   private SecurityAdvice() {}
 
-  /** Empty if the failure has nothing to do with logins and rights. */
+  /** Returns the hint for a failure, or empty if the failure is not related to security. */
   static Optional<String> of(Throwable failure, Supplier<RequiredAccess> access) {
     return switch (failure) {
       case SecurityDisabledException _ ->
           Optional.of(
-              "These brokers keep no access lists, so every user may do everything. To change that,"
-                  + " start them with"
+              "No authorizer is configured, so all users have all permissions. To enable"
+                  + " ACLs, start the brokers with"
                   + " authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-                  + " and super.users=User:NAME for yourself.");
+                  + " and add yourself with super.users=User:NAME.");
       case ClusterAuthorizationException _ ->
           Optional.of(
-              "An administrator may do that: name the client file of one with --command-config"
-                  + " FILE.");
+              "This operation requires an administrator. Pass an administrator's client file"
+                  + " with --command-config FILE.");
       case AuthorizationException _ -> Optional.of(access.get().advice());
       case SaslAuthenticationException _ ->
           Optional.of(
-              "Name and password are in the file of --command-config. An administrator sets a new"
-                  + " password with "
+              "Check the user name and password in the --command-config file. An"
+                  + " administrator can reset the password with "
                   + DURE
                   + " user password NAME.");
       case UnsupportedSaslMechanismException _ ->
-          Optional.of("Set sasl.mechanism in the file of --command-config to one of those.");
+          Optional.of(
+              "Set sasl.mechanism in the --command-config file to one of the enabled mechanisms.");
       case IllegalSaslStateException _ ->
           Optional.of(
-              "This port takes no logins. Connect to one that does, or set security.protocol in the"
-                  + " file of --command-config to SSL or PLAINTEXT.");
+              "SASL is not enabled on this port. Connect to a SASL port, or set"
+                  + " security.protocol to SSL or PLAINTEXT in the --command-config file.");
       default -> Optional.empty();
     };
   }

@@ -1,4 +1,4 @@
-/** The connection of a command to a cluster, and the explanation of its failures. */
+/** Connects commands to a cluster and explains connection and request failures. */
 @NullMarked
 package io.dure.cli.client;
 

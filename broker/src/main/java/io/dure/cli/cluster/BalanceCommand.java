@@ -5,10 +5,11 @@ import static io.dure.base.ProgramName.DURE;
 import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.Progress;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
 import java.util.ArrayList;
@@ -21,18 +22,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code dure broker balance}: shows what is moving, what will move, and why, and waits until
- * nothing is left to move.
+ * {@code dure broker balance}: shows ongoing and planned moves with their reasons, and waits until
+ * the cluster is balanced.
  */
 @Command(
     name = "balance",
     mixinStandardHelpOptions = true,
     description = {
-      "Show what the cluster moves by itself, and why; wait until it is even.",
-      "Balancing is on unless somebody paused it: nothing needs to be started."
+      "Show automatic partition moves and wait until the cluster is balanced.",
+      "Balancing runs automatically unless it has been paused."
     })
 final class BalanceCommand implements Callable<Integer> {
-  private static final int SHOWN = 40;
+  private static final int MAX_ROWS = 40;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -40,13 +41,17 @@ final class BalanceCommand implements Callable<Integer> {
   Mode mode = new Mode();
 
   static final class Mode {
-    @Option(names = "--dry-run", description = "Only show what would move, and why.")
+    @Option(
+        names = "--dry-run",
+        description = "Show the planned moves and their reasons without waiting.")
     boolean dryRun;
 
-    @Option(names = "--pause", description = "Begin no more moves; what is under way is finished.")
+    @Option(
+        names = "--pause",
+        description = "Pause balancing. Moves in progress run to completion.")
     boolean pause;
 
-    @Option(names = "--resume", description = "Go on.")
+    @Option(names = "--resume", description = "Resume balancing.")
     boolean resume;
   }
 
@@ -55,7 +60,7 @@ final class BalanceCommand implements Callable<Integer> {
     TerminalOutput terminalOutput = TerminalOutput.standard();
     try (Admin admin = cluster.majorityAdmin()) {
       if (mode.pause || mode.resume) {
-        BalanceView.enable(admin, mode.resume);
+        BalanceView.setEnabled(admin, mode.resume);
         String state = mode.resume ? "on" : "paused";
         terminalOutput.line(
             cluster.json() ? Json.write(Json.object("balance", state)) : "balancing is " + state);
@@ -72,16 +77,16 @@ final class BalanceCommand implements Callable<Integer> {
       }
       if (!view.enabled()) {
         throw new CommandException(
-            "balancing is paused; " + DURE + " broker balance --resume goes on");
+            "balancing is paused; resume it with " + DURE + " broker balance --resume");
       }
       Progress.await(
           terminalOutput,
           () -> {
             BalanceReport now = BalanceView.read(cluster.dureAdmin());
             int left = now.plan().size() + now.moving().size();
-            return new Progress.Step(left, left + " partitions left to be moved");
+            return new Progress.Step(left, Plural.count(left, "partition") + " left to move");
           });
-      terminalOutput.line(terminalOutput.ink(Ink.GOOD, "even"));
+      terminalOutput.line(terminalOutput.style(Style.GOOD, "balanced"));
       return 0;
     }
   }
@@ -90,35 +95,36 @@ final class BalanceCommand implements Callable<Integer> {
     terminalOutput.line(
         "balancing is "
             + (view.enabled()
-                ? terminalOutput.ink(Ink.GOOD, "on")
-                : terminalOutput.ink(Ink.WARN, "paused")));
-    part("under way", view.moving(), terminalOutput);
-    part("to come", view.plan(), terminalOutput);
+                ? terminalOutput.style(Style.GOOD, "on")
+                : terminalOutput.style(Style.WARN, "paused")));
+    printMoves("in progress", view.moving(), terminalOutput);
+    printMoves("planned", view.plan(), terminalOutput);
     if (view.plan().isEmpty() && view.moving().isEmpty()) {
-      terminalOutput.line("nothing moves, nothing needs to");
+      terminalOutput.line("the cluster is balanced; no moves are needed");
     }
   }
 
-  private static void part(String title, List<Move> changes, TerminalOutput terminalOutput) {
+  private static void printMoves(String title, List<Move> changes, TerminalOutput terminalOutput) {
     if (changes.isEmpty()) {
       return;
     }
     terminalOutput.blank();
     terminalOutput.line(
-        terminalOutput.ink(Ink.BOLD, title) + ": " + changes.size() + " partitions");
+        terminalOutput.style(Style.BOLD, title) + ": " + Plural.count(changes.size(), "partition"));
     var rows = new ArrayList<List<Cell>>();
-    for (Move change : changes.subList(0, Math.min(SHOWN, changes.size()))) {
+    for (Move change : changes.subList(0, Math.min(MAX_ROWS, changes.size()))) {
       rows.add(
           List.of(
-              new Cell(change.name(), Ink.NAME),
+              new Cell(change.name(), Style.NAME),
               Cell.of(Move.text(change.from())),
               Cell.of(Move.text(change.to())),
-              Cell.of(change.from().containsAll(change.to()) ? "leads" : "copies"),
+              Cell.of(change.from().containsAll(change.to()) ? "leader" : "replicas"),
               Cell.of(String.join("; ", BalanceView.reasons(change)))));
     }
-    terminalOutput.table(List.of("PARTITION", "FROM", "TO", "MOVES", "BECAUSE"), rows);
-    if (changes.size() > SHOWN) {
-      terminalOutput.line("  and " + (changes.size() - SHOWN) + " more (-o json tells all)");
+    terminalOutput.table(List.of("PARTITION", "FROM", "TO", "TYPE", "REASON"), rows);
+    if (changes.size() > MAX_ROWS) {
+      terminalOutput.line(
+          "  and " + (changes.size() - MAX_ROWS) + " more (use -o json to list all)");
     }
   }
 }

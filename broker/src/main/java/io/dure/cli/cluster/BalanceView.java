@@ -20,15 +20,15 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** Reads, formats and configures the cluster's balancer. */
 public final class BalanceView {
-  /** The setting that lists the brokers that must not lead and get no new replicas. */
+  /** The setting that lists the brokers that must not lead partitions or receive new replicas. */
   public static final String DRAINED = "brokers.drained";
 
-  /** The setting that lists the brokers from which all replicas are moved away. */
+  /** The setting that lists the brokers whose replicas must all be moved to other brokers. */
   public static final String DECOMMISSIONED = "brokers.decommissioned";
 
   public static final String BALANCE = "balance.enable";
 
-  /** The resource of the settings for the whole cluster. */
+  /** The resource for cluster-wide settings. */
   private static final ConfigResource CLUSTER = new ConfigResource(ConfigResource.Type.BROKER, "");
 
   private BalanceView() {}
@@ -38,7 +38,7 @@ public final class BalanceView {
     try {
       return admin.call(new AdminRequest.DescribeBalance());
     } catch (InvalidRequestException e) {
-      throw new CommandException("these brokers have no balancer: they are not Dure's");
+      throw new CommandException("this command requires Dure brokers: the cluster has no balancer");
     }
   }
 
@@ -46,8 +46,8 @@ public final class BalanceView {
     return move.reasons().stream().map(it -> MoveTexts.ENGLISH.of(it.code(), it.values())).toList();
   }
 
-  /** Adds a broker to a setting that lists brokers, or removes it. */
-  public static void list(Admin admin, String key, int broker, boolean add)
+  /** Adds a broker to, or removes it from, a setting that lists brokers. */
+  public static void updateBrokerList(Admin admin, String key, int broker, boolean add)
       throws ExecutionException, InterruptedException {
     alter(
         admin,
@@ -56,7 +56,7 @@ public final class BalanceView {
             add ? AlterConfigOp.OpType.APPEND : AlterConfigOp.OpType.SUBTRACT));
   }
 
-  static void enable(Admin admin, boolean on) throws ExecutionException, InterruptedException {
+  static void setEnabled(Admin admin, boolean on) throws ExecutionException, InterruptedException {
     alter(
         admin,
         new AlterConfigOp(new ConfigEntry(BALANCE, String.valueOf(on)), AlterConfigOp.OpType.SET));

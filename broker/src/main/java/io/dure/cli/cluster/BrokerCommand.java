@@ -8,10 +8,11 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.Progress;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Load;
 import java.util.ArrayList;
@@ -28,11 +29,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dure broker}: shows the load of the brokers, and removes brokers from the cluster. */
+/** {@code dure broker}: shows broker load and removes brokers from the cluster. */
 @Command(
     name = "broker",
     mixinStandardHelpOptions = true,
-    description = "List brokers, balance them, and have one leave.",
+    description = "List, balance, drain, and decommission brokers.",
     subcommands = {
       BrokerCommand.ListAll.class,
       BalanceCommand.class,
@@ -50,7 +51,7 @@ public final class BrokerCommand {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "List the brokers with what each leads and keeps.")
+      description = "List brokers with their leader counts, replica counts, and load.")
   static final class ListAll implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -70,15 +71,16 @@ public final class BrokerCommand {
                               "id", e.getKey(),
                               "address", broker(view, e.getKey()).map(ClusterView.Broker::address),
                               "rack", broker(view, e.getKey()).flatMap(ClusterView.Broker::rack),
-                              "leads", view.leads(e.getKey()),
-                              "copies", view.copies(e.getKey()),
+                              "leads", view.leaderCount(e.getKey()),
+                              "copies", view.replicaCount(e.getKey()),
                               "bytes", load(balance, e.getKey()).map(Load::bytes),
                               "bytesPerSecond", load(balance, e.getKey()).map(Load::bytesPerSecond),
                               "state", e.getValue()))
                       .toList()));
         } else {
           terminalOutput.table(
-              List.of("BROKER", "ADDRESS", "RACK", "LEADS", "COPIES", "DISK", "TAKES IN", "STATE"),
+              List.of(
+                  "BROKER", "ADDRESS", "RACK", "LEADERS", "REPLICAS", "DISK", "BYTES IN", "STATE"),
               rows(view, balance));
         }
         return 0;
@@ -92,23 +94,32 @@ public final class BrokerCommand {
           .forEach((id, state) ->
               rows.add(
                   List.of(
-                      new Cell(String.valueOf(id), Ink.NAME),
+                      new Cell(String.valueOf(id), Style.NAME),
                       Cell.of(broker(view, id).map(ClusterView.Broker::address).orElse("-")),
                       Cell.of(broker(view, id).flatMap(ClusterView.Broker::rack).orElse("-")),
-                      Cell.of(view.leads(id)),
-                      Cell.of(view.copies(id)),
+                      Cell.of(view.leaderCount(id)),
+                      Cell.of(view.replicaCount(id)),
                       Cell.of(size(load(balance, id).map(Load::bytes), "")),
                       Cell.of(size(load(balance, id).map(Load::bytesPerSecond), "/s")),
-                      new Cell(state, state.equals("open") ? Ink.GOOD : Ink.WARN))));
+                      stateCell(state))));
       return rows;
     }
 
     /**
-     * Formats a size. It is unknown for some seconds after a change of controllers, until the
-     * leaders have reported to the new one.
+     * Formats a size. Sizes are unknown for a few seconds after a controller change, until the
+     * leaders have reported to the new controller.
      */
     private static String size(Optional<Long> bytes, String per) {
       return bytes.map(it -> Bytes.text(it) + per).orElse("-");
+    }
+
+    /** Returns the state in the terms that {@code dure status} uses. */
+    private static Cell stateCell(String state) {
+      return switch (state) {
+        case "open" -> new Cell("live", Style.GOOD);
+        case "absent" -> new Cell("offline", Style.WARN);
+        default -> new Cell(state, Style.WARN);
+      };
     }
 
     private static Optional<Load> load(BalanceReport balance, int broker) {
@@ -120,11 +131,11 @@ public final class BrokerCommand {
     }
   }
 
-  /** The common part of the commands for one broker. */
-  abstract static sealed class OfOne implements Callable<Integer> {
+  /** The base class of the commands that operate on a single broker. */
+  abstract static sealed class SingleBrokerCommand implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(paramLabel = "N", description = "The broker's number.")
+    @Parameters(paramLabel = "N", description = "Broker ID.")
     int broker;
 
     @Override
@@ -133,14 +144,14 @@ public final class BrokerCommand {
         BalanceReport balance = BalanceView.read(cluster.dureAdmin());
         if (!balance.brokers().containsKey(broker)) {
           throw new CommandException(
-              "no broker "
+              "unknown broker ID "
                   + broker
-                  + "; there are "
+                  + "; registered brokers: "
                   + String.join(
                       ", ", balance.brokers().keySet().stream().map(String::valueOf).toList()));
         }
         TerminalOutput terminalOutput =
-            cluster.json() ? TerminalOutput.aside() : TerminalOutput.standard();
+            cluster.json() ? TerminalOutput.standardError() : TerminalOutput.standard();
         String done = run(admin, balance, terminalOutput);
         if (cluster.json()) {
           TerminalOutput.standard().line(Json.write(object("broker", broker, "state", done)));
@@ -149,7 +160,7 @@ public final class BrokerCommand {
       }
     }
 
-    /** Returns the state of the broker afterwards. */
+    /** Runs the command and returns the resulting state of the broker. */
     abstract String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput)
         throws Exception;
   }
@@ -158,26 +169,27 @@ public final class BrokerCommand {
       name = "drain",
       mixinStandardHelpOptions = true,
       description = {
-        "Have a broker lead nothing, before work on its machine.",
-        "It keeps its copies and is given no new ones, until undrain."
+        "Move all leaders off a broker, for example before maintenance.",
+        "The broker keeps its replicas but receives no new ones until it is undrained."
       })
-  static final class Drain extends OfOne {
+  static final class Drain extends SingleBrokerCommand {
     @Override
     String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput) throws Exception {
-      BalanceView.list(admin, BalanceView.DRAINED, broker, true);
+      BalanceView.updateBrokerList(admin, BalanceView.DRAINED, broker, true);
       Progress.await(
           terminalOutput,
           () -> {
-            long leads = ClusterView.read(admin, true).leads(broker);
-            return new Progress.Step(leads, "broker " + broker + " leads " + leads + " partitions");
+            long leads = ClusterView.read(admin, true).leaderCount(broker);
+            return new Progress.Step(
+                leads, "broker " + broker + " leads " + Plural.count(leads, "partition"));
           });
       terminalOutput.line(
-          terminalOutput.ink(Ink.GOOD, "broker " + broker + " leads nothing")
+          terminalOutput.style(Style.GOOD, "broker " + broker + " is drained")
               + "; "
               + DURE
               + " broker undrain "
               + broker
-              + " takes it back");
+              + " returns it to service");
       return "drained";
     }
   }
@@ -185,14 +197,14 @@ public final class BrokerCommand {
   @Command(
       name = "undrain",
       mixinStandardHelpOptions = true,
-      description = "Take a drained or decommissioned broker back.")
-  static final class Undrain extends OfOne {
+      description = "Return a drained or decommissioned broker to service.")
+  static final class Undrain extends SingleBrokerCommand {
     @Override
     String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput) throws Exception {
-      BalanceView.list(admin, BalanceView.DRAINED, broker, false);
-      BalanceView.list(admin, BalanceView.DECOMMISSIONED, broker, false);
+      BalanceView.updateBrokerList(admin, BalanceView.DRAINED, broker, false);
+      BalanceView.updateBrokerList(admin, BalanceView.DECOMMISSIONED, broker, false);
       terminalOutput.line(
-          "broker " + broker + " is like the others again and gets its share by itself");
+          "broker " + broker + " is back in service; partitions will be rebalanced automatically");
       return "open";
     }
   }
@@ -201,52 +213,60 @@ public final class BrokerCommand {
       name = "decommission",
       mixinStandardHelpOptions = true,
       description = {
-        "Move everything away from a broker, dead or alive; undrain takes that back.",
-        "Once it is empty, without a vote, and stopped, it is forgotten by itself."
+        "Move all replicas off a broker, whether it is running or offline. Use undrain to cancel.",
+        "The broker is unregistered automatically once it is empty, no longer a voter, and"
+            + " stopped."
       })
-  static final class Decommission extends OfOne {
-    @Option(names = "--no-wait", description = "Do not wait until it is empty.")
+  static final class Decommission extends SingleBrokerCommand {
+    @Option(names = "--no-wait", description = "Do not wait until the broker is empty.")
     boolean noWait;
 
     @Override
     String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput) throws Exception {
       if (!balance.enabled()) {
         throw new CommandException(
-            "balancing is paused; " + DURE + " broker balance --resume goes on");
+            "balancing is paused; resume it with " + DURE + " broker balance --resume");
       }
-      warnOfFewerCopies(ClusterView.read(admin, true), balance, terminalOutput);
-      BalanceView.list(admin, BalanceView.DECOMMISSIONED, broker, true);
+      warnIfTooFewBrokers(ClusterView.read(admin, true), balance, terminalOutput);
+      BalanceView.updateBrokerList(admin, BalanceView.DECOMMISSIONED, broker, true);
       if (noWait) {
         terminalOutput.line(
-            "broker " + broker + " is being emptied; " + DURE + " broker list shows how far");
+            "broker "
+                + broker
+                + " is being decommissioned; "
+                + DURE
+                + " broker list shows the progress");
         return "decommissioned";
       }
       Progress.await(
           terminalOutput,
           () -> {
-            long left = ClusterView.read(admin, true).copies(broker);
-            boolean votes = votes(admin);
+            long left = ClusterView.read(admin, true).replicaCount(broker);
+            boolean isVoter = isVoter(admin);
             return new Progress.Step(
-                left + (votes ? 1 : 0),
-                "broker %d keeps %d copies%s"
-                    .formatted(broker, left, votes ? " and votes for the controller" : ""));
+                left + (isVoter ? 1 : 0),
+                "broker %d has %s left%s"
+                    .formatted(
+                        broker,
+                        Plural.count(left, "replica"),
+                        isVoter ? " and is still a metadata quorum voter" : ""));
           });
       terminalOutput.line(
-          terminalOutput.ink(Ink.GOOD, "broker " + broker + " is empty")
-              + "; stop its process, then it is forgotten");
+          terminalOutput.style(Style.GOOD, "broker " + broker + " is empty")
+              + "; stop its process, and it will be unregistered automatically");
       return "empty";
     }
 
     /**
-     * Returns whether the broker is a voter of the metadata quorum. If it stopped as a voter, the
-     * others could be left without a majority.
+     * Returns whether the broker is a voter of the metadata quorum. Stopping it while it is a voter
+     * could leave the quorum without a majority.
      */
-    private boolean votes(Admin admin) throws Exception {
+    private boolean isVoter(Admin admin) throws Exception {
       return admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
           .anyMatch(voter -> voter.replicaId() == broker);
     }
 
-    private void warnOfFewerCopies(
+    private void warnIfTooFewBrokers(
         ClusterView view, BalanceReport balance, TerminalOutput terminalOutput) {
       long others =
           balance.brokers().entrySet().stream()
@@ -254,17 +274,17 @@ public final class BrokerCommand {
               .count();
       if (others == 0) {
         throw new CommandException(
-            "there is no other broker that could take what broker " + broker + " has");
+            "cannot decommission broker "
+                + broker
+                + ": no other broker is available for its replicas");
       }
       long fewer = view.topics().stream().filter(p -> p.replicas().size() > others).count();
       if (fewer > 0) {
         terminalOutput.line(
-            terminalOutput.ink(
-                Ink.WARN,
-                fewer
-                    + " partitions will have "
-                    + others
-                    + " copies until another broker comes, as no more are left"));
+            terminalOutput.style(
+                Style.WARN,
+                "warning: %s will have only %s until another broker joins"
+                    .formatted(Plural.count(fewer, "partition"), Plural.count(others, "replica"))));
       }
     }
   }
@@ -272,8 +292,8 @@ public final class BrokerCommand {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Forget a broker that is dead and keeps nothing.")
-  static final class Remove extends OfOne {
+      description = "Unregister a broker that is offline and has no replicas.")
+  static final class Remove extends SingleBrokerCommand {
     @Override
     String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput) throws Exception {
       try {
@@ -285,7 +305,7 @@ public final class BrokerCommand {
         }
         throw failure;
       }
-      terminalOutput.line("broker " + broker + " is forgotten");
+      terminalOutput.line("broker " + broker + " was removed");
       return "removed";
     }
   }

@@ -1,6 +1,7 @@
 package io.dure.cli.cluster;
 
 import io.dure.base.DiskReserve;
+import io.dure.cli.terminal.Plural;
 import io.dure.doctor.Observations;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,24 +21,24 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The state of the brokers' disks. Brokers that do not answer in time are left out.
+ * The disk state of the brokers. Brokers that do not respond in time are omitted.
  *
- * @param volumes the volumes of the data folders
- * @param failed folders of replicas that are out of use because the disk failed
+ * @param volumes the volumes that contain the data directories
+ * @param failed the directories of replicas that are offline because of a disk failure
  */
 record BrokerDisks(Map<Integer, Observations.Disk> volumes, Map<Integer, List<String>> failed) {
 
-  /** Reads the disks, after asking each broker for its reserve. */
+  /** Queries each broker's disk reserve and then reads the disk state. */
   static BrokerDisks read(Admin admin, Collection<Integer> brokers, long timeoutMs)
       throws InterruptedException {
-    Map<Integer, KafkaFuture<Config>> asked = new HashMap<>();
+    Map<Integer, KafkaFuture<Config>> futures = new HashMap<>();
     for (int id : brokers) {
       var broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id));
-      asked.put(id, admin.describeConfigs(List.of(broker)).values().get(broker));
+      futures.put(id, admin.describeConfigs(List.of(broker)).values().get(broker));
     }
     Map<Integer, Long> reserves = new HashMap<>();
-    for (Map.Entry<Integer, KafkaFuture<Config>> each : asked.entrySet()) {
-      inTime(each.getValue(), timeoutMs)
+    for (Map.Entry<Integer, KafkaFuture<Config>> each : futures.entrySet()) {
+      await(each.getValue(), timeoutMs)
           .flatMap(BrokerDisks::reserve)
           .ifPresent(bytes -> reserves.put(each.getKey(), bytes));
     }
@@ -45,9 +46,9 @@ record BrokerDisks(Map<Integer, Observations.Disk> volumes, Map<Integer, List<St
   }
 
   /**
-   * Reads the disks.
+   * Reads the disk state.
    *
-   * @param reserves {@code disk.reserve.bytes} of the brokers
+   * @param reserves the {@code disk.reserve.bytes} of each broker
    */
   static BrokerDisks read(
       Admin admin, Collection<Integer> brokers, Map<Integer, Long> reserves, long timeoutMs)
@@ -56,9 +57,10 @@ record BrokerDisks(Map<Integer, Observations.Disk> volumes, Map<Integer, List<St
     for (Map.Entry<Integer, KafkaFuture<Map<String, LogDirDescription>>> each :
         admin.describeLogDirs(brokers).descriptions().entrySet()) {
       Optional<Long> reserve = Optional.ofNullable(reserves.get(each.getKey()));
-      inTime(each.getValue(), timeoutMs)
-          .ifPresent(folders ->
-              folders.forEach((folder, of) -> disks.add(each.getKey(), folder, of, reserve)));
+      await(each.getValue(), timeoutMs)
+          .ifPresent(directories ->
+              directories.forEach(
+                  (directory, of) -> disks.add(each.getKey(), directory, of, reserve)));
     }
     return disks;
   }
@@ -69,18 +71,18 @@ record BrokerDisks(Map<Integer, Observations.Disk> volumes, Map<Integer, List<St
         .map(Long::valueOf);
   }
 
-  private static <T> Optional<T> inTime(KafkaFuture<T> answer, long timeoutMs)
+  private static <T> Optional<T> await(KafkaFuture<T> response, long timeoutMs)
       throws InterruptedException {
     try {
-      return Optional.of(answer.get(timeoutMs, TimeUnit.MILLISECONDS));
+      return Optional.of(response.get(timeoutMs, TimeUnit.MILLISECONDS));
     } catch (ExecutionException | TimeoutException e) {
       return Optional.empty(); // reported as unknown
     }
   }
 
-  private void add(int broker, String folder, LogDirDescription of, Optional<Long> reserve) {
+  private void add(int broker, String directory, LogDirDescription of, Optional<Long> reserve) {
     if (of.error() != null) {
-      failed.computeIfAbsent(broker, _ -> new ArrayList<>()).add(folder);
+      failed.computeIfAbsent(broker, _ -> new ArrayList<>()).add(directory);
     }
     OptionalLong total = of.totalBytes();
     OptionalLong usable = of.usableBytes();
@@ -89,18 +91,18 @@ record BrokerDisks(Map<Integer, Observations.Disk> volumes, Map<Integer, List<St
           reserve
               .filter(wanted ->
                   usable.getAsLong()
-                      < DiskReserve.enoughAgain(DiskReserve.of(wanted, total.getAsLong())))
+                      < DiskReserve.resumeThreshold(DiskReserve.of(wanted, total.getAsLong())))
               .isPresent();
       volumes.put(
-          broker, new Observations.Disk(folder, total.getAsLong(), usable.getAsLong(), low));
+          broker, new Observations.Disk(directory, total.getAsLong(), usable.getAsLong(), low));
     }
   }
 
-  /** Describes the trouble of a broker's disk in a few words; empty if there is none. */
-  Optional<String> trouble(int broker) {
-    List<String> copies = failed.getOrDefault(broker, List.of());
-    if (!copies.isEmpty()) {
-      return Optional.of("disk failed under " + copies.size() + " copies");
+  /** Returns a short description of a broker's disk problem, if any. */
+  Optional<String> problem(int broker) {
+    List<String> replicas = failed.getOrDefault(broker, List.of());
+    if (!replicas.isEmpty()) {
+      return Optional.of("disk failure (" + Plural.count(replicas.size(), "replica") + " offline)");
     }
     return Optional.ofNullable(volumes.get(broker))
         .filter(Observations.Disk::low)

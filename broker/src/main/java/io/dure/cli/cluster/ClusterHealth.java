@@ -1,12 +1,12 @@
 package io.dure.cli.cluster;
 
 import io.dure.base.MemoryUse;
-import io.dure.cli.client.ClientPath;
 import io.dure.cli.client.ClusterView;
+import io.dure.cli.client.ConnectionProbe;
 import io.dure.cli.client.Parallel;
 import io.dure.cli.client.RawMetadata;
 import io.dure.doctor.Observations;
-import io.dure.doctor.Observations.Reach;
+import io.dure.doctor.Observations.Reachability;
 import io.dure.rpc.NodeStatus;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,13 +36,14 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
- * Observes a cluster with the Admin client, for the {@link io.dure.doctor.Checkup}. What is not
- * answered in time is left unknown, except for the lists of brokers and topics, which are required.
+ * Collects the observations for a {@link io.dure.doctor.Checkup} with the Admin client. Values
+ * whose requests time out remain unknown, except for the broker and topic lists, which are
+ * required.
  */
 final class ClusterHealth {
   private static final long VOTER_SILENCE_MS = 5_000;
 
-  /** A controller answers quickly or not at all. */
+  /** The timeout for controller requests. A controller responds either quickly or not at all. */
   private static final long CONTROLLER_MS = 2_000;
 
   private static final Comparator<MemoryUse> BY_LABEL =
@@ -50,13 +51,13 @@ final class ClusterHealth {
 
   private final Admin admin;
   private final NodeReports reports;
-  private final ClientPath path;
+  private final ConnectionProbe path;
   private final long timeoutMs;
   private final boolean fromOutside;
   private final Map<Integer, Long> reserves = new HashMap<>();
 
   ClusterHealth(
-      Admin admin, NodeReports reports, ClientPath path, long timeoutMs, boolean fromOutside) {
+      Admin admin, NodeReports reports, ConnectionProbe path, long timeoutMs, boolean fromOutside) {
     this.reports = reports;
     this.path = path;
     this.admin = admin;
@@ -68,28 +69,29 @@ final class ClusterHealth {
     DescribeClusterResult cluster =
         admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
     Collection<Node> nodes = cluster.nodes().get(timeoutMs, TimeUnit.MILLISECONDS);
-    Map<Integer, Reach> reaches = new HashMap<>();
+    Map<Integer, Reachability> reaches = new HashMap<>();
     Map<Integer, Long> certificateLeftMs = new HashMap<>();
-    List<Integer> answering = new ArrayList<>();
+    List<Integer> reachable = new ArrayList<>();
     List<Node> live = nodes.stream().filter(node -> !node.isFenced()).toList();
-    List<ClientPath.End> ends = Parallel.map(live, node -> path.walk(RawMetadata.address(node)));
+    List<ConnectionProbe.Result> ends =
+        Parallel.map(live, node -> path.probe(RawMetadata.address(node)));
     for (int i = 0; i < live.size(); i++) {
       int id = live.get(i).id();
-      reaches.put(id, ClientPath.reach(ends.get(i)));
-      if (ends.get(i) instanceof ClientPath.End.Kafka(Optional<Long> certificateEndsMs)) {
+      reaches.put(id, ConnectionProbe.reach(ends.get(i)));
+      if (ends.get(i) instanceof ConnectionProbe.Result.Kafka(Optional<Long> certificateEndsMs)) {
         certificateEndsMs.ifPresent(
             endsMs -> certificateLeftMs.put(id, endsMs - System.currentTimeMillis()));
-        answering.add(id);
+        reachable.add(id);
       }
     }
-    // The broker that was asked may be the only one that knows no controller.
-    boolean controlled =
-        ClusterView.controller(cluster).isPresent() || answering.size() * 2 > live.size();
-    identities(answering, reaches);
-    BrokerDisks disks = BrokerDisks.read(admin, answering, reserves, timeoutMs);
-    // Brokers that are unreachable from here are asked through the controller.
-    List<Integer> asked = controlled ? live.stream().map(Node::id).toList() : answering;
-    Map<Integer, NodeStatus> statuses = reports.statuses(asked);
+    // The queried broker may be the only one that is unaware of the controller.
+    boolean hasController =
+        ClusterView.controller(cluster).isPresent() || reachable.size() * 2 > live.size();
+    verifyIdentities(reachable, reaches);
+    BrokerDisks disks = BrokerDisks.read(admin, reachable, reserves, timeoutMs);
+    // Brokers that are unreachable from this client are queried through the controller.
+    List<Integer> queried = hasController ? live.stream().map(Node::id).toList() : reachable;
+    Map<Integer, NodeStatus> statuses = reports.statuses(queried);
     List<Observations.Broker> brokers = new ArrayList<>();
     for (Node node : nodes) {
       Optional<NodeStatus> status = Optional.ofNullable(statuses.get(node.id()));
@@ -98,7 +100,7 @@ final class ClusterHealth {
               node.id(),
               RawMetadata.address(node),
               !node.isFenced(),
-              reaches.getOrDefault(node.id(), new Reach.NotTried()),
+              reaches.getOrDefault(node.id(), new Reachability.NotTried()),
               Optional.ofNullable(disks.volumes().get(node.id())),
               Optional.empty(),
               Optional.empty(),
@@ -108,10 +110,10 @@ final class ClusterHealth {
               status.filter(NodeStatus::isOpenToAll).isPresent()));
     }
     Observations.Quorum quorum =
-        controlled ? quorum() : new Observations.Quorum(Optional.empty(), List.of(), Map.of());
+        hasController ? quorum() : new Observations.Quorum(Optional.empty(), List.of(), Map.of());
     return new Observations(
         brokers,
-        partitions(reports.unflushedTopics(answering)),
+        partitions(reports.unflushedTopics(reachable)),
         Optional.of(quorum),
         NodeReports.each(statuses, NodeStatus::waits),
         NodeReports.each(statuses, it -> it.memory().stream().sorted(BY_LABEL).toList()),
@@ -119,18 +121,18 @@ final class ClusterHealth {
   }
 
   /**
-   * Asks the broker at each address for the settings of the broker that should be there. A broker
-   * only answers for itself, so a refusal shows that another one has the address. Fails if the user
-   * may not ask.
+   * Verifies that each address leads to the expected broker by requesting that broker's settings. A
+   * broker describes only its own settings, so a rejection means that a different broker is at the
+   * address. Fails if the user is not authorized.
    */
-  private void identities(List<Integer> answering, Map<Integer, Reach> reaches)
+  private void verifyIdentities(List<Integer> reachable, Map<Integer, Reachability> reaches)
       throws ExecutionException, InterruptedException {
-    Map<Integer, KafkaFuture<Config>> asked = new LinkedHashMap<>();
-    for (int id : answering) {
+    Map<Integer, KafkaFuture<Config>> queried = new LinkedHashMap<>();
+    for (int id : reachable) {
       var broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id));
-      asked.put(id, admin.describeConfigs(List.of(broker)).values().get(broker));
+      queried.put(id, admin.describeConfigs(List.of(broker)).values().get(broker));
     }
-    for (Map.Entry<Integer, KafkaFuture<Config>> each : asked.entrySet()) {
+    for (Map.Entry<Integer, KafkaFuture<Config>> each : queried.entrySet()) {
       try {
         Config config = each.getValue().get(timeoutMs, TimeUnit.MILLISECONDS);
         BrokerDisks.reserve(config).ifPresent(bytes -> reserves.put(each.getKey(), bytes));
@@ -142,16 +144,18 @@ final class ClusterHealth {
         reaches.put(
             each.getKey(),
             why.contains("broker id")
-                ? new Reach.Somebody(why)
-                : new Reach.Silent("it answers no question: " + why));
+                ? new Reachability.WrongServer(why)
+                : new Reachability.Unreachable("the request failed: " + why));
       } catch (TimeoutException e) {
         reaches.put(
-            each.getKey(), new Reach.Silent("no answer about itself within " + timeoutMs + " ms"));
+            each.getKey(),
+            new Reachability.Unreachable(
+                "no response to DescribeConfigs within " + timeoutMs + " ms"));
       }
     }
   }
 
-  /** The voters that have caught up lately, compared with the leader's own timestamp. */
+  /** Returns the voters that have caught up recently, relative to the leader's timestamp. */
   private static Set<Integer> responsive(QuorumInfo info) {
     long newestMs =
         info.voters().stream()

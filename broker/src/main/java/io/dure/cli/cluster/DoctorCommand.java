@@ -3,20 +3,21 @@ package io.dure.cli.cluster;
 import static io.dure.base.Json.object;
 
 import io.dure.base.Json;
-import io.dure.cli.client.ClientPath;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.ConnectionProbe;
 import io.dure.cli.client.Parallel;
 import io.dure.cli.client.RawMetadata;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.FindingTexts;
 import io.dure.doctor.Observations;
-import io.dure.doctor.Observations.Reach;
+import io.dure.doctor.Observations.Reachability;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,28 +36,29 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code dure doctor}: connects to the cluster step by step as a client does, checks it, and prints
- * what is wrong and what to do. The exit status is 1 if a finding is more than a note.
+ * {@code dure doctor}: connects to the cluster in the same steps as a client, checks its health,
+ * and prints each problem with its remedy. The exit status is 1 if any finding is more severe than
+ * a note.
  */
 @Command(
     name = "doctor",
     mixinStandardHelpOptions = true,
-    description = "What is wrong, and what to do about it.")
+    description = "Diagnose cluster problems and suggest fixes.")
 public final class DoctorCommand implements Callable<Integer> {
-  private static final long PATIENCE_MS = 2_000;
+  private static final long RECHECK_DELAY_MS = 2_000;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
   @Option(
       names = "--probe",
       paramLabel = "TOPIC",
-      description = "Also write a record to this topic and read it again.")
+      description = "Also write a test record to this topic and read it back.")
   Optional<String> probe = Optional.empty();
 
   @Option(
       names = "--language",
       paramLabel = "en|ko",
-      description = "The language of findings (default: the system's).")
+      description = "Language of the findings (default: the system language).")
   String language = Locale.getDefault(Locale.Category.DISPLAY).getLanguage();
 
   private boolean fromOutside;
@@ -64,41 +66,40 @@ public final class DoctorCommand implements Callable<Integer> {
   private final List<Finding> findings = new ArrayList<>();
 
   /** A step with its result. */
-  private record Step(String what, boolean ok, String how) {
+  private record Step(String what, boolean ok, String result) {
     Map<String, Object> asMap() {
-      return object("step", what, "ok", ok, "how", how);
+      return object("step", what, "ok", ok, "how", result);
     }
   }
 
   @Override
   public Integer call() throws Exception {
     fromOutside = !cluster.bootstrap().matches("(127\\.|localhost:|\\[::1]).*");
-    List<String> reached = walkBootstrap();
+    List<String> reached = probeBootstrap();
     if (!reached.isEmpty()) {
-      List<String> answering = walkBrokers(reached);
-      if (!answering.isEmpty()) {
-        // Use only addresses at which a broker answers: a client would try the others in turn, and
-        // wait.
-        cluster.bootstrap = String.join(",", answering);
+      List<String> reachable = probeBrokers(reached);
+      if (!reachable.isEmpty()) {
+        // Use only reachable addresses. Otherwise the client would time out on each of the others.
+        cluster.bootstrap = String.join(",", reachable);
         Admin admin = cluster.admin();
         try {
-          look(admin, answering);
+          checkCluster(admin, reachable);
         } finally {
-          // Do not wait for unanswered requests: without a controller they never end.
+          // Do not wait for pending requests, which never complete without a controller.
           admin.close(Duration.ZERO);
         }
       }
     }
-    tell(Checkup.sorted(findings));
+    print(Checkup.sorted(findings));
     return findings.stream().allMatch(each -> each.severity() == Severity.LOW) ? 0 : 1;
   }
 
-  private List<String> walkBootstrap() {
+  private List<String> probeBootstrap() {
     var reached = new ArrayList<String>();
     for (String address : cluster.bootstrap().split(",", -1)) {
-      ClientPath.End end = cluster.path().walk(address.strip());
-      Optional<Finding> wrong = ClientPath.bootstrap(address.strip(), end);
-      steps.add(new Step(address.strip(), wrong.isEmpty(), ClientPath.words(end)));
+      ConnectionProbe.Result end = cluster.probe().probe(address.strip());
+      Optional<Finding> wrong = ConnectionProbe.bootstrap(address.strip(), end);
+      steps.add(new Step(address.strip(), wrong.isEmpty(), ConnectionProbe.describe(end)));
       if (wrong.isEmpty()) {
         reached.add(address.strip());
       }
@@ -108,50 +109,51 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   /**
-   * Connects to each broker address in the metadata of the first broker that answers. Returns the
-   * addresses at which a broker answers.
+   * Probes each broker address in the metadata of the first broker that responds, and returns the
+   * reachable addresses.
    */
-  private List<String> walkBrokers(List<String> reached) {
-    Optional<RawMetadata> told = Optional.empty();
+  private List<String> probeBrokers(List<String> reached) {
+    Optional<RawMetadata> metadata = Optional.empty();
     Code code = Code.METADATA_SILENT;
     String why = "";
     for (String address : reached) {
       try {
-        told = Optional.of(RawMetadata.from(ClientPath.resolve(address), cluster.sockets()));
+        metadata =
+            Optional.of(RawMetadata.from(ConnectionProbe.resolve(address), cluster.sockets()));
         break;
       } catch (IOException e) {
         code = e instanceof SaslException ? Code.LOGIN_REFUSED : Code.METADATA_SILENT;
         why = String.valueOf(e.getMessage());
       }
     }
-    if (told.isEmpty() || told.get().brokers().isEmpty()) {
-      String reason = told.isEmpty() ? why : "it knows of no brokers yet";
+    if (metadata.isEmpty() || metadata.get().brokers().isEmpty()) {
+      String reason = metadata.isEmpty() ? why : "the metadata lists no brokers yet";
       steps.add(new Step("metadata", false, reason));
-      refused(code, reached, reason);
+      addConnectionFinding(code, reached, reason);
       return List.of();
     }
-    steps.add(new Step("metadata", true, told.get().brokers().size() + " brokers"));
-    var answering = new ArrayList<String>();
+    steps.add(new Step("metadata", true, Plural.count(metadata.get().brokers().size(), "broker")));
+    var reachable = new ArrayList<String>();
     var unreached = new ArrayList<Observations.Broker>();
-    List<RawMetadata.Member> brokers = told.get().brokers();
-    RawMetadata known = told.get();
-    List<Reach> reaches = Parallel.map(brokers, broker -> reach(broker, known));
+    List<RawMetadata.Member> brokers = metadata.get().brokers();
+    RawMetadata known = metadata.get();
+    List<Reachability> reaches = Parallel.map(brokers, broker -> reach(broker, known));
     for (int i = 0; i < brokers.size(); i++) {
       RawMetadata.Member broker = brokers.get(i);
-      Reach reach = reaches.get(i);
-      boolean answers = reach instanceof Reach.Answers;
+      Reachability reach = reaches.get(i);
+      boolean responses = reach instanceof Reachability.Reachable;
       steps.add(
           new Step(
               "broker " + broker.id() + " at " + broker.address(),
-              answers,
+              responses,
               switch (reach) {
-                case Reach.Answers _, Reach.NotTried _ -> "answers";
-                case Reach.Unresolved _ -> "the name is not known here";
-                case Reach.Silent silence -> silence.why();
-                case Reach.Somebody other -> other.who();
+                case Reachability.Reachable _, Reachability.NotTried _ -> "reachable";
+                case Reachability.Unresolved _ -> "cannot resolve the host name";
+                case Reachability.Unreachable silence -> silence.reason();
+                case Reachability.WrongServer other -> other.description();
               }));
-      if (answers) {
-        answering.add(broker.address());
+      if (responses) {
+        reachable.add(broker.address());
       } else {
         unreached.add(
             new Observations.Broker(
@@ -168,42 +170,42 @@ public final class DoctorCommand implements Callable<Integer> {
         Checkup.of(
             new Observations(
                 unreached, List.of(), Optional.empty(), Map.of(), Map.of(), fromOutside)));
-    return answering;
+    return reachable;
   }
 
-  /** Checks whether a broker of this cluster answers at the address. */
-  private Reach reach(RawMetadata.Member broker, RawMetadata told) {
-    ClientPath.End end = cluster.path().walk(broker.address());
-    if (!(end instanceof ClientPath.End.Kafka)) {
-      return ClientPath.reach(end);
+  /** Checks whether a broker of this cluster responds at the broker's address. */
+  private Reachability reach(RawMetadata.Member broker, RawMetadata metadata) {
+    ConnectionProbe.Result end = cluster.probe().probe(broker.address());
+    if (!(end instanceof ConnectionProbe.Result.Kafka)) {
+      return ConnectionProbe.reach(end);
     }
     try {
-      RawMetadata there = RawMetadata.from(ClientPath.resolve(broker.address()), cluster.sockets());
-      if (!there.cluster().equals(told.cluster())) {
-        return new Reach.Somebody("a broker of another cluster, " + there.cluster());
+      RawMetadata there =
+          RawMetadata.from(ConnectionProbe.resolve(broker.address()), cluster.sockets());
+      if (!there.cluster().equals(metadata.cluster())) {
+        return new Reachability.WrongServer("a broker of a different cluster, " + there.cluster());
       }
-      return new Reach.Answers();
+      return new Reachability.Reachable();
     } catch (IOException e) {
-      return new Reach.Silent(String.valueOf(e.getMessage()));
+      return new Reachability.Unreachable(String.valueOf(e.getMessage()));
     }
   }
 
-  private void refused(Code code, List<String> addresses, String why) {
+  private void addConnectionFinding(Code code, List<String> addresses, String why) {
     findings.add(
         Finding.of(code, Severity.HIGH, "address", String.join(", ", addresses), "why", why));
   }
 
-  private void look(Admin admin, List<String> reached) throws Exception {
+  private void checkCluster(Admin admin, List<String> reached) throws Exception {
     var reports = new NodeReports(cluster.dureAdmin(), cluster.timeoutMs);
-    var health = new ClusterHealth(admin, reports, cluster.path(), cluster.timeoutMs, fromOutside);
+    var health = new ClusterHealth(admin, reports, cluster.probe(), cluster.timeoutMs, fromOutside);
     try {
       Observations seen = health.observe();
       boolean controlled = seen.quorum().flatMap(Observations.Quorum::leader).isPresent();
       if (controlled
           && Checkup.of(seen).stream().anyMatch(each -> each.code() == Code.UNDER_REPLICATED)) {
-        // After an election, or on a new topic, replicas are out of sync for a moment. That is no
-        // finding.
-        Thread.sleep(PATIENCE_MS);
+        // Replicas are briefly out of sync after an election or topic creation, so check again.
+        Thread.sleep(RECHECK_DELAY_MS);
         seen = health.observe();
       }
       for (Finding finding : Checkup.of(seen)) {
@@ -215,8 +217,9 @@ public final class DoctorCommand implements Callable<Integer> {
           new Step(
               "cluster",
               true,
-              "%d brokers, %d partitions"
-                  .formatted(seen.brokers().size(), seen.partitions().size())));
+              Plural.count(seen.brokers().size(), "broker")
+                  + ", "
+                  + Plural.count(seen.partitions().size(), "partition")));
       probe.ifPresent(this::probe);
     } catch (TimeoutException | ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -227,10 +230,10 @@ public final class DoctorCommand implements Callable<Integer> {
       }
       String why =
           cause instanceof TimeoutException
-              ? "no answer within " + cluster.timeoutMs + " ms"
+              ? "no response within " + cluster.timeoutMs + " ms"
               : String.valueOf(cause.getMessage());
       steps.add(new Step("cluster", false, why));
-      refused(Code.METADATA_SILENT, reached, why);
+      addConnectionFinding(Code.METADATA_SILENT, reached, why);
     }
   }
 
@@ -241,7 +244,7 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.add(Finding.of(Code.PROBE_FAILED, Severity.HIGH, "topic", topic, "why", why)));
   }
 
-  private void tell(List<Finding> sorted) {
+  private void print(List<Finding> sorted) {
     FindingTexts findingTexts = language.equals("ko") ? FindingTexts.KOREAN : FindingTexts.ENGLISH;
     TerminalOutput terminalOutput = TerminalOutput.standard();
     if (cluster.json()) {
@@ -258,29 +261,29 @@ public final class DoctorCommand implements Callable<Integer> {
     for (Step step : steps) {
       rows.add(
           List.of(
-              step.ok() ? new Cell("ok", Ink.GOOD) : new Cell("FAILS", Ink.BAD),
+              step.ok() ? new Cell("ok", Style.GOOD) : new Cell("FAILED", Style.BAD),
               Cell.of(step.what()),
-              Cell.of(step.how())));
+              Cell.of(step.result())));
     }
-    terminalOutput.table(List.of("", "STEP", "SEEN"), rows);
+    terminalOutput.table(List.of("", "STEP", "RESULT"), rows);
     terminalOutput.blank();
     if (sorted.isEmpty()) {
-      terminalOutput.line(terminalOutput.ink(Ink.GOOD, findingTexts.nothing()));
+      terminalOutput.line(terminalOutput.style(Style.GOOD, findingTexts.noFindings()));
     }
     for (Finding finding : sorted) {
       terminalOutput.line(
-          terminalOutput.ink(ink(finding), findingTexts.urgency(finding.severity()))
+          terminalOutput.style(ink(finding), findingTexts.urgency(finding.severity()))
               + "  "
-              + findingTexts.what(finding));
+              + findingTexts.description(finding));
       terminalOutput.line("      " + findingTexts.remedy(finding));
     }
   }
 
-  private static Ink ink(Finding finding) {
+  private static Style ink(Finding finding) {
     return switch (finding.severity()) {
-      case HIGH -> Ink.BAD;
-      case MEDIUM -> Ink.WARN;
-      case LOW -> Ink.DIM;
+      case HIGH -> Style.BAD;
+      case MEDIUM -> Style.WARN;
+      case LOW -> Style.DIM;
     };
   }
 
@@ -291,7 +294,7 @@ public final class DoctorCommand implements Callable<Integer> {
         "severity",
         finding.severity().name(),
         "what",
-        findingTexts.what(finding),
+        findingTexts.description(finding),
         "remedy",
         findingTexts.remedy(finding),
         "facts",

@@ -22,8 +22,8 @@ import java.util.stream.Gatherers;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Reads the state of single nodes. A node is omitted if it does not respond, if the user lacks the
- * permission, or if it is a broker of Apache Kafka.
+ * Reads the status of individual nodes. A node is omitted if it does not respond, if the user is
+ * not authorized, or if it is an Apache Kafka broker.
  */
 record NodeReports(DureAdmin admin, int timeoutMs) {
   Map<Integer, NodeStatus> statuses(Collection<Integer> nodes) {
@@ -41,7 +41,10 @@ record NodeReports(DureAdmin admin, int timeoutMs) {
     return values;
   }
 
-  /** Returns the topics that skip the flush, according to the first node that responds. */
+  /**
+   * Returns the topics that acknowledge records before the fsync, according to the first node that
+   * responds.
+   */
   Set<String> unflushedTopics(Collection<Integer> nodes) {
     return nodes.stream()
         .flatMap(id -> call(new ListUnflushedTopics(NodeId.of(id))).stream())
@@ -50,7 +53,7 @@ record NodeReports(DureAdmin admin, int timeoutMs) {
         .orElse(Set.of());
   }
 
-  /** Returns the open replicas that a node has of these partitions. */
+  /** Returns a node's open replicas of the given partitions. */
   Map<DescribeReplicas.Partition, ReplicaReport> replicas(
       int node, List<DescribeReplicas.Partition> partitions) {
     Map<DescribeReplicas.Partition, ReplicaReport> replicas = new HashMap<>();

@@ -18,9 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Writes one record as a producer and reads it again as a consumer. */
+/** Produces a single record and consumes it again. */
 final class Probe {
-  private static final String VALUE = "dure doctor was here";
+  private static final String VALUE = "dure doctor test record";
 
   private final Map<String, Object> client;
   private final String topic;
@@ -32,7 +32,7 @@ final class Probe {
     this.timeoutMs = timeoutMs;
   }
 
-  /** Returns what went wrong; empty if the record was read back. */
+  /** Returns the reason for the failure, or empty if the record was read back. */
   Optional<String> run() {
     try {
       return read(write());
@@ -78,7 +78,7 @@ final class Probe {
         }
       }
       return Optional.of(
-          "written at %s offset %d and not read again within %d ms"
+          "written to %s at offset %d, but not read back within %d ms"
               .formatted(partition, written.offset(), timeoutMs));
     }
   }

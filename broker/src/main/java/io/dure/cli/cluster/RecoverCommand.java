@@ -7,9 +7,10 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.ClusterView.Partition;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,26 +31,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code dure broker recover}: lets partitions that have lost most of their replicas for good
- * continue with the remaining ones. Only shows what would happen, unless the user accepts the loss
- * of records.
+ * {@code dure broker recover}: recovers partitions that have permanently lost a majority of their
+ * replicas, using the surviving replicas. Performs a dry run unless the user accepts the data loss.
  */
 @Command(
     name = "recover",
     mixinStandardHelpOptions = true,
     description = {
-      "Have partitions without a leader go on with the copies that are left.",
-      "For brokers that will never come back; shows what may be lost, and does nothing more",
-      "without --yes-lose-data. Waits up to 45 s for a controller unless --timeout is given."
+      "Recover leaderless partitions from their surviving replicas.",
+      "Use this only if the lost brokers will never return. Without --yes-lose-data, it only",
+      "shows what may be lost. Waits up to 45 s for a controller unless --timeout is given."
     })
 final class RecoverCommand implements Callable<Integer> {
   /**
-   * The default timeout of this command. It is typically run after a crash, when the election of
-   * the controller may take {@code unclean.restart.wait.ms}, 30 seconds by default.
+   * The default timeout of this command. It typically runs after a crash, when the controller
+   * election may take up to {@code unclean.restart.wait.ms} (30 seconds by default).
    */
   private static final int TIMEOUT_MS = 45_000;
 
-  /** A new controller needs this time to find the dead brokers and the partitions that they led. */
+  /**
+   * The time that a new controller needs to detect offline brokers and the partitions that they
+   * led.
+   */
   private static final Duration NEW_CONTROLLER_DELAY = Duration.ofSeconds(2);
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
@@ -57,30 +60,31 @@ final class RecoverCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "TOPIC[-PARTITION]",
       arity = "0..*",
-      description = "Only these; all that have no leader when none is named.")
+      description = "Topics or partitions to recover (default: all partitions without a leader).")
   List<String> wanted = List.of();
 
   @Option(
       names = "--yes-lose-data",
-      description = "Do it: records that only the lost copies held are gone for good.")
+      description =
+          "Perform the recovery. Records that exist only on the lost replicas are lost permanently.")
   boolean yes;
 
   @Option(
       names = "--dry-run",
       description =
-          "Only tell what each copy holds and which would lead; so it is without options.")
+          "Show the state of each replica and which one would become leader. This is the default.")
   boolean dryRun;
 
   @Override
   public Integer call() throws Exception {
     if (yes && dryRun) {
-      throw new CommandException("--dry-run only tells, --yes-lose-data does it: give one of them");
+      throw new CommandException("--dry-run and --yes-lose-data are mutually exclusive");
     }
     if (!cluster.isGiven("--timeout")) {
       cluster.timeoutMs = TIMEOUT_MS;
     }
     try (Admin admin = cluster.majorityAdmin()) {
-      ClusterView view = controlledView(admin);
+      ClusterView view = awaitControllerView(admin);
       Set<Integer> live =
           view.brokers().stream()
               .filter(ClusterView.Broker::live)
@@ -88,30 +92,30 @@ final class RecoverCommand implements Callable<Integer> {
               .collect(Collectors.toCollection(TreeSet::new));
       List<Partition> leaderless = view.withoutLeader().stream().filter(this::isWanted).toList();
       if (leaderless.isEmpty()) {
-        cluster.say(
+        cluster.print(
             object("partitions", List.of()),
             wanted.isEmpty()
-                ? "every partition has a leader; there is nothing to recover"
-                : "none of them is without a leader; there is nothing to recover");
+                ? "all partitions have a leader; nothing to recover"
+                : "no matching partition is without a leader; nothing to recover");
         return 0;
       }
-      Map<Partition, SurvivingReplicas> copies =
+      Map<Partition, SurvivingReplicas> survivors =
           SurvivingReplicas.read(
               new NodeReports(cluster.dureAdmin(), cluster.timeoutMs), leaderless, live);
       if (!cluster.json()) {
         TerminalOutput terminalOutput = TerminalOutput.standard();
         terminalOutput.table(
-            SurvivingReplicas.HEADS,
-            copies.values().stream().flatMap(each -> each.rows().stream()).toList());
+            SurvivingReplicas.HEADINGS,
+            survivors.values().stream().flatMap(each -> each.rows().stream()).toList());
         terminalOutput.blank();
-        Set<Integer> mute = new TreeSet<>();
-        copies.values().forEach(each -> mute.addAll(each.outOfUse()));
-        if (!yes && !mute.isEmpty()) {
+        Set<Integer> failedBrokers = new TreeSet<>();
+        survivors.values().forEach(each -> failedBrokers.addAll(each.failedBrokers()));
+        if (!yes && !failedBrokers.isEmpty()) {
           terminalOutput.line(
-              "The disk has failed under copies of brokers "
-                  + numbers(List.copyOf(mute))
-                  + ": they count as lost. Restart these brokers first: what can be read again is"
-                  + " no longer lost.");
+              "Replicas on "
+                  + Plural.list("broker", failedBrokers)
+                  + " are offline because of a disk failure and are treated as lost. Try a"
+                  + " restart first: replicas that become readable again are not lost.");
         }
       }
       Map<Partition, String> outcomes = yes ? recover(admin, leaderless) : Map.of();
@@ -120,19 +124,22 @@ final class RecoverCommand implements Callable<Integer> {
             .line(
                 Json.write(
                     object(
-                        "done", yes, "partitions", rows(List.copyOf(copies.values()), outcomes))));
+                        "done",
+                        yes,
+                        "partitions",
+                        rows(List.copyOf(survivors.values()), outcomes))));
       } else {
-        show(List.copyOf(copies.values()), outcomes);
+        show(List.copyOf(survivors.values()), outcomes);
       }
       return outcomes.values().stream().allMatch("recovered"::equals) ? 0 : 1;
     }
   }
 
   /**
-   * Returns the cluster as a controller maintains it. Without one, partitions keep their last
-   * leader and none seems lost, so this method waits for an election that is in progress.
+   * Returns the cluster state once a controller is active, waiting for an election if necessary.
+   * Without a controller, partitions keep their last leader and do not appear to be offline.
    */
-  private static ClusterView controlledView(Admin admin)
+  private static ClusterView awaitControllerView(Admin admin)
       throws ExecutionException, InterruptedException {
     long startedNs = System.nanoTime();
     ClusterView view = ClusterView.read(admin, true);
@@ -159,12 +166,12 @@ final class RecoverCommand implements Callable<Integer> {
   /** Returns the outcome for each partition. */
   private static Map<Partition, String> recover(Admin admin, List<Partition> leaderless)
       throws Exception {
-    Map<TopicPartition, Partition> asked = new LinkedHashMap<>();
-    leaderless.forEach(each -> asked.put(new TopicPartition(each.topic(), each.index()), each));
+    Map<TopicPartition, Partition> requested = new LinkedHashMap<>();
+    leaderless.forEach(each -> requested.put(new TopicPartition(each.topic(), each.index()), each));
     Map<TopicPartition, Optional<Throwable>> results =
-        admin.electLeaders(ElectionType.UNCLEAN, asked.keySet()).partitions().get();
+        admin.electLeaders(ElectionType.UNCLEAN, requested.keySet()).partitions().get();
     Map<Partition, String> outcomes = new LinkedHashMap<>();
-    asked.forEach((of, partition) ->
+    requested.forEach((of, partition) ->
         outcomes.put(
             partition,
             results
@@ -181,12 +188,12 @@ final class RecoverCommand implements Callable<Integer> {
             object(
                 "topic", each.partition().topic(),
                 "partition", each.partition().index(),
-                "left", each.left(),
+                "left", each.surviving(),
                 "lost", each.lost(),
                 "outcome", Optional.ofNullable(outcomes.get(each.partition())),
                 "copies", each.asMaps(),
                 "wouldLead", each.wouldLead(),
-                "lacking", each.lacking()))
+                "lacking", each.missingRecords()))
         .toList();
   }
 
@@ -196,33 +203,35 @@ final class RecoverCommand implements Callable<Integer> {
     for (SurvivingReplicas each : leaderless) {
       rows.add(
           List.of(
-              new Cell(name(each.partition()), Ink.NAME),
-              Cell.of(numbers(each.left())),
-              new Cell(numbers(each.lost()), Ink.BAD),
+              new Cell(name(each.partition()), Style.NAME),
+              Cell.of(numbers(each.surviving())),
+              new Cell(numbers(each.lost()), Style.BAD),
               Cell.of(outcomes.getOrDefault(each.partition(), "-"))));
     }
-    terminalOutput.table(List.of("PARTITION", "COPIES LEFT", "COPIES LOST", "OUTCOME"), rows);
-    SurvivingReplicas.adviceWhereNoneIsLeft(leaderless).ifPresent(terminalOutput::line);
+    terminalOutput.table(
+        List.of("PARTITION", "SURVIVING REPLICAS", "LOST REPLICAS", "OUTCOME"), rows);
+    SurvivingReplicas.unrecoverableHint(leaderless).ifPresent(terminalOutput::line);
     if (yes) {
       terminalOutput.line(
-          "what was done stands in audit.log in the data folder of the controller; the copies that"
-              + " are missing now are made by themselves where there are brokers for them");
+          "The recovery is recorded in audit.log in the controller's data directory. Missing"
+              + " replicas are recreated automatically if enough brokers are available.");
       return;
     }
     Set<Integer> lost = new TreeSet<>();
     leaderless.forEach(each -> lost.addAll(each.lost()));
     terminalOutput.line(
-        "Nothing was done. Too few copies of these partitions are left to know what was"
-            + " acknowledged:");
+        "No changes were made. Too few replicas survive to determine which records were"
+            + " acknowledged.");
     terminalOutput.line(
-        "records that only the lost copies hold would be gone for good, and offsets be used"
-            + " again.");
+        "Records that exist only on the lost replicas would be lost, and their offsets reused.");
     terminalOutput.line(
-        "If brokers "
-            + numbers(List.copyOf(lost))
-            + " can come back with their data, start them instead: nothing is lost then.");
+        "If "
+            + (lost.isEmpty() ? "the lost brokers" : Plural.list("broker", lost))
+            + " can be restarted with the data intact, do that instead to avoid data loss.");
     terminalOutput.line(
-        "If not: " + terminalOutput.ink(Ink.BAD, "--yes-lose-data") + " goes on without them.");
+        "Otherwise, run this command with "
+            + terminalOutput.style(Style.BAD, "--yes-lose-data")
+            + " to recover without the lost replicas.");
   }
 
   private static String numbers(List<Integer> ids) {

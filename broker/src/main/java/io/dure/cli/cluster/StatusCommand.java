@@ -6,9 +6,10 @@ import static io.dure.base.ProgramName.DURE;
 import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.doctor.BrokenLink;
 import io.dure.rpc.NodeStatus;
 import java.time.Duration;
@@ -25,33 +26,35 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code dure status}: shows the cluster at a glance. The exit status is 1 if a partition has no
+ * {@code dure status}: shows a summary of the cluster. The exit status is 1 if a partition has no
  * leader.
  */
-@Command(name = "status", mixinStandardHelpOptions = true, description = "The cluster at a glance.")
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description = "Show a summary of the brokers and topics.")
 public final class StatusCommand implements Callable<Integer> {
-  private static final int TROUBLES_SHOWN = 20;
+  private static final int MAX_PROBLEMS_SHOWN = 20;
 
-  /** How long to wait for the state of the disks; brokers that take longer are left out. */
+  /** The timeout for the disk state. Slower brokers are omitted. */
   private static final long DISKS_MS = 2_000;
 
   /**
-   * How long to wait for the state of the links. A node that is asked through the controller takes
-   * longest.
+   * The timeout for the link state. Nodes that are queried through the controller take the longest.
    */
   private static final int LINKS_MS = 3_000;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
-  @Option(names = "--internal", description = "Show internal topics too.")
+  @Option(names = "--internal", description = "Include internal topics.")
   boolean internal;
 
   @Override
   public Integer call() throws Exception {
     Admin admin = cluster.admin();
     try {
-      // Problems of internal topics count even if these topics are not shown.
-      ClusterView view = ClusterView.read(admin, true).without(cluster.silent().ids());
+      // Problems with internal topics are reported even if the topics are not shown.
+      ClusterView view = ClusterView.read(admin, true).without(cluster.unresponsive().ids());
       Set<String> shown =
           internal ? view.byTopic().keySet() : Set.copyOf(admin.listTopics().names().get());
       List<Integer> live =
@@ -75,7 +78,7 @@ public final class StatusCommand implements Callable<Integer> {
       }
       return view.withoutLeader().isEmpty() && view.controller().isPresent() ? 0 : 1;
     } finally {
-      // Requests to brokers that do not answer are abandoned, or close() would wait for them.
+      // Abort requests to unresponsive brokers. Otherwise close() would wait for them.
       admin.close(Duration.ZERO);
     }
   }
@@ -95,66 +98,68 @@ public final class StatusCommand implements Callable<Integer> {
       List<BrokenLink> links,
       TerminalOutput terminalOutput) {
     terminalOutput.line(
-        terminalOutput.ink(Ink.BOLD, "cluster " + view.clusterId())
+        terminalOutput.style(Style.BOLD, "cluster " + view.clusterId())
             + "  controller "
             + view.controller().map(String::valueOf).orElse("none")
-            + "  asked at "
+            + "  connected to "
             + cluster.bootstrap());
     terminalOutput.blank();
     terminalOutput.table(
-        List.of("BROKER", "ADDRESS", "RACK", "LEADS", "COPIES", "STATE"), brokerRows(view, disks));
+        List.of("BROKER", "ADDRESS", "RACK", "LEADERS", "REPLICAS", "STATE"),
+        brokerRows(view, disks));
     terminalOutput.blank();
     if (shown.isEmpty()) {
-      terminalOutput.line("no topics yet; " + DURE + " topic create NAME makes one");
+      terminalOutput.line("no topics; create one with " + DURE + " topic create NAME");
     } else {
       terminalOutput.table(
-          List.of("TOPIC", "PARTITIONS", "REPLICAS", "BEHIND", "NO LEADER"),
+          List.of("TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "OFFLINE"),
           topicRows(view, shown));
     }
-    troubles(view, terminalOutput);
+    printProblems(view, terminalOutput);
     for (BrokenLink link : links) {
       terminalOutput.line(
           "  "
-              + terminalOutput.ink(Ink.BAD, words(link))
+              + terminalOutput.style(Style.BAD, describe(link))
               + "; "
               + DURE
-              + " doctor says what to do");
+              + " doctor has details");
     }
   }
 
-  private static String words(BrokenLink link) {
+  private static String describe(BrokenLink link) {
     long seconds = link.silentMs() / 1_000;
     return link.bothWays()
-        ? "brokers %d and %d do not reach each other, for %d s"
+        ? "brokers %d and %d have been unable to reach each other for %d s"
             .formatted(link.from(), link.to(), seconds)
-        : "nothing that broker %d sends reaches broker %d, for %d s"
+        : "broker %d has been unable to reach broker %d for %d s"
             .formatted(link.from(), link.to(), seconds);
   }
 
   private static List<List<Cell>> brokerRows(ClusterView view, BrokerDisks disks) {
     var rows = new ArrayList<List<Cell>>();
     for (ClusterView.Broker broker : view.brokers()) {
-      boolean controls = view.controller().filter(id -> id == broker.id()).isPresent();
+      boolean isController = view.controller().filter(id -> id == broker.id()).isPresent();
       rows.add(
           List.of(
-              new Cell(String.valueOf(broker.id()), Ink.NAME),
+              new Cell(String.valueOf(broker.id()), Style.NAME),
               Cell.of(broker.address()),
               Cell.of(broker.rack().orElse("-")),
-              Cell.of(view.leads(broker.id())),
-              Cell.of(view.copies(broker.id())),
-              state(broker, controls, disks.trouble(broker.id()))));
+              Cell.of(view.leaderCount(broker.id())),
+              Cell.of(view.replicaCount(broker.id())),
+              state(broker, isController, disks.problem(broker.id()))));
     }
     return rows;
   }
 
-  private static Cell state(ClusterView.Broker broker, boolean controls, Optional<String> trouble) {
+  private static Cell state(
+      ClusterView.Broker broker, boolean isController, Optional<String> trouble) {
     if (!broker.live()) {
-      return new Cell("away", Ink.BAD);
+      return new Cell("offline", Style.BAD);
     }
-    String live = controls ? "live, controller" : "live";
+    String live = isController ? "live, controller" : "live";
     return trouble
-        .map(what -> new Cell(live + ", " + what, Ink.BAD))
-        .orElseGet(() -> new Cell(live, Ink.GOOD));
+        .map(what -> new Cell(live + ", " + what, Style.BAD))
+        .orElseGet(() -> new Cell(live, Style.GOOD));
   }
 
   private static List<List<Cell>> topicRows(ClusterView view, Set<String> shown) {
@@ -164,60 +169,66 @@ public final class StatusCommand implements Callable<Integer> {
         continue;
       }
       List<ClusterView.Partition> partitions = topic.getValue();
-      long behind = partitions.stream().filter(ClusterView.Partition::behind).count();
-      long headless = partitions.stream().filter(p -> p.leader().isEmpty()).count();
+      long behind = partitions.stream().filter(ClusterView.Partition::isUnderReplicated).count();
+      long leaderless = partitions.stream().filter(p -> p.leader().isEmpty()).count();
       rows.add(
           List.of(
-              new Cell(topic.getKey(), Ink.NAME),
+              new Cell(topic.getKey(), Style.NAME),
               Cell.of(partitions.size()),
               Cell.of(partitions.getFirst().replicas().size()),
-              new Cell(String.valueOf(behind), behind == 0 ? Ink.PLAIN : Ink.WARN),
-              new Cell(String.valueOf(headless), headless == 0 ? Ink.PLAIN : Ink.BAD)));
+              new Cell(String.valueOf(behind), behind == 0 ? Style.PLAIN : Style.WARN),
+              new Cell(String.valueOf(leaderless), leaderless == 0 ? Style.PLAIN : Style.BAD)));
     }
     return rows;
   }
 
-  private static void troubles(ClusterView view, TerminalOutput terminalOutput) {
-    List<ClusterView.Broker> away = view.brokers().stream().filter(each -> !each.live()).toList();
-    Set<Integer> absent = away.stream().map(ClusterView.Broker::id).collect(Collectors.toSet());
+  private static void printProblems(ClusterView view, TerminalOutput terminalOutput) {
+    List<ClusterView.Broker> offline =
+        view.brokers().stream().filter(each -> !each.live()).toList();
+    Set<Integer> offlineIds =
+        offline.stream().map(ClusterView.Broker::id).collect(Collectors.toSet());
     List<ClusterView.Partition> troubled =
         view.topics().stream()
-            .filter(p -> !absent.containsAll(p.missing()) || p.leader().isEmpty() || p.moves())
+            .filter(p ->
+                !offlineIds.containsAll(p.outOfSync()) || p.leader().isEmpty() || p.isReassigning())
             .toList();
     terminalOutput.blank();
     if (view.controller().isEmpty()) {
       terminalOutput.line(
           "  "
-              + terminalOutput.ink(Ink.BAD, "no controller")
-              + ": until most brokers run nothing is created, changed or moved, and most writes are"
-              + " refused; "
+              + terminalOutput.style(Style.BAD, "no controller")
+              + ": metadata cannot change and most writes are rejected until a majority of the"
+              + " brokers is running; "
               + DURE
-              + " doctor says what to do");
-    } else if (troubled.isEmpty() && away.isEmpty()) {
+              + " doctor has details");
+    } else if (troubled.isEmpty() && offline.isEmpty()) {
       if (!view.topics().isEmpty()) {
         terminalOutput.line(
-            terminalOutput.ink(Ink.GOOD, "every partition has a leader and all its copies"));
+            terminalOutput.style(
+                Style.GOOD, "all partitions have a leader and all replicas are in sync"));
       }
       return;
     }
-    for (ClusterView.Broker broker : away) {
-      long copies = view.copies(broker.id());
+    for (ClusterView.Broker broker : offline) {
+      long copies = view.replicaCount(broker.id());
       terminalOutput.line(
           "  "
-              + terminalOutput.ink(Ink.BAD, "broker " + broker.id() + " is away")
-              + (copies == 0 ? "" : "; partitions that lack its copy: " + copies));
+              + terminalOutput.style(Style.BAD, "broker " + broker.id() + " is offline")
+              + (copies == 0 ? "" : "; " + Plural.count(copies, "replica") + " unavailable"));
     }
-    for (ClusterView.Partition p : troubled.subList(0, Math.min(TROUBLES_SHOWN, troubled.size()))) {
+    for (ClusterView.Partition p :
+        troubled.subList(0, Math.min(MAX_PROBLEMS_SHOWN, troubled.size()))) {
       String state =
           p.leader().isEmpty()
-              ? terminalOutput.ink(Ink.BAD, "no leader")
-              : p.moves()
-                  ? "replicas move: " + p.moving()
-                  : terminalOutput.ink(Ink.WARN, "behind: " + p.missing());
+              ? terminalOutput.style(Style.BAD, "no leader")
+              : p.isReassigning()
+                  ? "reassigning: " + p.moving()
+                  : terminalOutput.style(
+                      Style.WARN, "out of sync: " + Plural.list("broker", p.outOfSync()));
       terminalOutput.line("  " + p.topic() + "-" + p.index() + "  " + state);
     }
-    if (troubled.size() > TROUBLES_SHOWN) {
-      terminalOutput.line("  and " + (troubled.size() - TROUBLES_SHOWN) + " more");
+    if (troubled.size() > MAX_PROBLEMS_SHOWN) {
+      terminalOutput.line("  and " + (troubled.size() - MAX_PROBLEMS_SHOWN) + " more");
     }
   }
 }

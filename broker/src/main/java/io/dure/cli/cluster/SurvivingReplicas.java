@@ -5,8 +5,9 @@ import static io.dure.base.Json.object;
 import io.dure.cli.client.ClusterView.Partition;
 import io.dure.cli.client.Parallel;
 import io.dure.cli.terminal.Bytes;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.rpc.ReplicaReport;
 import java.util.Collection;
@@ -20,20 +21,27 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The replicas of a partition without a leader, and which of them would lead if the partition
- * continued with the remaining ones.
+ * The replicas of a leaderless partition, and the replica that would become leader in a recovery.
  *
  * @param live the live brokers
- * @param copies by broker, of those that report
+ * @param replicaReports the reported replicas, by broker ID
  */
 record SurvivingReplicas(
-    Partition partition, Set<Integer> live, Map<Integer, ReplicaReport> copies) {
-  static final List<String> HEADS =
-      List.of("PARTITION", "BROKER", "STATE", "FIRST", "LAST", "EPOCH", "SIZE", "COPY");
+    Partition partition, Set<Integer> live, Map<Integer, ReplicaReport> replicaReports) {
+  static final List<String> HEADINGS =
+      List.of(
+          "PARTITION",
+          "BROKER",
+          "STATE",
+          "FIRST OFFSET",
+          "LAST OFFSET",
+          "EPOCH",
+          "SIZE",
+          "REPLICA");
 
   /**
-   * The controller's order: by the last joined epoch, then by the end. Replicas that have joined no
-   * epoch come last, incomplete ones and those that are still being added.
+   * The controller's election order: by last joined epoch, then by log end offset. Replicas that
+   * have not joined an epoch rank last; these are incomplete or still being added.
    */
   private static final Comparator<ReplicaReport> FURTHEST =
       Comparator.<ReplicaReport>comparingInt(copy -> Math.max(copy.joinedEpoch(), -1))
@@ -53,18 +61,18 @@ record SurvivingReplicas(
                         .filter(it -> it.replicas().contains(broker))
                         .map(SurvivingReplicas::name)
                         .toList()));
-    Map<Partition, SurvivingReplicas> left = new LinkedHashMap<>();
+    Map<Partition, SurvivingReplicas> surviving = new LinkedHashMap<>();
     for (Partition each : partitions) {
-      Map<Integer, ReplicaReport> copies = new HashMap<>();
+      Map<Integer, ReplicaReport> replicaReports = new HashMap<>();
       for (int i = 0; i < brokers.size(); i++) {
         ReplicaReport copy = reported.get(i).get(name(each));
         if (copy != null) {
-          copies.put(brokers.get(i), copy);
+          replicaReports.put(brokers.get(i), copy);
         }
       }
-      left.put(each, new SurvivingReplicas(each, live, copies));
+      surviving.put(each, new SurvivingReplicas(each, live, replicaReports));
     }
-    return left;
+    return surviving;
   }
 
   private static DescribeReplicas.Partition name(Partition partition) {
@@ -72,13 +80,13 @@ record SurvivingReplicas(
   }
 
   /**
-   * Returns the replica that would lead. A replica that is still being added counts as well,
-   * because it may hold more than the others that are left.
+   * Returns the replica that would become leader. Replicas that are still being added are included
+   * because they may have more records than the other survivors.
    */
   private Optional<Map.Entry<Integer, ReplicaReport>> furthest() {
     Optional<Map.Entry<Integer, ReplicaReport>> best = Optional.empty();
     for (int broker : partition.replicas()) {
-      ReplicaReport copy = copies.get(broker);
+      ReplicaReport copy = replicaReports.get(broker);
       if (copy != null
           && copy.isUsable()
           && (best.isEmpty() || FURTHEST.compare(copy, best.get().getValue()) > 0)) {
@@ -88,55 +96,64 @@ record SurvivingReplicas(
     return best;
   }
 
-  /** Returns the broker that would lead; empty if no live broker reports a usable replica. */
+  /**
+   * Returns the broker that would become leader, or empty if no live broker reports a usable
+   * replica.
+   */
   Optional<Integer> wouldLead() {
     return furthest().map(Map.Entry::getKey);
   }
 
-  /** Returns the live brokers whose replica is out of use because the disk failed. */
-  List<Integer> outOfUse() {
-    return partition.replicas().stream().filter(this::isOutOfUse).toList();
+  /** Returns the live brokers whose replica is offline because of a disk failure. */
+  List<Integer> failedBrokers() {
+    return partition.replicas().stream().filter(this::hasFailed).toList();
   }
 
-  private boolean isOutOfUse(int broker) {
-    return Optional.ofNullable(copies.get(broker)).filter(copy -> !copy.isUsable()).isPresent();
+  private boolean hasFailed(int broker) {
+    return Optional.ofNullable(replicaReports.get(broker))
+        .filter(copy -> !copy.isUsable())
+        .isPresent();
   }
 
-  /** Returns the live brokers whose replica can be used. */
-  List<Integer> left() {
+  /** Returns the live brokers with a usable replica. */
+  List<Integer> surviving() {
     return partition.replicas().stream()
-        .filter(broker -> live.contains(broker) && !isOutOfUse(broker))
+        .filter(broker -> live.contains(broker) && !hasFailed(broker))
         .toList();
   }
 
-  /** Returns all other brokers with a replica. */
+  /** Returns the assigned brokers that do not have a usable replica. */
   List<Integer> lost() {
-    List<Integer> left = left();
-    return partition.replicas().stream().filter(broker -> !left.contains(broker)).toList();
+    List<Integer> surviving = surviving();
+    return partition.replicas().stream().filter(broker -> !surviving.contains(broker)).toList();
   }
 
   /**
-   * Returns what to do about the partitions that have no replica left, which no recovery can help;
-   * empty if every partition has one.
+   * Returns a hint for the partitions that have no surviving replica and cannot be recovered, or
+   * empty if there are no such partitions.
    */
-  static Optional<String> adviceWhereNoneIsLeft(Collection<SurvivingReplicas> partitions) {
+  static Optional<String> unrecoverableHint(Collection<SurvivingReplicas> partitions) {
     String names =
         partitions.stream()
-            .filter(each -> each.left().isEmpty())
+            .filter(each -> each.surviving().isEmpty())
             .map(each -> each.partition().topic() + "-" + each.partition().index())
             .collect(Collectors.joining(", "));
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "No copy is left of "
+            "No replica survives for "
                 + names
-                + ": only a lost broker that returns with its data helps. If none will, copy what"
-                + " the topic's other partitions hold, then delete the topic.");
+                + ". The data can be recovered only if a lost broker returns with its data"
+                + " directory. Otherwise, copy the records from the topic's other partitions"
+                + " and delete the topic.");
   }
 
-  /** Returns how many records the longest remaining replica has beyond the one that would lead. */
-  long lacking() {
-    long longest = copies.values().stream().mapToLong(ReplicaReport::end).max().orElse(0);
+  /**
+   * Returns the number of records by which the longest surviving replica exceeds the one that would
+   * become leader.
+   */
+  long missingRecords() {
+    long longest = replicaReports.values().stream().mapToLong(ReplicaReport::end).max().orElse(0);
     return furthest().map(best -> longest - best.getValue().end()).orElse(0L);
   }
 
@@ -158,25 +175,26 @@ record SurvivingReplicas(
 
   private Map<String, Object> asMap(int broker) {
     Map<String, Object> map = object("broker", broker, "live", live.contains(broker));
-    Optional.ofNullable(copies.get(broker)).ifPresent(copy -> map.putAll(json(copy)));
+    Optional.ofNullable(replicaReports.get(broker)).ifPresent(copy -> map.putAll(json(copy)));
     return map;
   }
 
-  /** Returns the table rows for {@link #HEADS}. */
+  /** Returns the table rows for {@link #HEADINGS}. */
   List<List<Cell>> rows() {
     return partition.replicas().stream().map(this::row).toList();
   }
 
   private List<Cell> row(int broker) {
-    var name = new Cell(partition.topic() + "-" + partition.index(), Ink.NAME);
-    Cell state = live.contains(broker) ? new Cell("live", Ink.GOOD) : new Cell("away", Ink.BAD);
-    Optional<ReplicaReport> copy = Optional.ofNullable(copies.get(broker));
+    var name = new Cell(partition.topic() + "-" + partition.index(), Style.NAME);
+    Cell state =
+        live.contains(broker) ? new Cell("live", Style.GOOD) : new Cell("offline", Style.BAD);
+    Optional<ReplicaReport> copy = Optional.ofNullable(replicaReports.get(broker));
     Cell none = Cell.of("-");
     if (copy.filter(ReplicaReport::isUsable).isEmpty()) {
       Cell why =
           copy.flatMap(ReplicaReport::flaw)
-              .map(flaw -> new Cell(flaw, Ink.BAD))
-              .orElse(Cell.of("not known"));
+              .map(flaw -> new Cell(flaw, Style.BAD))
+              .orElse(Cell.of("unknown"));
       return List.of(name, Cell.of(broker), state, none, none, none, none, why);
     }
     boolean isEmpty = copy.get().end() == copy.get().start();
@@ -190,7 +208,7 @@ record SurvivingReplicas(
         Cell.of(Bytes.text(copy.get().sizeBytes())),
         copy.get()
             .flaw()
-            .map(flaw -> new Cell(flaw + lead(broker), Ink.WARN))
+            .map(flaw -> new Cell(flaw + lead(broker), Style.WARN))
             .orElseGet(() -> Cell.of("complete" + lead(broker))));
   }
 
@@ -198,8 +216,9 @@ record SurvivingReplicas(
     if (!wouldLead().equals(Optional.of(broker))) {
       return "";
     }
-    return lacking() == 0
-        ? "; would lead, and is the longest that is left"
-        : "; would lead, and lacks %d records that the longest has".formatted(lacking());
+    return missingRecords() == 0
+        ? "; would become leader (longest surviving replica)"
+        : "; would become leader (%s behind the longest replica)"
+            .formatted(Plural.count(missingRecords(), "record"));
   }
 }

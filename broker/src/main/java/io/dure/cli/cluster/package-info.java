@@ -1,4 +1,4 @@
-/** The commands status, doctor and broker. */
+/** The {@code status}, {@code doctor}, and {@code broker} commands. */
 @NullMarked
 package io.dure.cli.cluster;
 

@@ -5,11 +5,12 @@ import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.security.AclOperation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,8 +37,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "config",
     mixinStandardHelpOptions = true,
-    description =
-        "List, describe, set and unset settings of topics, brokers, groups, client metrics.",
+    description = "View and change the settings of topics, brokers, groups, and client metrics.",
     subcommands = {
       ConfigCommand.ListAll.class,
       ConfigCommand.Describe.class,
@@ -46,16 +46,16 @@ import picocli.CommandLine.Parameters;
     },
     synopsisSubcommandLabel = "(list | describe | set | unset)")
 public final class ConfigCommand {
-  private static final String KINDS = "topic, broker, group or client-metrics.";
+  private static final String KINDS = "Resource type: topic, broker, group, or client-metrics.";
   private static final String NAMES =
-      "Name of the topic, group or subscription; number of the broker, or all.";
+      "Topic, group, or subscription name. For brokers, a broker ID or 'all'.";
 
   private ConfigCommand() {}
 
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "Show every setting that there is, with its default and what it does.")
+      description = "List all available settings with their defaults and descriptions.")
   static final class ListAll implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -91,34 +91,35 @@ public final class ConfigCommand {
           "key",
           view.key(),
           "default",
-          standard(view),
+          defaultValue(view),
           "fixed",
-          view.isFixed(),
+          view.isReadOnly(),
           "text",
           view.text());
     }
 
-    private static String standard(ConfigView view) {
-      return view.isDefault() ? view.value() : view.otherwise().orElse("");
+    private static String defaultValue(ConfigView view) {
+      return view.isDefault() ? view.value() : view.fallback().orElse("");
     }
 
     private static void show(
         TerminalOutput terminalOutput, ConfigTarget.Kind kind, List<ConfigView> views) {
-      terminalOutput.line(terminalOutput.ink(Ink.BOLD, "settings of a " + kind.word()));
+      terminalOutput.line(terminalOutput.style(Style.BOLD, kind.word() + " settings"));
       if (views.isEmpty()) {
         terminalOutput.line(
-            "no topic yet to show them of; their defaults are among the brokers' (log.…)");
+            "topic settings are listed once a topic exists; for their defaults, see the"
+                + " broker settings (log.*)");
       }
       List<List<Cell>> rows = new ArrayList<>();
       for (ConfigView view : views) {
         rows.add(
             List.of(
-                new Cell(view.key(), Ink.NAME),
-                Cell.of(standard(view)),
-                new Cell(view.isFixed() ? "at the start" : "any time", Ink.DIM),
+                new Cell(view.key(), Style.NAME),
+                Cell.of(defaultValue(view)),
+                new Cell(view.isReadOnly() ? "read-only" : "dynamic", Style.DIM),
                 Cell.of(view.text())));
       }
-      terminalOutput.table(List.of("SETTING", "DEFAULT", "CHANGES", "WHAT IT DOES"), rows);
+      terminalOutput.table(List.of("SETTING", "DEFAULT", "UPDATE MODE", "DESCRIPTION"), rows);
       terminalOutput.blank();
     }
   }
@@ -126,7 +127,7 @@ public final class ConfigCommand {
   @Command(
       name = "describe",
       mixinStandardHelpOptions = true,
-      description = "Show what is in force for something, and where that is from.")
+      description = "Show the effective settings of a resource and their sources.")
   static final class Describe implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -136,7 +137,7 @@ public final class ConfigCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = NAMES)
     String name = "";
 
-    @Option(names = "--set-only", description = "Leave out what is at its default.")
+    @Option(names = "--set-only", description = "Omit settings that have their default value.")
     boolean setOnly;
 
     @Override
@@ -156,26 +157,28 @@ public final class ConfigCommand {
         for (ConfigView view : views) {
           rows.add(
               List.of(
-                  new Cell(view.key(), Ink.NAME),
-                  new Cell(view.value(), view.isDefault() ? Ink.PLAIN : Ink.BOLD),
-                  new Cell(view.origin(), view.isDefault() ? Ink.DIM : Ink.PLAIN),
-                  new Cell(view.otherwise().orElse(""), Ink.DIM)));
+                  new Cell(view.key(), Style.NAME),
+                  new Cell(view.value(), view.isDefault() ? Style.PLAIN : Style.BOLD),
+                  new Cell(view.origin(), view.isDefault() ? Style.DIM : Style.PLAIN),
+                  new Cell(view.fallback().orElse(""), Style.DIM)));
         }
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
           terminalOutput.line(Json.write(views.stream().map(ConfigView::asMap).toList()));
         } else if (views.isEmpty()) {
-          terminalOutput.line(target + " has no settings of its own");
+          terminalOutput.line(target + " has no overrides");
         } else {
-          terminalOutput.table(List.of("SETTING", "VALUE", "FROM", "OTHERWISE"), rows);
+          terminalOutput.table(List.of("SETTING", "VALUE", "SOURCE", "DEFAULT"), rows);
         }
         return 0;
       }
     }
   }
 
-  /** Changes settings of one target: all that are named or, if one is refused, none. */
-  abstract static sealed class OfOne implements Callable<Integer>, RequiredAccess.Known {
+  /**
+   * Changes the settings of one resource atomically: if any change is rejected, none is applied.
+   */
+  abstract static sealed class AlterCommand implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
     @Parameters(index = "0", paramLabel = "KIND", description = KINDS)
@@ -187,9 +190,9 @@ public final class ConfigCommand {
     /** The past participle of the change, for the output. */
     abstract String verb();
 
-    abstract List<String> asked();
+    abstract List<String> arguments();
 
-    abstract AlterConfigOp change(String asked);
+    abstract AlterConfigOp change(String arguments);
 
     @Override
     public RequiredAccess requiredAccess() {
@@ -199,10 +202,10 @@ public final class ConfigCommand {
     @Override
     public Integer call() throws Exception {
       ConfigTarget target = ConfigTarget.of(kind, name);
-      alter(cluster, target, asked().stream().map(this::change).toList());
-      cluster.say(
-          object("target", target.toString(), verb(), asked()),
-          verb() + " for " + target + ": " + String.join(" ", asked()));
+      alter(cluster, target, arguments().stream().map(this::change).toList());
+      cluster.print(
+          object("target", target.toString(), verb(), arguments()),
+          verb() + " for " + target + ": " + String.join(" ", arguments()));
       return 0;
     }
   }
@@ -210,13 +213,13 @@ public final class ConfigCommand {
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
-      description = "Set settings; all of them or, if one is refused, none.")
-  static final class Set extends OfOne {
+      description = "Override settings. If any value is rejected, none is applied.")
+  static final class Set extends AlterCommand {
     @Parameters(
         index = "2..*",
         arity = "1..*",
         paramLabel = "KEY=VALUE",
-        description = "What to set.")
+        description = "Settings to override.")
     List<String> settings = List.of();
 
     @Override
@@ -225,7 +228,7 @@ public final class ConfigCommand {
     }
 
     @Override
-    List<String> asked() {
+    List<String> arguments() {
       return settings;
     }
 
@@ -233,7 +236,7 @@ public final class ConfigCommand {
     AlterConfigOp change(String setting) {
       int equals = setting.indexOf('=');
       if (equals < 1) {
-        throw new CommandException("write settings as KEY=VALUE, not " + setting);
+        throw new CommandException("expected KEY=VALUE, but got " + setting);
       }
       return new AlterConfigOp(
           new ConfigEntry(setting.substring(0, equals), setting.substring(equals + 1)), OpType.SET);
@@ -243,9 +246,13 @@ public final class ConfigCommand {
   @Command(
       name = "unset",
       mixinStandardHelpOptions = true,
-      description = "Take settings back, so that what holds otherwise is in force.")
-  static final class Unset extends OfOne {
-    @Parameters(index = "2..*", arity = "1..*", paramLabel = "KEY", description = "What to unset.")
+      description = "Remove overrides, so that the defaults apply.")
+  static final class Unset extends AlterCommand {
+    @Parameters(
+        index = "2..*",
+        arity = "1..*",
+        paramLabel = "KEY",
+        description = "Settings to reset.")
     List<String> keys = List.of();
 
     @Override
@@ -254,7 +261,7 @@ public final class ConfigCommand {
     }
 
     @Override
-    List<String> asked() {
+    List<String> arguments() {
       return keys;
     }
 
@@ -274,13 +281,13 @@ public final class ConfigCommand {
       if (failure.getCause() instanceof InvalidConfigurationException
           || failure.getCause() instanceof InvalidRequestException) {
         throw new CommandException(
-            failure.getCause().getMessage()
+            FailureText.message(failure.getCause())
                 + System.lineSeparator()
-                + "Nothing was changed. "
+                + "No changes were made. "
                 + DURE
                 + " config list "
                 + target.kind().word()
-                + " tells what each setting takes.");
+                + " describes each setting.");
       }
       throw failure;
     }
@@ -295,16 +302,16 @@ public final class ConfigCommand {
     for (AlterConfigOp change : changes) {
       String key = change.configEntry().name();
       if (!known.contains(key)) {
-        String alike =
+        String suggestion =
             known.stream()
                 .filter(each -> each.contains(key) || key.contains(each))
                 .limit(3)
                 .reduce((a, b) -> a + ", " + b)
-                .map(names -> " (perhaps " + names + ")")
+                .map(names -> " (did you mean " + names + "?)")
                 .orElse("");
         throw new CommandException(
-            ("a %s has no setting %s%s; " + DURE + " config list %s names them all")
-                .formatted(target.kind().word(), key, alike, target.kind().word()));
+            ("unknown %s setting %s%s; " + DURE + " config list %s lists all settings")
+                .formatted(target.kind().word(), key, suggestion, target.kind().word()));
       }
     }
   }

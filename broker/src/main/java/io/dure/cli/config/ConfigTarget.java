@@ -2,7 +2,7 @@ package io.dure.cli.config;
 
 import static io.dure.base.ProgramName.DURE;
 
-import io.dure.cli.client.AclWords;
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
@@ -18,10 +18,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * A resource with settings, as named on the command line.
+ * A configurable resource, as specified on the command line.
  *
- * @param name the name of a topic, group or subscription; a broker's number, or empty for all
- *     brokers
+ * @param name the name of a topic, group, or subscription; for brokers, the broker ID, or empty for
+ *     all brokers
  */
 record ConfigTarget(Kind kind, String name) {
   enum Kind {
@@ -52,13 +52,13 @@ record ConfigTarget(Kind kind, String name) {
       }
     }
     throw new CommandException(
-        "what has settings is topic, broker, group or client-metrics, not " + word);
+        "invalid resource type '" + word + "'; valid types: topic, broker, group, client-metrics");
   }
 
   static ConfigTarget of(String word, String name) {
     Kind kind = kind(word);
     if (kind == Kind.BROKER && !name.equals(ALL_BROKERS) && !name.matches("\\d{1,9}")) {
-      throw new CommandException("a broker is named by its number, or all; not " + name);
+      throw new CommandException("expected a broker ID or 'all', but got " + name);
     }
     return new ConfigTarget(kind, kind == Kind.BROKER && name.equals(ALL_BROKERS) ? "" : name);
   }
@@ -69,13 +69,13 @@ record ConfigTarget(Kind kind, String name) {
       case TOPIC -> RequiredAccess.to(cluster, operation, ResourceType.TOPIC, List.of(name));
       case GROUP -> RequiredAccess.to(cluster, operation, ResourceType.GROUP, List.of(name));
       case BROKER, CLIENT_METRICS ->
-          new RequiredAccess(cluster, List.of(AclWords.word(operation) + " cluster"));
+          new RequiredAccess(cluster, List.of(AclSyntax.word(operation) + " cluster"));
     };
   }
 
   /**
-   * Returns a resource of this kind from which all its settings can be read; empty if there is none
-   * yet.
+   * Returns a resource of the given kind from which all settings can be read, or empty if no such
+   * resource exists yet.
    */
   static Optional<ConfigTarget> example(Kind kind, Admin admin) throws Exception {
     return switch (kind) {
@@ -95,8 +95,8 @@ record ConfigTarget(Kind kind, String name) {
   }
 
   /**
-   * Fails if the broker does not run. It has to answer itself, and a client waits long for one that
-   * does not run.
+   * Fails if the target is a broker that is not running. Only the broker itself can describe its
+   * settings, so the client would otherwise wait for its timeout.
    */
   void requireRunning(Admin admin) throws Exception {
     if (kind != Kind.BROKER || name.isEmpty()) {
@@ -109,7 +109,7 @@ record ConfigTarget(Kind kind, String name) {
             .toList();
     if (!running.contains(name)) {
       throw new CommandException(
-          ("no broker %s is running; those that are: %s (" + DURE + " broker list)")
+          ("broker %s is not running; running brokers: %s (see " + DURE + " broker list)")
               .formatted(name, String.join(", ", running)));
     }
   }

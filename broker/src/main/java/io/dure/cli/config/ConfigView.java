@@ -20,14 +20,14 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /**
  * A setting with the source of its value.
  *
- * @param otherwise the value that applies if it is not set here; empty if unknown
+ * @param fallback the value that applies without this override; empty if unknown
  */
 record ConfigView(
     String key,
     String value,
     ConfigSource source,
-    Optional<String> otherwise,
-    boolean isFixed,
+    Optional<String> fallback,
+    boolean isReadOnly,
     String text) {
 
   /** Returns all settings of a target, ordered by key. */
@@ -35,9 +35,9 @@ record ConfigView(
     target.requireRunning(admin);
     var options = new DescribeConfigsOptions().includeSynonyms(true).includeDocumentation(true);
     try {
-      Map<ConfigResource, Config> told =
+      Map<ConfigResource, Config> configs =
           admin.describeConfigs(List.of(target.resource()), options).all().get();
-      return told.values().stream()
+      return configs.values().stream()
           .flatMap(config -> config.entries().stream())
           .map(ConfigView::of)
           .sorted(Comparator.comparing(ConfigView::key))
@@ -45,7 +45,7 @@ record ConfigView(
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof UnknownTopicOrPartitionException) {
         throw new CommandException(
-            "no such topic: " + target.name() + "; " + DURE + " topic list names them all");
+            "no such topic: " + target.name() + "; " + DURE + " topic list shows all topics");
       }
       throw failure;
     }
@@ -70,13 +70,13 @@ record ConfigView(
     return source == ConfigSource.DEFAULT_CONFIG;
   }
 
-  /** Describes the source of the value for people. */
+  /** Returns a human-readable description of the value's source. */
   String origin() {
     return switch (source) {
       case DYNAMIC_TOPIC_CONFIG -> "this topic";
       case DYNAMIC_BROKER_CONFIG -> "this broker";
       case DYNAMIC_DEFAULT_BROKER_CONFIG -> "all brokers";
-      case STATIC_BROKER_CONFIG -> "the broker's start";
+      case STATIC_BROKER_CONFIG -> "broker startup";
       case DYNAMIC_BROKER_LOGGER_CONFIG -> "this logger";
       case DYNAMIC_CLIENT_METRICS_CONFIG -> "this subscription";
       case DYNAMIC_GROUP_CONFIG -> "this group";
@@ -94,9 +94,9 @@ record ConfigView(
         "source",
         source.name(),
         "otherwise",
-        otherwise,
+        fallback,
         "fixed",
-        isFixed,
+        isReadOnly,
         "text",
         text);
   }

@@ -8,7 +8,7 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -27,11 +27,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code dure quota}: shows and changes how much clients may use. */
+/** {@code dure quota}: shows and changes client quotas. */
 @Command(
     name = "quota",
     mixinStandardHelpOptions = true,
-    description = "List, set and remove limits for users, client ids and addresses.",
+    description = "Manage quotas for users, client IDs, and IP addresses.",
     subcommands = {QuotaCommand.ListAll.class, QuotaCommand.Set.class, QuotaCommand.Remove.class},
     synopsisSubcommandLabel = "(list | set | remove)")
 public final class QuotaCommand {
@@ -40,7 +40,7 @@ public final class QuotaCommand {
   private static Map<ClientQuotaEntity, Map<String, Double>> read(Admin admin)
       throws ExecutionException, InterruptedException {
     Map<ClientQuotaEntity, Map<String, Double>> sorted =
-        new TreeMap<>(Comparator.comparing(QuotaTarget::words));
+        new TreeMap<>(Comparator.comparing(QuotaTarget::describe));
     sorted.putAll(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get());
     return sorted;
   }
@@ -48,7 +48,7 @@ public final class QuotaCommand {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "List who is limited, and to how much on each broker.")
+      description = "List all quotas. Quotas apply per broker.")
   static final class ListAll implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -63,26 +63,26 @@ public final class QuotaCommand {
               (entity, values) -> all.add(object("for", named(entity), "limits", values)));
           output.line(Json.write(all));
         } else if (quotas.isEmpty()) {
-          output.line("no quotas yet; " + DURE + " quota set --user USER --produce 10MB sets one");
+          output.line("no quotas; set one with " + DURE + " quota set --user USER --produce 10MB");
         } else {
           List<List<Cell>> rows = new ArrayList<>();
           quotas.forEach((entity, values) -> {
-            String words = QuotaTarget.words(entity);
+            String words = QuotaTarget.describe(entity);
             for (Map.Entry<String, Double> each : new TreeMap<>(values).entrySet()) {
               rows.add(
                   List.of(
-                      new Cell(words, Ink.NAME),
-                      Cell.of(QuotaKind.words(each.getKey(), each.getValue()))));
+                      new Cell(words, Style.NAME),
+                      Cell.of(QuotaKind.describe(each.getKey(), each.getValue()))));
             }
           });
-          output.table(List.of("WHO", "MAY, ON EACH BROKER"), rows);
+          output.table(List.of("ENTITY", "LIMIT PER BROKER"), rows);
         }
         return 0;
       }
     }
   }
 
-  /** The names by their kind; null stands for those without a quota of their own. */
+  /** Returns the entity's names by type. A null name denotes the default entity. */
   private static Map<String, Object> named(ClientQuotaEntity entity) {
     Map<String, Object> names = new TreeMap<>();
     entity.entries().forEach((type, name) -> names.put(type, Optional.ofNullable(name)));
@@ -92,42 +92,42 @@ public final class QuotaCommand {
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
-      description = "Limit what a user, a client id or an address may use of each broker.",
+      description = "Set a per-broker quota for a user, client ID, or IP address.",
       footer = {
         "",
-        "For example:",
+        "Examples:",
         "  ${sys:dure.command:-./dure} quota set --user billing --produce 10MB --consume 50MB",
         "  ${sys:dure.command:-./dure} quota set --client-id '*' --produce 1MB",
         "  ${sys:dure.command:-./dure} quota set --ip 10.0.0.7 --connections 20"
       })
   static final class Set implements Callable<Integer> {
-    private static final String A_SECOND = "Bytes a second, such as 500KB or 10MB.";
+    private static final String BYTE_RATE_HELP = "Bytes per second, such as 500KB or 10MB.";
 
     @Mixin ClusterOptions cluster = new ClusterOptions();
     @Mixin QuotaTarget target = new QuotaTarget();
 
-    @Option(names = "--produce", paramLabel = "SIZE", description = A_SECOND)
+    @Option(names = "--produce", paramLabel = "SIZE", description = BYTE_RATE_HELP)
     Optional<String> produce = Optional.empty();
 
-    @Option(names = "--consume", paramLabel = "SIZE", description = A_SECOND)
+    @Option(names = "--consume", paramLabel = "SIZE", description = BYTE_RATE_HELP)
     Optional<String> consume = Optional.empty();
 
     @Option(
         names = "--partitions",
         paramLabel = "N",
-        description = "Partitions a second that are created or deleted.")
+        description = "Partitions created or deleted per second.")
     Optional<String> partitions = Optional.empty();
 
     @Option(
         names = "--request-time",
         paramLabel = "PERCENT",
-        description = "Time of an event loop for requests.")
+        description = "Request processing time, as a percentage of one event loop.")
     Optional<String> requestTime = Optional.empty();
 
     @Option(
         names = "--connections",
         paramLabel = "N",
-        description = "New connections a second, of an address.")
+        description = "New connections per second from an IP address.")
     Optional<String> connections = Optional.empty();
 
     @Override
@@ -135,13 +135,14 @@ public final class QuotaCommand {
       ClientQuotaEntity entity = target.entity();
       Map<QuotaKind, Double> limits = limits();
       if (limits.isEmpty()) {
-        throw new CommandException("say how much, such as --produce 10MB or --consume 10MB");
+        throw new CommandException(
+            "specify at least one limit, such as --produce 10MB or --consume 10MB");
       }
       if (target.ip.isPresent() != limits.containsKey(QuotaKind.CONNECTIONS)
           || (target.ip.isPresent() && limits.size() > 1)) {
         throw new CommandException(
-            "--connections is the limit of an address (--ip), and the only one that an address"
-                + " has");
+            "--connections and --ip must be used together, and cannot be combined with other"
+                + " limits");
       }
       List<ClientQuotaAlteration.Op> changes = new ArrayList<>();
       Map<String, Object> values = new TreeMap<>();
@@ -150,12 +151,13 @@ public final class QuotaCommand {
         changes.add(new ClientQuotaAlteration.Op(kind.key(), value));
         values.put(kind.key(), value);
         lines.add(
-            "%s may %s on each broker".formatted(QuotaTarget.words(entity), kind.words(value)));
+            "%s may %s on each broker"
+                .formatted(QuotaTarget.describe(entity), kind.describe(value)));
       });
       try (Admin admin = cluster.majorityAdmin()) {
         alter(admin, entity, changes);
       }
-      cluster.say(
+      cluster.print(
           object("for", named(entity), "set", values), String.join(System.lineSeparator(), lines));
       return 0;
     }
@@ -168,7 +170,7 @@ public final class QuotaCommand {
               QuotaKind.PARTITIONS, partitions,
               QuotaKind.REQUEST_TIME, requestTime,
               QuotaKind.CONNECTIONS, connections)
-          .forEach((kind, text) -> text.ifPresent(given -> limits.put(kind, kind.read(given))));
+          .forEach((kind, text) -> text.ifPresent(given -> limits.put(kind, kind.parse(given))));
       return limits;
     }
   }
@@ -176,7 +178,8 @@ public final class QuotaCommand {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Remove all limits that were set for exactly this user, client id or address.")
+      description =
+          "Remove all quotas that are set for exactly this user, client ID, or IP address.")
   static final class Remove implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
     @Mixin QuotaTarget target = new QuotaTarget();
@@ -188,16 +191,16 @@ public final class QuotaCommand {
         Map<String, Double> values = read(admin).getOrDefault(entity, Map.of());
         if (values.isEmpty()) {
           throw new CommandException(
-              ("no quota is set for %s; " + DURE + " quota list shows which there are")
-                  .formatted(QuotaTarget.words(entity)));
+              ("no quota is set for %s; " + DURE + " quota list shows all quotas")
+                  .formatted(QuotaTarget.describe(entity)));
         }
         alter(
             admin,
             entity,
             values.keySet().stream().map(key -> new ClientQuotaAlteration.Op(key, null)).toList());
-        cluster.say(
+        cluster.print(
             object("for", named(entity), "removed", values),
-            "removed what was set for " + QuotaTarget.words(entity));
+            "removed the quotas for " + QuotaTarget.describe(entity));
       }
       return 0;
     }
@@ -211,7 +214,7 @@ public final class QuotaCommand {
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof InvalidRequestException) {
         throw new CommandException(
-            failure.getCause().getMessage() + System.lineSeparator() + "Nothing was changed.");
+            failure.getCause().getMessage() + System.lineSeparator() + "No changes were made.");
       }
       throw failure;
     }

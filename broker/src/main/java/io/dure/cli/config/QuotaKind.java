@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a quota limits: Kafka's key, and how people write its values. */
+/** A quota type, with its Kafka key and the command line format of its values. */
 enum QuotaKind {
-  PRODUCE("producer_byte_rate", "produce %s a second"),
-  CONSUME("consumer_byte_rate", "consume %s a second"),
-  PARTITIONS("controller_mutation_rate", "create or delete %s partitions a second"),
+  PRODUCE("producer_byte_rate", "produce %s per second"),
+  CONSUME("consumer_byte_rate", "consume %s per second"),
+  PARTITIONS("controller_mutation_rate", "create or delete %s partitions per second"),
   REQUEST_TIME("request_percentage", "use %s%% of an event loop"),
-  CONNECTIONS("connection_creation_rate", "open %s connections a second");
+  CONNECTIONS("connection_creation_rate", "open %s connections per second");
 
   private static final Pattern SIZE =
       Pattern.compile("([0-9]+(?:\\.[0-9]+)?) ?([KMG]?)B?", Pattern.CASE_INSENSITIVE);
@@ -35,13 +35,13 @@ enum QuotaKind {
     return this == PRODUCE || this == CONSUME;
   }
 
-  /** Reads a value such as {@code 10MB} or {@code 2.5}. */
-  double read(String text) {
+  /** Parses a value such as {@code 10MB} or {@code 2.5}. */
+  double parse(String text) {
     Matcher size = SIZE.matcher(text);
     if (!size.matches() || (!isSize() && !text.matches("[0-9.]+"))) {
       throw new CommandException(
-          "%s is no %s"
-              .formatted(text, isSize() ? "number of bytes; write 500KB or 10MB" : "number"));
+          "'%s' is not a valid %s"
+              .formatted(text, isSize() ? "size; use a value such as 500KB or 10MB" : "number"));
     }
     double number = Double.parseDouble(size.group(1));
     long unit =
@@ -54,18 +54,19 @@ enum QuotaKind {
     return isSize() ? Math.round(number * unit) : number;
   }
 
-  /** What a client may do: {@code produce 10 MB a second}. */
-  String words(double value) {
+  /** Describes the limit, such as {@code produce 10 MB per second}. */
+  String describe(double value) {
     String number = value % 1 == 0 ? String.valueOf((long) value) : String.valueOf(value);
-    return sentence.formatted(isSize() ? Bytes.text((long) value) : number);
+    String text = sentence.formatted(isSize() ? Bytes.text((long) value) : number);
+    return value == 1 ? text.replace("s per second", " per second") : text;
   }
 
   static Optional<QuotaKind> find(String key) {
     return Arrays.stream(values()).filter(kind -> kind.key.equals(key)).findFirst();
   }
 
-  /** Describes a quota, also one that this program does not know. */
-  static String words(String key, double value) {
-    return find(key).map(kind -> kind.words(value)).orElse(key + "=" + value);
+  /** Describes a quota, including one with an unknown key. */
+  static String describe(String key, double value) {
+    return find(key).map(kind -> kind.describe(value)).orElse(key + "=" + value);
   }
 }

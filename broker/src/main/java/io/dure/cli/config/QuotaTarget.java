@@ -7,27 +7,28 @@ import java.util.Optional;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import picocli.CommandLine.Option;
 
-/** The options that say whom a quota is for, and how that is written. */
+/** The options that select a quota entity, and the entity's display format. */
 final class QuotaTarget {
-  /** Stands for all who have no quota of their own. */
+  /** Selects the default entity, which applies to clients without a specific quota. */
   private static final String ALL = "*";
 
   @Option(
       names = "--user",
       paramLabel = "USER",
-      description = "This user; '*' for each one without a quota of its own.")
+      description = "User name, or '*' for the default user quota.")
   Optional<String> user = Optional.empty();
 
   @Option(
       names = "--client-id",
       paramLabel = "ID",
-      description = "Programs with this client id, of the user if one is given; '*' as for users.")
+      description =
+          "Client ID, or '*' for the default. With --user, applies only to that user's clients.")
   Optional<String> clientId = Optional.empty();
 
   @Option(
       names = "--ip",
       paramLabel = "ADDRESS",
-      description = "Clients at this IP address; '*' as for users. Only for --connections.")
+      description = "IP address, or '*' for the default. Valid only with --connections.")
   Optional<String> ip = Optional.empty();
 
   ClientQuotaEntity entity() {
@@ -37,27 +38,27 @@ final class QuotaTarget {
     put(entries, ClientQuotaEntity.IP, ip);
     if (entries.isEmpty()) {
       throw new CommandException(
-          "say whom the quota is for: --user USER, --client-id ID or --ip IP");
+          "specify an entity with --user USER, --client-id ID, or --ip ADDRESS");
     }
     return new ClientQuotaEntity(entries);
   }
 
-  /** In Kafka the default of a kind has no name. */
+  /** Kafka represents the default entity with a null name. */
   private static void put(Map<String, String> entries, String type, Optional<String> name) {
     name.ifPresent(given -> entries.put(type, given.equals(ALL) ? null : given));
   }
 
-  /** Describes whom a quota is for: {@code user billing}, {@code every other client-id}. */
-  static String words(ClientQuotaEntity entity) {
-    var words = new StringBuilder();
+  /** Describes an entity, such as {@code user billing} or {@code default client-id}. */
+  static String describe(ClientQuotaEntity entity) {
+    var describe = new StringBuilder();
     for (String type :
         new String[] {ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP}) {
       if (entity.entries().containsKey(type)) {
         String name = entity.entries().get(type);
-        words.append(words.isEmpty() ? "" : ", ");
-        words.append(name == null ? "every other " + type : type + " " + name);
+        describe.append(describe.isEmpty() ? "" : ", ");
+        describe.append(name == null ? "default " + type : type + " " + name);
       }
     }
-    return words.toString();
+    return describe.toString();
   }
 }

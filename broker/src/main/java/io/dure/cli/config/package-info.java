@@ -1,4 +1,4 @@
-/** The commands config and quota. */
+/** The {@code config} and {@code quota} commands. */
 @NullMarked
 package io.dure.cli.config;
 

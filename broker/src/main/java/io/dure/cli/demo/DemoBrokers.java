@@ -24,37 +24,37 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * The broker processes of the demonstration: one that runs alone, three founders of a cluster, and
- * a fourth broker that joins it. They use a temporary folder and free loopback ports. {@link
- * #close} may be called from a shutdown hook at any time.
+ * The broker processes of the demo: a standalone broker, the three initial brokers of a cluster,
+ * and a fourth broker that joins later. They use a temporary directory and free loopback ports.
+ * {@link #close} may be called from a shutdown hook at any time.
  */
 final class DemoBrokers implements AutoCloseable {
-  static final int FOUNDERS = 3;
-  static final int LATECOMER = 4;
+  static final int INITIAL_BROKERS = 3;
+  static final int JOINING_BROKER = 4;
   private static final long STOP_TIMEOUT_MS = 15_000;
-  static final int LONER = 9;
+  static final int STANDALONE_BROKER = 9;
 
   private static final long READY_TIMEOUT_MS = 60_000;
-  private static final long LOOK_INTERVAL_MS = 20;
+  private static final long POLL_INTERVAL_MS = 20;
 
   /**
-   * How many times the expected duration is waited for. On a busy machine the demonstration
-   * continues; the caller decides whether it took too long.
+   * The multiple of the expected duration after which a wait times out. This lets the demo continue
+   * on a busy machine; the caller decides whether a step took too long.
    */
-  private static final int PATIENCE = 4;
+  private static final int TIMEOUT_FACTOR = 4;
 
-  private final Path folder;
+  private final Path directory;
   private final Map<Integer, Integer> ports = new TreeMap<>();
   private final BrokerProcesses processes = new BrokerProcesses();
 
   DemoBrokers() throws IOException {
-    folder = Files.createTempDirectory("dure-demo-");
-    List<Integer> free = freePorts(FOUNDERS + 2);
-    for (int node = 1; node <= FOUNDERS; node++) {
+    directory = Files.createTempDirectory("dure-demo-");
+    List<Integer> free = freePorts(INITIAL_BROKERS + 2);
+    for (int node = 1; node <= INITIAL_BROKERS; node++) {
       ports.put(node, free.get(node - 1));
     }
-    ports.put(LATECOMER, free.get(FOUNDERS));
-    ports.put(LONER, free.get(FOUNDERS + 1));
+    ports.put(JOINING_BROKER, free.get(INITIAL_BROKERS));
+    ports.put(STANDALONE_BROKER, free.get(INITIAL_BROKERS + 1));
   }
 
   private static List<Integer> freePorts(int count) throws IOException {
@@ -71,12 +71,12 @@ final class DemoBrokers implements AutoCloseable {
     }
   }
 
-  Path folder() {
-    return folder;
+  Path directory() {
+    return directory;
   }
 
   Path data(int node) {
-    return folder.resolve("node-" + node);
+    return directory.resolve("node-" + node);
   }
 
   String address(int node) {
@@ -87,9 +87,9 @@ final class DemoBrokers implements AutoCloseable {
     return ports.getOrDefault(node, 0);
   }
 
-  /** Returns the addresses of the three founders, for clients. */
+  /** Returns the bootstrap addresses of the three initial brokers. */
   String bootstrap() {
-    return IntStream.rangeClosed(1, FOUNDERS)
+    return IntStream.rangeClosed(1, INITIAL_BROKERS)
         .mapToObj(this::address)
         .collect(Collectors.joining(","));
   }
@@ -98,16 +98,16 @@ final class DemoBrokers implements AutoCloseable {
   void launch(int node) {
     List<String> membership =
         switch (node) {
-          case LONER -> List.of();
-          case LATECOMER -> List.of("--join", bootstrap());
-          default -> List.of("--cluster", founders());
+          case STANDALONE_BROKER -> List.of();
+          case JOINING_BROKER -> List.of("--join", bootstrap());
+          default -> List.of("--cluster", initialBrokers());
         };
     var plan = new BrokerProcess.Plan(node, address(node), data(node), membership, "off");
-    processes.start(plan, folder.resolve("node-" + node + ".log"));
+    processes.start(plan, directory.resolve("node-" + node + ".log"));
   }
 
-  private String founders() {
-    return IntStream.rangeClosed(1, FOUNDERS)
+  private String initialBrokers() {
+    return IntStream.rangeClosed(1, INITIAL_BROKERS)
         .mapToObj(node -> node + "@" + address(node))
         .collect(Collectors.joining(","));
   }
@@ -125,13 +125,13 @@ final class DemoBrokers implements AutoCloseable {
     }
   }
 
-  /** Stops a broker with SIGTERM, and returns its exit status. */
+  /** Stops a broker with SIGTERM and returns its exit status. */
   int stop(int node) throws InterruptedException {
     BrokerProcess broker = broker(node);
     broker.stop();
-    if (!broker.awaitEnd(STOP_TIMEOUT_MS)) {
+    if (!broker.awaitExit(STOP_TIMEOUT_MS)) {
       throw new CommandException(
-          "broker " + node + " did not end within " + STOP_TIMEOUT_MS + " ms");
+          "broker " + node + " did not exit within " + STOP_TIMEOUT_MS + " ms");
     }
     return broker.exitStatus();
   }
@@ -161,7 +161,7 @@ final class DemoBrokers implements AutoCloseable {
   }
 
   /** Returns an Admin client with a short timeout, for use while a broker is frozen. */
-  Admin impatientAdmin() {
+  Admin shortTimeoutAdmin() {
     return admin(bootstrap(), 300);
   }
 
@@ -183,8 +183,8 @@ final class DemoBrokers implements AutoCloseable {
   }
 
   /**
-   * Waits until the condition holds, and returns how many milliseconds that took. Throws if it
-   * takes too long. An error of a client counts as "not yet".
+   * Waits until the condition is true and returns the elapsed time in milliseconds. Throws on
+   * timeout. A client error is treated as if the condition were false.
    */
   static long await(String what, long timeoutMs, Callable<Boolean> condition)
       throws InterruptedException {
@@ -197,20 +197,20 @@ final class DemoBrokers implements AutoCloseable {
       } catch (InterruptedException e) {
         throw e;
       } catch (Exception notYet) {
-        // Tried again until the time limit.
+        // Retry until the timeout.
       }
-      long limitMs = PATIENCE * timeoutMs;
+      long limitMs = TIMEOUT_FACTOR * timeoutMs;
       if (System.nanoTime() - startedNs > TimeUnit.MILLISECONDS.toNanos(limitMs)) {
-        throw new CommandException("not within " + limitMs + " ms: " + what);
+        throw new CommandException("timed out after " + limitMs + " ms waiting until " + what);
       }
-      Thread.sleep(LOOK_INTERVAL_MS);
+      Thread.sleep(POLL_INTERVAL_MS);
     }
   }
 
-  /** Kills all processes, and prevents that further ones are started; the folder remains. */
-  void endAll() {
+  /** Kills all processes and prevents new ones from starting. The directory is kept. */
+  void killAll() {
     processes
-        .end()
+        .beginShutdown()
         .forEach(broker -> {
           try {
             broker.kill();
@@ -222,16 +222,16 @@ final class DemoBrokers implements AutoCloseable {
 
   @Override
   public void close() {
-    endAll();
-    if (!Files.exists(folder)) {
+    killAll();
+    if (!Files.exists(directory)) {
       return;
     }
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {
-      System.err.println("could not remove " + folder + ": " + e.getMessage());
+      System.err.println("could not remove " + directory + ": " + e.getMessage());
     }
   }
 }

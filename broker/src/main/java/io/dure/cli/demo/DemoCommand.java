@@ -2,9 +2,9 @@ package io.dure.cli.demo;
 
 import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
-import io.dure.cli.terminal.CommandException;
+import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.TerminalOutput;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -12,46 +12,48 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code dure demo}: shows and checks what is promised. The exit status is 0 only if every promise
- * held.
+ * {@code dure demo}: demonstrates and verifies Dure's guarantees. The exit status is 0 only if all
+ * of them held.
  */
 @Command(
     name = "demo",
     mixinStandardHelpOptions = true,
-    description = "Three real brokers on this machine: what is promised, shown and checked live.")
+    description = "Run a local three-broker cluster through failures and verify its guarantees.")
 public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
-      description = "Keep the temporary folder with the brokers' data and logs.")
+      description = "Keep the temporary directory with the brokers' data and logs.")
   boolean keep;
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
       defaultValue = "text",
-      description = "text, or json: the table as JSON, the story on standard error.")
+      description =
+          "Output format: text or json. With json, progress is printed to standard error.")
   ClusterOptions.Format format = ClusterOptions.Format.TEXT;
 
   @Override
   public Integer call() throws Exception {
     boolean json = format == ClusterOptions.Format.JSON;
-    TerminalOutput terminalOutput = json ? TerminalOutput.aside() : TerminalOutput.standard();
+    TerminalOutput terminalOutput =
+        json ? TerminalOutput.standardError() : TerminalOutput.standard();
     var demoBrokers = new DemoBrokers();
-    // On Ctrl-C the brokers are killed and the folder is deleted, at any point of the
-    // demonstration.
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> end(demoBrokers, keep)));
-    var promiseResults = new PromiseResults(terminalOutput);
-    boolean told = tell(demoBrokers, terminalOutput, promiseResults);
+    // Kill the brokers and delete the directory on Ctrl-C, at any point in the demo.
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(demoBrokers, keep)));
+    var promiseResults = new GuaranteeResults(terminalOutput);
+    boolean completed = runDemo(demoBrokers, terminalOutput, promiseResults);
     promiseResults.print();
     terminalOutput.blank();
-    boolean held = told && promiseResults.allHeld();
+    boolean held = completed && promiseResults.allHeld();
     terminalOutput.line(
         held
-            ? terminalOutput.ink(Ink.GOOD, "every promise held" + promiseResults.exception())
-            : terminalOutput.ink(Ink.BAD, "not every promise held"));
+            ? terminalOutput.style(Style.GOOD, "all guarantees held" + promiseResults.qualifier())
+            : terminalOutput.style(
+                Style.BAD, "some guarantees were violated or could not be verified"));
     if (!held) {
       keep = true;
-      terminalOutput.line("the brokers' data and logs stay in " + demoBrokers.folder());
+      terminalOutput.line("broker data and logs were kept in " + demoBrokers.directory());
     }
     if (json) {
       TerminalOutput.standard()
@@ -60,28 +62,29 @@ public final class DemoCommand implements Callable<Integer> {
     return held ? 0 : 1;
   }
 
-  private static boolean tell(
-      DemoBrokers demoBrokers, TerminalOutput terminalOutput, PromiseResults promiseResults)
+  private static boolean runDemo(
+      DemoBrokers demoBrokers, TerminalOutput terminalOutput, GuaranteeResults promiseResults)
       throws InterruptedException {
     try {
-      new DemoScript(demoBrokers, terminalOutput, promiseResults).tell();
+      new DemoScript(demoBrokers, terminalOutput, promiseResults).run();
       return true;
     } catch (InterruptedException e) {
       throw e;
     } catch (ExecutionException | RuntimeException | java.io.IOException e) {
       Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
-      String what = cause instanceof CommandException ? cause.getMessage() : cause.toString();
-      terminalOutput.lines(terminalOutput.ink(Ink.BAD, "the story broke off: ") + what);
+      String what = FailureText.message(cause);
+      terminalOutput.lines(terminalOutput.style(Style.BAD, "the demo failed: ") + what);
       return false;
     } catch (Exception e) {
-      terminalOutput.lines(terminalOutput.ink(Ink.BAD, "the story broke off: ") + e);
+      terminalOutput.lines(
+          terminalOutput.style(Style.BAD, "the demo failed: ") + FailureText.message(e));
       return false;
     }
   }
 
-  private static void end(DemoBrokers demoBrokers, boolean keep) {
+  private static void cleanUp(DemoBrokers demoBrokers, boolean keep) {
     if (keep) {
-      demoBrokers.endAll();
+      demoBrokers.killAll();
     } else {
       demoBrokers.close();
     }

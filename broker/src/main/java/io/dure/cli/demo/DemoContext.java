@@ -2,7 +2,7 @@ package io.dure.cli.demo;
 
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.terminal.TerminalOutput;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -12,39 +12,39 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * What every step of the demonstration uses: the processes, an Admin client, the ledger and the
- * output.
+ * The state shared by all demo steps: the processes, an Admin client, the ledger, and the output.
  */
 record DemoContext(
     DemoBrokers demoBrokers,
     Admin admin,
     Ledger ledger,
-    PromiseResults promiseResults,
+    GuaranteeResults promiseResults,
     TerminalOutput terminalOutput,
-    MachineSpeed pace,
+    MachineSpeed machineSpeed,
     long startedNs) {
   static final String TOPIC = "order-topic";
   static final int PARTITIONS = 6;
   static final List<Integer> ALL_PARTITIONS = IntStream.range(0, PARTITIONS).boxed().toList();
-  static final List<Integer> FOUNDERS = List.of(1, 2, 3);
+  static final List<Integer> INITIAL_BROKERS = List.of(1, 2, 3);
 
-  /** Prints a line with the seconds since the start. */
-  void tell(String text) {
+  /** Prints a line prefixed with the elapsed time in seconds. */
+  void log(String text) {
     double seconds = (System.nanoTime() - startedNs) / 1e9;
-    terminalOutput.line(terminalOutput.ink(Ink.DIM, String.format("[%5.1f s] ", seconds)) + text);
+    terminalOutput.line(
+        terminalOutput.style(Style.DIM, String.format("[%5.1f s] ", seconds)) + text);
   }
 
-  void act(String title) {
+  void beginStep(String title) {
     terminalOutput.blank();
-    tell(terminalOutput.ink(Ink.BOLD, title));
+    log(terminalOutput.style(Style.BOLD, title));
   }
 
   List<ClusterView.Partition> partitions() throws ExecutionException, InterruptedException {
     return DemoBrokers.partitions(admin, TOPIC);
   }
 
-  void picture(Set<Integer> dead) throws ExecutionException, InterruptedException {
-    PartitionDiagram.draw(terminalOutput, partitions(), FOUNDERS, dead);
+  void drawPartitions(Set<Integer> dead) throws ExecutionException, InterruptedException {
+    PartitionDiagram.draw(terminalOutput, partitions(), INITIAL_BROKERS, dead);
   }
 
   int controller() throws ExecutionException, InterruptedException {
@@ -58,15 +58,18 @@ record DemoContext(
         .toList();
   }
 
-  /** Returns whether every founder leads equally many partitions and all replicas are in sync. */
-  boolean evenAndWhole() throws ExecutionException, InterruptedException {
+  /**
+   * Returns whether each initial broker leads the same number of partitions and all replicas are in
+   * sync.
+   */
+  boolean isBalancedAndInSync() throws ExecutionException, InterruptedException {
     List<ClusterView.Partition> now = partitions();
-    return now.stream().noneMatch(ClusterView.Partition::behind)
-        && FOUNDERS.stream()
-            .allMatch(broker -> ledBy(now, broker).size() == PARTITIONS / FOUNDERS.size());
+    return now.stream().noneMatch(ClusterView.Partition::isUnderReplicated)
+        && INITIAL_BROKERS.stream()
+            .allMatch(broker -> ledBy(now, broker).size() == PARTITIONS / INITIAL_BROKERS.size());
   }
 
-  static String leadersTold(List<ClusterView.Partition> partitions, List<Integer> brokers) {
+  static String describeLeaders(List<ClusterView.Partition> partitions, List<Integer> brokers) {
     var counts = new ArrayList<String>();
     for (int broker : brokers) {
       counts.add("broker " + broker + " leads " + ledBy(partitions, broker).size());

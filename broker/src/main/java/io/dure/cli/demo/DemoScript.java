@@ -4,20 +4,20 @@ import io.dure.cli.terminal.TerminalOutput;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Runs the steps of the demonstration in order. */
+/** Runs the demo steps in order. */
 final class DemoScript {
   private final DemoBrokers demoBrokers;
   private final TerminalOutput terminalOutput;
-  private final PromiseResults promiseResults;
+  private final GuaranteeResults promiseResults;
 
   DemoScript(
-      DemoBrokers demoBrokers, TerminalOutput terminalOutput, PromiseResults promiseResults) {
+      DemoBrokers demoBrokers, TerminalOutput terminalOutput, GuaranteeResults promiseResults) {
     this.demoBrokers = demoBrokers;
     this.terminalOutput = terminalOutput;
     this.promiseResults = promiseResults;
   }
 
-  void tell() throws Exception {
+  void run() throws Exception {
     var ledger = new Ledger();
     long startedNs = System.nanoTime();
     try (Admin admin = demoBrokers.admin(demoBrokers.bootstrap());
@@ -25,30 +25,30 @@ final class DemoScript {
       var demoContext =
           new DemoContext(
               demoBrokers, admin, ledger, promiseResults, terminalOutput, pace, startedNs);
-      if (PromiseResults.isPatient()) {
-        demoContext.tell("CI is set: times are judged three times as patiently");
+      if (GuaranteeResults.isCi()) {
+        demoContext.log("CI is set: time limits are tripled");
       }
-      demoContext.tell("brokers of this story keep their data in " + demoBrokers.folder());
+      demoContext.log("broker data is stored in " + demoBrokers.directory());
       var setupSteps = new SetupSteps(demoContext);
-      setupSteps.oneAlone();
+      setupSteps.singleBroker();
       setupSteps.threeBrokers();
-      setupSteps.topicIsDealtOut();
+      setupSteps.createTopic();
       try (var load = new Load(demoBrokers.bootstrap(), DemoContext.TOPIC, ledger)) {
         setupSteps.produceAndConsume(load);
-        setupSteps.readingSpreads();
+        setupSteps.readLoadIsSpread();
         setupSteps.onlyLeadersServe();
         var failureSteps = new FailureSteps(demoContext, load);
         failureSteps.leaderKilled();
         failureSteps.followerFrozen();
         failureSteps.majorityLost();
-        failureSteps.powerCut();
-        demoContext.picture(Set.of());
+        failureSteps.allBrokersKilled();
+        demoContext.drawPartitions(Set.of());
         failureSteps.logsAreEqual();
       }
       var scalingSteps = new ScalingSteps(demoContext);
-      scalingSteps.fourthBroker();
-      scalingSteps.itLeaves();
-      demoContext.tell("end of the story");
+      scalingSteps.addFourthBroker();
+      scalingSteps.decommissionFourthBroker();
+      demoContext.log("demo finished");
     }
   }
 }

@@ -14,23 +14,20 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
 
-/**
- * The second part of the demonstration: brokers are killed, frozen and started again while records
- * are written.
- */
+/** The second part of the demo, in which brokers are killed, frozen, and restarted under load. */
 final class FailureSteps {
   private static final int RATE = 1_000;
-  private static final long EVEN_WITHIN_MS = PromiseResults.patiently(10_000);
-  private static final long GAP_MAX_MS = PromiseResults.patiently(1_000);
-  private static final long FROZEN_REPLACED_WITHIN_MS = PromiseResults.patiently(2_000);
-  private static final long REFUSED_WITHIN_MS = PromiseResults.patiently(2_000);
-  private static final long RESUMED_WITHIN_MS = PromiseResults.patiently(1_000);
-  private static final long SLOWED_BY_MS = PromiseResults.patiently(150);
+  private static final long BALANCED_WITHIN_MS = GuaranteeResults.scaledForCi(10_000);
+  private static final long GAP_MAX_MS = GuaranteeResults.scaledForCi(1_000);
+  private static final long FROZEN_REPLACED_WITHIN_MS = GuaranteeResults.scaledForCi(2_000);
+  private static final long REJECTED_WITHIN_MS = GuaranteeResults.scaledForCi(2_000);
+  private static final long RESUMED_WITHIN_MS = GuaranteeResults.scaledForCi(1_000);
+  private static final long SLOWED_BY_MS = GuaranteeResults.scaledForCi(150);
   private static final long MEDIAN_SLOWED_BY_MS = 15;
 
   /**
-   * Kafka's codes of retriable errors: no leader, not the leader, timeout, and two for too few
-   * replicas.
+   * The retriable Kafka error codes: leader not available, not leader, request timed out, and the
+   * two codes for not enough replicas.
    */
   private static final Set<Short> RETRIABLE =
       Set.of((short) 5, (short) 6, (short) 7, (short) 19, (short) 20);
@@ -46,21 +43,24 @@ final class FailureSteps {
   void leaderKilled() throws Exception {
     int controller = demoContext.controller();
     int victim =
-        DemoContext.FOUNDERS.stream().filter(id -> id != controller).findFirst().orElseThrow();
+        DemoContext.INITIAL_BROKERS.stream()
+            .filter(id -> id != controller)
+            .findFirst()
+            .orElseThrow();
     killUnderLoad(
         victim,
-        "broker " + victim + ", leader of two partitions, is killed (-9) under load",
-        "a leader dies");
+        "Killing broker " + victim + ", the leader of two partitions, with SIGKILL under load",
+        "leader failure");
     killUnderLoad(
         controller,
-        "broker "
+        "Killing broker "
             + controller
-            + ", the controller and leader of two partitions, is killed (-9) under load",
-        "the controller dies");
+            + ", the controller and leader of two partitions, with SIGKILL under load",
+        "controller failure");
   }
 
   private void killUnderLoad(int victim, String title, String what) throws Exception {
-    demoContext.act(title);
+    demoContext.beginStep(title);
     load.run(DemoContext.ALL_PARTITIONS, RATE);
     Thread.sleep(1_000);
     long killedNs = System.nanoTime();
@@ -68,36 +68,38 @@ final class FailureSteps {
     demoContext.demoBrokers().kill(victim);
     Thread.sleep(2_500);
     Load.Measured measured = load.endWindow();
-    Limit gapLimit = demoContext.pace().limit(GAP_MAX_MS, killedNs);
-    demoContext.picture(Set.of(victim));
+    Limit gapLimit = demoContext.machineSpeed().limit(GAP_MAX_MS, killedNs);
+    demoContext.drawPartitions(Set.of(victim));
     load.beginWindow();
     long restartedNs = System.nanoTime();
     long backMs = restart(victim);
     long evenMs =
         DemoBrokers.await(
-            "leaders are even again", EVEN_WITHIN_MS + 5_000, demoContext::evenAndWhole);
+            "leaders are balanced again",
+            BALANCED_WITHIN_MS + 5_000,
+            demoContext::isBalancedAndInSync);
     load.pause();
-    Limit evenLimit = demoContext.pace().limit(EVEN_WITHIN_MS, restartedNs);
+    Limit evenLimit = demoContext.machineSpeed().limit(BALANCED_WITHIN_MS, restartedNs);
     Load.Measured returning = load.endWindow();
-    Ledger.Finding finding = judgeLog();
+    Ledger.Finding finding = verifyLog();
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             9,
-            what + ": a follower takes over, producers go on",
-            gapLimit.holds(measured.longestGapMs()) && measured.errors() == 0 && finding.clean(),
+            what + ": a follower takes over and producers continue",
+            gapLimit.isMetBy(measured.longestGapMs()) && measured.errors() == 0 && finding.clean(),
             String.format(
                 "longest gap between acknowledgements %.0f ms, %s; %d producer errors; %s",
-                measured.longestGapMs(), gapLimit, measured.errors(), finding.told()));
+                measured.longestGapMs(), gapLimit, measured.errors(), finding.summary()));
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             11,
-            "leaders stay spread after a restart",
-            evenLimit.holds(evenMs) && returning.errors() == 0,
+            "leaders are rebalanced after a restart",
+            evenLimit.isMetBy(evenMs) && returning.errors() == 0,
             String.format(
-                "leaders even %d ms after it served again, %s; serving %d ms after the restart, %d"
-                    + " client errors, longest gap %.0f ms",
+                "leaders balanced %d ms after the broker was ready, %s; ready %d ms after the"
+                    + " restart, %d client errors, longest gap %.0f ms",
                 evenMs, evenLimit, backMs, returning.errors(), returning.longestGapMs()));
   }
 
@@ -107,22 +109,25 @@ final class FailureSteps {
     return (System.nanoTime() - startedNs) / 1_000_000;
   }
 
-  private Ledger.Finding judgeLog() {
-    Reading reading =
-        Reading.all(
+  private Ledger.Finding verifyLog() {
+    ReadResult reading =
+        ReadResult.all(
             demoContext.demoBrokers().bootstrap(),
             DemoContext.TOPIC,
             DemoContext.PARTITIONS,
             demoContext.ledger(),
             15_000);
-    return demoContext.ledger().judge(reading.numbers());
+    return demoContext.ledger().verify(reading.numbers());
   }
 
   void followerFrozen() throws Exception {
     int controller = demoContext.controller();
-    int frozen = DemoContext.FOUNDERS.stream().filter(id -> id != controller).toList().getLast();
-    demoContext.act(
-        "broker " + frozen + " is frozen (SIGSTOP): its connections stay open, it says nothing");
+    int frozen =
+        DemoContext.INITIAL_BROKERS.stream().filter(id -> id != controller).toList().getLast();
+    demoContext.beginStep(
+        "Freezing broker "
+            + frozen
+            + " with SIGSTOP: its connections stay open, but it does not respond");
     List<Integer> led = DemoContext.ledBy(demoContext.partitions(), frozen);
     List<Integer> others =
         DemoContext.ALL_PARTITIONS.stream().filter(p -> !led.contains(p)).toList();
@@ -136,59 +141,63 @@ final class FailureSteps {
     demoContext.demoBrokers().freeze(frozen);
     long movedMs;
     Limit movedLimit;
-    try (Admin admin = demoContext.demoBrokers().impatientAdmin()) {
+    try (Admin admin = demoContext.demoBrokers().shortTimeoutAdmin()) {
       movedMs =
           DemoBrokers.await(
-              "its partitions have another leader that takes writes",
+              "the frozen broker's partitions have new leaders that accept writes",
               10_000,
-              () -> servedElsewhere(admin, led, frozen));
-      movedLimit = demoContext.pace().limit(FROZEN_REPLACED_WITHIN_MS, frozenNs);
+              () -> hasNewLeaders(admin, led, frozen));
+      movedLimit = demoContext.machineSpeed().limit(FROZEN_REPLACED_WITHIN_MS, frozenNs);
       Thread.sleep(Math.max(0, 3_000 - movedMs));
     } finally {
       demoContext.demoBrokers().thaw(frozen);
     }
     Load.Measured during = load.endWindow();
     load.pause();
-    Limit p99 = slowed(before.p99Ms(), SLOWED_BY_MS, frozenNs);
-    Limit p50 = slowed(before.p50Ms(), MEDIAN_SLOWED_BY_MS, frozenNs);
+    Limit p99 = latencyLimit(before.p99Ms(), SLOWED_BY_MS, frozenNs);
+    Limit p50 = latencyLimit(before.p50Ms(), MEDIAN_SLOWED_BY_MS, frozenNs);
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             8,
-            "a frozen follower slows no write",
-            p99.holds(during.p99Ms()) && p50.holds(during.p50Ms()) && during.errors() == 0,
+            "a frozen follower does not slow down writes",
+            p99.isMetBy(during.p99Ms()) && p50.isMetBy(during.p50Ms()) && during.errors() == 0,
             String.format(
                 "p99 %.1f ms before, %.1f ms while frozen, %s; p50 %.1f ms, %.1f ms, %s",
                 before.p99Ms(), during.p99Ms(), p99, before.p50Ms(), during.p50Ms(), p50));
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             8,
             "a frozen leader is replaced",
-            movedLimit.holds(movedMs),
-            "its partitions took writes elsewhere after " + movedMs + " ms, " + movedLimit);
+            movedLimit.isMetBy(movedMs),
+            "new leaders accepted writes after " + movedMs + " ms, " + movedLimit);
     long evenMs =
         DemoBrokers.await(
-            "leaders are even again", EVEN_WITHIN_MS + 5_000, demoContext::evenAndWhole);
-    demoContext.tell(
+            "leaders are balanced again",
+            BALANCED_WITHIN_MS + 5_000,
+            demoContext::isBalancedAndInSync);
+    demoContext.log(
         "broker "
             + frozen
-            + " woke, learned that it leads nothing, and had its leaders back after "
+            + " resumed as a follower and regained leadership of its partitions after "
             + evenMs
             + " ms");
   }
 
   /**
-   * Returns the limit for a latency while a broker is frozen. A write that waited for the frozen
-   * follower would take most of a second, until the follower is considered dead. Other work on the
-   * machine changes the p99 of two seconds by some tens of milliseconds. So the limit for the p99
-   * lies between the two, while the median may hardly change.
+   * Returns the latency limit while a broker is frozen. A write that waited for the frozen follower
+   * would take most of a second, until the follower is considered offline. Other load on the
+   * machine shifts the p99 of a two-second window by tens of milliseconds. The p99 limit therefore
+   * lies between those two values, whereas the median must barely change.
    */
-  private Limit slowed(double beforeMs, long byMs, long sinceNs) {
-    return demoContext.pace().limit(Math.round(Math.max(2 * beforeMs, beforeMs + byMs)), sinceNs);
+  private Limit latencyLimit(double beforeMs, long byMs, long sinceNs) {
+    return demoContext
+        .machineSpeed()
+        .limit(Math.round(Math.max(2 * beforeMs, beforeMs + byMs)), sinceNs);
   }
 
-  private boolean servedElsewhere(Admin admin, List<Integer> partitions, int frozen)
+  private boolean hasNewLeaders(Admin admin, List<Integer> partitions, int frozen)
       throws ExecutionException, InterruptedException, IOException {
     for (ClusterView.Partition p : DemoBrokers.partitions(admin, DemoContext.TOPIC)) {
       if (partitions.contains(p.index())) {
@@ -209,31 +218,33 @@ final class FailureSteps {
 
   void majorityLost() throws Exception {
     int survivor = demoContext.controller();
-    List<Integer> victims = DemoContext.FOUNDERS.stream().filter(id -> id != survivor).toList();
-    demoContext.act(
-        "Two of three are killed: brokers " + victims.get(0) + " and " + victims.get(1));
+    List<Integer> victims =
+        DemoContext.INITIAL_BROKERS.stream().filter(id -> id != survivor).toList();
+    demoContext.beginStep(
+        "Killing two of the three brokers: " + victims.get(0) + " and " + victims.get(1));
     load.run(DemoContext.ALL_PARTITIONS, RATE);
     Thread.sleep(500);
     load.pause();
-    awaitCommitKnownToAll();
+    awaitHighWatermarkPropagation();
     demoContext.demoBrokers().kill(victims.get(0), victims.get(1));
-    refusedEverywhere(survivor);
-    Reading reading =
-        Reading.all(
+    verifyWritesRejected(survivor);
+    ReadResult reading =
+        ReadResult.all(
             demoContext.demoBrokers().address(survivor),
             DemoContext.TOPIC,
             DemoContext.PARTITIONS,
             demoContext.ledger(),
             10_000);
-    Ledger.Finding finding = demoContext.ledger().judge(reading.numbers());
+    Ledger.Finding finding = demoContext.ledger().verify(reading.numbers());
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             8,
-            "reads of what was committed go on from the one left",
+            "the surviving broker still serves committed records",
             finding.clean(),
-            "a new consumer read all of it in " + reading.tookMs() + " ms: " + finding.told());
-    demoContext.act("Broker " + victims.get(0) + " comes back: two of three are a majority");
+            "a new consumer read all records in " + reading.tookMs() + " ms: " + finding.summary());
+    demoContext.beginStep(
+        "Restarting broker " + victims.get(0) + ": two of three brokers form a majority");
     load.beginWindow();
     load.run(DemoContext.ALL_PARTITIONS, RATE);
     long launchedNs = System.nanoTime();
@@ -241,34 +252,36 @@ final class FailureSteps {
     long resumedMs =
         DemoBrokers.await(
             "writes are acknowledged again", 10_000, () -> load.acknowledgedInWindow() > 0);
-    Limit resumedLimit = demoContext.pace().limit(RESUMED_WITHIN_MS, launchedNs);
+    Limit resumedLimit = demoContext.machineSpeed().limit(RESUMED_WITHIN_MS, launchedNs);
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             8,
-            "one back: writes resume",
-            resumedLimit.holds(resumedMs),
+            "writes resume when a majority is restored",
+            resumedLimit.isMetBy(resumedMs),
             "first acknowledgement "
                 + resumedMs
-                + " ms after it was ready, "
+                + " ms after the broker was ready, "
                 + resumedLimit
                 + "; "
                 + (readyMs + resumedMs)
-                + " ms after its launch");
+                + " ms after launch");
     restart(victims.get(1));
-    DemoBrokers.await("leaders are even again", EVEN_WITHIN_MS + 5_000, demoContext::evenAndWhole);
+    DemoBrokers.await(
+        "leaders are balanced again", BALANCED_WITHIN_MS + 5_000, demoContext::isBalancedAndInSync);
     load.pause();
-    demoContext.tell("broker " + victims.get(1) + " is back too, leaders are even");
+    demoContext.log("broker " + victims.get(1) + " has also restarted, and leaders are balanced");
   }
 
   /**
-   * Two brokers are enough to commit, so the third may be a moment behind, and it serves only what
-   * it knows to be committed. Records reach it together with the leader's high watermark: once it
-   * has one more, it knows of all that were acknowledged before.
+   * Waits until every replica has learned that all acknowledged records are committed. Two brokers
+   * are enough to commit, so the third may lag briefly, and it serves only records that it knows to
+   * be committed. Records arrive together with the leader's high watermark, so one additional
+   * record is enough to propagate it.
    */
-  private void awaitCommitKnownToAll() throws InterruptedException {
-    DemoBrokers.await("each partition takes one more record", 10_000, this::probeEachPartition);
-    DemoBrokers.await("all replicas are equally long", 10_000, this::replicasAreEquallyLong);
+  private void awaitHighWatermarkPropagation() throws InterruptedException {
+    DemoBrokers.await("each partition accepts one more record", 10_000, this::probeEachPartition);
+    DemoBrokers.await("all replicas have the same size", 10_000, this::replicasHaveSameSize);
   }
 
   private boolean probeEachPartition() throws Exception {
@@ -281,18 +294,18 @@ final class FailureSteps {
     return true;
   }
 
-  private boolean replicasAreEquallyLong() throws Exception {
+  private boolean replicasHaveSameSize() throws Exception {
     var sizesOfEach = new HashSet<Map<Integer, Long>>();
-    for (var folders :
+    for (var directories :
         demoContext
             .admin()
-            .describeLogDirs(DemoContext.FOUNDERS)
+            .describeLogDirs(DemoContext.INITIAL_BROKERS)
             .allDescriptions()
             .get()
             .values()) {
       var sizes = new HashMap<Integer, Long>();
-      for (LogDirDescription folder : folders.values()) {
-        folder
+      for (LogDirDescription directory : directories.values()) {
+        directory
             .replicaInfos()
             .forEach((partition, replica) -> {
               if (partition.topic().equals(DemoContext.TOPIC)) {
@@ -306,39 +319,40 @@ final class FailureSteps {
   }
 
   /**
-   * Writes to every partition with acks=all and acks=1, and checks that every write is refused in
-   * time.
+   * Writes to every partition with acks=all and acks=1, and verifies that every write is rejected
+   * in time.
    */
-  private void refusedEverywhere(int survivor) throws IOException {
+  private void verifyWritesRejected(int survivor) throws IOException {
     long slowestMs = 0;
-    long askedNs = System.nanoTime();
-    Set<Short> answers = new TreeSet<>();
+    long firstRequestNs = System.nanoTime();
+    Set<Short> responses = new TreeSet<>();
     for (int partition : DemoContext.ALL_PARTITIONS) {
       for (short acks : new short[] {-1, 1}) {
         long startedNs = System.nanoTime();
-        answers.add(
+        responses.add(
             RawRequests.produce(
                 demoContext.demoBrokers().port(survivor), DemoContext.TOPIC, partition, acks));
         slowestMs = Math.max(slowestMs, (System.nanoTime() - startedNs) / 1_000_000);
       }
     }
-    Limit limit = demoContext.pace().limit(REFUSED_WITHIN_MS, askedNs);
+    Limit limit = demoContext.machineSpeed().limit(REJECTED_WITHIN_MS, firstRequestNs);
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             8,
-            "without a majority every write is refused",
-            RETRIABLE.containsAll(answers) && limit.holds(slowestMs),
-            "acks=all and acks=1 to each partition: retriable errors "
-                + answers
+            "writes are rejected without a majority",
+            RETRIABLE.containsAll(responses) && limit.isMetBy(slowestMs),
+            "acks=all and acks=1 to each partition: retriable error codes "
+                + responses
                 + ", slowest "
                 + slowestMs
                 + " ms, "
                 + limit);
   }
 
-  void powerCut() throws Exception {
-    demoContext.act("All three are killed (-9) in the middle of the load, and started again");
+  void allBrokersKilled() throws Exception {
+    demoContext.beginStep(
+        "Killing all three brokers with SIGKILL under load, then restarting them");
     load.run(DemoContext.ALL_PARTITIONS, RATE);
     Thread.sleep(1_000);
     demoContext.demoBrokers().kill(1, 2, 3);
@@ -347,36 +361,37 @@ final class FailureSteps {
     long ackMs =
         DemoBrokers.await(
             "writes are acknowledged again", 15_000, () -> load.acknowledgedInWindow() > 0);
-    DemoBrokers.await("leaders are even again", EVEN_WITHIN_MS + 5_000, demoContext::evenAndWhole);
+    DemoBrokers.await(
+        "leaders are balanced again", BALANCED_WITHIN_MS + 5_000, demoContext::isBalancedAndInSync);
     load.pause();
-    Ledger.Finding finding = judgeLog();
+    Ledger.Finding finding = verifyLog();
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             3,
-            "what was acknowledged outlives the death of all",
+            "acknowledged records survive a crash of all brokers",
             finding.clean(),
-            "all ready "
+            "all brokers ready "
                 + readyMs
-                + " ms after their launch, writing "
+                + " ms after launch, writes resumed "
                 + ackMs
                 + " ms later; "
-                + finding.told());
+                + finding.summary());
   }
 
   void logsAreEqual() throws InterruptedException {
-    demoContext.act("Comparing the files of all three brokers");
+    demoContext.beginStep("Comparing the log files of all three brokers");
     var compared = new ArrayList<Integer>();
     boolean equal = true;
     try {
       DemoBrokers.await(
-          "all copies are equal",
+          "all replicas are identical",
           8_000,
           () -> {
             compared.clear();
             for (int partition : DemoContext.ALL_PARTITIONS) {
               var copies = new HashSet<String>();
-              for (int node : DemoContext.FOUNDERS) {
+              for (int node : DemoContext.INITIAL_BROKERS) {
                 byte[] bytes =
                     SegmentFiles.records(
                         demoContext.demoBrokers().data(node), DemoContext.TOPIC, partition);
@@ -394,15 +409,15 @@ final class FailureSteps {
     }
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             10,
-            "a returning leader cuts what was never acknowledged",
+            "a former leader truncates unacknowledged records",
             equal,
             equal
                 ? compared.size()
                     + " logs on disk ("
                     + compared.stream().mapToInt(i -> i).sum() / 1_000
-                    + " kB), the three copies of each partition byte for byte the same"
-                : "copies of a partition differ");
+                    + " kB); the three replicas of each partition are byte-for-byte identical"
+                : "the replicas of a partition differ");
   }
 }

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Records which numbered records of each partition were acknowledged, and compares them with what a
- * reader finds. Numbers count from zero per partition, in the order sent. Thread-safe: all access
- * is synchronized.
+ * Tracks which numbered records of each partition were acknowledged, and compares them with the
+ * records that a consumer reads. Records are numbered from zero per partition, in send order.
+ * Thread-safe: all access is synchronized.
  */
 final class Ledger {
   private final Map<Integer, Integer> nextByPartition = new HashMap<>();
@@ -23,7 +23,7 @@ final class Ledger {
       return lost == 0 && duplicated == 0 && reordered == 0;
     }
 
-    String told() {
+    String summary() {
       return acknowledged
           + " acknowledged, "
           + lost
@@ -62,7 +62,7 @@ final class Ledger {
   /**
    * Compares the numbers read from each partition, in the order read, with the acknowledged ones.
    */
-  synchronized Finding judge(Map<Integer, List<Integer>> read) {
+  synchronized Finding verify(Map<Integer, List<Integer>> read) {
     long lost = 0;
     long duplicated = 0;
     long reordered = 0;

@@ -12,9 +12,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Writes at a fixed rate to the chosen partitions in turn, with one idempotent producer and
- * acks=all. It records acknowledgements in a {@link Ledger}. Between {@link #beginWindow} and
- * {@link #endWindow} it measures their latency, and the longest time without one on any partition.
+ * Writes to the selected partitions round-robin at a fixed rate, using one idempotent producer with
+ * acks=all, and records the acknowledgements in a {@link Ledger}. Between {@link #beginWindow} and
+ * {@link #endWindow} it measures the latency and the longest gap between acknowledgements on any
+ * partition.
  */
 final class Load implements AutoCloseable {
   private static final String PADDING = "order ".repeat(30);
@@ -28,13 +29,13 @@ final class Load implements AutoCloseable {
   private volatile int perSecond;
   private volatile boolean ended;
 
-  // Guarded by this: the producer's thread writes, the demonstration's thread reads.
+  // Guarded by this. Written by the producer thread and read by the demo thread.
   private final Map<Integer, Long> lastAckNs = new HashMap<>();
   private final List<Long> latenciesNs = new ArrayList<>();
   private long longestGapNs;
   private long errors;
   private String lastError = "";
-  private long unanswered;
+  private long inFlight;
 
   /** The measurements of one window. */
   record Measured(
@@ -55,26 +56,26 @@ final class Load implements AutoCloseable {
     writer.start();
   }
 
-  /** Starts to write {@code perSecond} records a second, in turn to each of {@code partitions}. */
+  /** Starts writing {@code perSecond} records per second, round-robin across {@code partitions}. */
   void run(List<Integer> partitions, int perSecond) {
     this.partitions = List.copyOf(partitions);
     this.perSecond = perSecond;
   }
 
-  /** Stops sending, and waits until every record sent is acknowledged or has failed. */
+  /** Stops sending and waits until every sent record has been acknowledged or has failed. */
   void pause() throws InterruptedException {
     perSecond = 0;
     Thread.sleep(20);
     producer.flush();
     synchronized (this) {
-      while (unanswered > 0) {
+      while (inFlight > 0) {
         wait(100);
       }
     }
   }
 
   /** Stops sending without waiting for acknowledgements. */
-  void hold() {
+  void stopSending() {
     perSecond = 0;
   }
 
@@ -103,7 +104,7 @@ final class Load implements AutoCloseable {
     byte[] value = (number + " " + PADDING).getBytes(StandardCharsets.US_ASCII);
     long sentNs = System.nanoTime();
     synchronized (this) {
-      unanswered++;
+      inFlight++;
       lastAckNs.putIfAbsent(partition, sentNs);
     }
     try {
@@ -114,19 +115,19 @@ final class Load implements AutoCloseable {
                 if (failure == null) {
                   ledger.acknowledged(partition, number);
                 }
-                answered(partition, sentNs, failure == null ? "" : failure.toString());
+                onCompletion(partition, sentNs, failure == null ? "" : failure.toString());
               });
-    } catch (RuntimeException refused) {
-      answered(partition, sentNs, refused.toString());
+    } catch (RuntimeException rejected) {
+      onCompletion(partition, sentNs, rejected.toString());
     }
   }
 
-  private synchronized void answered(int partition, long sentNs, String failure) {
+  private synchronized void onCompletion(int partition, long sentNs, String failure) {
     long nowNs = System.nanoTime();
-    unanswered--;
+    inFlight--;
     if (failure.isEmpty()) {
       latenciesNs.add(nowNs - sentNs);
-      // The gap counts from the latest of the partition's last acknowledgement, the start of the
+      // The gap starts at the latest of the partition's last acknowledgement, the start of the
       // window, and the first send.
       longestGapNs = Math.max(longestGapNs, nowNs - lastAckNs.getOrDefault(partition, nowNs));
       lastAckNs.put(partition, nowNs);
@@ -147,7 +148,7 @@ final class Load implements AutoCloseable {
 
   synchronized Measured endWindow() {
     long nowNs = System.nanoTime();
-    if (unanswered > 0) {
+    if (inFlight > 0) {
       for (int partition : partitions) {
         longestGapNs = Math.max(longestGapNs, nowNs - lastAckNs.getOrDefault(partition, nowNs));
       }

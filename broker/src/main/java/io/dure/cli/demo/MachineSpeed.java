@@ -5,39 +5,41 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures how much other processes slow this machine down during the demonstration. A thread
- * repeats the same computation; if it takes longer than at its fastest, others have used the
- * processors. Thread-safe.
+ * Measures how much other processes slow down this machine during the demo. A thread repeats a
+ * fixed computation; any time beyond its fastest run is attributed to CPU contention. Thread-safe.
  */
 final class MachineSpeed implements AutoCloseable {
   private static final long PAUSE_MS = 120;
 
-  /** Longer than a time slice of the scheduler, so that waiting for a processor shows. */
+  /**
+   * The duration of one computation. It exceeds a scheduler time slice, so that CPU contention is
+   * measurable.
+   */
   private static final long WORK_NS = 8_000_000;
 
-  /** The shortest window, so that short operations are judged by several samples, too. */
-  private static final long LEAST_WINDOW_NS = 1_000_000_000;
+  /** The minimum window, so that even short operations are evaluated against several samples. */
+  private static final long MIN_WINDOW_NS = 1_000_000_000;
 
-  /** A smaller slowdown is ignored, as processors change their speed by themselves. */
-  private static final double NOTABLE = 1.5;
+  /** The minimum slowdown factor. Smaller slowdowns are ignored because CPU frequency varies. */
+  private static final double MIN_SLOWDOWN = 1.5;
 
-  /** Largest slowdown taken into account: on a slower machine, times prove nothing. */
-  private static final double MOST = 20;
+  /** The maximum slowdown factor. On a slower machine, timing results are meaningless. */
+  private static final double MAX_SLOWDOWN = 20;
 
   /**
    * One run of the computation.
    *
-   * @param lateNs how much later than planned it started
+   * @param lateNs the delay between the scheduled and the actual start
    */
   record Sample(long atNs, long tookNs, long lateNs) {}
 
-  /** A time limit for this machine, and for an idle one. */
+  /** A time limit for this machine, and the corresponding limit for an idle machine. */
   record Limit(long ms, long idleMs) {
-    boolean holds(double tookMs) {
+    boolean isMetBy(double tookMs) {
       return tookMs <= ms;
     }
 
-    /** Formats the limit to follow a time, as in "785 ms, at most 2,000". */
+    /** Formats the limit for display after a measured time, as in "785 ms, at most 2,000". */
     @Override
     public String toString() {
       return ms == idleMs
@@ -57,7 +59,9 @@ final class MachineSpeed implements AutoCloseable {
     thread = Thread.ofPlatform().name("pace").daemon().start(this::measure);
   }
 
-  /** Returns how many rounds of the computation take {@link #WORK_NS}, once it is compiled. */
+  /**
+   * Returns the number of rounds that take {@link #WORK_NS} once the computation has been compiled.
+   */
   private long calibrate() {
     long count = 100_000;
     for (int i = 0; i < 20; i++) {
@@ -75,7 +79,7 @@ final class MachineSpeed implements AutoCloseable {
       value ^= value >>> 7;
       value ^= value << 17;
     }
-    sink = value; // so that the compiler does not remove the computation
+    sink = value; // prevents the compiler from eliminating the computation
     return System.nanoTime() - startedNs;
   }
 
@@ -95,28 +99,25 @@ final class MachineSpeed implements AutoCloseable {
     }
   }
 
-  /** Converts a time limit for an idle machine to this one, by its speed since {@code sinceNs}. */
+  /** Scales a time limit for an idle machine by this machine's slowdown since {@code sinceNs}. */
   Limit limit(long idleMs, long sinceNs) {
-    long fromNs = Math.min(sinceNs, System.nanoTime() - LEAST_WINDOW_NS);
+    long fromNs = Math.min(sinceNs, System.nanoTime() - MIN_WINDOW_NS);
     synchronized (samples) {
       return limit(idleMs, fromNs, samples);
     }
   }
 
-  /** As {@link #limit(long, long)}, with these samples of the whole demonstration. */
+  /** Like {@link #limit(long, long)}, but uses the given samples, which cover the whole demo. */
   static Limit limit(long idleMs, long sinceNs, List<Sample> samples) {
     long fastestNs = samples.stream().mapToLong(Sample::tookNs).min().orElse(1);
-    List<Sample> meanwhile = samples.stream().filter(each -> each.atNs() >= sinceNs).toList();
+    List<Sample> window = samples.stream().filter(each -> each.atNs() >= sinceNs).toList();
     double slower =
-        meanwhile.stream()
-            .mapToDouble(each -> (double) each.tookNs() / fastestNs)
-            .average()
-            .orElse(1);
-    if (slower < NOTABLE) {
+        window.stream().mapToDouble(each -> (double) each.tookNs() / fastestNs).average().orElse(1);
+    if (slower < MIN_SLOWDOWN) {
       return new Limit(idleMs, idleMs);
     }
-    double counted = Math.min(slower, MOST);
-    long lateMs = meanwhile.stream().mapToLong(Sample::lateNs).max().orElse(0) / 1_000_000;
+    double counted = Math.min(slower, MAX_SLOWDOWN);
+    long lateMs = window.stream().mapToLong(Sample::lateNs).max().orElse(0) / 1_000_000;
     return new Limit(Math.round(idleMs * counted) + lateMs, idleMs);
   }
 

@@ -3,7 +3,7 @@ package io.dure.cli.demo;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -37,16 +37,16 @@ final class PartitionDiagram {
 
   private static Cell cell(ClusterView.Partition p, int broker, Set<Integer> dead) {
     if (!p.replicas().contains(broker)) {
-      return new Cell("", Ink.PLAIN);
+      return new Cell("", Style.PLAIN);
     }
     if (dead.contains(broker)) {
-      return new Cell("† away", Ink.BAD);
+      return new Cell("† offline", Style.BAD);
     }
     if (p.leader().filter(id -> id == broker).isPresent()) {
-      return new Cell("● leader", Ink.GOOD);
+      return new Cell("● leader", Style.GOOD);
     }
     return p.inSync().contains(broker)
-        ? new Cell("○ copy", Ink.PLAIN)
-        : new Cell("◌ behind", Ink.WARN);
+        ? new Cell("○ follower", Style.PLAIN)
+        : new Cell("◌ out of sync", Style.WARN);
   }
 }

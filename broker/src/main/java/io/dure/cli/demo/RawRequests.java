@@ -8,12 +8,12 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Sends Produce and Fetch requests to a broker that may not be the leader, which client libraries
- * never do.
+ * do not allow.
  */
 final class RawRequests {
   static final int NOT_LEADER = 6;
 
-  /** The value of every record sent from here. Readers of the demonstration skip it. */
+  /** The value of every record that this class sends. The demo's consumers skip these records. */
   static final String PROBE = "probe";
 
   private static final String CLIENT_ID = "dure-demo-raw";
@@ -21,7 +21,7 @@ final class RawRequests {
 
   private RawRequests() {}
 
-  /** Sends one record; returns the partition's error code. */
+  /** Sends one record and returns the partition's error code. */
   static short produce(int port, String topic, int partition, short acks) throws IOException {
     try (var socket = new Socket("127.0.0.1", port)) {
       byte[] value = PROBE.getBytes(StandardCharsets.US_ASCII);
@@ -29,7 +29,7 @@ final class RawRequests {
     }
   }
 
-  /** Fetches the first records of a partition; returns the partition's error code. */
+  /** Fetches the first records of a partition and returns the partition's error code. */
   static short fetch(int port, String topic, int partition) throws IOException {
     try (var socket = new Socket("127.0.0.1", port)) {
       return exchange(socket).fetch(new TopicPartition(topic, partition));

@@ -12,9 +12,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** The last part of the demonstration: a broker joins the cluster and leaves it again. */
+/** The last part of the demo, in which a broker joins the cluster and is then decommissioned. */
 final class ScalingSteps {
-  private static final List<Integer> ALL = List.of(1, 2, 3, DemoBrokers.LATECOMER);
+  private static final List<Integer> ALL = List.of(1, 2, 3, DemoBrokers.JOINING_BROKER);
   private static final long MOVED_WITHIN_MS = 60_000;
 
   private final DemoContext demoContext;
@@ -23,70 +23,75 @@ final class ScalingSteps {
     this.demoContext = demoContext;
   }
 
-  void fourthBroker() throws Exception {
-    demoContext.act("A fourth broker joins the running cluster");
+  void addFourthBroker() throws Exception {
+    demoContext.beginStep("Adding a fourth broker to the running cluster");
     long startedNs = System.nanoTime();
-    demoContext.demoBrokers().start(DemoBrokers.LATECOMER);
+    demoContext.demoBrokers().start(DemoBrokers.JOINING_BROKER);
     DemoBrokers.await(
         "the cluster lists four brokers",
         10_000,
         () -> demoContext.admin().describeCluster().nodes().get().size() == 4);
-    demoContext.tell("a member after " + (System.nanoTime() - startedNs) / 1_000_000 + " ms");
-    boolean filled = isWithin(() -> isEven(ALL));
+    demoContext.log("broker 4 joined after " + (System.nanoTime() - startedNs) / 1_000_000 + " ms");
+    boolean filled = becomesTrue(() -> isBalanced(ALL));
     PartitionDiagram.draw(demoContext.terminalOutput(), demoContext.partitions(), ALL, Set.of());
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             12,
-            "a new broker fills by itself",
+            "a new broker receives partitions automatically",
             filled,
-            "nobody asked for it; %d ms after its launch: copies %s, leaders %s"
+            "no manual reassignment; %d ms after launch: replicas %s, leaders %s"
                 .formatted(
-                    (System.nanoTime() - startedNs) / 1_000_000, copiesTold(), leadersTold()));
+                    (System.nanoTime() - startedNs) / 1_000_000,
+                    describeReplicas(),
+                    describeLeaders()));
     newTopic();
   }
 
   private void newTopic() throws Exception {
     demoContext.admin().createTopics(List.of(new NewTopic("new-orders", 8, (short) 3))).all().get();
     DemoBrokers.await(
-        "its partitions have leaders and all copies",
+        "all partitions of the new topic have a leader and are in sync",
         10_000,
         () ->
             DemoBrokers.partitions(demoContext.admin(), "new-orders").stream()
-                .allMatch(p -> p.leader().isPresent() && !p.behind()));
+                .allMatch(p -> p.leader().isPresent() && !p.isUnderReplicated()));
     List<ClusterView.Partition> fresh = DemoBrokers.partitions(demoContext.admin(), "new-orders");
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             12,
-            "it takes its share of new topics",
-            DemoContext.ledBy(fresh, DemoBrokers.LATECOMER).size() == 2,
-            DemoContext.leadersTold(fresh, ALL));
+            "a new broker receives its share of new topics",
+            DemoContext.ledBy(fresh, DemoBrokers.JOINING_BROKER).size() == 2,
+            DemoContext.describeLeaders(fresh, ALL));
   }
 
-  void itLeaves() throws Exception {
-    demoContext.act("Broker 4 is decommissioned: emptied first, then stopped");
+  void decommissionFourthBroker() throws Exception {
+    demoContext.beginStep("Decommissioning broker 4: moving its replicas, then stopping it");
     long startedNs = System.nanoTime();
-    BalanceView.list(demoContext.admin(), BalanceView.DECOMMISSIONED, DemoBrokers.LATECOMER, true);
-    boolean empty = isWithin(() -> copiesOf(everything(), DemoBrokers.LATECOMER) == 0);
+    BalanceView.updateBrokerList(
+        demoContext.admin(), BalanceView.DECOMMISSIONED, DemoBrokers.JOINING_BROKER, true);
+    boolean empty =
+        becomesTrue(() -> replicaCount(allPartitions(), DemoBrokers.JOINING_BROKER) == 0);
     long emptyMs = (System.nanoTime() - startedNs) / 1_000_000;
-    int status = demoContext.demoBrokers().stop(DemoBrokers.LATECOMER);
+    int status = demoContext.demoBrokers().stop(DemoBrokers.JOINING_BROKER);
     DureAdmin balancer =
         DureAdmin.of(Map.of("bootstrap.servers", demoContext.demoBrokers().bootstrap()), 10_000);
-    boolean forgotten =
-        isWithin(() -> !BalanceView.read(balancer).brokers().containsKey(DemoBrokers.LATECOMER));
-    boolean even = isWithin(() -> isEven(DemoContext.FOUNDERS));
+    boolean unregistered =
+        becomesTrue(
+            () -> !BalanceView.read(balancer).brokers().containsKey(DemoBrokers.JOINING_BROKER));
+    boolean even = becomesTrue(() -> isBalanced(DemoContext.INITIAL_BROKERS));
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             12,
-            "a broker that leaves is emptied first",
-            empty && status == 0 && forgotten && even,
-            "empty after %d ms, ended with status %d, forgotten; copies %s, leaders %s"
-                .formatted(emptyMs, status, copiesTold(), leadersTold()));
+            "a decommissioned broker hands over its replicas first",
+            empty && status == 0 && unregistered && even,
+            "empty after %d ms, exited with status %d, unregistered; replicas %s, leaders %s"
+                .formatted(emptyMs, status, describeReplicas(), describeLeaders()));
   }
 
-  private static boolean isWithin(Callable<Boolean> condition) throws InterruptedException {
+  private static boolean becomesTrue(Callable<Boolean> condition) throws InterruptedException {
     try {
       DemoBrokers.await("", MOVED_WITHIN_MS, condition);
       return true;
@@ -95,40 +100,42 @@ final class ScalingSteps {
     }
   }
 
-  private List<ClusterView.Partition> everything() throws ExecutionException, InterruptedException {
+  private List<ClusterView.Partition> allPartitions()
+      throws ExecutionException, InterruptedException {
     return ClusterView.read(demoContext.admin(), true).topics();
   }
 
   /**
-   * Returns whether the brokers differ by at most one replica and one leader, over all topics, and
-   * nothing is moving.
+   * Returns whether the replica and leader counts of the brokers, across all topics, differ by at
+   * most one, and no reassignment is in progress.
    */
-  private boolean isEven(List<Integer> brokers) throws ExecutionException, InterruptedException {
-    List<ClusterView.Partition> all = everything();
-    var copies = brokers.stream().mapToLong(id -> copiesOf(all, id)).summaryStatistics();
-    var leads = brokers.stream().mapToLong(id -> leadsOf(all, id)).summaryStatistics();
+  private boolean isBalanced(List<Integer> brokers)
+      throws ExecutionException, InterruptedException {
+    List<ClusterView.Partition> all = allPartitions();
+    var copies = brokers.stream().mapToLong(id -> replicaCount(all, id)).summaryStatistics();
+    var leads = brokers.stream().mapToLong(id -> leaderCount(all, id)).summaryStatistics();
     return copies.getMax() - copies.getMin() <= 1
         && leads.getMax() - leads.getMin() <= 1
-        && all.stream().noneMatch(p -> p.moves() || p.behind());
+        && all.stream().noneMatch(p -> p.isReassigning() || p.isUnderReplicated());
   }
 
-  private static long copiesOf(List<ClusterView.Partition> partitions, int broker) {
+  private static long replicaCount(List<ClusterView.Partition> partitions, int broker) {
     return partitions.stream().filter(p -> p.replicas().contains(broker)).count();
   }
 
-  private static long leadsOf(List<ClusterView.Partition> partitions, int broker) {
+  private static long leaderCount(List<ClusterView.Partition> partitions, int broker) {
     return partitions.stream()
         .filter(p -> p.leader().filter(id -> id == broker).isPresent())
         .count();
   }
 
-  private String copiesTold() throws ExecutionException, InterruptedException {
-    List<ClusterView.Partition> all = everything();
-    return ALL.stream().map(id -> "" + copiesOf(all, id)).collect(Collectors.joining("/"));
+  private String describeReplicas() throws ExecutionException, InterruptedException {
+    List<ClusterView.Partition> all = allPartitions();
+    return ALL.stream().map(id -> "" + replicaCount(all, id)).collect(Collectors.joining("/"));
   }
 
-  private String leadersTold() throws ExecutionException, InterruptedException {
-    List<ClusterView.Partition> all = everything();
-    return ALL.stream().map(id -> "" + leadsOf(all, id)).collect(Collectors.joining("/"));
+  private String describeLeaders() throws ExecutionException, InterruptedException {
+    List<ClusterView.Partition> all = allPartitions();
+    return ALL.stream().map(id -> "" + leaderCount(all, id)).collect(Collectors.joining("/"));
   }
 }

@@ -15,10 +15,7 @@ import java.util.stream.Stream;
 final class SegmentFiles {
   private SegmentFiles() {}
 
-  /**
-   * Returns the content of all segments in order, without the zeros with which a segment is
-   * preallocated.
-   */
+  /** Returns the contents of all segments in order, without the preallocated zeros. */
   static byte[] records(Path data, String topic, int partition) throws IOException {
     var all = new ByteArrayOutputStream();
     try (Stream<Path> files = Files.list(data.resolve(topic + "-" + partition))) {
@@ -31,8 +28,8 @@ final class SegmentFiles {
   }
 
   /**
-   * Removes the zeros at the end. This may also remove the last byte of a batch, which is zero for
-   * a record without headers; that makes no difference, as it happens in all copies.
+   * Removes trailing zeros. This may also remove the last byte of a batch, which is zero for a
+   * record without headers. That is harmless because it affects all replicas equally.
    */
   private static byte[] withoutZeroTail(byte[] bytes) {
     int end = bytes.length;
@@ -46,7 +43,7 @@ final class SegmentFiles {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

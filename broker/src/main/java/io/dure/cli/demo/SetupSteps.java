@@ -23,8 +23,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * The first part of the demonstration, without failures: one broker, three brokers, a topic,
- * writing and reading.
+ * The first part of the demo, without failures: one broker, three brokers, a topic, producing, and
+ * consuming.
  */
 final class SetupSteps {
   private static final int ORDERS = 3_000;
@@ -36,11 +36,11 @@ final class SetupSteps {
     this.demoContext = demoContext;
   }
 
-  void oneAlone() throws Exception {
-    demoContext.act("One broker alone, without any setting");
+  void singleBroker() throws Exception {
+    demoContext.beginStep("Starting a single broker with the default configuration");
     long startedNs = System.nanoTime();
-    demoContext.demoBrokers().start(DemoBrokers.LONER);
-    String address = demoContext.demoBrokers().address(DemoBrokers.LONER);
+    demoContext.demoBrokers().start(DemoBrokers.STANDALONE_BROKER);
+    String address = demoContext.demoBrokers().address(DemoBrokers.STANDALONE_BROKER);
     try (var producer = stringProducer(address)) {
       producer.send(new ProducerRecord<>("notes", "a", "alone")).get();
       long firstAckMs = (System.nanoTime() - startedNs) / 1_000_000;
@@ -51,35 +51,39 @@ final class SetupSteps {
       long read = readGroup(address, "notes", "readers", 100);
       demoContext
           .promiseResults()
-          .judge(
+          .check(
               2,
-              "one server alone works fully",
+              "a single broker is fully functional",
               read == 100,
               "first record acknowledged "
                   + firstAckMs
-                  + " ms after the process was launched; a group read "
+                  + " ms after launch; a consumer group read "
                   + read
-                  + " of 100");
+                  + " of 100 records");
     }
-    demoContext.demoBrokers().kill(DemoBrokers.LONER);
+    demoContext.demoBrokers().kill(DemoBrokers.STANDALONE_BROKER);
   }
 
   void threeBrokers() throws Exception {
-    demoContext.act("Three brokers, the same program three times");
+    demoContext.beginStep("Starting a cluster of three identical brokers");
     long startedNs = System.nanoTime();
     demoContext.demoBrokers().start(1, 2, 3);
-    demoContext.tell(
-        "all three ready after " + (System.nanoTime() - startedNs) / 1_000_000 + " ms");
+    demoContext.log(
+        "all three brokers were ready after "
+            + (System.nanoTime() - startedNs) / 1_000_000
+            + " ms");
     DemoBrokers.await(
         "the cluster lists three brokers",
         15_000,
-        () -> demoContext.admin().describeCluster().nodes().get().size() == DemoBrokers.FOUNDERS);
-    Set<String> answers = new HashSet<>();
-    for (int node : DemoContext.FOUNDERS) {
+        () ->
+            demoContext.admin().describeCluster().nodes().get().size()
+                == DemoBrokers.INITIAL_BROKERS);
+    Set<String> responses = new HashSet<>();
+    for (int node : DemoContext.INITIAL_BROKERS) {
       try (Admin through =
           demoContext.demoBrokers().admin(demoContext.demoBrokers().address(node))) {
         var cluster = through.describeCluster();
-        answers.add(
+        responses.add(
             cluster.clusterId().get()
                 + " "
                 + ids(cluster.nodes().get())
@@ -89,11 +93,11 @@ final class SetupSteps {
     }
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             1,
-            "every server is a full broker, none is special",
-            answers.size() == 1,
-            "asked at each of the three: " + String.join(" / ", answers));
+            "every server is a full broker with no special role",
+            responses.size() == 1,
+            "all three brokers were queried: " + String.join(" / ", responses));
   }
 
   private static List<Integer> ids(Iterable<Node> nodes) {
@@ -102,8 +106,8 @@ final class SetupSteps {
     return ids.stream().sorted().toList();
   }
 
-  void topicIsDealtOut() throws Exception {
-    demoContext.act("A topic of six partitions; nobody says where they go");
+  void createTopic() throws Exception {
+    demoContext.beginStep("Creating a topic with six partitions and automatic replica placement");
     demoContext
         .admin()
         .createTopics(
@@ -116,14 +120,14 @@ final class SetupSteps {
         "every partition has a leader",
         10_000,
         () -> demoContext.partitions().stream().allMatch(p -> p.leader().isPresent()));
-    DemoBrokers.await("every copy is in sync", 10_000, demoContext::evenAndWhole);
+    DemoBrokers.await("all replicas are in sync", 10_000, demoContext::isBalancedAndInSync);
     List<ClusterView.Partition> partitions = demoContext.partitions();
-    demoContext.picture(Set.of());
+    demoContext.drawPartitions(Set.of());
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             4,
-            "each partition is copied to three brokers",
+            "each partition is replicated to three brokers",
             partitions.stream().allMatch(p -> Set.copyOf(p.replicas()).size() == 3),
             "replicas of partition 0: " + partitions.getFirst().replicas());
     boolean rotated = true;
@@ -134,11 +138,11 @@ final class SetupSteps {
     }
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             5,
-            "leaders are dealt out evenly, copies rotated",
-            rotated && demoContext.evenAndWhole(),
-            DemoContext.leadersTold(partitions, DemoContext.FOUNDERS)
+            "leaders are spread evenly and replicas are rotated",
+            rotated && demoContext.isBalancedAndInSync(),
+            DemoContext.describeLeaders(partitions, DemoContext.INITIAL_BROKERS)
                 + "; replicas "
                 + partitions.stream()
                     .limit(4)
@@ -147,16 +151,18 @@ final class SetupSteps {
   }
 
   void produceAndConsume(Load load) throws Exception {
-    demoContext.act("Producing " + ORDERS + " orders, consuming them with a group");
+    demoContext.beginStep(
+        "Producing " + ORDERS + " orders and consuming them with a consumer group");
     load.beginWindow();
     load.run(DemoContext.ALL_PARTITIONS, 2_000);
     DemoBrokers.await(
-        ORDERS + " acknowledged", 20_000, () -> load.acknowledgedInWindow() >= ORDERS);
+        ORDERS + " records are acknowledged", 20_000, () -> load.acknowledgedInWindow() >= ORDERS);
     load.pause();
     Load.Measured measured = load.endWindow();
-    demoContext.tell(
+    demoContext.log(
         String.format(
-            "%d acknowledged, p50 %.1f ms, p99 %.1f ms (the first second warms up)",
+            "%d records acknowledged, p50 %.1f ms, p99 %.1f ms (including warm-up in the"
+                + " first second)",
             measured.count(), measured.p50Ms(), measured.p99Ms()));
     long written = demoContext.ledger().acknowledgedCount();
     long first =
@@ -170,17 +176,17 @@ final class SetupSteps {
         readGroup(demoContext.demoBrokers().bootstrap(), DemoContext.TOPIC, "order-readers", more);
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             3,
-            "a broker receives, stores and hands out; groups resume",
+            "brokers store and serve records, and groups resume",
             first == written && second == more,
             "two members read "
                 + first
                 + " of "
                 + written
-                + " and committed; the next read only the "
+                + " records and committed; after rejoining, the group read only the "
                 + second
-                + " new ones");
+                + " new records");
   }
 
   /** Reads with two members of a group until {@code wanted} records have arrived, and commits. */
@@ -188,16 +194,16 @@ final class SetupSteps {
     Map<String, Object> membership = Map.of("group.id", group, "group.protocol", "classic");
     long read = 0;
     long deadlineNs = System.nanoTime() + GROUP_TIMEOUT_MS * 1_000_000;
-    try (KafkaConsumer<byte[], byte[]> one = Reading.consumer(bootstrap, membership);
-        KafkaConsumer<byte[], byte[]> two = Reading.consumer(bootstrap, membership)) {
+    try (KafkaConsumer<byte[], byte[]> one = ReadResult.consumer(bootstrap, membership);
+        KafkaConsumer<byte[], byte[]> two = ReadResult.consumer(bootstrap, membership)) {
       one.subscribe(List.of(topic));
       two.subscribe(List.of(topic));
       while (read < wanted && System.nanoTime() < deadlineNs) {
         for (KafkaConsumer<byte[], byte[]> member : List.of(one, two)) {
-          int came = member.poll(Duration.ofMillis(50)).count();
-          if (came > 0) {
+          int received = member.poll(Duration.ofMillis(50)).count();
+          if (received > 0) {
             member.commitSync();
-            read += came;
+            read += received;
           }
         }
       }
@@ -206,7 +212,7 @@ final class SetupSteps {
   }
 
   void onlyLeadersServe() throws ExecutionException, InterruptedException, IOException {
-    demoContext.act("Asking a follower");
+    demoContext.beginStep("Sending requests directly to a follower");
     ClusterView.Partition partition = demoContext.partitions().getFirst();
     int follower = partition.replicas().get(1);
     long before = endOf(partition.index());
@@ -217,31 +223,31 @@ final class SetupSteps {
     long appended = endOf(partition.index()) - before;
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             6,
-            "clients talk only to the leader; a follower only copies",
+            "only the leader serves clients; followers replicate",
             produce == RawRequests.NOT_LEADER && fetch == RawRequests.NOT_LEADER && appended == 0,
             "broker "
                 + follower
-                + " answered Produce with error "
+                + " rejected Produce with error "
                 + produce
-                + ", Fetch with error "
+                + " and Fetch with error "
                 + fetch
-                + ", appended "
+                + "; records appended: "
                 + appended);
   }
 
   private long endOf(int partition) {
     var at = new TopicPartition(DemoContext.TOPIC, partition);
-    try (var consumer = Reading.consumer(demoContext.demoBrokers().bootstrap(), Map.of())) {
+    try (var consumer = ReadResult.consumer(demoContext.demoBrokers().bootstrap(), Map.of())) {
       return consumer.endOffsets(List.of(at)).getOrDefault(at, -1L);
     }
   }
 
-  void readingSpreads() {
-    demoContext.act("Reading everything, and looking where it comes from");
-    Reading reading =
-        Reading.all(
+  void readLoadIsSpread() {
+    demoContext.beginStep("Reading the whole topic and measuring the traffic from each broker");
+    ReadResult reading =
+        ReadResult.all(
             demoContext.demoBrokers().bootstrap(),
             DemoContext.TOPIC,
             DemoContext.PARTITIONS,
@@ -250,17 +256,17 @@ final class SetupSteps {
     Map<Integer, Double> bytes = new TreeMap<>(reading.bytesFrom());
     double most = bytes.values().stream().mapToDouble(Double::doubleValue).max().orElse(0);
     double least = bytes.values().stream().mapToDouble(Double::doubleValue).min().orElse(0);
-    String told =
+    String summary =
         bytes.entrySet().stream()
             .map(e -> String.format("broker %d %.0f kB", e.getKey(), e.getValue() / 1_000))
             .collect(Collectors.joining(", "));
     demoContext
         .promiseResults()
-        .judge(
+        .check(
             7,
-            "consumers read from every leader, so load spreads",
-            bytes.size() == DemoBrokers.FOUNDERS && least > 0.9 * most,
-            told);
+            "consumer load is spread across all leaders",
+            bytes.size() == DemoBrokers.INITIAL_BROKERS && least > 0.9 * most,
+            summary);
   }
 
   private static KafkaProducer<String, String> stringProducer(String bootstrap) {

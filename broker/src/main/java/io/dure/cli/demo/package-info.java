@@ -1,8 +1,8 @@
 /**
- * The demonstration: runs real broker processes on this machine, and checks the promises of a
- * cluster with the ordinary Kafka clients. {@link io.dure.cli.demo.DemoScript} has the steps,
- * {@link io.dure.cli.demo.DemoBrokers} the processes. {@link io.dure.cli.demo.Load} writes records,
- * and {@link io.dure.cli.demo.Ledger} checks that none is lost.
+ * The demo, which runs real broker processes on this machine and verifies the cluster's guarantees
+ * with the standard Kafka clients. {@link io.dure.cli.demo.DemoScript} defines the steps, and
+ * {@link io.dure.cli.demo.DemoBrokers} manages the processes. {@link io.dure.cli.demo.Load} writes
+ * records, and {@link io.dure.cli.demo.Ledger} verifies that no record is lost.
  */
 @NullMarked
 package io.dure.cli.demo;

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
- * A broker as a child process, started with {@code ./dure start}. The launcher replaces its shell
- * by the JVM, so signals reach the broker. Not thread-safe.
+ * A broker that runs as a child process, started with {@code ./dure start}. The launcher replaces
+ * its shell with the JVM, so signals reach the broker. Not thread-safe.
  */
 public final class BrokerProcess {
   private final int node;
@@ -35,9 +35,9 @@ public final class BrokerProcess {
   }
 
   /**
-   * The options of a broker.
+   * The startup options of a broker.
    *
-   * @param console where it serves the console, HOST:PORT or {@code off}
+   * @param console the console address as HOST:PORT, or {@code off}
    */
   public record Plan(int node, String listen, Path data, List<String> membership, String console) {
     public Plan {
@@ -48,7 +48,7 @@ public final class BrokerProcess {
   /**
    * Starts the process without waiting for it. Its log is appended to {@code log}.
    *
-   * @param launcher the script {@code ./dure}
+   * @param launcher the {@code ./dure} script
    */
   static BrokerProcess start(Path launcher, Plan plan, Path log) {
     List<String> command =
@@ -66,7 +66,7 @@ public final class BrokerProcess {
                 plan.console()));
     command.addAll(plan.membership());
     try {
-      PrivateFiles.makeFolder(plan.data());
+      PrivateFiles.createDirectory(plan.data());
       Process process =
           new ProcessBuilder(command)
               .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -86,7 +86,8 @@ public final class BrokerProcess {
     String script = System.getenv("DURE_LAUNCHER");
     if (script == null) {
       throw new CommandException(
-          "this command starts brokers through the script dure; run it by that, not by java -jar");
+          "this command must be run with the dure script, not with java -jar, because it"
+              + " starts brokers");
     }
     return Path.of(script);
   }
@@ -99,13 +100,13 @@ public final class BrokerProcess {
         }
       }
     } catch (IOException closed) {
-      // The process has ended, which is reported below.
+      // The process has exited, which is reported below.
     }
     ready.completeExceptionally(
-        new CommandException("broker " + node + " ended before it was ready" + lastWords()));
+        new CommandException("broker " + node + " exited before it was ready" + logTail()));
   }
 
-  private String lastWords() {
+  private String logTail() {
     try {
       List<String> lines = Files.readAllLines(log);
       List<String> last = lines.subList(Math.max(0, lines.size() - 15), lines.size());
@@ -128,16 +129,16 @@ public final class BrokerProcess {
       throw new CommandException(String.valueOf(ended.getMessage()));
     } catch (TimeoutException e) {
       throw new CommandException(
-          "broker " + node + " was not ready within " + timeoutMs + " ms" + lastWords());
+          "broker " + node + " was not ready within " + timeoutMs + " ms" + logTail());
     }
   }
 
-  /** Returns the address of the console of a broker that is ready; {@code off} if it has none. */
+  /** Returns the console address of a ready broker, or {@code off} if the console is disabled. */
   public String console() {
     return ready.join().replaceFirst(".*console=(\\S+).*", "$1");
   }
 
-  /** Returns the command line of the broker, quoted for a shell in any folder. */
+  /** Returns the broker's command line, shell-quoted and independent of the working directory. */
   public String command() {
     return command.stream().map(ShellWord::quote).collect(Collectors.joining(" "));
   }
@@ -154,18 +155,18 @@ public final class BrokerProcess {
     return process.isAlive();
   }
 
-  /** Sends SIGTERM, after which the broker hands over and ends. */
+  /** Sends SIGTERM, which makes the broker transfer its leaderships and exit. */
   public void stop() {
     process.destroy();
   }
 
-  /** Sends SIGKILL, and waits until the process has ended. */
+  /** Sends SIGKILL and waits for the process to exit. */
   public void kill() throws InterruptedException {
     process.destroyForcibly();
     process.waitFor();
   }
 
-  /** Sends SIGSTOP: the process keeps its connections, but sends nothing. */
+  /** Sends SIGSTOP. The process keeps its connections open but sends nothing. */
   public void freeze() throws InterruptedException {
     signal("STOP");
   }
@@ -175,8 +176,8 @@ public final class BrokerProcess {
     signal("CONT");
   }
 
-  /** Waits until the process has ended; returns false if it does not in time. */
-  public boolean awaitEnd(long timeoutMs) throws InterruptedException {
+  /** Waits for the process to exit. Returns false on timeout. */
+  public boolean awaitExit(long timeoutMs) throws InterruptedException {
     return process.waitFor(timeoutMs, TimeUnit.MILLISECONDS);
   }
 

@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The broker processes that a command has started, by node id. After {@link #end} no further one is
- * started, so that none outlives the command. Thread-safe, as a shutdown hook may call {@link #end}
- * at any moment.
+ * The broker processes that a command has started, by node ID. No process can be started after
+ * {@link #beginShutdown}, so that no broker outlives the command. Thread-safe, because a shutdown
+ * hook may call {@link #beginShutdown} at any time.
  */
 public final class BrokerProcesses {
   private final Supplier<Path> launcher;
   private final Map<Integer, BrokerProcess> started = new TreeMap<>();
-  private boolean ending;
+  private boolean shuttingDown;
 
   public BrokerProcesses() {
     this(BrokerProcess::launcher);
@@ -26,11 +26,14 @@ public final class BrokerProcesses {
     this.launcher = launcher;
   }
 
-  /** Starts a broker without waiting for it. It replaces an earlier process of the same node id. */
+  /**
+   * Starts a broker without waiting for it. The process replaces any earlier one with the same node
+   * ID.
+   */
   public synchronized BrokerProcess start(BrokerProcess.Plan plan, Path log) {
-    if (ending) {
+    if (shuttingDown) {
       throw new CommandException(
-          "broker " + plan.node() + " is not started, as the command is being stopped");
+          "broker " + plan.node() + " was not started because the command is shutting down");
     }
     BrokerProcess broker = BrokerProcess.start(launcher.get(), plan, log);
     started.put(plan.node(), broker);
@@ -41,13 +44,16 @@ public final class BrokerProcesses {
     return Optional.ofNullable(started.get(node));
   }
 
-  public synchronized boolean isEnding() {
-    return ending;
+  public synchronized boolean isShuttingDown() {
+    return shuttingDown;
   }
 
-  /** Prevents that further processes are started, and returns the started ones, which still run. */
-  public synchronized List<BrokerProcess> end() {
-    ending = true;
+  /**
+   * Prevents further processes from starting, and returns the started processes without stopping
+   * them.
+   */
+  public synchronized List<BrokerProcess> beginShutdown() {
+    shuttingDown = true;
     return List.copyOf(started.values());
   }
 }

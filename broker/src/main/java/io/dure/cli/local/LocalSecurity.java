@@ -2,10 +2,11 @@ package io.dure.cli.local;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.pki.AdminFiles;
 import io.dure.pki.PrivateFiles;
-import io.dure.pki.SecurityFolder;
+import io.dure.pki.SecurityDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -14,46 +15,48 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What makes the brokers of {@code dure up} a secure cluster: the same certificate authority in all
- * data folders. They are on one machine, so none has to wait for another to get it.
+ * Secures the cluster of {@code dure up} by storing the same CA in every data directory. The
+ * brokers share a machine, so they do not need to obtain the CA from each other.
  *
- * @param first the data folder of the first broker, which gets the admin's client files
+ * @param first the data directory of the first broker, which receives the admin's client files
  */
 record LocalSecurity(Path first) {
   /**
-   * Makes the authority, if there is none and the cluster is to be secure, and gives it to all.
+   * Creates the CA if security is requested and no CA exists, and copies it to every broker.
    *
-   * @param folders the brokers' data folders
-   * @return empty for an open cluster
+   * @param directories the brokers' data directories
+   * @return empty if the cluster is not secured
    */
-  static Optional<LocalSecurity> of(List<Path> folders, boolean wanted) {
-    Path first = folders.getFirst();
-    SecurityFolder source = SecurityFolder.in(first);
+  static Optional<LocalSecurity> of(List<Path> directories, boolean wanted) {
+    Path first = directories.getFirst();
+    SecurityDirectory source = SecurityDirectory.in(first);
     if (!wanted && !source.exists()) {
       return Optional.empty();
     }
     try {
-      for (Path each : folders) {
-        PrivateFiles.makeFolder(each);
+      for (Path each : directories) {
+        PrivateFiles.createDirectory(each);
       }
       if (!source.exists()) {
-        source.found(Instant.now());
+        source.createCa(Instant.now());
       }
-      for (Path each : folders) {
-        SecurityFolder folder = SecurityFolder.in(each);
-        if (!folder.exists()) {
-          folder.store(source.authorities());
+      for (Path each : directories) {
+        SecurityDirectory directory = SecurityDirectory.in(each);
+        if (!directory.exists()) {
+          directory.store(source.readCas());
         }
       }
       return Optional.of(new LocalSecurity(first));
     } catch (IOException | GeneralSecurityException e) {
       throw new CommandException(
-          "cannot make a secure cluster in %s: %s".formatted(first, e.getMessage()));
+          "cannot set up a secure cluster in %s: %s".formatted(first, FailureText.message(e)));
     }
   }
 
   String advice() {
-    return ("secure: log in as admin with %s; " + DURE + " finds it by itself in this folder")
-        .formatted(first.resolve(AdminFiles.FOLDER).resolve(AdminFiles.PROPERTIES));
+    return ("security is enabled; connect as admin with %s ("
+            + DURE
+            + " uses this file automatically when run from this directory)")
+        .formatted(first.resolve(AdminFiles.DIRECTORY).resolve(AdminFiles.PROPERTIES));
   }
 }

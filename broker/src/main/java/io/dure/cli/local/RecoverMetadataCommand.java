@@ -7,18 +7,20 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /**
- * {@code dure recover-metadata}, only listed here: the launcher runs the broker's program for it,
- * as it works on the data folder of a stopped broker.
+ * A placeholder that lists {@code dure recover-metadata} in the help. The launcher runs the
+ * broker's main class for this command because it operates on the data directory of a stopped
+ * broker.
  */
 @Command(
     name = "recover-metadata",
     description = {
-      "Go on when most voters of the metadata are lost for good",
-      "(${sys:dure.command:-./dure} recover-metadata --help)."
+      "Recover after the permanent loss of the metadata quorum",
+      "(see ${sys:dure.command:-./dure} recover-metadata --help)."
     })
 public final class RecoverMetadataCommand implements Callable<Integer> {
   @Override
   public Integer call() {
-    throw new CommandException("this is run by the launcher: " + DURE + " recover-metadata");
+    throw new CommandException(
+        "this command must be run with the launcher: " + DURE + " recover-metadata");
   }
 }

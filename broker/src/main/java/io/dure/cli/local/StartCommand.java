@@ -6,13 +6,17 @@ import io.dure.cli.terminal.CommandException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** {@code dure start}, only listed here: the launcher runs the broker without this parser. */
+/**
+ * A placeholder that lists {@code dure start} in the help. The launcher runs the broker without
+ * this parser.
+ */
 @Command(
     name = "start",
-    description = "Run one broker in this process (${sys:dure.command:-./dure} start --help).")
+    description =
+        "Start a broker in the foreground (see ${sys:dure.command:-./dure} start --help).")
 public final class StartCommand implements Callable<Integer> {
   @Override
   public Integer call() {
-    throw new CommandException("a broker is started by the launcher: " + DURE + " start");
+    throw new CommandException("this command must be run with the launcher: " + DURE + " start");
   }
 }

@@ -2,7 +2,7 @@ package io.dure.cli.local;
 
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,26 +19,29 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code dure up}: runs a cluster of child processes on this machine. Ctrl-C stops it; its data
- * remain.
+ * {@code dure up}: runs a cluster of child processes on this machine. Ctrl-C stops the cluster and
+ * keeps its data.
  */
 @Command(
     name = "up",
     mixinStandardHelpOptions = true,
-    description = "A local cluster to point clients at.")
+    description = "Start a local cluster for development.")
 public final class UpCommand implements Callable<Integer> {
-  /** The console of broker 1, or the next port from which on there is one for each broker. */
+  /**
+   * The first console port. If a port in the range is in use, the next range with one free port per
+   * broker is chosen.
+   */
   private static final int CONSOLE_PORT = 9080;
 
   private static final long READY_TIMEOUT_MS = 30_000;
   private static final long STOP_TIMEOUT_MS = 10_000;
-  private static final long LOOK_INTERVAL_MS = 250;
+  private static final long POLL_INTERVAL_MS = 250;
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Brokers (default ${DEFAULT-VALUE}).")
+      description = "Number of brokers (default: ${DEFAULT-VALUE}).")
   int nodes = 3;
 
   @Option(
@@ -46,19 +49,21 @@ public final class UpCommand implements Callable<Integer> {
       paramLabel = "PORT",
       defaultValue = "9092",
       description =
-          "The first broker's port; the others count on from it (default ${DEFAULT-VALUE}).")
+          "Port of the first broker; the others use consecutive ports (default:"
+              + " ${DEFAULT-VALUE}).")
   int port = 9092;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
       defaultValue = "dure-data/local",
-      description = "Where the brokers keep their records (default ${DEFAULT-VALUE}).")
+      description = "Directory for the brokers' data and logs (default: ${DEFAULT-VALUE}).")
   Path data = Path.of("dure-data/local");
 
   @Option(
       names = "--secure",
-      description = "With TLS, logins and access lists. A cluster that is secure stays so.")
+      description =
+          "Enable TLS, authentication, and ACLs. The cluster remains secure on later starts.")
   boolean secure = false;
 
   private final BrokerProcesses processes = new BrokerProcesses();
@@ -66,7 +71,7 @@ public final class UpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     if (nodes < 1 || nodes > 9) {
-      throw new CommandException("--nodes takes 1 to 9, not " + nodes);
+      throw new CommandException("--nodes must be between 1 and 9, but got " + nodes);
     }
     List<String> addresses =
         IntStream.range(0, nodes).mapToObj(i -> "127.0.0.1:" + (port + i)).toList();
@@ -79,33 +84,36 @@ public final class UpCommand implements Callable<Integer> {
     try {
       watch(start(addresses, terminalOutput), terminalOutput);
     } catch (CommandException e) {
-      if (!processes.isEnding()) {
+      if (!processes.isShuttingDown()) {
         throw e;
       }
     }
     return 1;
   }
 
-  /** Starts the brokers, and returns them when all are ready. */
+  /** Starts the brokers and returns them once all are ready. */
   private List<BrokerProcess> start(List<String> addresses, TerminalOutput terminalOutput)
       throws InterruptedException {
     var brokers = new ArrayList<BrokerProcess>();
     long startedNs = System.nanoTime();
-    List<Path> folders =
+    List<Path> directories =
         IntStream.rangeClosed(1, nodes).mapToObj(node -> data.resolve("node-" + node)).toList();
-    Optional<LocalSecurity> security = LocalSecurity.of(folders, secure);
-    // Chosen here: brokers that start at the same time would take them in another order each time.
+    Optional<LocalSecurity> security = LocalSecurity.of(directories, secure);
+    // Assign the ports here. Brokers that start concurrently would claim them in a different order
+    // each time.
     int consolePort =
         firstOfFreePorts(
             CONSOLE_PORT, nodes, each -> (each < port || each >= port + nodes) && isFree(each));
     for (int i = 0; i < nodes; i++) {
       List<String> membership =
-          nodes == 1 ? List.of() : List.of("--cluster", String.join(",", founders(addresses)));
+          nodes == 1
+              ? List.of()
+              : List.of("--cluster", String.join(",", initialBrokers(addresses)));
       var plan =
           new BrokerProcess.Plan(
               i + 1,
               addresses.get(i),
-              folders.get(i),
+              directories.get(i),
               membership,
               "127.0.0.1:" + (consolePort + i));
       brokers.add(processes.start(plan, data.resolve("node-" + (i + 1) + ".log")));
@@ -121,45 +129,45 @@ public final class UpCommand implements Callable<Integer> {
               + broker.pid());
     }
     terminalOutput.line(
-        terminalOutput.ink(Ink.GOOD, "serving")
+        terminalOutput.style(Style.GOOD, "serving")
             + " after "
             + (System.nanoTime() - startedNs) / 1_000_000
             + " ms; data and logs in "
             + data
-            + "; Ctrl-C stops it");
+            + "; press Ctrl-C to stop");
     terminalOutput.line("bootstrap.servers=" + String.join(",", addresses));
     terminalOutput.line("console http://" + brokers.getFirst().console());
     security.ifPresent(each -> terminalOutput.line(each.advice()));
     return brokers;
   }
 
-  private static List<String> founders(List<String> addresses) {
+  private static List<String> initialBrokers(List<String> addresses) {
     return IntStream.range(0, addresses.size())
         .mapToObj(i -> (i + 1) + "@" + addresses.get(i))
         .collect(Collectors.toList());
   }
 
-  /** Returns when every broker has ended. Prints a message if one ends by itself. */
+  /** Waits until every broker has exited, and reports brokers that exit unexpectedly. */
   private void watch(List<BrokerProcess> brokers, TerminalOutput terminalOutput)
       throws InterruptedException {
     var running = new ArrayList<>(brokers);
     while (!running.isEmpty()) {
-      Thread.sleep(LOOK_INTERVAL_MS);
+      Thread.sleep(POLL_INTERVAL_MS);
       running.removeIf(broker -> {
         if (broker.alive()) {
           return false;
         }
-        if (processes.isEnding()) {
+        if (processes.isShuttingDown()) {
           return true;
         }
         terminalOutput.lines(
-            terminalOutput.ink(
-                    Ink.BAD,
-                    "broker " + broker.node() + " ended with status " + broker.exitStatus())
+            terminalOutput.style(
+                    Style.BAD,
+                    "broker " + broker.node() + " exited with status " + broker.exitStatus())
                 + "; see "
                 + data.resolve("node-" + broker.node() + ".log")
                 + System.lineSeparator()
-                + "  to bring it back, in another terminal: "
+                + "  to restart it, run in another terminal: "
                 + broker.command());
         return true;
       });
@@ -167,11 +175,11 @@ public final class UpCommand implements Callable<Integer> {
   }
 
   private void stopAll() {
-    List<BrokerProcess> brokers = processes.end();
+    List<BrokerProcess> brokers = processes.beginShutdown();
     brokers.forEach(BrokerProcess::stop);
     try {
       for (BrokerProcess broker : brokers) {
-        if (!broker.awaitEnd(STOP_TIMEOUT_MS)) {
+        if (!broker.awaitExit(STOP_TIMEOUT_MS)) {
           broker.kill();
         }
       }
@@ -181,7 +189,7 @@ public final class UpCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the first of {@code count} consecutive ports that are free, at {@code from} or later.
+   * Returns the first of {@code count} consecutive free ports, starting the search at {@code from}.
    */
   static int firstOfFreePorts(int from, int count, IntPredicate free) {
     int first = from;
@@ -198,7 +206,8 @@ public final class UpCommand implements Callable<Integer> {
       throw new CommandException(
           "port "
               + port
-              + " is taken; choose another first port with --port, or stop what uses it");
+              + " is not available; choose a different first port with --port, or stop the"
+              + " process that uses it");
     }
   }
 

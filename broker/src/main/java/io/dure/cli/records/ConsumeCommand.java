@@ -36,50 +36,52 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code dure consume}: prints the records of a topic, with or without a group, until it is
- * stopped. It commits only records that it has written, and stops at the first write that fails.
+ * {@code dure consume}: prints the records of a topic, with or without a consumer group, until it
+ * is stopped. It commits only records that it has printed, and stops at the first failed write.
  */
 @Command(
     name = "consume",
     mixinStandardHelpOptions = true,
-    description = "Read records: from the start, or where the group left off.")
+    description = "Read records from the beginning of a topic or from a group's committed offsets.")
 public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.Known {
   /**
-   * The interval between commits. After a kill, records printed since the last commit are read
-   * again.
+   * The interval between commits. If the process is killed, records printed since the last commit
+   * are read again.
    */
-  private static final long COMMIT_EVERY_NS = Duration.ofSeconds(3).toNanos();
+  private static final long COMMIT_INTERVAL_NS = Duration.ofSeconds(3).toNanos();
 
   private static final Duration POLL = Duration.ofMillis(200);
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(paramLabel = "TOPIC", description = "What to read.")
+  @Parameters(paramLabel = "TOPIC", description = "Topic to read from.")
   String topic = "";
 
   @Option(
       names = {"-g", "--group"},
       paramLabel = "NAME",
-      description = "Read as a member of this group, and commit.")
+      description = "Join this consumer group and commit offsets.")
   Optional<String> group = Optional.empty();
 
   @Option(
       names = {"-n", "--max"},
       paramLabel = "N",
-      description = "Stop after so many records.")
+      description = "Exit after reading N records.")
   Optional<Long> max = Optional.empty();
 
   @Option(
       names = {"-e", "--to-end"},
-      description = "Stop at the end of what was there at the start.")
+      description = "Exit after reading the records that existed when the command started.")
   boolean toEnd;
 
-  @Option(names = "--new", description = "Only records written from now on.")
+  @Option(
+      names = "--new",
+      description = "Read only records that are written after the command starts.")
   boolean onlyNew;
 
   @Option(
       names = {"-k", "--keys"},
-      description = "Print keys, too.")
+      description = "Print the key before each value.")
   boolean keys;
 
   private final TerminalOutput terminalOutput = TerminalOutput.standard();
@@ -99,9 +101,9 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     Map<String, Object> settings = cluster.client();
     if (toEnd) {
       cluster.requireMajority();
-    } else if (!cluster.silent().isEmpty()) {
-      // A reader waits until the brokers are back.
-      TerminalOutput.aside().lines(cluster.silent().words());
+    } else if (!cluster.unresponsive().isEmpty()) {
+      // The consumer waits for the brokers to return.
+      TerminalOutput.standardError().lines(cluster.unresponsive().describe());
     }
     settings.put("auto.offset.reset", onlyNew ? "latest" : "earliest");
     settings.put("allow.auto.create.topics", false);
@@ -124,7 +126,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
         if (written
             ? StandardStreams.hasReaderDiscardedOutput()
             : StandardStreams.isOutputPipeClosed()) {
-          // It is not known how many of the printed records the pipe's reader has used.
+          // It is unknown how many of the printed records the pipe's reader has processed.
           printed.clear();
           return 1;
         }
@@ -143,12 +145,12 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
             .toList();
     if (partitions.isEmpty()) {
       throw new CommandException(
-          "no such topic: " + topic + "; " + DURE + " topic list names them all");
+          "no such topic: " + topic + "; " + DURE + " topic list shows all topics");
     }
     Map<TopicPartition, Long> ends =
         toEnd ? new HashMap<>(consumer.endOffsets(partitions)) : Map.of();
     if (group.isPresent()) {
-      consumer.subscribe(List.of(topic), new Handover(consumer));
+      consumer.subscribe(List.of(topic), new CommitOnRevoke(consumer));
     } else {
       consumer.assign(partitions);
       if (onlyNew) {
@@ -160,7 +162,10 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     return ends;
   }
 
-  /** Prints records until the command is done. Returns false if standard output fails before. */
+  /**
+   * Prints records until a stop condition is reached. Returns false if writing to standard output
+   * fails first.
+   */
   private boolean read(Consumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends) {
     while (max.isEmpty() || seen < max.get()) {
       ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
@@ -179,14 +184,15 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
       if (toEnd && atEnd(consumer, ends)) {
         return true;
       }
-      boolean commitIsDue = group.isPresent() && System.nanoTime() - committedNs > COMMIT_EVERY_NS;
-      // While no records arrive, no write reveals that the pipe's reader is gone.
+      boolean commitIsDue =
+          group.isPresent() && System.nanoTime() - committedNs > COMMIT_INTERVAL_NS;
+      // While no records arrive, there is no write that would detect a closed pipe.
       if (seen > 0 && (records.isEmpty() || commitIsDue) && StandardStreams.isOutputPipeClosed()) {
         return false;
       }
       if (commitIsDue) {
         committedNs = System.nanoTime();
-        // If it fails, the next commit includes these offsets.
+        // If this commit fails, the next one includes these offsets.
         consumer.commitAsync(Map.copyOf(printed), (_, _) -> {});
       }
     }
@@ -194,10 +200,10 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   }
 
   /** Commits the printed records of revoked partitions before other members read them. */
-  private final class Handover implements ConsumerRebalanceListener {
+  private final class CommitOnRevoke implements ConsumerRebalanceListener {
     private final Consumer<byte[], byte[]> consumer;
 
-    Handover(Consumer<byte[], byte[]> consumer) {
+    CommitOnRevoke(Consumer<byte[], byte[]> consumer) {
       this.consumer = consumer;
     }
 
@@ -209,7 +215,10 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
       printed.keySet().removeAll(partitions);
     }
 
-    /** Other members already have these partitions, and may have committed later offsets. */
+    /**
+     * Discards the offsets, because other members already own these partitions and may have
+     * committed later offsets.
+     */
     @Override
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
       printed.keySet().removeAll(partitions);
@@ -220,9 +229,9 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   }
 
   private static boolean atEnd(Consumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends) {
-    Collection<TopicPartition> mine = consumer.assignment();
-    return !mine.isEmpty()
-        && mine.stream().allMatch(p -> consumer.position(p) >= ends.getOrDefault(p, 0L));
+    Collection<TopicPartition> assigned = consumer.assignment();
+    return !assigned.isEmpty()
+        && assigned.stream().allMatch(p -> consumer.position(p) >= ends.getOrDefault(p, 0L));
   }
 
   private void print(ConsumerRecord<byte[], byte[]> record) {
@@ -250,7 +259,10 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
         : bytes;
   }
 
-  /** Runs on Ctrl-C. Lets the reading thread commit and leave its group before the process ends. */
+  /**
+   * Handles Ctrl-C by letting the consumer thread commit and leave its group before the process
+   * exits.
+   */
   private void stop(Consumer<byte[], byte[]> consumer) {
     if (done.getCount() == 0) {
       return;

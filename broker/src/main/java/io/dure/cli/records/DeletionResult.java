@@ -18,54 +18,54 @@ import java.util.function.Function;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** The results of deleting several things: some may be deleted although others were refused. */
+/** The result of deleting several resources, which may succeed for some and fail for others. */
 final class DeletionResult {
   private final List<String> deleted = new ArrayList<>();
-  private final Map<String, List<String>> refused = new LinkedHashMap<>();
+  private final Map<String, List<String>> rejected = new LinkedHashMap<>();
 
   /**
    * Waits for all results.
    *
-   * @param asked in output order
-   * @param known returns the message for a failure, with {@code %s} for the names; empty for the
-   *     failure's own message
-   * @param access returns the permission that deleting a name needs
+   * @param requested the names, in output order
+   * @param known returns the message for a failure, with {@code %s} for the names, or empty to use
+   *     the failure's own message
+   * @param access returns the permission required to delete a resource
    */
   DeletionResult(
-      List<String> asked,
+      List<String> requested,
       Map<String, KafkaFuture<Void>> results,
       Function<Throwable, Optional<String>> known,
       Function<String, RequiredAccess> access)
       throws InterruptedException {
-    for (String name : new LinkedHashSet<>(asked)) {
+    for (String name : new LinkedHashSet<>(requested)) {
       try {
         Objects.requireNonNull(results.get(name), name).get();
         deleted.add(name);
       } catch (ExecutionException failure) {
         Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-        String words =
+        String message =
             known
                 .apply(cause)
                 .orElseGet(() ->
                     (cause instanceof AuthorizationException
                             ? "not deleted: %s; "
-                            : "not known to be deleted: %s; ")
+                            : "deletion not confirmed: %s; ")
                         + FailureText.of(cause, () -> access.apply(name)).replace("%", "%%"));
-        refused.computeIfAbsent(words, _ -> new ArrayList<>()).add(name);
+        rejected.computeIfAbsent(message, _ -> new ArrayList<>()).add(name);
       }
     }
   }
 
-  /** Prints what was deleted. Throws if something was not, with the reasons. */
-  void tell(ClusterOptions cluster) {
+  /** Prints the deleted resources, and throws with the reasons if any deletion failed. */
+  void report(ClusterOptions cluster) {
     if (!deleted.isEmpty()) {
-      cluster.say(object("deleted", deleted), "deleted " + String.join(", ", deleted));
+      cluster.print(object("deleted", deleted), "deleted " + String.join(", ", deleted));
     }
-    if (!refused.isEmpty()) {
+    if (!rejected.isEmpty()) {
       throw new CommandException(
           String.join(
               System.lineSeparator(),
-              refused.entrySet().stream()
+              rejected.entrySet().stream()
                   .map(each -> each.getKey().formatted(String.join(", ", each.getValue())))
                   .toList()));
     }

@@ -6,9 +6,10 @@ import static io.dure.base.ProgramName.DURE;
 import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "group",
     mixinStandardHelpOptions = true,
-    description = "List, describe, reset and delete consumer groups.",
+    description = "List, describe, reset, and delete consumer groups.",
     subcommands = {
       GroupCommand.ListAll.class,
       GroupCommand.Describe.class,
@@ -48,7 +49,7 @@ public final class GroupCommand {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "List the groups with their members and their lag in records.")
+      description = "List consumer groups with their member counts and lag.")
   static final class ListAll implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -75,7 +76,8 @@ public final class GroupCommand {
                               GroupView.boxed(g.lag())))
                       .toList()));
         } else if (groups.isEmpty()) {
-          terminalOutput.line("no groups yet; a consumer with a group.id makes one");
+          terminalOutput.line(
+              "no consumer groups; a group is created when a consumer with a group.id connects");
         } else {
           terminalOutput.table(
               List.of("GROUP", "STATE", "TYPE", "MEMBERS", "PARTITIONS", "LAG"), rows(groups));
@@ -89,12 +91,13 @@ public final class GroupCommand {
       for (GroupView group : groups) {
         rows.add(
             List.of(
-                new Cell(group.id(), Ink.NAME),
+                new Cell(group.id(), Style.NAME),
                 Cell.of(group.state()),
                 Cell.of(group.type()),
                 Cell.of(group.members()),
-                Cell.of(group.shares().size()),
-                new Cell(text(group.lag()), group.lag().orElse(0) == 0 ? Ink.PLAIN : Ink.WARN)));
+                Cell.of(group.partitionStates().size()),
+                new Cell(
+                    text(group.lag()), group.lag().orElse(0) == 0 ? Style.PLAIN : Style.WARN)));
       }
       return rows;
     }
@@ -103,7 +106,7 @@ public final class GroupCommand {
   @Command(
       name = "describe",
       mixinStandardHelpOptions = true,
-      description = "Show what a group has read of each partition, and by which member.")
+      description = "Show a group's committed offset, lag, and consumer for each partition.")
   static final class Describe implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -125,9 +128,10 @@ public final class GroupCommand {
           return 0;
         }
         for (GroupView group : groups) {
-          long unknown = group.shares().stream().filter(share -> share.lag().isEmpty()).count();
+          long unknown =
+              group.partitionStates().stream().filter(share -> share.lag().isEmpty()).count();
           terminalOutput.line(
-              terminalOutput.ink(Ink.BOLD, "group " + group.id())
+              terminalOutput.style(Style.BOLD, "group " + group.id())
                   + "  "
                   + group.state()
                   + "  "
@@ -135,10 +139,13 @@ public final class GroupCommand {
                   + (group.members() == 1 ? " member" : " members")
                   + "  lag "
                   + text(group.lag())
-                  + (unknown == 0 ? "" : " (not known of " + unknown + " partitions)"));
-          if (!group.shares().isEmpty()) {
+                  + (unknown == 0
+                      ? ""
+                      : " (unknown for " + Plural.count(unknown, "partition") + ")"));
+          if (!group.partitionStates().isEmpty()) {
             terminalOutput.table(
-                List.of("PARTITION", "COMMITTED", "END", "LAG", "CLIENT", "HOST"), rows(group));
+                List.of("PARTITION", "COMMITTED", "END OFFSET", "LAG", "CLIENT ID", "HOST"),
+                rows(group));
           }
           terminalOutput.blank();
         }
@@ -148,16 +155,19 @@ public final class GroupCommand {
 
     private static List<List<Cell>> rows(GroupView group) {
       var rows = new ArrayList<List<Cell>>();
-      for (GroupView.Share share : group.shares()) {
+      for (GroupView.PartitionState share : group.partitionStates()) {
         OptionalLong lag = share.lag();
         rows.add(
             List.of(
-                new Cell(share.partition().toString(), Ink.NAME),
+                new Cell(share.partition().toString(), Style.NAME),
                 Cell.of(text(share.committed())),
                 Cell.of(text(share.end())),
-                new Cell(text(lag), lag.orElse(0) == 0 ? Ink.PLAIN : Ink.WARN),
-                share.reader().map(r -> Cell.of(r.clientId())).orElse(new Cell("nobody", Ink.DIM)),
-                Cell.of(share.reader().map(GroupView.Reader::host).orElse("-"))));
+                new Cell(text(lag), lag.orElse(0) == 0 ? Style.PLAIN : Style.WARN),
+                share
+                    .reader()
+                    .map(r -> Cell.of(r.clientId()))
+                    .orElse(new Cell("unassigned", Style.DIM)),
+                Cell.of(share.reader().map(GroupView.Member::hostWithoutSlash).orElse("-"))));
       }
       return rows;
     }
@@ -166,7 +176,9 @@ public final class GroupCommand {
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
-      description = "Delete groups that nobody is in, with all they have committed.")
+      description =
+          "Delete consumer groups and their committed offsets. The groups must have no active"
+              + " members.")
   static final class Delete implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -179,22 +191,22 @@ public final class GroupCommand {
         new DeletionResult(
                 names,
                 admin.deleteConsumerGroups(Set.copyOf(names)).deletedGroups(),
-                Delete::refusal,
+                Delete::rejection,
                 name ->
                     RequiredAccess.to(
                         cluster, AclOperation.DELETE, ResourceType.GROUP, List.of(name)))
-            .tell(cluster);
+            .report(cluster);
         return 0;
       }
     }
 
-    private static Optional<String> refusal(Throwable failure) {
+    private static Optional<String> rejection(Throwable failure) {
       if (failure instanceof GroupIdNotFoundException) {
-        return Optional.of("no such group: %s; " + DURE + " group list names them all");
+        return Optional.of("no such group: %s; " + DURE + " group list shows all groups");
       }
       return failure instanceof GroupNotEmptyException
           ? Optional.of(
-              "not deleted, as a consumer is still in it: %s; stop its consumers first ("
+              "cannot delete a group with active members: %s; stop its consumers first ("
                   + DURE
                   + " group describe shows them)")
           : Optional.empty();

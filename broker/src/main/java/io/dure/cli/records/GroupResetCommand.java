@@ -10,6 +10,7 @@ import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.MissingName;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import java.io.IOException;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dure group reset}: sets the offsets of a group without members. */
+/** {@code dure group reset}: resets the offsets of a group that has no active members. */
 @Command(
     name = "reset",
     mixinStandardHelpOptions = true,
@@ -52,7 +53,9 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
 
     record Exactly(long offset) implements Target {}
 
-    /** The first record at or after that time; the end if there is none. */
+    /**
+     * The first record at or after the timestamp, or the log end offset if there is no such record.
+     */
     record Since(long timestampMs) implements Target {}
 
     static Target of(String text) {
@@ -69,7 +72,8 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
         return new Since(Instant.parse(text).toEpochMilli());
       } catch (DateTimeParseException neither) {
         throw new CommandException(
-            "--to takes earliest, latest, an offset, or a time such as 2026-01-31T08:00:00Z, not "
+            "--to expects earliest, latest, an offset, or a timestamp such as"
+                + " 2026-01-31T08:00:00Z, but got "
                 + text);
       }
     }
@@ -77,27 +81,32 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(paramLabel = "GROUP", description = "The group.")
+  @Parameters(paramLabel = "GROUP", description = "Consumer group ID.")
   String group = "";
 
-  @Option(names = "--topic", paramLabel = "NAME", required = true, description = "The topic.")
+  @Option(
+      names = "--topic",
+      paramLabel = "NAME",
+      required = true,
+      description = "Topic whose offsets to reset.")
   String topic = "";
 
   @Option(
       names = "--partition",
       paramLabel = "N",
       split = ",",
-      description = "Only these partitions (default: all).")
+      description = "Comma-separated partitions to reset (default: all).")
   List<Integer> partitions = List.of();
 
   @Option(
       names = "--to",
-      paramLabel = "WHERE",
+      paramLabel = "POSITION",
       required = true,
-      description = "earliest, latest, an offset, or a time (2026-01-31T08:00:00Z).")
+      description =
+          "New position: earliest, latest, an offset, or a timestamp (2026-01-31T08:00:00Z).")
   String to = "";
 
-  @Option(names = "--dry-run", description = "Only show what would be set.")
+  @Option(names = "--dry-run", description = "Show the new offsets without committing them.")
   boolean dryRun;
 
   @Option(names = "--create", description = "Create the group if it does not exist.")
@@ -124,7 +133,8 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
       if (!dryRun) {
         commit(admin, resets);
       } else if (members > 0) {
-        TerminalOutput.aside().line("warning: the reset would be rejected: " + activeMembers());
+        TerminalOutput.standardError()
+            .line("warning: the reset would be rejected: " + activeMembers());
       }
       show(resets, members);
       return 0;
@@ -155,7 +165,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
   }
 
   private String activeMembers() {
-    return "a consumer is in group %s; stop its consumers first (%s group describe %s shows them)"
+    return "group %s has active members; stop its consumers first (%s group describe %s shows them)"
         .formatted(group, DURE, CommandWords.last(group));
   }
 
@@ -169,7 +179,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
         target instanceof Target.Since(long ms)
             ? offsets(admin, chosen, OffsetSpec.forTimestamp(ms))
             : Map.of();
-    // Last, so that a record which is found by its time is not beyond the end.
+    // Read last, so that an offset found by timestamp never exceeds the end offset.
     Map<TopicPartition, Long> latest = offsets(admin, chosen, OffsetSpec.latest());
     var resets = new ArrayList<OffsetReset>();
     for (TopicPartition p : chosen) {
@@ -199,7 +209,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof UnknownTopicOrPartitionException) {
         throw new CommandException(
-            "no such topic: " + topic + "; " + DURE + " topic list names them all");
+            "no such topic: " + topic + "; " + DURE + " topic list shows all topics");
       }
       throw failure;
     }
@@ -211,7 +221,13 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     }
     if (!partitions.isEmpty() && chosen.size() < Set.copyOf(partitions).size()) {
       throw new CommandException(
-          topic + " has partitions 0 to " + (count - 1) + ", not all of " + partitions);
+          "topic %s has no %s; it has %s"
+              .formatted(
+                  topic,
+                  Plural.list(
+                      "partition",
+                      partitions.stream().filter(p -> p < 0 || p >= count).distinct().toList()),
+                  count == 1 ? "only partition 0" : "partitions 0 to " + (count - 1)));
     }
     return chosen;
   }
@@ -238,7 +254,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof UnknownMemberIdException
           || failure.getCause() instanceof GroupNotEmptyException) {
-        throw new CommandException("nothing was set: " + activeMembers());
+        throw new CommandException("offsets were not reset: " + activeMembers());
       }
       throw failure;
     }
@@ -255,8 +271,8 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     }
     terminalOutput.line(
         dryRun
-            ? "would set the offsets of " + group + " (nothing was changed)"
-            : "set the offsets of " + group);
+            ? "would reset the offsets of " + group + " (dry run)"
+            : "reset the offsets of " + group);
     terminalOutput.table(OffsetReset.COLUMNS, resets.stream().map(OffsetReset::asRow).toList());
   }
 }

@@ -29,10 +29,9 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/**
- * A consumer group with its members and offsets, as the Admin client reports them at one moment.
- */
-record GroupView(String id, String state, String type, int members, List<Share> shares) {
+/** A snapshot of a consumer group's members and offsets, as reported by the Admin client. */
+record GroupView(
+    String id, String state, String type, int members, List<PartitionState> partitionStates) {
 
   /**
    * A partition that is assigned to the group or has a committed offset.
@@ -41,9 +40,9 @@ record GroupView(String id, String state, String type, int members, List<Share> 
    * @param end the offset after the last readable record (exclusive); empty if the partition has no
    *     leader or its topic was deleted
    */
-  record Share(
-      TopicPartition partition, OptionalLong committed, OptionalLong end, Optional<Reader> reader) {
-    /** The number of unread records; empty if one of the offsets is unknown. */
+  record PartitionState(
+      TopicPartition partition, OptionalLong committed, OptionalLong end, Optional<Member> reader) {
+    /** Returns the lag in records, or empty if either offset is unknown. */
     OptionalLong lag() {
       return committed.isPresent() && end.isPresent()
           ? OptionalLong.of(Math.max(0, end.getAsLong() - committed.getAsLong()))
@@ -52,18 +51,25 @@ record GroupView(String id, String state, String type, int members, List<Share> 
   }
 
   /** The member to which a partition is assigned. */
-  record Reader(String memberId, String clientId, String host) {}
+  record Member(String memberId, String clientId, String host) {
+    /** Returns the host for display. Brokers report it with a leading slash. */
+    String hostWithoutSlash() {
+      return host.startsWith("/") ? host.substring(1) : host;
+    }
+  }
 
-  /** The sum of the known lags; empty if there are partitions and none of their lags is known. */
+  /**
+   * Returns the sum of the known lags, or empty if the group has partitions but no lag is known.
+   */
   OptionalLong lag() {
     List<OptionalLong> known =
-        shares.stream().map(Share::lag).filter(OptionalLong::isPresent).toList();
-    return known.isEmpty() && !shares.isEmpty()
+        partitionStates.stream().map(PartitionState::lag).filter(OptionalLong::isPresent).toList();
+    return known.isEmpty() && !partitionStates.isEmpty()
         ? OptionalLong.empty()
         : OptionalLong.of(known.stream().mapToLong(OptionalLong::getAsLong).sum());
   }
 
-  @SuppressWarnings("removal") // kafka-clients 5 removes it
+  @SuppressWarnings("removal") // removed in kafka-clients 5
   static List<String> names(Admin admin) throws ExecutionException, InterruptedException {
     return admin.listConsumerGroups().all().get().stream()
         .map(group -> group.groupId())
@@ -105,7 +111,7 @@ record GroupView(String id, String state, String type, int members, List<Share> 
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof GroupIdNotFoundException) {
         throw new CommandException(
-            "no such group: " + name + "; " + DURE + " group list names them all");
+            "no such group: " + name + "; " + DURE + " group list shows all groups");
       }
       throw failure;
     }
@@ -115,12 +121,12 @@ record GroupView(String id, String state, String type, int members, List<Share> 
       ConsumerGroupDescription group,
       Map<TopicPartition, OffsetAndMetadata> committed,
       Map<TopicPartition, Long> ends) {
-    Map<TopicPartition, Reader> readers = new HashMap<>();
+    Map<TopicPartition, Member> readers = new HashMap<>();
     for (MemberDescription member : group.members()) {
-      var reader = new Reader(member.consumerId(), member.clientId(), member.host());
+      var reader = new Member(member.consumerId(), member.clientId(), member.host());
       member.assignment().topicPartitions().forEach(p -> readers.put(p, reader));
     }
-    Map<TopicPartition, Share> shares =
+    Map<TopicPartition, PartitionState> partitionStates =
         new TreeMap<>(
             Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
     Set<TopicPartition> known = new HashSet<>(readers.keySet());
@@ -132,9 +138,9 @@ record GroupView(String id, String state, String type, int members, List<Share> 
     for (TopicPartition partition : known) {
       OffsetAndMetadata offset = committed.get(partition);
       Long end = ends.get(partition);
-      shares.put(
+      partitionStates.put(
           partition,
-          new Share(
+          new PartitionState(
               partition,
               offset == null ? OptionalLong.empty() : OptionalLong.of(offset.offset()),
               end == null ? OptionalLong.empty() : OptionalLong.of(end),
@@ -145,12 +151,12 @@ record GroupView(String id, String state, String type, int members, List<Share> 
         group.groupState().toString(),
         group.type().toString(),
         group.members().size(),
-        List.copyOf(shares.values()));
+        List.copyOf(partitionStates.values()));
   }
 
   /**
-   * Returns the ends of the partitions. Partitions of deleted topics, and those without a leader,
-   * are left out.
+   * Returns the end offsets of the partitions. Leaderless partitions and partitions of deleted
+   * topics are omitted.
    */
   static Map<TopicPartition, Long> ends(Admin admin, Set<TopicPartition> partitions)
       throws ExecutionException, InterruptedException {
@@ -185,10 +191,10 @@ record GroupView(String id, String state, String type, int members, List<Share> 
         "lag",
         boxed(lag()),
         "partitions",
-        shares.stream().map(GroupView::shareMap).toList());
+        partitionStates.stream().map(GroupView::partitionMap).toList());
   }
 
-  private static Map<String, Object> shareMap(Share share) {
+  private static Map<String, Object> partitionMap(PartitionState share) {
     return object(
         "topic",
         share.partition().topic(),
@@ -201,11 +207,11 @@ record GroupView(String id, String state, String type, int members, List<Share> 
         "lag",
         boxed(share.lag()),
         "member",
-        share.reader().map(Reader::memberId),
+        share.reader().map(Member::memberId),
         "client",
-        share.reader().map(Reader::clientId),
+        share.reader().map(Member::clientId),
         "host",
-        share.reader().map(Reader::host));
+        share.reader().map(Member::host));
   }
 
   static Optional<Long> boxed(OptionalLong value) {

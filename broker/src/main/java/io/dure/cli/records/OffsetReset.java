@@ -4,7 +4,7 @@ import static io.dure.base.Json.object;
 
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +12,12 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The change of a group's offset in one partition. An offset outside the partition is rejected.
+ * A change to a group's offset in one partition. An offset outside the partition's range is
+ * rejected.
  *
- * @param start the partition's first offset
- * @param end the offset after its last record
- * @param previous the committed offset; empty if there is none
+ * @param start the log start offset
+ * @param end the offset after the last record
+ * @param previous the committed offset, if any
  * @param offset the new offset
  */
 record OffsetReset(
@@ -24,7 +25,10 @@ record OffsetReset(
   static final List<String> COLUMNS =
       List.of("PARTITION", "OFFSET", "PREVIOUS", "SKIPPED", "REPEATED");
 
-  /** Numbers in this range, the years 2001 to 2286, look like times in milliseconds. */
+  /**
+   * Offsets in this range, which covers the years 2001 to 2286, look like timestamps in
+   * milliseconds.
+   */
   private static final long MIN_TIME_MS = 1_000_000_000_000L;
 
   private static final long MAX_TIME_MS = 9_999_999_999_999L;
@@ -33,26 +37,34 @@ record OffsetReset(
     if (offset < start || offset > end) {
       String hint =
           offset >= MIN_TIME_MS && offset <= MAX_TIME_MS
-              ? "If this is a time in milliseconds, use --to " + Instant.ofEpochMilli(offset)
+              ? "If this is a timestamp in milliseconds, use --to " + Instant.ofEpochMilli(offset)
               : "Use --to %s, or select partitions with --partition."
                   .formatted(offset < start ? "earliest" : "latest");
       throw new CommandException(
-          "offset %d is outside %s, which starts at %d and ends at %d; nothing was changed%n%s"
+          ("offset %d is out of range for %s (start offset %d, end offset %d); no changes were"
+                  + " made%n%s")
               .formatted(offset, partition, start, end, hint));
     }
   }
 
-  /** Returns how many offsets the group no longer reads; empty without a previous offset. */
+  /**
+   * Returns the number of offsets that the group skips, or empty if there is no previous offset.
+   */
   Optional<Long> skipped() {
     return distance().map(records -> Math.max(0, records));
   }
 
-  /** Returns how many offsets the group reads again; empty without a previous offset. */
+  /**
+   * Returns the number of offsets that the group reads again, or empty if there is no previous
+   * offset.
+   */
   Optional<Long> repeated() {
     return distance().map(records -> Math.max(0, -records));
   }
 
-  /** Records that retention has deleted are neither skipped nor repeated. */
+  /**
+   * Returns the distance from the previous offset, excluding records that retention has deleted.
+   */
   private Optional<Long> distance() {
     return previous.map(from -> offset - Math.clamp(from, start, end));
   }
@@ -69,10 +81,10 @@ record OffsetReset(
 
   List<Cell> asRow() {
     return List.of(
-        new Cell(partition.toString(), Ink.NAME),
+        new Cell(partition.toString(), Style.NAME),
         Cell.of(offset),
         Cell.of(text(previous)),
-        new Cell(text(skipped()), skipped().orElse(0L) > 0 ? Ink.WARN : Ink.PLAIN),
+        new Cell(text(skipped()), skipped().orElse(0L) > 0 ? Style.WARN : Style.PLAIN),
         Cell.of(text(repeated())));
   }
 

@@ -41,80 +41,81 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code dure produce}: writes each line of standard input as a record, unchanged. Ends when all
- * are acknowledged, or after the first that fails. One thread reads and sends, as it may block on
- * the input; the main thread handles the results, in the order of the lines.
+ * {@code dure produce}: writes each line of standard input as a record, unchanged. Exits when all
+ * records are acknowledged, or after the first failure. A separate thread reads and sends, because
+ * it may block on the input; the main thread handles the results in input order.
  */
 @Command(
     name = "produce",
     mixinStandardHelpOptions = true,
-    description = "Write records: each line of standard input, or each -m.")
+    description = "Write records to a topic, one per line of standard input or per -m option.")
 public final class ProduceCommand implements Callable<Integer>, RequiredAccess.Known {
   /**
-   * Most records whose result was not handled yet. Bounds the memory if the input is faster than
-   * the cluster.
+   * The maximum number of records with unhandled results. Bounds memory use if the input is faster
+   * than the cluster.
    */
-  private static final int UNANSWERED_MAX = 10_000;
+  private static final int MAX_PENDING = 10_000;
 
   /**
-   * How long to wait beyond the producer's own delivery timeout, so that the producer reports it if
-   * it can.
+   * The additional wait beyond the delivery timeout, which lets the producer report the timeout
+   * itself.
    */
-  private static final int GIVE_UP_MS = 1_000;
+  private static final int TIMEOUT_MARGIN_MS = 1_000;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(paramLabel = "TOPIC", description = "Where to write.")
+  @Parameters(paramLabel = "TOPIC", description = "Topic to write to.")
   String topic = "";
 
   @Option(
       names = {"-m", "--message"},
       paramLabel = "TEXT",
-      description = "A record's value; may be repeated.")
+      description = "Record value. May be repeated.")
   List<String> messages = List.of();
 
   @Option(
       names = {"-k", "--key"},
       paramLabel = "KEY",
-      description = "The key of every record.")
+      description = "Key for all records.")
   Optional<String> key = Optional.empty();
 
   @Option(
       names = {"-K", "--key-separator"},
       paramLabel = "TEXT",
-      description = "What comes before it on a line is the record's key.")
+      description = "Split each line into key and value at the first occurrence of TEXT.")
   Optional<String> separator = Optional.empty();
 
   @Option(
       names = {"-p", "--partition"},
       paramLabel = "N",
-      description = "Write to this partition only.")
+      description = "Partition to write to.")
   Optional<Integer> partition = Optional.empty();
 
   @Option(
       names = {"-z", "--compression"},
       paramLabel = "CODEC",
       defaultValue = "none",
-      description = "none, gzip, snappy, lz4 or zstd (default ${DEFAULT-VALUE}).")
+      description =
+          "Compression codec: none, gzip, snappy, lz4, or zstd (default: ${DEFAULT-VALUE}).")
   String compression = "none";
 
   @Option(names = "--create", description = "Create the topic if it does not exist.")
   boolean create;
 
-  /** The source of the records. Returns an empty {@link Optional} at its end. */
+  /** The source of record values. Returns an empty {@link Optional} at the end of the input. */
   private interface Input {
     Optional<byte[]> next() throws IOException;
   }
 
   /**
-   * The record of one line.
+   * The record sent for one input line.
    *
-   * @param number counts from 1
+   * @param number the line number, starting at 1
    */
   private record Sent(long number, CompletableFuture<RecordMetadata> result) {}
 
-  /** Records in the order of the lines, then an empty {@link Optional} at the end of the input. */
-  private final BlockingQueue<Optional<Sent>> unanswered = new ArrayBlockingQueue<>(UNANSWERED_MAX);
+  /** The records in input order, followed by an empty {@link Optional} at the end of the input. */
+  private final BlockingQueue<Optional<Sent>> pending = new ArrayBlockingQueue<>(MAX_PENDING);
 
   private final TerminalOutput terminalOutput = TerminalOutput.standard();
   private final ProduceTally tally = new ProduceTally();
@@ -123,13 +124,13 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   /** Whether the topic did not exist when the command started. */
   private boolean topicMissing;
 
-  /** How long to wait for the result of a record. */
+  /** The timeout for the result of a record. */
   private long resultMs;
 
-  /** Why the input could not be read to its end. */
-  private volatile Optional<String> unreadable = Optional.empty();
+  /** The error that prevented the input from being read completely, if any. */
+  private volatile Optional<String> inputError = Optional.empty();
 
-  /** True after the first failure. No further record is sent then. */
+  /** Whether a record has failed. No further records are sent after that. */
   private volatile boolean failed;
 
   @Override
@@ -158,10 +159,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     settings.put("linger.ms", 5);
     settings.put("compression.type", compression);
     settings.put("max.block.ms", cluster.timeoutMs);
-    // The producer requires it to be longer than linger.ms and request.timeout.ms together.
+    // The producer requires this to exceed the sum of linger.ms and request.timeout.ms.
     deliveryMs = Math.max(cluster.timeoutMs, Math.min(cluster.timeoutMs, 5_000) + 100);
     settings.put("delivery.timeout.ms", deliveryMs);
-    resultMs = (long) deliveryMs + GIVE_UP_MS;
+    resultMs = (long) deliveryMs + TIMEOUT_MARGIN_MS;
     var bytes = new ByteArraySerializer();
     try (var producer = new KafkaProducer<>(settings, bytes, bytes)) {
       if (partition.isPresent()) {
@@ -170,7 +171,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       Thread.ofPlatform().daemon().name("produce-input").start(() -> send(producer));
       handleResults(producer);
     }
-    Optional<String> failure = tally.failure().or(() -> unreadable);
+    Optional<String> failure = tally.failure().or(() -> inputError);
     if (failure.isPresent()) {
       throw new CommandException(failure.get());
     }
@@ -187,12 +188,13 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     if (wanted < 0 || wanted >= count) {
       throw new CommandException(
           count == 1
-              ? "%s has partition 0 only, not %d".formatted(topic, wanted)
-              : "%s has partitions 0 to %d, not %d".formatted(topic, count - 1, wanted));
+              ? "topic %s has no partition %d; it has only partition 0".formatted(topic, wanted)
+              : "topic %s has no partition %d; it has partitions 0 to %d"
+                  .formatted(topic, wanted, count - 1));
     }
   }
 
-  /** Sends the records of the input until one fails. */
+  /** Sends the input records until a record fails. */
   private void send(KafkaProducer<byte[], byte[]> producer) {
     try {
       try {
@@ -205,9 +207,9 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
           send(producer, ++number, line.get());
         }
       } catch (IOException e) {
-        unreadable = Optional.of("the input cannot be read on: " + e.getMessage());
+        inputError = Optional.of("cannot read the input: " + e.getMessage());
       }
-      unanswered.put(Optional.empty());
+      pending.put(Optional.empty());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -224,7 +226,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   private void send(KafkaProducer<byte[], byte[]> producer, long number, byte[] line)
       throws InterruptedException {
     var result = new CompletableFuture<RecordMetadata>();
-    unanswered.put(Optional.of(new Sent(number, result)));
+    pending.put(Optional.of(new Sent(number, result)));
     if (failed) {
       result.cancel(false);
       return;
@@ -255,10 +257,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     byte[] value = line;
     if (separator.isPresent()) {
       byte[] between = separator.get().getBytes(StandardCharsets.UTF_8);
-      int cut = indexOf(line, between);
-      if (cut >= 0) {
-        recordKey = Arrays.copyOf(line, cut);
-        value = Arrays.copyOfRange(line, cut + between.length, line.length);
+      int separatorIndex = indexOf(line, between);
+      if (separatorIndex >= 0) {
+        recordKey = Arrays.copyOf(line, separatorIndex);
+        value = Arrays.copyOfRange(line, separatorIndex + between.length, line.length);
       }
     }
     return new ProducerRecord<>(topic, partition.orElse(null), recordKey, value);
@@ -274,17 +276,15 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   }
 
   /**
-   * Handles the results of all records that are sent. Returns at the end of the input, or after a
-   * failure without waiting for further input.
+   * Handles the results of all sent records. Returns at the end of the input, or after a failure
+   * without waiting for more input.
    */
   private void handleResults(KafkaProducer<byte[], byte[]> producer) throws InterruptedException {
-    Optional<Sent> oldest = unanswered.take();
+    Optional<Sent> oldest = pending.take();
     while (oldest.isPresent()) {
       handleResult(oldest.get(), producer);
       oldest =
-          failed
-              ? Objects.requireNonNullElse(unanswered.poll(), Optional.empty())
-              : unanswered.take();
+          failed ? Objects.requireNonNullElse(pending.poll(), Optional.empty()) : pending.take();
     }
   }
 
@@ -299,16 +299,16 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
                 object("topic", at.topic(), "partition", at.partition(), "offset", at.offset())));
       }
     } catch (CancellationException e) {
-      // It was not sent, as an earlier one had failed.
+      // The record was not sent because an earlier record failed.
     } catch (TimeoutException e) {
-      // A producer that gets no producer id sends nothing, and does not time out either.
-      tally.refused(
-          sent.number(), " within %d ms: too few brokers are within reach".formatted(deliveryMs));
+      // A producer that cannot obtain a producer ID neither sends records nor times out.
+      tally.rejected(
+          sent.number(), " within %d ms: too few brokers are reachable".formatted(deliveryMs));
       failed = true;
       resultMs = 0;
       producer.close(Duration.ZERO);
     } catch (ExecutionException e) {
-      tally.refused(sent.number(), ": " + reason(e));
+      tally.rejected(sent.number(), ": " + reason(e));
     }
   }
 
@@ -316,7 +316,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     if (topicMissing && isCausedBy(failure, UnknownTopicOrPartitionException.class)) {
       return "the broker did not create topic " + topic + "; add --create to create it";
     }
-    // A producer that may write to no topic at all gets no producer id.
+    // A producer without write permission on any topic is denied a producer ID.
     return FailureText.of(
         isCausedBy(failure, ClusterAuthorizationException.class)
             ? new TopicAuthorizationException(Set.of(topic))

@@ -1,15 +1,14 @@
 package io.dure.cli.records;
 
+import io.dure.cli.terminal.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * Counts the results of the records of {@code dure produce}, which come in the order of the lines.
- */
+/** Counts the results of {@code dure produce}, which arrive in input order. */
 final class ProduceTally {
-  private static final int RANGES_TOLD = 10;
+  private static final int MAX_RANGES_SHOWN = 10;
 
   private final List<Range> missing = new ArrayList<>();
   private Optional<String> first = Optional.empty();
@@ -30,12 +29,12 @@ final class ProduceTally {
   }
 
   /**
-   * @param why the text that follows "was not acknowledged"
+   * @param reason the text to append to "was not acknowledged"
    */
-  void refused(long number, String why) {
+  void rejected(long number, String reason) {
     sent = number;
     if (first.isEmpty()) {
-      first = Optional.of("record " + number + " was not acknowledged" + why);
+      first = Optional.of("record " + number + " was not acknowledged" + reason);
     }
     if (!missing.isEmpty() && missing.getLast().to() == number - 1) {
       missing.add(new Range(missing.removeLast().from(), number));
@@ -48,18 +47,27 @@ final class ProduceTally {
     return acknowledged;
   }
 
-  /** Describes the first failure and which records are acknowledged; empty if there was none. */
+  /**
+   * Describes the first failure and which records were acknowledged, or returns empty if no record
+   * failed.
+   */
   Optional<String> failure() {
     return first.map(what ->
         what
             + System.lineSeparator()
-            + "%d of the first %d records are acknowledged%s; no further ones were sent"
-                .formatted(acknowledged, sent, acknowledged == 0 ? "" : ", all but " + missing()));
+            + "%d of %s acknowledged%s; no further records were sent"
+                .formatted(
+                    acknowledged,
+                    Plural.count(sent, "record"),
+                    acknowledged == 0 ? "" : " (not acknowledged: " + missing() + ")"));
   }
 
   private String missing() {
-    String told =
-        missing.stream().limit(RANGES_TOLD).map(Range::toString).collect(Collectors.joining(", "));
-    return missing.size() <= RANGES_TOLD ? told : told + " and others";
+    String shown =
+        missing.stream()
+            .limit(MAX_RANGES_SHOWN)
+            .map(Range::toString)
+            .collect(Collectors.joining(", "));
+    return missing.size() <= MAX_RANGES_SHOWN ? shown : shown + " and others";
   }
 }

@@ -12,9 +12,15 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Finds out whether the topic of {@code dure produce} exists, before a producer can create it. */
+/**
+ * Checks whether the topic of {@code dure produce} exists before the producer can create it
+ * automatically.
+ */
 record ProduceTopic(Admin admin, String name) {
-  /** Returns false also if the user may not describe the topic; the producer reports that. */
+  /**
+   * Returns whether the topic does not exist. Returns false if the user is not authorized to
+   * describe it; the producer reports that error.
+   */
   boolean isMissing() throws ExecutionException, InterruptedException {
     try {
       admin.describeTopics(List.of(name)).allTopicNames().get();
@@ -31,8 +37,8 @@ record ProduceTopic(Admin admin, String name) {
   }
 
   /**
-   * Creates the topic if the user asks for that. For a script without {@code --create} the broker's
-   * settings decide, as for any producer.
+   * Creates the topic if the user requests or confirms it. In a script without {@code --create},
+   * the broker's settings decide, as for any producer.
    */
   void createOrWarn(boolean create) throws ExecutionException, InterruptedException, IOException {
     if (!create) {

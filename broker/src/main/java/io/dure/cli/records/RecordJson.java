@@ -14,8 +14,8 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a record for JSON output. If a field is not valid UTF-8, its bytes are added in a field
- * of their own ({@code valueBase64}).
+ * Converts a record to JSON. If a field is not valid UTF-8, its bytes are added in a separate field
+ * such as {@code valueBase64}.
  */
 final class RecordJson {
   private RecordJson() {}

@@ -9,9 +9,10 @@ import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
@@ -34,11 +35,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dure topic}: create, list, describe and delete topics. */
+/** {@code dure topic}: creates, lists, describes, and deletes topics. */
 @Command(
     name = "topic",
     mixinStandardHelpOptions = true,
-    description = "Create, list, describe and delete topics.",
+    description = "Create, list, describe, and delete topics.",
     subcommands = {
       TopicCommand.Create.class,
       TopicCommand.ListAll.class,
@@ -48,7 +49,7 @@ import picocli.CommandLine.Parameters;
     synopsisSubcommandLabel = "(create | list | describe | delete)")
 public final class TopicCommand {
   private static final String NO_SUCH_TOPIC =
-      "no such topic: %s; " + DURE + " topic list names them all";
+      "no such topic: %s; " + DURE + " topic list shows all topics";
 
   private TopicCommand() {}
 
@@ -56,33 +57,31 @@ public final class TopicCommand {
   static final class Create implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(paramLabel = "NAME", description = "The topic's name.")
+    @Parameters(paramLabel = "NAME", description = "Topic name.")
     String name = "";
 
     @Option(
         names = {"-p", "--partitions"},
         paramLabel = "N",
-        description = "Partitions (default: the cluster's).")
+        description = "Number of partitions (default: the cluster's num.partitions).")
     Optional<Integer> partitions = Optional.empty();
 
     @Option(
         names = {"-r", "--replicas"},
         paramLabel = "N",
-        description = "Replicas of each (default: 3, or as many as there are brokers).")
+        description =
+            "Replication factor (default: 3, or the number of brokers if there are fewer).")
     Optional<Short> replicas = Optional.empty();
 
-    @Option(
-        names = "-c",
-        paramLabel = "KEY=VALUE",
-        description = "A setting of the topic; may be repeated.")
+    @Option(names = "-c", paramLabel = "KEY=VALUE", description = "Topic setting. May be repeated.")
     Map<String, String> configs = new LinkedHashMap<>();
 
-    @Option(names = "--if-absent", description = "Say nothing when the topic is there already.")
+    @Option(names = "--if-absent", description = "Do not fail if the topic already exists.")
     boolean ifAbsent;
 
     @Override
     public RequiredAccess requiredAccess() {
-      // The command describes the topic that it has created.
+      // The command also describes the topic after creating it.
       return new RequiredAccess(
           cluster,
           List.of(
@@ -109,13 +108,12 @@ public final class TopicCommand {
         } else {
           TerminalOutput.standard()
               .line(
-                  (created ? "created " : "already there: ")
+                  (created ? "created " : "already exists: ")
                       + name
                       + " with "
-                      + made.size()
-                      + (made.size() == 1 ? " partition of " : " partitions of ")
-                      + made.getFirst().replicas().size()
-                      + " replicas");
+                      + Plural.count(made.size(), "partition")
+                      + " and replication factor "
+                      + made.getFirst().replicas().size());
         }
         return 0;
       }
@@ -138,7 +136,7 @@ public final class TopicCommand {
         throw new CommandException(
             "topic "
                 + name
-                + " is there already; see "
+                + " already exists; see "
                 + DURE
                 + " topic describe "
                 + CommandWords.last(name));
@@ -146,11 +144,11 @@ public final class TopicCommand {
     }
   }
 
-  @Command(name = "list", mixinStandardHelpOptions = true, description = "List the topics.")
+  @Command(name = "list", mixinStandardHelpOptions = true, description = "List topics.")
   static final class ListAll implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
-    @Option(names = "--internal", description = "Show internal topics too.")
+    @Option(names = "--internal", description = "Include internal topics.")
     boolean internal;
 
     @Override
@@ -173,7 +171,7 @@ public final class TopicCommand {
   @Command(
       name = "describe",
       mixinStandardHelpOptions = true,
-      description = "Show where a topic's partitions are.")
+      description = "Show the leader and replicas of each partition.")
   static final class Describe implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -188,7 +186,7 @@ public final class TopicCommand {
     @Override
     public Integer call() throws Exception {
       try (Admin admin = cluster.admin()) {
-        Set<Integer> silent = cluster.silent().ids();
+        Set<Integer> silent = cluster.unresponsive().ids();
         List<ClusterView.Partition> partitions =
             described(admin).stream().map(each -> each.without(silent)).toList();
         if (cluster.json()) {
@@ -209,7 +207,8 @@ public final class TopicCommand {
         } else {
           TerminalOutput.standard()
               .table(
-                  List.of("PARTITION", "LEADER", "REPLICAS", "BEHIND", "MOVES"), rows(partitions));
+                  List.of("PARTITION", "LEADER", "REPLICAS", "OUT OF SYNC", "REASSIGNING"),
+                  rows(partitions));
         }
         return 0;
       }
@@ -238,11 +237,13 @@ public final class TopicCommand {
       for (ClusterView.Partition p : partitions) {
         rows.add(
             List.of(
-                new Cell(p.topic() + "-" + p.index(), Ink.NAME),
-                p.leader().map(id -> Cell.of(id)).orElse(new Cell("none", Ink.BAD)),
+                new Cell(p.topic() + "-" + p.index(), Style.NAME),
+                p.leader().map(id -> Cell.of(id)).orElse(new Cell("none", Style.BAD)),
                 Cell.of(p.replicas().toString()),
-                p.behind() ? new Cell(p.missing().toString(), Ink.WARN) : new Cell("-", Ink.DIM),
-                p.moves() ? Cell.of(p.moving()) : new Cell("-", Ink.DIM)));
+                p.isUnderReplicated()
+                    ? new Cell(p.outOfSync().toString(), Style.WARN)
+                    : new Cell("-", Style.DIM),
+                p.isReassigning() ? Cell.of(p.moving()) : new Cell("-", Style.DIM)));
       }
       return rows;
     }
@@ -271,7 +272,7 @@ public final class TopicCommand {
                 name ->
                     RequiredAccess.to(
                         cluster, AclOperation.DELETE, ResourceType.TOPIC, List.of(name)))
-            .tell(cluster);
+            .report(cluster);
         return 0;
       }
     }

@@ -1,4 +1,4 @@
-/** The commands topic, produce, consume and group. */
+/** The {@code topic}, {@code produce}, {@code consume}, and {@code group} commands. */
 @NullMarked
 package io.dure.cli.records;
 

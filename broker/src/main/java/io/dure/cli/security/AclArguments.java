@@ -1,7 +1,7 @@
 package io.dure.cli.security;
 
-import io.dure.cli.client.AclWords;
-import io.dure.cli.security.RightsOptions.Right;
+import io.dure.cli.client.AclSyntax;
+import io.dure.cli.security.PermissionOptions.Permission;
 import io.dure.cli.terminal.CommandException;
 import io.dure.security.Acl;
 import io.dure.security.IpNetwork;
@@ -15,40 +15,44 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments that name rules to add or remove: whose they are, and what they allow or deny. */
+/**
+ * The arguments that specify the ACLs to add or remove: the principal and the permissions to allow
+ * or deny.
+ */
 final class AclArguments {
-  @Parameters(index = "0", paramLabel = "USER", description = "Whose rights; '*' for every user.")
+  @Parameters(index = "0", paramLabel = "USER", description = "User name, or '*' for all users.")
   String user = "";
 
   @Parameters(
       index = "1..*",
       paramLabel = "OPERATION TYPE NAME",
-      description = "One right by Kafka's names, such as: alter-configs topic orders")
-  List<String> exact = List.of();
+      description = "A single permission in Kafka's terms, such as: alter-configs topic orders")
+  List<String> explicit = List.of();
 
-  @Mixin RightsOptions rights = new RightsOptions();
+  @Mixin PermissionOptions permissions = new PermissionOptions();
 
-  @Option(names = "--deny", description = "Rules that deny. They win over all that allow.")
+  @Option(names = "--deny", description = "Use DENY ACLs, which take precedence over ALLOW ACLs.")
   boolean deny;
 
   @Option(
       names = "--from",
       paramLabel = "ADDRESS",
-      description = "Only for connections from this IP address or network, such as 10.0.0.0/8.")
+      description =
+          "Apply only to connections from this IP address or network, such as 10.0.0.0/8.")
   Optional<String> from = Optional.empty();
 
   String principal() {
-    return AclWords.principal(user);
+    return AclSyntax.principal(user);
   }
 
   boolean isEmpty() {
-    return exact.isEmpty() && rights.rights().isEmpty();
+    return explicit.isEmpty() && permissions.permissions().isEmpty();
   }
 
   List<Acl> rules() {
-    List<Right> all = new ArrayList<>(rights.rights());
-    if (!exact.isEmpty()) {
-      all.add(exactRight());
+    List<Permission> all = new ArrayList<>(permissions.permissions());
+    if (!explicit.isEmpty()) {
+      all.add(explicitPermission());
     }
     String host = from.map(AclArguments::address).orElse(Acl.ANY_HOST);
     PermissionType permission = deny ? PermissionType.DENY : PermissionType.ALLOW;
@@ -58,22 +62,23 @@ final class AclArguments {
         .toList();
   }
 
-  private Right exactRight() {
-    boolean isCluster = exact.size() == 2 && AclWords.type(exact.get(1)) == ResourceType.CLUSTER;
-    if (exact.size() != 3 && !isCluster) {
+  private Permission explicitPermission() {
+    boolean isCluster =
+        explicit.size() == 2 && AclSyntax.type(explicit.get(1)) == ResourceType.CLUSTER;
+    if (explicit.size() != 3 && !isCluster) {
       throw new CommandException(
-          "a right is OPERATION TYPE NAME, such as: alter-configs topic orders%nNot: %s"
-              .formatted(String.join(" ", exact)));
+          "expected OPERATION TYPE NAME, such as: alter-configs topic orders%nGot: %s"
+              .formatted(String.join(" ", explicit)));
     }
-    ResourceType type = AclWords.type(exact.get(1));
-    return new Right(
-        AclWords.operation(exact.getFirst(), type),
-        AclWords.pattern(type, isCluster ? "" : exact.get(2)));
+    ResourceType type = AclSyntax.type(explicit.get(1));
+    return new Permission(
+        AclSyntax.operation(explicit.getFirst(), type),
+        AclSyntax.pattern(type, isCluster ? "" : explicit.get(2)));
   }
 
   /**
-   * Returns a network as it was typed, or an IP address as the brokers write it, because they
-   * compare addresses as text.
+   * Returns a network unchanged, or an IP address in the brokers' canonical form, because brokers
+   * compare addresses as strings.
    */
   static String address(String text) {
     if (IpNetwork.isCidr(text) && IpNetwork.parse(text).isPresent()) {
@@ -83,7 +88,8 @@ final class AclArguments {
       return InetAddress.ofLiteral(text).getHostAddress();
     } catch (IllegalArgumentException e) {
       throw new CommandException(
-          "--from takes an IP address or a network such as 10.0.0.0/8 or fd00::/8, as brokers compare no names; not "
+          "--from expects an IP address or a network such as 10.0.0.0/8 or fd00::/8 (host"
+              + " names are not supported), but got "
               + text);
     }
   }

@@ -11,11 +11,11 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclPermissionType;
 
-/** Converts access lists (ACLs) from and to what the Admin client has. */
+/** Converts ACLs to and from the Admin client's types. */
 public final class AclBindings {
   private AclBindings() {}
 
-  /** Empty if the brokers have a kind of rule that this release does not know. */
+  /** Converts a binding. Returns empty if it uses a type that this release does not know. */
   public static Optional<Acl> acl(AclBinding binding) {
     AccessControlEntry entry = binding.entry();
     Optional<ResourceType> type = ResourceType.find(binding.pattern().resourceType().code());

@@ -4,7 +4,7 @@ import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.ShellWord;
-import io.dure.cli.client.AclWords;
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.security.Acl;
@@ -22,53 +22,55 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code dure acl check}: tells whether a user may do something, and which rule decides. The exit
- * status is 1 if not.
+ * {@code dure acl check}: reports whether a user is authorized for an operation, and which ACL
+ * decides. The exit status is 1 if the operation is denied.
  */
 @Command(
     name = "check",
     mixinStandardHelpOptions = true,
-    description = "Tell whether a user may do something, and by which rule.",
-    footer = {"", "For example: ${sys:dure.command:-./dure} acl check billing read topic orders"})
+    description = "Check whether a user is authorized for an operation, and show the deciding ACL.",
+    footer = {"", "Example: ${sys:dure.command:-./dure} acl check billing read topic orders"})
 final class AclCheckCommand implements Callable<Integer> {
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(index = "0", paramLabel = "USER", description = "The user.")
+  @Parameters(index = "0", paramLabel = "USER", description = "User name.")
   String user = "";
 
-  @Parameters(index = "1", paramLabel = "OPERATION", description = "read, write, describe, …")
+  @Parameters(
+      index = "1",
+      paramLabel = "OPERATION",
+      description = "Operation, such as read, write, or describe.")
   String operation = "";
 
-  @Parameters(index = "2", paramLabel = "TYPE", description = "topic, group, cluster, …")
+  @Parameters(
+      index = "2",
+      paramLabel = "TYPE",
+      description = "Resource type, such as topic, group, or cluster.")
   String type = "";
 
-  @Parameters(
-      index = "3",
-      arity = "0..1",
-      paramLabel = "NAME",
-      description = "The topic's or group's name.")
+  @Parameters(index = "3", arity = "0..1", paramLabel = "NAME", description = "Resource name.")
   String name = "";
 
   @Option(
       names = "--from",
       paramLabel = "ADDRESS",
-      description = "The address that the user comes from (default: one that no rule names).")
+      description = "Client IP address (default: an address that no ACL mentions).")
   Optional<String> from = Optional.empty();
 
   @Override
   public Integer call() throws Exception {
-    AclQuestion question = question();
+    AclQuery query = query();
     try (Admin admin = cluster.admin()) {
-      List<Acl> rules = AclView.read(admin, AclCommand.about(question.resource())).rules();
+      List<Acl> rules = AclView.read(admin, AclCommand.filterFor(query.resource())).rules();
       AuthorizerSettings settings = AuthorizerSettings.read(admin);
-      Decision decision = question.decide(rules, settings);
+      Decision decision = query.decide(rules, settings);
       List<String> lines = new ArrayList<>();
-      lines.add(words(decision));
+      lines.add(describe(decision));
       if (from.isEmpty()) {
         for (String host : hosts(rules)) {
-          Decision there = question.from(host).decide(rules, settings);
+          Decision there = query.from(host).decide(rules, settings);
           if (there.allowed() != decision.allowed()) {
-            lines.add("from " + host + ": " + words(there));
+            lines.add("from " + host + ": " + describe(there));
           }
         }
       }
@@ -83,29 +85,32 @@ final class AclCheckCommand implements Callable<Integer> {
                 .strip());
       }
       if (!decision.allowed() && settings.superUsers().isEmpty()) {
-        lines.add("A super user may do it all the same: these brokers do not tell who is one.");
+        lines.add(
+            "Super users are always allowed, but the brokers do not report who the super users are.");
       }
-      cluster.say(asMap(question, decision, settings), String.join(System.lineSeparator(), lines));
+      cluster.print(asMap(query, decision, settings), String.join(System.lineSeparator(), lines));
       return decision.allowed() ? 0 : 1;
     }
   }
 
-  private AclQuestion question() {
-    ResourceType resourceType = AclWords.type(type);
-    ResourcePattern resource = AclWords.pattern(resourceType, name);
-    if (!AclWords.isOne(resource)) {
+  private AclQuery query() {
+    ResourceType resourceType = AclSyntax.type(type);
+    ResourcePattern resource = AclSyntax.pattern(resourceType, name);
+    if (!AclSyntax.matchesSingleResource(resource)) {
       throw new CommandException(
-          ("check asks about one %s, not about %s; " + DURE + " acl list shows the rules for many")
-              .formatted(AclWords.word(resourceType), name));
+          ("acl check expects a single %s, not the pattern %s; "
+                  + DURE
+                  + " acl list shows the ACLs for a pattern")
+              .formatted(AclSyntax.word(resourceType), name));
     }
-    return new AclQuestion(
-        AclWords.principal(user),
+    return new AclQuery(
+        AclSyntax.principal(user),
         from.map(AclArguments::address).orElse(Acl.ANY_HOST),
-        AclWords.operation(operation, resourceType),
+        AclSyntax.operation(operation, resourceType),
         resource);
   }
 
-  /** Returns the addresses that the rules name. */
+  /** Returns the host addresses that the ACLs specify. */
   private static List<String> hosts(List<Acl> rules) {
     return rules.stream()
         .map(Acl::host)
@@ -114,29 +119,28 @@ final class AclCheckCommand implements Callable<Integer> {
         .toList();
   }
 
-  private static String words(Decision decision) {
+  private static String describe(Decision decision) {
     return switch (decision) {
       case Decision.ByAcl(Acl rule) ->
-          (decision.allowed() ? "yes" : "no") + ", by the rule: " + AclWords.sentence(rule);
-      case Decision.SuperUser() -> "yes, as this is a super user";
+          (decision.allowed() ? "allowed" : "denied") + " by ACL: " + AclSyntax.describe(rule);
+      case Decision.SuperUser() -> "allowed: the user is a super user";
       case Decision.ByDefault(boolean allowed) ->
           allowed
-              ? "yes, as no rule is about it, and then these brokers allow everything"
-              : "no, as no rule allows it";
+              ? "allowed: the resource has no ACLs and allow.everyone.if.no.acl.found is true"
+              : "denied: no ACL allows this operation";
     };
   }
 
-  private static Object asMap(
-      AclQuestion question, Decision decision, AuthorizerSettings settings) {
+  private static Object asMap(AclQuery query, Decision decision, AuthorizerSettings settings) {
     return object(
         "principal",
-        question.principal(),
+        query.principal(),
         "operation",
-        question.operation(),
+        query.operation(),
         "type",
-        question.resource().type(),
+        query.resource().type(),
         "name",
-        question.resource().name(),
+        query.resource().name(),
         "allowed",
         decision.allowed(),
         "rule",
@@ -144,6 +148,6 @@ final class AclCheckCommand implements Callable<Integer> {
             ? Optional.of(AclView.asMap(rule))
             : Optional.empty(),
         "superUser",
-        settings.superUsers().map(users -> users.contains(question.principal())));
+        settings.superUsers().map(users -> users.contains(query.principal())));
   }
 }

@@ -3,7 +3,7 @@ package io.dure.cli.security;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.Json;
-import io.dure.cli.client.AclWords;
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
@@ -20,11 +20,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code dure acl}: shows, gives, takes away and explains the rights of users. */
+/** {@code dure acl}: lists, grants, revokes, and checks permissions. */
 @Command(
     name = "acl",
     mixinStandardHelpOptions = true,
-    description = "List, add, remove and check what users may do.",
+    description = "List, add, remove, and check ACLs.",
     subcommands = {
       AclCommand.ListAll.class,
       AclChangeCommand.Add.class,
@@ -38,24 +38,33 @@ public final class AclCommand {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "List who may do what; with an option, only what concerns that user or thing.")
+      description = "List ACLs, optionally filtered by user, topic, or group.")
   static final class ListAll implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
-    @Option(names = "--user", paramLabel = "USER", description = "What this user may do.")
+    @Option(
+        names = "--user",
+        paramLabel = "USER",
+        description = "Show only the ACLs that apply to this user.")
     Optional<String> user = Optional.empty();
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "Who may use this topic.")
+    @Option(
+        names = "--topic",
+        paramLabel = "TOPIC",
+        description = "Show only the ACLs that apply to this topic.")
     Optional<String> topic = Optional.empty();
 
-    @Option(names = "--group", paramLabel = "GROUP", description = "Who may use this group.")
+    @Option(
+        names = "--group",
+        paramLabel = "GROUP",
+        description = "Show only the ACLs that apply to this group.")
     Optional<String> group = Optional.empty();
 
     @Override
     public Integer call() throws Exception {
       try (Admin admin = cluster.admin()) {
         AclView all = AclView.read(admin, filter());
-        AclView shown = user.map(name -> all.applyingTo(AclWords.principal(name))).orElse(all);
+        AclView shown = user.map(name -> all.applyingTo(AclSyntax.principal(name))).orElse(all);
         TerminalOutput output = TerminalOutput.standard();
         if (cluster.json()) {
           output.line(Json.write(shown.asMaps()));
@@ -64,20 +73,20 @@ public final class AclCommand {
         if (shown.rules().isEmpty()) {
           boolean isFiltered = user.isPresent() || topic.isPresent() || group.isPresent();
           output.line(
-              (isFiltered ? "no rule is about that" : "no rules yet")
+              (isFiltered ? "no matching ACLs" : "no ACLs")
                   + "; "
                   + DURE
-                  + " acl add USER --read TOPIC gives a right");
+                  + " acl add USER --read TOPIC adds one");
         } else {
           shown.print(output);
         }
         Set<String> superUsers = AuthorizerSettings.read(admin).superUsers().orElse(Set.of());
         if (!superUsers.isEmpty()) {
           output.line(
-              "super users may do everything: "
+              "super users (all permissions): "
                   + superUsers.stream()
                       .sorted()
-                      .map(AclWords::user)
+                      .map(AclSyntax::user)
                       .collect(Collectors.joining(", ")));
         }
         return 0;
@@ -86,22 +95,25 @@ public final class AclCommand {
 
     private ResourcePatternFilter filter() {
       if (topic.isPresent() && group.isPresent()) {
-        throw new CommandException("give --topic or --group, not both: a rule is about one thing");
+        throw new CommandException("--topic and --group are mutually exclusive");
       }
       return topic
-          .map(name -> AclWords.pattern(ResourceType.TOPIC, name))
-          .or(() -> group.map(name -> AclWords.pattern(ResourceType.GROUP, name)))
-          .map(AclCommand::about)
+          .map(name -> AclSyntax.pattern(ResourceType.TOPIC, name))
+          .or(() -> group.map(name -> AclSyntax.pattern(ResourceType.GROUP, name)))
+          .map(AclCommand::filterFor)
           .orElse(ResourcePatternFilter.ANY);
     }
   }
 
-  /** Returns a filter for all rules that apply to one resource, or for those of one pattern. */
-  static ResourcePatternFilter about(ResourcePattern resource) {
+  /**
+   * Returns a filter for all ACLs that apply to a single resource, or for the ACLs with exactly the
+   * given pattern.
+   */
+  static ResourcePatternFilter filterFor(ResourcePattern resource) {
     return new ResourcePatternFilter(
         org.apache.kafka.common.resource.ResourceType.fromCode((byte) resource.type().code()),
         resource.name(),
-        AclWords.isOne(resource)
+        AclSyntax.matchesSingleResource(resource)
             ? PatternType.MATCH
             : PatternType.fromCode((byte) resource.patternType().code()));
   }

@@ -2,10 +2,10 @@ package io.dure.cli.security;
 
 import static io.dure.base.Json.object;
 
-import io.dure.cli.client.AclWords;
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 
-/** Rules of a cluster's access lists (ACLs), ordered by user and resource. */
+/** A list of ACLs, sorted by user and resource. */
 record AclView(List<Acl> rules) {
   static final AclView EMPTY = new AclView(List.of());
 
@@ -52,7 +52,10 @@ record AclView(List<Acl> rules) {
     return read(admin, ResourcePatternFilter.ANY);
   }
 
-  /** Empty if the brokers keep no access lists: then every user may do everything. */
+  /**
+   * Returns all ACLs, or empty if the brokers have no authorizer, in which case all operations are
+   * allowed.
+   */
   static Optional<AclView> find(Admin admin) throws ExecutionException, InterruptedException {
     try {
       return Optional.of(all(admin));
@@ -64,12 +67,12 @@ record AclView(List<Acl> rules) {
     }
   }
 
-  /** Returns the rules that name this principal, without those for every user. */
-  AclView naming(String principal) {
+  /** Returns the ACLs for exactly this principal, excluding wildcard ACLs. */
+  AclView forPrincipal(String principal) {
     return new AclView(rules.stream().filter(each -> each.principal().equals(principal)).toList());
   }
 
-  /** Returns the rules that apply to this principal. */
+  /** Returns the ACLs that apply to this principal. */
   AclView applyingTo(String principal) {
     return new AclView(
         rules.stream()
@@ -78,14 +81,14 @@ record AclView(List<Acl> rules) {
             .toList());
   }
 
-  /** Prints one row for all that a user may do with the same resource. */
+  /** Prints a table with one row for a user's operations on each resource. */
   void print(TerminalOutput output) {
     Map<Acl, List<AclOperation>> rows = new TreeMap<>(BY_USER);
     rules.forEach(rule ->
         rows.computeIfAbsent(withoutOperation(rule), _ -> new ArrayList<>()).add(rule.operation()));
     List<List<Cell>> cells = new ArrayList<>();
     rows.forEach((row, operations) -> cells.add(cells(row, operations)));
-    output.table(List.of("USER", "MAY", "WHAT", "FROM"), cells);
+    output.table(List.of("USER", "OPERATIONS", "RESOURCE", "HOST"), cells);
   }
 
   private static Acl withoutOperation(Acl rule) {
@@ -95,15 +98,15 @@ record AclView(List<Acl> rules) {
 
   private static List<Cell> cells(Acl row, List<AclOperation> operations) {
     boolean isDenied = row.permission() == PermissionType.DENY;
-    String deeds = operations.stream().map(AclWords::word).collect(Collectors.joining(", "));
+    String names = operations.stream().map(AclSyntax::word).collect(Collectors.joining(", "));
     return List.of(
-        new Cell(AclWords.user(row.principal()), Ink.NAME),
-        isDenied ? new Cell("not " + deeds, Ink.BAD) : Cell.of(deeds),
-        Cell.of(AclWords.resource(row.resource())),
-        row.host().equals(Acl.ANY_HOST) ? new Cell("anywhere", Ink.DIM) : Cell.of(row.host()));
+        new Cell(AclSyntax.user(row.principal()), Style.NAME),
+        isDenied ? new Cell("deny: " + names, Style.BAD) : Cell.of(names),
+        Cell.of(AclSyntax.resource(row.resource())),
+        row.host().equals(Acl.ANY_HOST) ? new Cell("any", Style.DIM) : Cell.of(row.host()));
   }
 
-  /** Returns the rules with Kafka's names, for JSON. */
+  /** Returns the ACLs for JSON output, using Kafka's names. */
   List<Map<String, Object>> asMaps() {
     return rules.stream().map(AclView::asMap).toList();
   }

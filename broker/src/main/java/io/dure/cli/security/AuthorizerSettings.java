@@ -16,11 +16,11 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
- * The brokers' settings that allow something without a rule. Apache Kafka does not tell their
- * values, and no broker does to a user without the right.
+ * The broker settings that allow operations without an ACL. Apache Kafka does not report their
+ * values, and Dure reports them only to authorized users.
  *
- * @param superUsers principals that may do everything; empty if unknown
- * @param isOpen whether everybody may use what no rule is about; empty if unknown
+ * @param superUsers the principals that have all permissions; empty if unknown
+ * @param isOpen whether resources without ACLs are open to all users; empty if unknown
  */
 record AuthorizerSettings(Optional<Set<String>> superUsers, Optional<Boolean> isOpen) {
   static final AuthorizerSettings UNKNOWN =
@@ -59,7 +59,10 @@ record AuthorizerSettings(Optional<Set<String>> superUsers, Optional<Boolean> is
         value(settings, OPEN).map(text -> Boolean.parseBoolean(text.strip())));
   }
 
-  /** Returns the value, which is empty text where nothing is set; empty if it is not told. */
+  /**
+   * Returns the value of a setting: an empty string if it is not set, or empty if the broker hides
+   * it.
+   */
   private static Optional<String> value(Map<String, ConfigEntry> settings, String key) {
     ConfigEntry entry = settings.get(key);
     if (entry == null || (entry.value() == null && entry.source() == ConfigSource.DEFAULT_CONFIG)) {

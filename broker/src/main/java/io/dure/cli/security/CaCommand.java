@@ -6,10 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.pki.ClientTrust;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.Authorities;
@@ -26,11 +28,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code dure ca}: replaces the certificate authority of a secure cluster, step by step. */
+/** {@code dure ca}: rotates the CA of a secure cluster in several steps. */
 @Command(
     name = "ca",
     mixinStandardHelpOptions = true,
-    description = "Replace the certificate authority of a secure cluster, without a pause.",
+    description = "Rotate the certificate authority (CA) of a secure cluster without downtime.",
     subcommands = {
       CaCommand.Show.class,
       CaCommand.Add.class,
@@ -42,15 +44,15 @@ import picocli.CommandLine.Parameters;
 public final class CaCommand {
   private CaCommand() {}
 
-  private static String checked(String name) {
+  private static String validateName(String name) {
     if (!name.matches("[\\w.-]+")) {
       throw new CommandException(
-          "%s is no name of an authority; %s ca show names them".formatted(name, DURE));
+          "invalid CA name '%s'; %s ca show lists the CAs".formatted(name, DURE));
     }
     return name;
   }
 
-  /** The fields of {@link Authorities}, with their output. */
+  /** The contents of an {@link Authorities} response, with methods to print them. */
   private record Trusted(Map<Integer, List<String>> nodes, String certificates) {
     static Trusted after(AdminRequest<Authorities> request, ClusterOptions cluster)
         throws ExecutionException, InterruptedException {
@@ -62,7 +64,7 @@ public final class CaCommand {
       return nodes.values().stream().flatMap(List::stream).distinct().toList();
     }
 
-    /** Prints it, with what to do next. */
+    /** Prints the CAs of each node, followed by the next step. */
     int print(ClusterOptions cluster, String advice) {
       TerminalOutput output = TerminalOutput.standard();
       if (cluster.json()) {
@@ -76,9 +78,9 @@ public final class CaCommand {
           rows.add(
               List.of(
                   Cell.of(node),
-                  names.isEmpty() ? Cell.of("does not answer") : new Cell(names.get(0), Ink.NAME),
+                  names.isEmpty() ? Cell.of("no response") : new Cell(names.get(0), Style.NAME),
                   Cell.of(names.size() > 1 ? names.get(1) : ""))));
-      output.table(List.of("NODE", "CERTIFICATE BY", "TRUSTS ALSO"), rows);
+      output.table(List.of("BROKER", "CERTIFICATE ISSUER", "ALSO TRUSTS"), rows);
       if (!advice.isEmpty()) {
         output.blank();
         output.lines(advice);
@@ -90,7 +92,7 @@ public final class CaCommand {
   @Command(
       name = "show",
       mixinStandardHelpOptions = true,
-      description = "Show which authorities each node trusts.")
+      description = "Show the CAs that each broker trusts.")
   static final class Show implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -103,7 +105,7 @@ public final class CaCommand {
   @Command(
       name = "add",
       mixinStandardHelpOptions = true,
-      description = "Make another authority, which all nodes trust beside the present one.")
+      description = "Create a new CA, which all brokers trust in addition to the current one.")
   static final class Add implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -113,10 +115,10 @@ public final class CaCommand {
       return trusted.print(
           cluster,
           """
-          Next, have each client trust both, and start it anew:
-            %s ca trust FILE…    changes client files
-            %s ca trust          prints the certificates for others
-          Then give the nodes certificates of the new one: %s ca use %s\
+          Next, configure each client to trust both CAs, and restart it:
+            %s ca trust FILE…    updates client files
+            %s ca trust          prints the certificates for other clients
+          Then switch the brokers to the new CA: %s ca use %s\
           """
               .formatted(DURE, DURE, DURE, trusted.names().getLast()));
     }
@@ -125,14 +127,14 @@ public final class CaCommand {
   @Command(
       name = "trust",
       mixinStandardHelpOptions = true,
-      description = "Put the certificates that clients need into their files, or print them.")
+      description = "Write the CA certificates to client files, or print them.")
   static final class Trust implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
     @Parameters(
         paramLabel = "FILE",
         arity = "0..*",
-        description = "Client files of dure, or PEM files with certificates.")
+        description = "Client files created by dure, or PEM certificate files.")
     List<Path> files = List.of();
 
     @Override
@@ -140,16 +142,16 @@ public final class CaCommand {
       String certificates =
           Trusted.after(new AdminRequest.DescribeAuthorities(), cluster).certificates();
       if (files.isEmpty()) {
-        cluster.say(object("certificates", certificates), certificates.strip());
+        cluster.print(object("certificates", certificates), certificates.strip());
         return 0;
       }
       for (Path file : files) {
         renew(file, certificates);
       }
-      cluster.say(
+      cluster.print(
           object("changed", files.stream().map(Path::toString).toList()),
-          "changed %d files; programs that run use them when they are started anew"
-              .formatted(files.size()));
+          "updated %s; restart running clients to apply the change"
+              .formatted(Plural.count(files.size(), "file")));
       return 0;
     }
 
@@ -160,16 +162,17 @@ public final class CaCommand {
             ClientTrust.renew(Files.readString(real), certificates)
                 .orElseThrow(() ->
                     new CommandException(
-                        "%s has no certificates%nIf it names a file with them (ssl.truststore.location), give that one."
+                        ("%s contains no certificates%nIf it refers to a certificate file"
+                                + " (ssl.truststore.location), specify that file instead.")
                             .formatted(file)));
-        // A copy has the permissions of the file, which may hold a password.
+        // Copy first to preserve the permissions, because the file may contain a password.
         Path fresh = real.resolveSibling(real.getFileName() + ".new");
         Files.copy(
             real, fresh, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
         Files.write(fresh, text.getBytes(UTF_8));
         Files.move(fresh, real, StandardCopyOption.ATOMIC_MOVE);
       } catch (IOException e) {
-        throw new CommandException("%s cannot be changed: %s".formatted(file, e));
+        throw new CommandException("cannot update %s: %s".formatted(file, FailureText.message(e)));
       }
     }
   }
@@ -177,16 +180,16 @@ public final class CaCommand {
   @Command(
       name = "use",
       mixinStandardHelpOptions = true,
-      description = "Have all nodes take their certificates from an authority that they trust.")
+      description = "Reissue all broker certificates from a trusted CA.")
   static final class Use implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(paramLabel = "NAME", description = "The authority, as show names it.")
+    @Parameters(paramLabel = "NAME", description = "CA name, as listed by ca show.")
     String name = "";
 
     @Override
     public Integer call() throws Exception {
-      Trusted trusted = Trusted.after(new AdminRequest.UseAuthority(checked(name)), cluster);
+      Trusted trusted = Trusted.after(new AdminRequest.UseAuthority(validateName(name)), cluster);
       return trusted.print(
           cluster,
           trusted.names().stream()
@@ -194,8 +197,8 @@ public final class CaCommand {
               .findFirst()
               .map(other ->
                   """
-                  If a client cannot connect now, it trusts only %s. The way back: %s ca use %s
-                  When all clients are well, drop that one: %s ca drop %s\
+                  A client that can no longer connect trusts only %s. To roll back: %s ca use %s
+                  Once all clients work, drop the other CA: %s ca drop %s\
                   """
                       .formatted(other, DURE, other, DURE, other))
               .orElse(""));
@@ -205,17 +208,19 @@ public final class CaCommand {
   @Command(
       name = "drop",
       mixinStandardHelpOptions = true,
-      description = "Have all nodes trust an authority no more.")
+      description = "Stop trusting a CA on all brokers.")
   static final class Drop implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(paramLabel = "NAME", description = "The authority, as show names it.")
+    @Parameters(paramLabel = "NAME", description = "CA name, as listed by ca show.")
     String name = "";
 
     @Override
     public Integer call() throws Exception {
-      return Trusted.after(new AdminRequest.DropAuthority(checked(name)), cluster)
-          .print(cluster, "Have the clients forget it, too: %s ca trust FILE…".formatted(DURE));
+      return Trusted.after(new AdminRequest.DropAuthority(validateName(name)), cluster)
+          .print(
+              cluster,
+              "Next, remove the CA from the client files: %s ca trust FILE…".formatted(DURE));
     }
   }
 }

@@ -12,17 +12,20 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options for where a user's client files go, and what to say about them. */
+/**
+ * The options that control where a user's client files are written, and the instructions for using
+ * them.
+ */
 final class ClientFileOptions {
   @Option(
       names = "--files",
       paramLabel = "DIR",
-      description = "The folder for the client files (default: the current one).")
-  Optional<Path> folder = Optional.empty();
+      description = "Directory for the client files (default: the current directory).")
+  Optional<Path> directory = Optional.empty();
 
   @Option(
       names = "--no-files",
-      description = "Write no client files; a password that was made is printed instead.")
+      description = "Do not write client files. A generated password is printed instead.")
   boolean none;
 
   ClientFiles of(String user) {
@@ -30,29 +33,30 @@ final class ClientFileOptions {
   }
 
   /**
-   * @param usual the folder if none is given
+   * @param defaultDirectory the default directory
    */
-  ClientFiles of(String user, Path usual) {
-    return new ClientFiles(!none, folder.orElse(usual), user);
+  ClientFiles of(String user, Path defaultDirectory) {
+    return new ClientFiles(!none, directory.orElse(defaultDirectory), user);
   }
 
   /**
-   * Returns how to use the files, or else the password.
+   * Returns instructions for using the files, or the generated password if no files are written.
    *
-   * @param example a command for which the user has the rights
+   * @param example a command that the user is authorized to run
    */
-  static List<String> advice(ClientFiles files, ClientLogin login, boolean isMade, String example) {
+  static List<String> advice(
+      ClientFiles files, ClientLogin login, boolean isGenerated, String example) {
     List<String> lines = new ArrayList<>();
-    if (!files.isWanted()) {
-      if (isMade) {
-        lines.add("password (shown only now): " + login.password());
+    if (!files.isEnabled()) {
+      if (isGenerated) {
+        lines.add("password (shown only once): " + login.password());
       }
       return lines;
     }
     Path properties = files.properties();
     Path environment = files.environment();
     String file = ShellWord.quote(properties.toString());
-    lines.add("client files, which only you can read: " + properties + ", " + environment);
+    lines.add("client files (readable only by you): " + properties + ", " + environment);
     lines.add(("  " + DURE + " %s --command-config %s").formatted(example, file));
     lines.add(
         "  kafka-topics.sh --list --bootstrap-server %s --command-config %s"
@@ -63,20 +67,20 @@ final class ClientFileOptions {
                 ShellWord.quote((environment.getParent() == null ? "./" : "") + environment)));
     if (login.isTls() && login.trusted().isEmpty()) {
       lines.add(
-          "If the brokers' certificates are not from a public authority, add it:"
+          "If the broker certificates are not signed by a public CA, also set"
               + " ssl.truststore.type=PEM and ssl.truststore.location=FILE.");
     }
     return lines;
   }
 
-  /** Returns the facts of {@link #advice}, for JSON. */
-  static Map<String, Object> asMap(ClientFiles files, ClientLogin login, boolean isMade) {
+  /** Returns the information in {@link #advice} for JSON output. */
+  static Map<String, Object> asMap(ClientFiles files, ClientLogin login, boolean isGenerated) {
     return object(
         "properties",
-        files.isWanted() ? Optional.of(files.properties()) : Optional.empty(),
+        files.isEnabled() ? Optional.of(files.properties()) : Optional.empty(),
         "environment",
-        files.isWanted() ? Optional.of(files.environment()) : Optional.empty(),
+        files.isEnabled() ? Optional.of(files.environment()) : Optional.empty(),
         "password",
-        !files.isWanted() && isMade ? Optional.of(login.password()) : Optional.empty());
+        !files.isEnabled() && isGenerated ? Optional.of(login.password()) : Optional.empty());
   }
 }

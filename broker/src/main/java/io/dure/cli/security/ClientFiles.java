@@ -2,6 +2,7 @@ package io.dure.cli.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.pki.ClientLogin;
 import java.io.IOException;
@@ -16,33 +17,34 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The files by which programs connect as one user: {@code NAME.properties} for Kafka's clients and
- * tools, {@code NAME.env} for programs that take their settings from the environment, and {@code
- * NAME-ca.pem} with the authorities that these trust. Only their owner can read them.
+ * The files that applications use to connect as a user: {@code NAME.properties} for Kafka's clients
+ * and tools, {@code NAME.env} for applications that are configured through the environment, and
+ * {@code NAME-ca.pem} with the CA certificates for those applications. The files are readable only
+ * by their owner.
  */
 final class ClientFiles implements AutoCloseable {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
 
-  private final boolean isWanted;
+  private final boolean isEnabled;
   private final List<Path> prepared = new ArrayList<>();
   private final Path properties;
   private final Path environment;
-  private final Path authorities;
+  private final Path caCertificates;
 
   /**
-   * @param isWanted whether to write any
+   * @param isEnabled whether to write the files
    */
-  ClientFiles(boolean isWanted, Path folder, String user) {
-    this.isWanted = isWanted;
+  ClientFiles(boolean isEnabled, Path directory, String user) {
+    this.isEnabled = isEnabled;
     String name = user.replaceAll("[^\\w.@-]", "_").replaceFirst("^\\.", "_");
-    properties = folder.resolve(name + ".properties");
-    environment = folder.resolve(name + ".env");
-    authorities = folder.resolve(name + "-ca.pem");
+    properties = directory.resolve(name + ".properties");
+    environment = directory.resolve(name + ".env");
+    caCertificates = directory.resolve(name + "-ca.pem");
   }
 
-  boolean isWanted() {
-    return isWanted;
+  boolean isEnabled() {
+    return isEnabled;
   }
 
   Path properties() {
@@ -53,72 +55,74 @@ final class ClientFiles implements AutoCloseable {
     return environment;
   }
 
-  /** Returns whether a file is the one for Kafka's clients, and written. */
-  boolean isOne(Path file) {
-    return isWanted
+  /** Returns whether the given file is the properties file that this object writes. */
+  boolean isPropertiesFile(Path file) {
+    return isEnabled
         && file.toAbsolutePath().normalize().equals(properties.toAbsolutePath().normalize());
   }
 
-  /** Fails if one of the files is there already: it may be somebody else's. */
+  /** Fails if any of the files already exists, because it may belong to another user. */
   void requireAbsent() {
-    for (Path file : List.of(properties, environment, authorities)) {
-      if (isWanted && Files.exists(file)) {
+    for (Path file : List.of(properties, environment, caCertificates)) {
+      if (isEnabled && Files.exists(file)) {
         throw new CommandException(
-            "%s is there already%nMove it away, or name another folder for the client files with --files."
+            ("%s already exists%nMove it, or choose a different directory for the client files"
+                    + " with --files.")
                 .formatted(file));
       }
     }
   }
 
-  /** Writes the files under names of their own, beside those that {@link #publish} replaces. */
+  /** Writes the files under temporary names, next to the files that {@link #publish} replaces. */
   void prepare(ClientLogin login) {
-    if (!isWanted) {
+    if (!isEnabled) {
       return;
     }
     try {
       Files.createDirectories(properties.toAbsolutePath().resolveSibling(""));
       write(properties, login.properties());
-      write(environment, login.environment(authorities));
+      write(environment, login.environment(caCertificates));
       if (login.trusted().isPresent()) {
-        write(authorities, login.trusted().get());
+        write(caCertificates, login.trusted().get());
       }
     } catch (IOException e) {
       throw new CommandException(
-          "the client files cannot be written: %s%nName a folder for them with --files, or print the password with --no-files."
-              .formatted(e));
+          ("cannot write the client files: %s%nChoose a different directory with --files,"
+                  + " or print the password with --no-files.")
+              .formatted(FailureText.message(e)));
     }
   }
 
   private void write(Path file, String text) throws IOException {
-    Path fresh = fresh(file);
-    Files.deleteIfExists(fresh);
-    Files.createFile(fresh, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
-    Files.write(fresh, text.getBytes(UTF_8));
+    Path temporary = temporary(file);
+    Files.deleteIfExists(temporary);
+    Files.createFile(temporary, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+    Files.write(temporary, text.getBytes(UTF_8));
     prepared.add(file);
   }
 
-  private static Path fresh(Path file) {
+  private static Path temporary(Path file) {
     return file.resolveSibling(file.getFileName() + ".new");
   }
 
   void publish() throws IOException {
     for (Path file : prepared) {
-      Files.move(fresh(file), file, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(temporary(file), file, StandardCopyOption.ATOMIC_MOVE);
     }
     prepared.clear();
   }
 
-  /** Leaves the prepared files where they are. Returns the one for Kafka's clients, if any. */
+  /** Keeps the temporary files, and returns the temporary properties file, if any. */
   Optional<Path> keepPrepared() {
     prepared.clear();
-    return isWanted ? Optional.of(fresh(properties)) : Optional.empty();
+    return isEnabled ? Optional.of(temporary(properties)) : Optional.empty();
   }
 
-  /** Deletes what was prepared and not published. */
+  /** Deletes the temporary files that were not published. */
   @Override
   public void close() throws IOException {
     for (Path file : prepared) {
-      Files.deleteIfExists(fresh(file));
+      Files.deleteIfExists(temporary(file));
     }
   }
 }

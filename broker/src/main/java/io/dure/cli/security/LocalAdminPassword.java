@@ -3,71 +3,79 @@ package io.dure.cli.security;
 import static io.dure.base.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.FailureText;
 import io.dure.cli.client.LocalClientFile;
 import io.dure.cli.terminal.CommandException;
 import io.dure.pki.AdminFiles;
-import io.dure.pki.SecurityFolder;
+import io.dure.pki.SecurityDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Replaces the password of the user {@code admin} through the data folder of a secure node on this
- * machine. The node hands it to the cluster, so this works without the password that was forgotten.
+ * Resets the password of the {@code admin} user through the data directory of a secure broker on
+ * this machine. The broker applies the password to the cluster, so the old password is not
+ * required.
  *
- * @param data the data folder
+ * @param data the data directory
  */
 record LocalAdminPassword(Path data) {
-  private static final long LOOK_EVERY_MS = 100;
+  private static final long POLL_INTERVAL_MS = 100;
 
   /**
-   * Returns the data folder that was given or, if the command names no cluster, the one that is
-   * here; empty if the password is to be changed by a connection.
+   * Returns the given data directory or, if the command does not specify a cluster, the default
+   * local one. Returns empty if the password must be changed over a connection.
    */
   static Optional<LocalAdminPassword> of(
       String user, Optional<Path> given, ClusterOptions cluster) {
     if (!user.equals(AdminFiles.ADMIN)) {
       if (given.isPresent()) {
-        throw new CommandException("--data is for the user admin only");
+        throw new CommandException("--data can be used only for the admin user");
       }
       return Optional.empty();
     }
-    if (given.isPresent() && !SecurityFolder.in(given.get()).exists()) {
+    if (given.isPresent() && !SecurityDirectory.in(given.get()).exists()) {
       throw new CommandException(
-          "%s is no data folder of a secure node".formatted(given.get().toAbsolutePath()));
+          "%s is not the data directory of a secure broker"
+              .formatted(given.get().toAbsolutePath()));
     }
     boolean connects = cluster.isGiven("--bootstrap") || cluster.isGiven("--command-config");
     return given
         .or(() ->
             connects
                 ? Optional.empty()
-                : LocalClientFile.USUAL_DATA.stream()
-                    .filter(each -> SecurityFolder.in(each).exists())
+                : LocalClientFile.DEFAULT_DATA_DIRECTORIES.stream()
+                    .filter(each -> SecurityDirectory.in(each).exists())
                     .findFirst())
         .map(LocalAdminPassword::new);
   }
 
-  /** Waits until the cluster has the password. */
+  /** Stores the password and waits until the cluster has applied it. */
   void change(String password, ClusterOptions cluster) throws InterruptedException {
-    SecurityFolder folder = SecurityFolder.in(data);
+    SecurityDirectory directory = SecurityDirectory.in(data);
     try {
-      folder.storeAdminPassword(password);
-      for (long waitedMs = 0; folder.adminPasswordToSet().isPresent(); waitedMs += LOOK_EVERY_MS) {
+      directory.storeAdminPassword(password);
+      for (long waitedMs = 0;
+          directory.pendingAdminPassword().isPresent();
+          waitedMs += POLL_INTERVAL_MS) {
         if (waitedMs >= cluster.timeoutMs) {
           throw new CommandException(
-              "the node of %s has not taken the password within %d ms%nIt does so as soon as it serves; if it runs, its log tells what it waits for."
+              ("the broker with data directory %s did not apply the password within %d ms%nIt"
+                      + " will do so as soon as it is ready. If it is running, check its log.")
                   .formatted(data, cluster.timeoutMs));
         }
-        Thread.sleep(LOOK_EVERY_MS);
+        Thread.sleep(POLL_INTERVAL_MS);
       }
     } catch (IOException e) {
       throw new CommandException(
-          "cannot use %s: %s%nRun the command as the user that runs the node.".formatted(data, e));
+          "cannot access %s: %s%nRun the command as the user that runs the broker."
+              .formatted(data, FailureText.message(e)));
     }
-    Path file = data.resolve(AdminFiles.FOLDER).resolve(AdminFiles.PROPERTIES);
-    cluster.say(
+    Path file = data.resolve(AdminFiles.DIRECTORY).resolve(AdminFiles.PROPERTIES);
+    cluster.print(
         object("changed", AdminFiles.ADMIN, "client", file.toString()),
-        "admin has a new password. Programs that are connected stay so.%nclient files, which only you can read: %s, %s"
+        ("changed the password of admin; existing connections remain open%nclient files"
+                + " (readable only by you): %s, %s")
             .formatted(file, file.resolveSibling("admin.env")));
   }
 }

@@ -2,6 +2,7 @@ package io.dure.cli.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.cli.client.FailureText;
 import io.dure.cli.client.SaslText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.InputLines;
@@ -15,34 +16,37 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /**
- * The options for a new password: made at random, typed, or read from a file. It is never an
- * argument, as every user of a machine sees the arguments of its processes.
+ * The options for a new password, which is generated, typed, or read from a file. A password is
+ * never passed as an argument, because process arguments are visible to all users of a machine.
  */
 final class PasswordOptions {
-  /** Letters and digits that are not mistaken for each other. */
-  private static final String LETTERS = "abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789";
+  /** The letters and digits for generated passwords, excluding those that are easily confused. */
+  private static final String ALPHABET = "abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789";
 
   private static final int LENGTH = 24;
   private static final Path STANDARD_INPUT = Path.of("-");
 
-  @Option(names = "--ask-password", description = "Ask for the password. Without, one is made.")
+  @Option(
+      names = "--ask-password",
+      description = "Prompt for the password instead of generating one.")
   boolean ask;
 
   @Option(
       names = "--password-file",
       paramLabel = "FILE",
-      description = "Take the password from the first line of a file; - is the standard input.")
+      description =
+          "Read the password from the first line of a file, or from standard input if FILE is -.")
   Optional<Path> file = Optional.empty();
 
-  boolean isMade() {
+  boolean isGenerated() {
     return !ask && file.isEmpty();
   }
 
   String password() throws IOException {
     if (ask && file.isPresent()) {
-      throw new CommandException("give --ask-password or --password-file, not both");
+      throw new CommandException("--ask-password and --password-file are mutually exclusive");
     }
-    if (isMade()) {
+    if (isGenerated()) {
       return random();
     }
     String password = file.isPresent() ? firstLine(file.get()) : typed();
@@ -51,7 +55,8 @@ final class PasswordOptions {
     }
     if (!SaslText.isPortable(password)) {
       throw new CommandException(
-          "the password has letters that clients encode in different ways; take others");
+          "the password contains characters that clients encode inconsistently; choose a"
+              + " different password");
     }
     return password;
   }
@@ -59,9 +64,9 @@ final class PasswordOptions {
   private static String random() {
     var random = new SecureRandom();
     return random
-        .ints(LENGTH, 0, LETTERS.length())
+        .ints(LENGTH, 0, ALPHABET.length())
         .collect(
-            StringBuilder::new, (text, i) -> text.append(LETTERS.charAt(i)), StringBuilder::append)
+            StringBuilder::new, (text, i) -> text.append(ALPHABET.charAt(i)), StringBuilder::append)
         .toString();
   }
 
@@ -69,7 +74,7 @@ final class PasswordOptions {
     try (InputStream in = file.equals(STANDARD_INPUT) ? System.in : Files.newInputStream(file)) {
       return new InputLines(in).next().map(line -> new String(line, UTF_8)).orElse("");
     } catch (IOException e) {
-      throw new CommandException("cannot read --password-file " + file + ": " + e);
+      throw new CommandException("cannot read --password-file: " + FailureText.message(e));
     }
   }
 
@@ -78,15 +83,15 @@ final class PasswordOptions {
     Console console = System.console();
     if (console == null || !console.isTerminal()) {
       throw new CommandException(
-          "--ask-password needs a terminal; a program gives the password by --password-file -");
+          "--ask-password requires a terminal; in a script, use --password-file -");
     }
     char[] first = console.readPassword("New password: ");
-    char[] second = console.readPassword("Once more: ");
+    char[] second = console.readPassword("Confirm password: ");
     if (first == null || second == null) {
-      throw new CommandException("no password was typed");
+      throw new CommandException("no password was entered");
     }
     if (!new String(first).equals(new String(second))) {
-      throw new CommandException("the two passwords differ; nothing was changed");
+      throw new CommandException("the passwords do not match; no changes were made");
     }
     return new String(first);
   }

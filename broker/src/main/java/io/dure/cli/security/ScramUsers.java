@@ -15,9 +15,12 @@ import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 
-/** The users whose passwords a cluster keeps, for logins by SCRAM. */
+/** Manages the SCRAM credentials that are stored in a cluster. */
 final class ScramUsers {
-  /** Twice what Kafka requires, and half of what it permits: a login takes some milliseconds. */
+  /**
+   * The iteration count: twice Kafka's minimum and half its maximum. Authentication takes a few
+   * milliseconds.
+   */
   private static final int ITERATIONS = 8_192;
 
   private static final List<ScramMechanism> MECHANISMS =
@@ -29,7 +32,7 @@ final class ScramUsers {
     this.admin = admin;
   }
 
-  /** Returns each user with the names of the mechanisms for which there is a password. */
+  /** Returns each user with the mechanisms for which the user has credentials. */
   Map<String, List<String>> all() throws ExecutionException, InterruptedException {
     Map<String, List<String>> users = new TreeMap<>();
     admin
@@ -40,7 +43,7 @@ final class ScramUsers {
     return users;
   }
 
-  /** Empty if there is no such user. */
+  /** Returns a user's mechanisms, or empty if the user does not exist. */
   Optional<List<String>> find(String name) throws ExecutionException, InterruptedException {
     try {
       return Optional.of(
@@ -69,7 +72,7 @@ final class ScramUsers {
   }
 
   /**
-   * @param mechanisms those for which the user has a password
+   * @param mechanisms the mechanisms for which the user has credentials
    */
   void delete(String name, List<String> mechanisms)
       throws ExecutionException, InterruptedException {
@@ -78,7 +81,10 @@ final class ScramUsers {
     }
   }
 
-  /** Kafka refuses a request that has a user twice, so there is one for each mechanism. */
+  /**
+   * Sends a single alteration. Kafka rejects a request that contains the same user twice, so each
+   * mechanism needs a separate request.
+   */
   private void alter(UserScramCredentialAlteration change)
       throws ExecutionException, InterruptedException {
     admin.alterUserScramCredentials(List.of(change)).all().get();

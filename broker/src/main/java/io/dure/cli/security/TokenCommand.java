@@ -3,11 +3,12 @@ package io.dure.cli.security;
 import static io.dure.base.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.FailureText;
 import io.dure.cli.client.LocalClientFile;
 import io.dure.cli.terminal.CommandException;
 import io.dure.pki.JoinToken;
 import io.dure.pki.PendingToken;
-import io.dure.pki.SecurityFolder;
+import io.dure.pki.SecurityDirectory;
 import io.dure.rpc.AdminRequest.CreateJoinToken;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -28,18 +29,22 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /**
- * {@code dure token}: prints a join token. It is made here from the data folder of a node on this
- * machine, which need not run, or else by a broker for a user with ALTER on the cluster. Only the
- * token goes to standard output, so that a script can take it from there.
+ * {@code dure token}: prints a join token. The token is created either locally from the data
+ * directory of a broker on this machine, which need not be running, or by a broker for a user with
+ * ALTER permission on the cluster. Only the token is written to standard output, so that scripts
+ * can capture it.
  */
 @Command(
     name = "token",
     mixinStandardHelpOptions = true,
-    description = "Print a token that lets further nodes into a secure cluster.",
+    description = "Create a token that lets new brokers join a secure cluster.",
     subcommands = {TokenListCommand.class, TokenRevokeCommand.class},
     synopsisSubcommandLabel = "[list | revoke]")
 public final class TokenCommand implements Callable<Integer> {
-  /** A running node reports a token within this time, so that {@code token list} shows it. */
+  /**
+   * The time within which a running broker records a token, after which {@code token list} shows
+   * it.
+   */
   private static final int RECORDED_WITHIN_MS = 1_000;
 
   private static final int POLL_MS = 20;
@@ -49,49 +54,52 @@ public final class TokenCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "The data folder of a node on this machine, instead of a connection.")
+      description =
+          "Use the data directory of a local broker instead of connecting to the cluster.")
   Optional<Path> data = Optional.empty();
 
   @Option(
       names = "--minutes",
       paramLabel = "N",
       defaultValue = "30",
-      description = "How long the token is good for (default ${DEFAULT-VALUE}).")
+      description = "Lifetime of the token in minutes (default: ${DEFAULT-VALUE}).")
   int minutes = 30;
 
   @Option(
       names = "--uses",
       paramLabel = "N",
-      description = "How many nodes may join with the token (default: any number).")
+      description = "Maximum number of brokers that can join with the token (default: unlimited).")
   Optional<Integer> uses = Optional.empty();
 
   @Override
   public Integer call() throws Exception {
     if (minutes < 1 || minutes > JoinToken.MAX_MINUTES) {
       throw new CommandException(
-          "--minutes takes 1 to %d, not %d".formatted(JoinToken.MAX_MINUTES, minutes));
+          "--minutes must be between 1 and %d, but got %d"
+              .formatted(JoinToken.MAX_MINUTES, minutes));
     }
     if (uses.filter(n -> n < 1 || n > JoinToken.MAX_USES).isPresent()) {
       throw new CommandException(
-          "--uses takes 1 to %d, not %d".formatted(JoinToken.MAX_USES, uses.get()));
+          "--uses must be between 1 and %d, but got %d".formatted(JoinToken.MAX_USES, uses.get()));
     }
     boolean connects =
         data.isEmpty() && (cluster.isGiven("--bootstrap") || cluster.isGiven("--command-config"));
-    JoinToken token = connects ? ask() : create(folder());
-    cluster.say(
+    JoinToken token = connects ? requestFromBroker() : create(directory());
+    cluster.print(
         object(
             "token",
             token.text(),
             "until",
-            token.end().toString(),
+            token.expiry().toString(),
             "id",
             token.id(),
             "maxUses",
             uses),
         token.text());
     System.err.printf(
-        "good until %s, id %s; start a new node with --listen HOST:PORT --join HOST:PORT --token TOKEN%n",
-        token.end().truncatedTo(ChronoUnit.SECONDS), token.id());
+        "valid until %s, ID %s; start a new broker with --listen HOST:PORT --join HOST:PORT"
+            + " --token TOKEN%n",
+        token.expiry().truncatedTo(ChronoUnit.SECONDS), token.id());
     return 0;
   }
 
@@ -103,21 +111,21 @@ public final class TokenCommand implements Callable<Integer> {
     List<OptionSpec> given = subcommand.commandLine().getParent().getParseResult().matchedOptions();
     if (!given.isEmpty()) {
       throw new CommandException(
-          "put options after %s; %s before it has no effect"
+          "options must follow '%s'; %s has no effect before it"
               .formatted(subcommand.name(), given.getFirst().longestName()));
     }
   }
 
-  private JoinToken ask() throws ExecutionException, InterruptedException {
+  private JoinToken requestFromBroker() throws ExecutionException, InterruptedException {
     return JoinToken.read(cluster.dureAdmin().call(new CreateJoinToken(minutes, uses)).token())
-        .orElseThrow(() -> new CommandException("these brokers have no join tokens"));
+        .orElseThrow(() -> new CommandException("the brokers do not support join tokens"));
   }
 
   private JoinToken create(Path directory) throws InterruptedException {
     try {
       JoinToken token =
           JoinToken.create(
-              SecurityFolder.in(directory).authorities().current(),
+              SecurityDirectory.in(directory).readCas().current(),
               Instant.now(),
               Duration.ofMinutes(minutes),
               uses.map(OptionalInt::of).orElse(OptionalInt.empty()));
@@ -125,19 +133,20 @@ public final class TokenCommand implements Callable<Integer> {
       return token;
     } catch (AccessDeniedException e) {
       throw new CommandException(
-          "this user may not read %s%nRun the command as the user that runs the node."
+          "permission denied: %s%nRun the command as the user that runs the broker."
               .formatted(e.getFile()));
     } catch (IOException | GeneralSecurityException e) {
-      throw new CommandException("cannot read the cluster's certificate authority: " + e);
+      throw new CommandException("cannot read the cluster's CA: " + FailureText.message(e));
     }
   }
 
-  /** Leaves the token's id for the node. The token is valid without that. */
+  /** Stores the token's ID for the broker to record. The token is valid even if this fails. */
   private static void report(PendingToken pending) throws InterruptedException {
     try {
       pending.store();
     } catch (IOException e) {
-      System.err.println("the token is not listed until it is used: " + e);
+      System.err.println(
+          "warning: the token will not be listed until it is used: " + FailureText.message(e));
       return;
     }
     for (int ms = 0; ms < RECORDED_WITHIN_MS && pending.exists(); ms += POLL_MS) {
@@ -145,14 +154,16 @@ public final class TokenCommand implements Callable<Integer> {
     }
   }
 
-  private Path folder() {
-    return data.map(List::of).orElse(LocalClientFile.USUAL_DATA).stream()
-        .filter(each -> SecurityFolder.in(each).exists())
+  private Path directory() {
+    return data.map(List::of).orElse(LocalClientFile.DEFAULT_DATA_DIRECTORIES).stream()
+        .filter(each -> SecurityDirectory.in(each).exists())
         .findFirst()
         .orElseThrow(() ->
             new CommandException(
-                "no secure node has its data in %s%nName the data folder of one on this machine with --data DIR, or connect with --command-config FILE."
+                ("%s is not the data directory of a secure broker%nSpecify a local broker's"
+                        + " data directory with --data DIR, or connect with --command-config FILE.")
                     .formatted(
-                        data.orElse(LocalClientFile.USUAL_DATA.getFirst()).toAbsolutePath())));
+                        data.orElse(LocalClientFile.DEFAULT_DATA_DIRECTORIES.getFirst())
+                            .toAbsolutePath())));
   }
 }

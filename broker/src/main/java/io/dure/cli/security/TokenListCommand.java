@@ -5,7 +5,7 @@ import static io.dure.base.Json.object;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.ListJoinTokens.Token;
 import java.time.Instant;
@@ -17,7 +17,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code dure token list}: shows the recorded join tokens, but not their text. */
+/** {@code dure token list}: lists the recorded join tokens without their secrets. */
 @Command(
     name = "list",
     mixinStandardHelpOptions = true,
@@ -41,7 +41,7 @@ final class TokenListCommand implements Callable<Integer> {
 
   private static List<Cell> cells(Token token) {
     return List.of(
-        new Cell(token.id(), Ink.NAME),
+        new Cell(token.id(), Style.NAME),
         Cell.of(state(token)),
         Cell.of(Instant.ofEpochMilli(token.endMs()).toString()),
         Cell.of(token.uses() + token.maxUses().map(max -> " of " + max).orElse("")),
@@ -56,13 +56,13 @@ final class TokenListCommand implements Callable<Integer> {
             .sorted(Comparator.comparingLong(Token::endMs).thenComparing(Token::id))
             .toList();
     if (cluster.json() || rows.isEmpty()) {
-      cluster.say(
+      cluster.print(
           object("tokens", rows.stream().map(TokenListCommand::json).toList()),
-          "No join token is recorded.");
+          "No join tokens are recorded.");
     } else {
       TerminalOutput.standard()
           .table(
-              List.of("ID", "STATE", "UNTIL", "USES", "CREATED BY"),
+              List.of("ID", "STATE", "EXPIRES", "USES", "CREATED BY"),
               rows.stream().map(TokenListCommand::cells).toList());
     }
     return 0;

@@ -14,15 +14,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code dure token revoke}: makes a join token invalid on all brokers. */
+/** {@code dure token revoke}: invalidates a join token on all brokers. */
 @Command(
     name = "revoke",
     mixinStandardHelpOptions = true,
-    description = "Revoke a join token. Nodes that have joined with it stay in the cluster.")
+    description =
+        "Revoke a join token. Brokers that have already joined with it remain in the cluster.")
 final class TokenRevokeCommand implements Callable<Integer> {
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(paramLabel = "ID", description = "The token's id, or the token itself.")
+  @Parameters(paramLabel = "ID", description = "Token ID, or the token itself.")
   String given = "";
 
   @Override
@@ -32,12 +33,12 @@ final class TokenRevokeCommand implements Callable<Integer> {
     String id = token.map(JoinToken::id).orElse(given);
     if (!RevokeJoinToken.isId(id)) {
       throw new CommandException(
-          "this is neither a whole join token nor the id of one; "
+          "the argument is neither a complete join token nor a token ID; "
               + DURE
-              + " token list shows the ids");
+              + " token list shows the IDs");
     }
-    cluster.dureAdmin().call(new RevokeJoinToken(id, token.map(it -> it.end().toEpochMilli())));
-    cluster.say(object("revoked", id), "revoked join token " + id);
+    cluster.dureAdmin().call(new RevokeJoinToken(id, token.map(it -> it.expiry().toEpochMilli())));
+    cluster.print(object("revoked", id), "revoked join token " + id);
     return 0;
   }
 }

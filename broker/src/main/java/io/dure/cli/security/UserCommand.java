@@ -5,12 +5,13 @@ import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.Json;
 import io.dure.base.ShellWord;
-import io.dure.cli.client.AclWords;
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.security.Acl;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "user",
     mixinStandardHelpOptions = true,
-    description = "Create, list, show and delete users, and change their passwords.",
+    description = "Create, list, show, and delete users, and change their passwords.",
     subcommands = {
       UserCreateCommand.class,
       UserCommand.ListAll.class,
@@ -42,7 +43,7 @@ public final class UserCommand {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "List the users whose passwords the cluster keeps.")
+      description = "List the users whose credentials are stored in the cluster.")
   static final class ListAll implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -59,25 +60,25 @@ public final class UserCommand {
                       .map(user -> asMap(user.getKey(), user.getValue(), rules))
                       .toList()));
         } else if (users.isEmpty()) {
-          output.line("no users yet; " + DURE + " user create NAME --read TOPIC makes one");
+          output.line("no users; create one with " + DURE + " user create NAME --read TOPIC");
         } else {
           List<List<Cell>> rows = new ArrayList<>();
           users.forEach((name, mechanisms) ->
               rows.add(
                   List.of(
-                      new Cell(name, Ink.NAME),
+                      new Cell(name, Style.NAME),
                       Cell.of(String.join(", ", mechanisms)),
-                      Cell.of(rights(name, rules)))));
-          output.table(List.of("USER", "LOGS IN BY", "RIGHTS"), rows);
+                      Cell.of(permissions(name, rules)))));
+          output.table(List.of("USER", "MECHANISMS", "ACLS"), rows);
         }
         return 0;
       }
     }
 
-    private static String rights(String name, Optional<AclView> rules) {
+    private static String permissions(String name, Optional<AclView> rules) {
       return rules
-          .map(all -> String.valueOf(all.naming(AclWords.USER_TYPE + name).rules().size()))
-          .orElse("all: these brokers keep no access lists");
+          .map(all -> String.valueOf(all.forPrincipal(AclSyntax.USER_TYPE + name).rules().size()))
+          .orElse("unrestricted (ACLs are disabled)");
     }
   }
 
@@ -89,17 +90,17 @@ public final class UserCommand {
         "mechanisms",
         mechanisms,
         "rights",
-        rules.map(all -> all.naming(AclWords.USER_TYPE + name).asMaps()));
+        rules.map(all -> all.forPrincipal(AclSyntax.USER_TYPE + name).asMaps()));
   }
 
   @Command(
       name = "show",
       mixinStandardHelpOptions = true,
-      description = "Show how a user logs in, and all that it may do.")
+      description = "Show a user's authentication mechanisms and permissions.")
   static final class Show implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(paramLabel = "NAME", description = "The user.")
+    @Parameters(paramLabel = "NAME", description = "User name.")
     String name = "";
 
     @Override
@@ -107,7 +108,7 @@ public final class UserCommand {
       try (Admin admin = cluster.admin()) {
         Optional<List<String>> mechanisms = new ScramUsers(admin).find(name);
         Optional<AclView> rules = AclView.find(admin);
-        AclView own = rules.orElse(AclView.EMPTY).naming(AclWords.USER_TYPE + name);
+        AclView own = rules.orElse(AclView.EMPTY).forPrincipal(AclSyntax.USER_TYPE + name);
         if (mechanisms.isEmpty() && own.rules().isEmpty()) {
           throw new CommandException(noSuchUser(name));
         }
@@ -117,22 +118,23 @@ public final class UserCommand {
           return 0;
         }
         output.line(
-            output.ink(Ink.BOLD, name)
+            output.style(Style.BOLD, name)
                 + mechanisms
-                    .map(by -> "  logs in by " + String.join(", ", by))
-                    .orElse("  has no password here: it logs in otherwise, or not at all"));
+                    .map(by -> "  authenticates with " + String.join(", ", by))
+                    .orElse(
+                        "  has no password in this cluster, but may authenticate by other means"));
         if (rules.isEmpty()) {
-          output.line("may do everything, as these brokers keep no access lists");
+          output.line("all operations are allowed because ACLs are disabled");
           return 0;
         }
-        AclView all = rules.get().applyingTo(AclWords.USER_TYPE + name);
+        AclView all = rules.get().applyingTo(AclSyntax.USER_TYPE + name);
         if (all.rules().isEmpty()) {
           output.line(
-              "has no rights; "
+              "no permissions; grant one with "
                   + DURE
                   + " acl add "
                   + ShellWord.quote(name)
-                  + " --read TOPIC gives one");
+                  + " --read TOPIC");
         } else {
           all.print(output);
         }
@@ -142,13 +144,13 @@ public final class UserCommand {
   }
 
   static String noSuchUser(String name) {
-    return "no such user: " + name + "; " + DURE + " user list names them all";
+    return "no such user: " + name + "; " + DURE + " user list shows all users";
   }
 
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
-      description = "Delete users with all their rights.")
+      description = "Delete users and their ACLs.")
   static final class Delete implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -159,7 +161,8 @@ public final class UserCommand {
     public Integer call() throws Exception {
       if (cluster.loginName().filter(names::contains).isPresent()) {
         throw new CommandException(
-            "you are logged in as %s yourself%nNothing was deleted. Delete this user as another one, so that somebody can still log in."
+            ("cannot delete %s, because you are authenticated as that user%nNo users were"
+                    + " deleted. Run the command as a different user, so that you are not locked out.")
                 .formatted(cluster.loginName().get()));
       }
       try (Admin admin = cluster.majorityAdmin()) {
@@ -170,28 +173,21 @@ public final class UserCommand {
         List<String> unknown = new ArrayList<>();
         for (String name : new LinkedHashSet<>(names)) {
           List<String> mechanisms = users.find(name).orElse(List.of());
-          List<Acl> own = rules.naming(AclWords.USER_TYPE + name).rules();
+          List<Acl> own = rules.forPrincipal(AclSyntax.USER_TYPE + name).rules();
           if (mechanisms.isEmpty() && own.isEmpty()) {
             unknown.add(name);
             continue;
           }
-          // The rights last: with them, but without a password, the command can be repeated.
+          // Delete the ACLs last. If that fails, the user still has ACLs and the command can be
+          // retried.
           users.delete(name, mechanisms);
           AclChangeCommand.remove(admin, own);
           deleted.add(object("name", name, "rights", own.size()));
-          lines.add(
-              "deleted %s, with %s"
-                  .formatted(
-                      name,
-                      switch (own.size()) {
-                        case 0 -> "no rights";
-                        case 1 -> "1 right";
-                        default -> own.size() + " rights";
-                      }));
+          lines.add("deleted %s and %s".formatted(name, Plural.count(own.size(), "ACL")));
         }
         if (!deleted.isEmpty()) {
-          lines.add("Programs that are connected stay so until they connect again.");
-          cluster.say(object("deleted", deleted), String.join(System.lineSeparator(), lines));
+          lines.add("Existing connections remain open until the clients reconnect.");
+          cluster.print(object("deleted", deleted), String.join(System.lineSeparator(), lines));
         }
         if (!unknown.isEmpty()) {
           throw new CommandException(noSuchUser(String.join(", ", unknown)));

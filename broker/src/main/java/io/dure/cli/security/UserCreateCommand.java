@@ -4,7 +4,7 @@ import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.ShellWord;
-import io.dure.cli.client.AclWords;
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.SaslText;
 import io.dure.cli.terminal.CommandException;
@@ -20,10 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code dure user create}: a user with a password, rights, and files by which programs connect as
- * that user.
- */
+/** {@code dure user create}: creates a user with a password, permissions, and client files. */
 @Command(
     name = "create",
     mixinStandardHelpOptions = true,
@@ -31,52 +28,52 @@ import picocli.CommandLine.Parameters;
       "dure user create NAME [--read TOPIC...] [--write TOPIC...] [--group GROUP...]",
       "                        [--transactional-id ID...] [--admin] [OPTION...]"
     },
-    description = "Create a user with a password, rights and client files.",
+    description = "Create a user with a password, permissions, and client files.",
     footer = {
       "",
-      "For example: ${sys:dure.command:-./dure} user create billing --read orders --group billing"
+      "Example: ${sys:dure.command:-./dure} user create billing --read orders --group billing"
     })
 final class UserCreateCommand implements Callable<Integer> {
-  /** Who has not logged in has this name. */
+  /** The user name of unauthenticated clients. */
   private static final String ANONYMOUS = "ANONYMOUS";
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(paramLabel = "NAME", description = "The user's name, before all options.")
+  @Parameters(paramLabel = "NAME", description = "User name. Must precede all options.")
   String name = "";
 
-  @Mixin RightsOptions rights = new RightsOptions();
+  @Mixin PermissionOptions permissions = new PermissionOptions();
   @Mixin PasswordOptions password = new PasswordOptions();
   @Mixin ClientFileOptions fileOptions = new ClientFileOptions();
 
   @Override
   public Integer call() throws Exception {
-    requireFit(name);
-    List<Acl> asked =
-        rights.rights().stream()
+    validateName(name);
+    List<Acl> requested =
+        permissions.permissions().stream()
             .map(right ->
                 new Acl(
                     right.resource(),
-                    AclWords.USER_TYPE + name,
+                    AclSyntax.USER_TYPE + name,
                     Acl.ANY_HOST,
                     right.operation(),
                     PermissionType.ALLOW))
             .distinct()
             .toList();
     try (Admin admin = cluster.majorityAdmin()) {
-      LoginPort port = LoginPort.find(cluster, admin);
+      SaslListener port = SaslListener.find(cluster, admin);
       var users = new ScramUsers(admin);
       if (users.find(name).isPresent()) {
         throw new CommandException(
-            ("user %1$s is there already%n"
+            ("user %1$s already exists%n"
                     + DURE
-                    + " acl add %1$s --read TOPIC gives it more rights; "
+                    + " acl add %1$s --read TOPIC grants more permissions; "
                     + DURE
                     + " user password %1$s sets a new password.")
                 .formatted(ShellWord.quote(name)));
       }
       Optional<AclView> rules =
-          asked.isEmpty() ? AclView.find(admin) : Optional.of(AclView.all(admin));
+          requested.isEmpty() ? AclView.find(admin) : Optional.of(AclView.all(admin));
       ClientLogin login = port.login(cluster, name, password.password());
       List<Acl> before = rules.map(AclView::rules).orElse(List.of());
       List<Acl> added;
@@ -84,67 +81,70 @@ final class UserCreateCommand implements Callable<Integer> {
       try (files) {
         files.requireAbsent();
         files.prepare(login);
-        added = AclChangeCommand.add(admin, asked, before);
+        added = AclChangeCommand.add(admin, requested, before);
         UserPasswordCommand.set(users, login, files);
       }
-      AclView all = new AclView(before).naming(AclWords.USER_TYPE + name);
+      AclView all = new AclView(before).forPrincipal(AclSyntax.USER_TYPE + name);
       List<String> lines = new ArrayList<>();
       lines.add("created " + name);
-      asked.forEach(rule -> lines.add(AclWords.sentence(rule)));
+      requested.forEach(rule -> lines.add(AclSyntax.describe(rule)));
       all.rules().stream()
-          .filter(rule -> !asked.contains(rule))
-          .forEach(rule -> lines.add(AclWords.sentence(rule) + " (as before)"));
+          .filter(rule -> !requested.contains(rule))
+          .forEach(rule -> lines.add(AclSyntax.describe(rule) + " (unchanged)"));
       if (rules.isEmpty()) {
-        lines.add("It may do everything, as these brokers keep no access lists.");
-      } else if (asked.isEmpty() && all.rules().isEmpty()) {
+        lines.add("The user has all permissions because ACLs are disabled.");
+      } else if (requested.isEmpty() && all.rules().isEmpty()) {
         lines.add(
-            "It has no rights of its own yet; "
+            "The user has no ACLs yet; grant a permission with "
                 + DURE
                 + " acl add "
                 + ShellWord.quote(name)
-                + " --read TOPIC gives one.");
+                + " --read TOPIC");
       } else {
-        lines.addAll(AclChangeCommand.surprises(admin, before, added));
+        lines.addAll(AclChangeCommand.warnings(admin, before, added));
       }
-      lines.addAll(ClientFileOptions.advice(files, login, password.isMade(), example()));
-      cluster.say(
+      lines.addAll(ClientFileOptions.advice(files, login, password.isGenerated(), example()));
+      cluster.print(
           object(
               "created",
               name,
               "rights",
-              AclView.of(asked).asMaps(),
+              AclView.of(requested).asMaps(),
               "client",
-              ClientFileOptions.asMap(files, login, password.isMade())),
+              ClientFileOptions.asMap(files, login, password.isGenerated())),
           String.join(System.lineSeparator(), lines));
       return 0;
     }
   }
 
-  private static void requireFit(String name) {
+  private static void validateName(String name) {
     if (name.isBlank() || !SaslText.isPortable(name)) {
       throw new CommandException(
-          "a user's name has letters that all clients encode alike; not '" + name + "'");
+          "invalid user name '"
+              + name
+              + "': it must not be blank or contain characters that clients encode inconsistently");
     }
     if (name.equals("*") || name.equals(ANONYMOUS)) {
       throw new CommandException(
           name
-              + " stands for other users, who would get the rights of this one; take another name");
+              + " is reserved: its permissions would apply to other users; choose a different name");
     }
-    if (AclWords.hasType(name)) {
+    if (AclSyntax.hasType(name)) {
       throw new CommandException(
-          "give the name alone, without its type: " + name.substring(name.indexOf(':') + 1));
+          "specify the user name without a principal type: "
+              + name.substring(name.indexOf(':') + 1));
     }
   }
 
-  /** Returns a command that this user may use. */
+  /** Returns an example command that the user is authorized to run. */
   private String example() {
-    if (!rights.read.isEmpty() && !rights.groups.isEmpty()) {
-      return "consume " + sample(rights.read) + " --group " + sample(rights.groups);
+    if (!permissions.read.isEmpty() && !permissions.groups.isEmpty()) {
+      return "consume " + sample(permissions.read) + " --group " + sample(permissions.groups);
     }
-    if (!rights.read.isEmpty()) {
-      return "consume " + sample(rights.read);
+    if (!permissions.read.isEmpty()) {
+      return "consume " + sample(permissions.read);
     }
-    return rights.write.isEmpty() ? "topic list" : "produce " + sample(rights.write);
+    return permissions.write.isEmpty() ? "topic list" : "produce " + sample(permissions.write);
   }
 
   private static String sample(List<String> names) {

@@ -19,15 +19,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dure user password}: sets a new password, and writes the client files anew. */
+/** {@code dure user password}: sets a new password and rewrites the client files. */
 @Command(
     name = "password",
     mixinStandardHelpOptions = true,
-    description = "Set a new password for a user, and write its client files anew.")
+    description = "Set a new password for a user and rewrite the user's client files.")
 final class UserPasswordCommand implements Callable<Integer> {
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(paramLabel = "NAME", description = "The user.")
+  @Parameters(paramLabel = "NAME", description = "User name.")
   String name = "";
 
   @Mixin PasswordOptions password = new PasswordOptions();
@@ -37,8 +37,9 @@ final class UserPasswordCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "For the user admin of a secure cluster: the data folder of a node on this machine,"
-              + " instead of a connection. So a forgotten password is replaced.")
+          "Reset a forgotten admin password through the data directory of a local broker"
+              + " instead of connecting to the cluster. Only for the admin user of a secure"
+              + " cluster.")
   Optional<Path> data = Optional.empty();
 
   @Override
@@ -49,14 +50,14 @@ final class UserPasswordCommand implements Callable<Integer> {
       return 0;
     }
     try (Admin admin = cluster.majorityAdmin()) {
-      LoginPort port = LoginPort.find(cluster, admin);
+      SaslListener port = SaslListener.find(cluster, admin);
       var users = new ScramUsers(admin);
       if (users.find(name).isEmpty()) {
         throw new CommandException(UserCommand.noSuchUser(name));
       }
       ClientLogin login = port.login(cluster, name, password.password());
-      Optional<Path> own = cluster.clientFile().filter(_ -> isOwn());
-      // The file that commands find by themselves has to have the new password.
+      Optional<Path> own = cluster.clientFile().filter(_ -> isCurrentUser());
+      // The client file that commands detect automatically must receive the new password.
       Path usual =
           own.filter(_ -> cluster.commandConfig.isEmpty())
               .flatMap(file -> Optional.ofNullable(file.getParent()))
@@ -67,33 +68,42 @@ final class UserPasswordCommand implements Callable<Integer> {
         set(users, login, files);
       }
       List<String> lines = new ArrayList<>();
-      lines.add("%s has a new password. Programs that are connected stay so.".formatted(name));
-      lines.addAll(ClientFileOptions.advice(files, login, password.isMade(), "topic list"));
-      own.filter(file -> !files.isOne(file))
-          .ifPresent(file -> lines.add("Your own %s has the old password.".formatted(file)));
-      cluster.say(
+      lines.add("changed the password of %s; existing connections remain open".formatted(name));
+      lines.addAll(ClientFileOptions.advice(files, login, password.isGenerated(), "topic list"));
+      own.filter(file -> !files.isPropertiesFile(file))
+          .ifPresent(file ->
+              lines.add("Your client file %s still contains the old password.".formatted(file)));
+      cluster.print(
           object(
-              "changed", name, "client", ClientFileOptions.asMap(files, login, password.isMade())),
+              "changed",
+              name,
+              "client",
+              ClientFileOptions.asMap(files, login, password.isGenerated())),
           String.join(System.lineSeparator(), lines));
       return 0;
     }
   }
 
-  /** Whether the command is logged in as the user. */
-  private boolean isOwn() {
+  /** Returns whether the command is authenticated as the user whose password it changes. */
+  private boolean isCurrentUser() {
     return cluster.loginName().filter(name::equals).isPresent();
   }
 
-  /** Sets the password, and then publishes the files that have it. */
+  /** Sets the password and then publishes the files that contain it. */
   static void set(ScramUsers users, ClientLogin login, ClientFiles files)
       throws ExecutionException, InterruptedException, IOException {
     try {
       users.setPassword(login.user(), login.password());
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof RetriableException) {
-        String where = files.keepPrepared().map(file -> "If so, " + file + " has it. ").orElse("");
+        String where =
+            files
+                .keepPrepared()
+                .map(file -> "If it was, " + file + " contains the new password. ")
+                .orElse("");
         throw new CommandException(
-            "it is not known whether %s has the new password: %s%n%sRepeat the command to be sure."
+            ("cannot determine whether the password of %s was changed: %s%n%sRun the command"
+                    + " again to be sure.")
                 .formatted(login.user(), failure.getCause().getMessage(), where));
       }
       throw failure;

@@ -1,4 +1,4 @@
-/** The commands user, acl, token and ca. */
+/** The {@code user}, {@code acl}, {@code token}, and {@code ca} commands. */
 @NullMarked
 package io.dure.cli.security;
 

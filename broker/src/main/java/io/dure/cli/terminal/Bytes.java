@@ -2,15 +2,15 @@ package io.dure.cli.terminal;
 
 import java.util.Locale;
 
-/** Formats numbers of bytes for people. */
+/** Formats byte counts in human-readable units. */
 public final class Bytes {
   private static final String[] UNITS = {"B", "KB", "MB", "GB", "TB", "PB"};
 
   private Bytes() {}
 
   /**
-   * Formats with at least two digits, in the smallest unit with which the number is below 1,000. 1
-   * KB is 1,024 B.
+   * Formats a size with at least two digits, in the smallest unit that keeps the number below
+   * 1,000. 1 KB is 1,024 B.
    */
   public static String text(long bytes) {
     double value = bytes;

@@ -1,6 +1,9 @@
 package io.dure.cli.terminal;
 
-/** The command failed. The message says why, and what to do. */
+/**
+ * Thrown when a command fails. The message is shown to the user and states the cause and the
+ * remedy.
+ */
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -2,18 +2,18 @@ package io.dure.cli.terminal;
 
 import io.dure.base.ShellWord;
 
-/** Writes names into commands that are suggested to a person. */
+/** Quotes names for use in commands that are suggested to the user. */
 public final class CommandWords {
   private CommandWords() {}
 
-  /** Returns a command's last argument, so that neither a shell nor the parser changes it. */
+  /** Quotes a command's last argument so that neither the shell nor the parser reinterprets it. */
   public static String last(String name) {
     return (name.startsWith("-") ? "-- " : "") + ShellWord.quote(name);
   }
 
   /**
-   * Returns a name for {@code acl add}, or the placeholder if that command would take the name for
-   * an option or a prefix.
+   * Quotes a name for {@code acl add}, or returns the placeholder if that command would interpret
+   * the name as an option or a prefix.
    */
   public static String inAcl(String name, String placeholder) {
     return name.isEmpty() || name.startsWith("-") || name.endsWith("*")

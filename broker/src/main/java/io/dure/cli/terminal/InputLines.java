@@ -11,14 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Reads the lines of an input as bytes, in any encoding. Removes Windows line ends and a byte order
- * mark; if the mark says UTF-16, the lines are converted to UTF-8.
+ * Reads lines as bytes, in any encoding. Strips Windows line endings and a byte order mark. If the
+ * mark indicates UTF-16, the lines are converted to UTF-8.
  */
 public final class InputLines {
   private static final int MARK_BYTES = 3;
 
   private interface Source {
-    /** Returns the next byte; -1 at the end. */
+    /** Returns the next byte, or -1 at the end of the input. */
     int read() throws IOException;
   }
 
@@ -27,7 +27,7 @@ public final class InputLines {
   public InputLines(InputStream input) throws IOException {
     var buffered = new BufferedInputStream(input, 1 << 16);
     buffered.mark(MARK_BYTES);
-    // Read the mark byte by byte, so as not to block for input that is not typed yet.
+    // Read the mark byte by byte to avoid blocking on input that has not been typed yet.
     int first = buffered.read();
     int second = first == 0xef || first == 0xff || first == 0xfe ? buffered.read() : -1;
     if (first == 0xff && second == 0xfe) {
@@ -43,8 +43,8 @@ public final class InputLines {
   }
 
   /**
-   * Returns the next line without its line end; empty at the end of the input. Blocks until the
-   * line is complete.
+   * Returns the next line without its line ending, or empty at the end of the input. Blocks until
+   * the line is complete.
    */
   public Optional<byte[]> next() throws IOException {
     int next = source.read();
@@ -62,12 +62,12 @@ public final class InputLines {
   private static Source converted(InputStream input, Charset charset) {
     Reader reader = new InputStreamReader(input, charset);
     return new Source() {
-      private byte[] letter = new byte[0];
+      private byte[] encoded = new byte[0];
       private int at;
 
       @Override
       public int read() throws IOException {
-        if (at == letter.length) {
+        if (at == encoded.length) {
           int unit = reader.read();
           if (unit < 0) {
             return -1;
@@ -76,10 +76,10 @@ public final class InputLines {
           if (Character.isHighSurrogate((char) unit)) {
             text += (char) reader.read();
           }
-          letter = text.getBytes(StandardCharsets.UTF_8);
+          encoded = text.getBytes(StandardCharsets.UTF_8);
           at = 0;
         }
-        return letter[at++] & 0xff;
+        return encoded[at++] & 0xff;
       }
     };
   }

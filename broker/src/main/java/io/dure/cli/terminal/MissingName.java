@@ -8,31 +8,32 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A topic or group that a command would create as a side effect, possibly from a mistyped name. A
- * person at a terminal is asked first. A script gets a warning, as it may rely on the creation.
+ * A topic or group that a command would create as a side effect, possibly because of a typo. An
+ * interactive user is prompted first. A script only gets a warning, because it may rely on the
+ * creation.
  *
  * @param kind {@code topic} or {@code group}
- * @param similar an existing name that is close to this one
+ * @param similar an existing name that is similar to this one
  */
 public record MissingName(String kind, String name, Optional<String> similar) {
-  private static final int MAX_ANSWER_LENGTH = 80;
+  private static final int MAX_RESPONSE_LENGTH = 80;
 
   public static MissingName among(String kind, String name, Collection<String> existing) {
     return new MissingName(kind, name, SimilarName.of(name, existing));
   }
 
-  /** Prints a warning on standard error, followed by what happens now. */
+  /** Prints a warning and its consequence to standard error. */
   public void warn(String consequence) {
-    TerminalOutput.aside().line("warning: " + description() + " " + consequence);
+    TerminalOutput.standardError().line("warning: " + description() + " " + consequence);
   }
 
-  /** Asks whether to create it, and fails unless the answer is yes. */
+  /** Prompts for confirmation to create the resource, and fails unless the user confirms. */
   public void confirm() throws IOException {
-    TerminalOutput.aside().line(description());
-    TerminalOutput.aside().prompt("Create " + kind + " " + name + "? [y/N] ");
+    TerminalOutput.standardError().line(description());
+    TerminalOutput.standardError().prompt("Create " + kind + " " + name + "? [y/N] ");
     if (!readLine(System.in).strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
       throw new CommandException(
-          "nothing was changed; correct the name, or create the " + kind + " with --create");
+          "no changes were made; correct the name, or create the " + kind + " with --create");
     }
   }
 
@@ -41,11 +42,11 @@ public record MissingName(String kind, String name, Optional<String> similar) {
         .formatted(kind, name, similar.map(other -> " Did you mean " + other + "?").orElse(""));
   }
 
-  /** Reads no further than the end of the line, as records may follow. */
+  /** Reads one line without reading ahead, because records may follow. */
   private static String readLine(InputStream input) throws IOException {
     var line = new StringBuilder();
     for (int c = input.read(); c >= 0 && c != '\n'; c = input.read()) {
-      if (line.length() < MAX_ANSWER_LENGTH) {
+      if (line.length() < MAX_RESPONSE_LENGTH) {
         line.append((char) c);
       }
     }

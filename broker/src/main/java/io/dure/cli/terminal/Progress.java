@@ -4,25 +4,28 @@ import static io.dure.base.ProgramName.DURE;
 
 import java.util.concurrent.Callable;
 
-/** Waits for a long operation of the cluster, and prints its progress. */
+/** Waits for a long-running cluster operation and prints its progress. */
 public final class Progress {
-  private static final long LOOK_INTERVAL_MS = 300;
+  private static final long POLL_INTERVAL_MS = 300;
 
-  /** After this long without progress the operation counts as stuck. */
+  /** The time without progress after which the operation is considered stuck. */
   private static final long STUCK_AFTER_MS = 120_000;
 
   private Progress() {}
 
   /**
-   * @param left what remains to be done; 0 at the end
+   * @param left the amount of remaining work; 0 when the operation is complete
    */
   public record Step(long left, String text) {}
 
-  /** Returns when nothing is left. Throws a {@link CommandException} if there is no progress. */
-  public static void await(TerminalOutput terminalOutput, Callable<Step> look) throws Exception {
+  /**
+   * Waits until no work remains. Throws a {@link CommandException} if the operation stops making
+   * progress.
+   */
+  public static void await(TerminalOutput terminalOutput, Callable<Step> poll) throws Exception {
     long changedNs = System.nanoTime();
     String last = "";
-    for (Step step = look.call(); step.left() > 0; step = look.call()) {
+    for (Step step = poll.call(); step.left() > 0; step = poll.call()) {
       if (!step.text().equals(last)) {
         last = step.text();
         changedNs = System.nanoTime();
@@ -30,16 +33,15 @@ public final class Progress {
       } else if (System.nanoTime() - changedNs > STUCK_AFTER_MS * 1_000_000) {
         throw new CommandException(
             last
-                + ", and nothing has changed for "
+                + "; no progress for "
                 + STUCK_AFTER_MS / 1_000
                 + " s; "
                 + DURE
-                + " status shows what is behind, "
+                + " status shows out-of-sync replicas, and "
                 + DURE
-                + " broker balance what is to move."
-                + " The cluster goes on with it by itself.");
+                + " broker balance shows pending moves. The operation continues in the background.");
       }
-      Thread.sleep(LOOK_INTERVAL_MS);
+      Thread.sleep(POLL_INTERVAL_MS);
     }
   }
 }

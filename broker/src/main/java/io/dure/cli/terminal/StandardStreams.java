@@ -15,13 +15,13 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
 /**
- * What the standard streams of this process are connected to. The launcher lists the file
- * descriptors that are terminals in a system property, as Java cannot test them one by one.
+ * Detects whether the standard streams of this process are terminals or pipes. The launcher lists
+ * the terminal file descriptors in a system property because Java cannot test them individually.
  */
 public final class StandardStreams {
   private static final String TERMINALS = System.getProperty("dure.terminals", "");
 
-  /** Only asked for the number of unread bytes; it is never read or closed. */
+  /** Used only to query the number of unread bytes. It is never read or closed. */
   private static final FileInputStream OUTPUT = new FileInputStream(FileDescriptor.out);
 
   private static final int DRAIN_TIMEOUT_MS = 1_000;
@@ -29,7 +29,7 @@ public final class StandardStreams {
 
   private StandardStreams() {}
 
-  /** Returns whether a person can see a question on standard error, and type the answer. */
+  /** Returns whether a user can see a prompt on standard error and type a response. */
   public static boolean isInteractive() {
     return TERMINALS.contains("0") && TERMINALS.contains("2");
   }
@@ -44,8 +44,8 @@ public final class StandardStreams {
   }
 
   /**
-   * Returns whether the reader of standard output has closed its pipe without reading all of it.
-   * Waits up to a second for a reader that has done neither.
+   * Returns whether the reader of standard output has closed the pipe without reading all of the
+   * output. Waits up to a second for the reader to do one or the other.
    */
   public static boolean hasReaderDiscardedOutput() {
     for (int waitedMs = 0;
@@ -66,7 +66,7 @@ public final class StandardStreams {
     }
   }
 
-  /** The system call poll(2). Linking it loads many classes, so this happens on first use. */
+  /** The poll(2) system call. It is linked on first use because linking loads many classes. */
   private static final class Poll {
     private static final int STANDARD_OUTPUT = 1;
     private static final int POLLERR = 0x8;
@@ -86,7 +86,7 @@ public final class StandardStreams {
 
     private Poll() {}
 
-    /** Waits for standard output to lose its reader, and returns whether it has. */
+    /** Waits for the reader of standard output to close the pipe, and returns whether it did. */
     static boolean reportsError(int timeoutMs) {
       try (Arena arena = Arena.ofConfined()) {
         MemorySegment pollfd = arena.allocate(POLLFD_BYTES, Integer.BYTES);

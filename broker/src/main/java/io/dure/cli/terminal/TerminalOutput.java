@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Prints text for people: in colour on a terminal, and with aligned tables. Control characters in
- * the text are escaped here, so callers may pass names that clients have chosen. After a failed
- * write nothing more is written, and {@link #failure} returns the cause. Thread-safe.
+ * Prints human-readable output, with aligned tables and with color on a terminal. Control
+ * characters are escaped, so callers may pass client-supplied names. After a write fails, nothing
+ * more is written and {@link #failure} returns the cause. Thread-safe.
  */
 public final class TerminalOutput {
   /** The text styles, named by their meaning. */
-  public enum Ink {
+  public enum Style {
     PLAIN("\u001b[0m"),
     BOLD("\u001b[1m"),
     DIM("\u001b[2m"),
@@ -30,16 +30,16 @@ public final class TerminalOutput {
 
     private final String code;
 
-    Ink(String code) {
+    Style(String code) {
       this.code = code;
     }
   }
 
   /**
-   * Precedes the ordinal of an {@link Ink} in a text until it is printed. It is random, so that
-   * text from a client cannot contain it.
+   * The marker that precedes an {@link Style} ordinal in text until the text is printed. It is
+   * random, so that client-supplied text cannot contain it.
    */
-  private static final String INK_MARK =
+  private static final String STYLE_MARK =
       "ink" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "x";
 
   private static final TerminalOutput STANDARD =
@@ -47,28 +47,28 @@ public final class TerminalOutput {
           new FileOutputStream(FileDescriptor.out), Boolean.getBoolean("dure.colour"));
 
   private final OutputStream out;
-  private final boolean coloured;
+  private final boolean colored;
   private Optional<IOException> failure = Optional.empty();
 
-  TerminalOutput(OutputStream out, boolean coloured) {
+  TerminalOutput(OutputStream out, boolean colored) {
     this.out = out;
-    this.coloured = coloured;
+    this.colored = colored;
   }
 
-  /** Returns standard output in UTF-8, in colour if the launcher found that it is a terminal. */
+  /** Returns standard output in UTF-8, with color if the launcher detected a terminal. */
   public static TerminalOutput standard() {
     return STANDARD;
   }
 
-  /** Returns standard error, for messages to people while a program reads standard output. */
-  public static TerminalOutput aside() {
+  /** Returns standard error, for messages to the user while a program reads standard output. */
+  public static TerminalOutput standardError() {
     return new TerminalOutput(System.err, false);
   }
 
-  /** Returns the text in a style. The result is only meant to be printed by this class. */
-  public String ink(Ink ink, String text) {
-    return coloured && ink != Ink.PLAIN
-        ? INK_MARK + ink.ordinal() + text + INK_MARK + Ink.PLAIN.ordinal()
+  /** Returns the text with a style applied. The result must be printed by this class. */
+  public String style(Style style, String text) {
+    return colored && style != Style.PLAIN
+        ? STYLE_MARK + style.ordinal() + text + STYLE_MARK + Style.PLAIN.ordinal()
         : text;
   }
 
@@ -84,14 +84,14 @@ public final class TerminalOutput {
     write(line);
   }
 
-  /** Prints a text whose line breaks are this program's own. */
+  /** Prints text whose line breaks are trusted, because they were inserted by this program. */
   public void lines(String text) {
     for (String line : text.split("\n", -1)) {
       line(line);
     }
   }
 
-  /** Prints a question, after which the cursor stays on the line. */
+  /** Prints a prompt without a trailing line break. */
   void prompt(String text) {
     write(printable(text).getBytes(StandardCharsets.UTF_8));
   }
@@ -100,16 +100,16 @@ public final class TerminalOutput {
     line("");
   }
 
-  /** Returns why a write has failed; empty if everything was written. */
+  /** Returns the cause of a failed write, or empty if all output was written. */
   public synchronized Optional<IOException> failure() {
     return failure;
   }
 
   private String printable(String text) {
     String printable = PrintableText.escape(text);
-    if (coloured) {
-      for (Ink ink : Ink.values()) {
-        printable = printable.replace(INK_MARK + ink.ordinal(), ink.code);
+    if (colored) {
+      for (Style style : Style.values()) {
+        printable = printable.replace(STYLE_MARK + style.ordinal(), style.code);
       }
     }
     return printable;
@@ -127,17 +127,17 @@ public final class TerminalOutput {
     }
   }
 
-  /** Prints rows under their heads. Each column is as wide as its widest cell. */
-  public void table(List<String> heads, List<List<Cell>> rows) {
-    int[] widths = new int[heads.size()];
+  /** Prints a table with headings. Each column is as wide as its widest cell. */
+  public void table(List<String> headings, List<List<Cell>> rows) {
+    int[] widths = new int[headings.size()];
     for (int i = 0; i < widths.length; i++) {
-      widths[i] = width(heads.get(i));
+      widths[i] = width(headings.get(i));
       for (List<Cell> row : rows) {
         widths[i] = Math.max(widths[i], width(row.get(i).text()));
       }
     }
     var headCells = new ArrayList<Cell>();
-    heads.forEach(head -> headCells.add(new Cell(head, Ink.DIM)));
+    headings.forEach(head -> headCells.add(new Cell(head, Style.DIM)));
     row(headCells, widths);
     rows.forEach(row -> row(row, widths));
   }
@@ -148,7 +148,7 @@ public final class TerminalOutput {
       Cell cell = cells.get(i);
       boolean last = i == widths.length - 1;
       String padding = last ? "" : " ".repeat(widths[i] - width(cell.text()) + 2);
-      line.append(ink(cell.ink(), cell.text())).append(padding);
+      line.append(style(cell.style(), cell.text())).append(padding);
     }
     line(line.toString());
   }
@@ -161,14 +161,14 @@ public final class TerminalOutput {
   }
 
   /** One cell of a table. */
-  public record Cell(String text, Ink ink) {
+  public record Cell(String text, Style style) {
     public Cell {
-      // Before the columns are measured.
+      // Escape before the column widths are measured.
       text = PrintableText.escape(text);
     }
 
     public static Cell of(Object text) {
-      return new Cell(String.valueOf(text), Ink.PLAIN);
+      return new Cell(String.valueOf(text), Style.PLAIN);
     }
   }
 }

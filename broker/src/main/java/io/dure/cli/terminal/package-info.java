@@ -1,4 +1,4 @@
-/** Input, output, progress and errors of all commands. */
+/** Input, output, progress reporting, and errors shared by all commands. */
 @NullMarked
 package io.dure.cli.terminal;
 

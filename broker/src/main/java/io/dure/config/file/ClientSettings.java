@@ -12,7 +12,7 @@ import org.apache.kafka.common.security.JaasContext;
  * only as a timeout or without naming the setting.
  */
 public final class ClientSettings {
-  /** The system property that names a JAAS file. */
+  /** The system property that specifies a JAAS file. */
   public static final String JAAS_FILE = "java.security.auth.login.config";
 
   private static final String PROTOCOL = "security.protocol";
@@ -69,7 +69,10 @@ public final class ClientSettings {
     }
   }
 
-  /** The parser's own message is not shown: it can quote a part of the password. */
+  /**
+   * Validates a JAAS configuration. The parser's message is not shown because it can contain part
+   * of the password.
+   */
   private static void checkJaas(String jaas) throws ConfigException {
     String outsideQuotes = jaas.replaceAll("\"(?:[^\"\\\\]|\\\\.)*+\"", "");
     for (int i = 0; i < outsideQuotes.length(); i++) {
@@ -84,7 +87,8 @@ public final class ClientSettings {
       JaasContext.loadClientContext(Map.of(JAAS, new Password(jaas)));
     } catch (KafkaException | IllegalArgumentException e) {
       throw new ConfigException(
-          "%s cannot be parsed; it takes one login module with quoted values and a final semicolon, such as: %s"
+          ("%s cannot be parsed; it must contain one login module with quoted values and a"
+                  + " final semicolon, such as: %s")
               .formatted(JAAS, JAAS_FORM));
     }
   }

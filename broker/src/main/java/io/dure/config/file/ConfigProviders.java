@@ -57,7 +57,9 @@ final class ConfigProviders {
           case PACKAGE + "DirectoryConfigProvider" -> new DirectoryConfigProvider();
           default ->
               throw new ConfigException(
-                  "%s must be EnvVarConfigProvider, FileConfigProvider or DirectoryConfigProvider, with the prefix %s (other classes are not loaded)"
+                  ("%s must be EnvVarConfigProvider, FileConfigProvider or"
+                          + " DirectoryConfigProvider, with the prefix %s (other classes are not"
+                          + " supported)")
                       .formatted(classKey, PACKAGE));
         };
     String prefix = KEY + "." + name + ".param.";

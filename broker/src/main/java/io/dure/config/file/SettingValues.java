@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Turns settings as they are written into the values that Kafka would use. */
+/** Converts raw settings into the values that Kafka would use. */
 public final class SettingValues {
   private SettingValues() {}
 

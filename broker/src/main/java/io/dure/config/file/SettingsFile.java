@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * Reads a file of settings, {@code key=value} on each line, in UTF-8 or the encoding of its byte
+ * Reads a settings file with one {@code key=value} per line, in UTF-8 or the encoding of its byte
  * order mark. Comments may be in any encoding.
  */
 public final class SettingsFile {
@@ -24,16 +24,16 @@ public final class SettingsFile {
 
   private SettingsFile() {}
 
-  /** Returns the settings as they are written; see {@link SettingValues}. */
+  /** Returns the raw settings; see {@link SettingValues}. */
   public static Map<String, String> read(String name) throws ConfigException {
     var properties = new Properties();
     try {
       byte[] bytes = Files.readAllBytes(Path.of(name));
       properties.load(new StringReader(text(bytes)));
     } catch (NoSuchFileException e) {
-      throw new ConfigException("there is no such file");
+      throw new ConfigException("no such file");
     } catch (AccessDeniedException e) {
-      throw new ConfigException("this user may not read it");
+      throw new ConfigException("permission denied");
     } catch (IOException | IllegalArgumentException e) {
       throw new ConfigException(String.valueOf(e.getMessage()));
     }
@@ -64,8 +64,8 @@ public final class SettingsFile {
   }
 
   /**
-   * Removes comments, which may be in any encoding. Refuses settings that are not ASCII here: with
-   * a wrong encoding, a data folder would get another name.
+   * Removes comments, which may be in any encoding. Rejects non-ASCII settings, because a wrong
+   * encoding could change a value such as the name of the data directory.
    */
   private static String withoutComments(String text) throws ConfigException {
     var settings = new StringBuilder();
@@ -75,7 +75,7 @@ public final class SettingsFile {
       boolean comment = line.stripLeading().startsWith("#") || line.stripLeading().startsWith("!");
       if (!comment && line.chars().anyMatch(letter -> letter > 0x7f)) {
         throw new ConfigException(
-            "line %d is not in UTF-8; save the file as UTF-8".formatted(number));
+            "line %d is not valid UTF-8; save the file as UTF-8".formatted(number));
       }
       settings.append(comment ? "" : line).append('\n');
     }

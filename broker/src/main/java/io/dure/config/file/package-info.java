@@ -2,7 +2,7 @@
  * The reader of broker and client configuration files: their encoding, config providers, and the
  * normalization of values.
  *
- * <p>Start reading at {@link io.dure.config.file.SettingsFile} and {@link
+ * <p>The entry points are {@link io.dure.config.file.SettingsFile} and {@link
  * io.dure.config.file.SettingValues}.
  */
 @NullMarked

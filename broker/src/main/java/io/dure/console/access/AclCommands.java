@@ -2,7 +2,7 @@ package io.dure.console.access;
 
 import static io.dure.base.ProgramName.DURE;
 
-import io.dure.console.login.Visitor;
+import io.dure.console.login.ConsoleUser;
 import io.dure.rpc.Denial;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
@@ -13,17 +13,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The commands that give a right, for people to copy. Names come from clients, who may have chosen
- * them for what a shell makes of them: a command is only made if it means exactly this right.
+ * Builds ACL commands for users to copy. Names are supplied by clients and may be crafted for shell
+ * injection, so a command is built only if it grants exactly the intended permission.
  */
 public final class AclCommands {
-  /** A shell and the command line take such a word as it is. */
+  /** Matches words that the shell and the CLI accept without quoting. */
   private static final String PLAIN = "\\w[\\w.,@%+=/-]*";
 
-  /** The command line takes a word of this form for a principal, and any other for a user. */
+  /** The CLI parses a word of this form as a principal, and any other word as a user name. */
   private static final String PRINCIPAL = "[A-Z][A-Za-z]*:.+";
 
-  /** The options of {@code acl add} that give what a producer or a consumer needs. */
+  /** The options of {@code acl add} that grant the permissions needed by a producer or consumer. */
   enum Grant {
     READ(AclOperation.READ, ResourceType.TOPIC),
     WRITE(AclOperation.WRITE, ResourceType.TOPIC),
@@ -41,7 +41,7 @@ public final class AclCommands {
 
   private AclCommands() {}
 
-  /** Returns an ACL in Kafka's words. */
+  /** Formats an ACL in Kafka's terms. */
   public static String text(Acl rule) {
     return "%s %s %s %s%s, %s, host %s"
         .formatted(
@@ -54,12 +54,12 @@ public final class AclCommands {
             rule.host());
   }
 
-  /** The command that allows exactly the denied operation. */
+  /** Returns the command that allows exactly the denied operation. */
   public static Optional<String> allowing(Denial denial) {
     return allowing(denial.principal(), denial.operation(), denial.type(), denial.name());
   }
 
-  /** The command that allows an operation; empty if the name cannot be typed. */
+  /** Returns the command that allows an operation, or empty if the name cannot be typed safely. */
   static Optional<String> allowing(
       String principal, AclOperation operation, ResourceType type, String name) {
     if (isArgumentFile(name)) {
@@ -69,21 +69,27 @@ public final class AclCommands {
           .flatMap(grant -> granting(principal, grant, name));
     }
     return isTypablePrincipal(principal) && isTypable(name)
-        ? Optional.of(DURE + " acl add " + right(principal, operation, type, name))
+        ? Optional.of(DURE + " acl add " + aclArguments(principal, operation, type, name))
         : Optional.empty();
   }
 
-  /** The command with an option such as {@code --write}; empty if the name cannot be typed. */
+  /**
+   * Returns the command that uses an option such as {@code --write}, or empty if the name cannot be
+   * typed safely.
+   */
   static Optional<String> granting(String principal, Grant grant, String name) {
     String separator = isArgumentFile(name) ? "=" : " ";
     return isTypablePrincipal(principal) && isTypable(name)
         ? Optional.of(
             "%s acl add %s --%s%s%s"
-                .formatted(DURE, user(principal), word(grant), separator, typed(name)))
+                .formatted(DURE, user(principal), word(grant), separator, quoted(name)))
         : Optional.empty();
   }
 
-  /** The command line of earlier releases replaces such an argument by the contents of a file. */
+  /**
+   * Returns whether the CLI of earlier releases would replace the argument with the contents of a
+   * file.
+   */
   private static boolean isArgumentFile(String name) {
     return name.startsWith("@");
   }
@@ -92,7 +98,7 @@ public final class AclCommands {
     return isTypable(principal) && principal.matches(PRINCIPAL);
   }
 
-  /** The command that removes a rule which denies something. */
+  /** Returns the command that removes a DENY rule. */
   public static Optional<String> removing(Acl rule) {
     String pattern = rule.resource().name();
     boolean isPrefix = rule.resource().patternType() == PatternType.PREFIXED;
@@ -105,23 +111,25 @@ public final class AclCommands {
         || !(isAnyHost || rule.host().matches("[\\p{XDigit}.:/]+"))) {
       return Optional.empty();
     }
-    String from = isAnyHost ? "" : " --from " + typed(rule.host());
+    String from = isAnyHost ? "" : " --from " + quoted(rule.host());
     return Optional.of(
         (DURE + " acl remove %s --deny%s")
             .formatted(
-                right(rule.principal(), rule.operation(), rule.resource().type(), name), from));
+                aclArguments(rule.principal(), rule.operation(), rule.resource().type(), name),
+                from));
   }
 
-  private static String right(
+  private static String aclArguments(
       String principal, AclOperation operation, ResourceType type, String name) {
-    String right = "%s %s %s".formatted(user(principal), word(operation), word(type));
-    return type == ResourceType.CLUSTER ? right : right + " " + typed(name);
+    String aclArguments = "%s %s %s".formatted(user(principal), word(operation), word(type));
+    return type == ResourceType.CLUSTER ? aclArguments : aclArguments + " " + quoted(name);
   }
 
   /**
-   * Whether a name can stand in a command. Control characters could end what is pasted into a
-   * terminal, others turn the direction of text; a star at the end stands for all names that begin
-   * so, a dash in front for an option. Of names that are too long only the beginning is known.
+   * Returns whether a name is safe to use in a command. Control characters could terminate a paste
+   * in a terminal, and other invisible characters change the text direction. A trailing asterisk
+   * denotes a prefix, and a leading dash denotes an option. Names that are too long have been
+   * truncated.
    */
   private static boolean isTypable(String name) {
     return !name.isEmpty()
@@ -141,19 +149,23 @@ public final class AclCommands {
           Character.PRIVATE_USE,
           Character.UNASSIGNED ->
           true;
-      case Character.SPACE_SEPARATOR -> letter != ' '; // browsers copy some as a plain space
-      default -> letter == 0xFFFD; // stands for bytes that are not UTF-8
+      case Character.SPACE_SEPARATOR ->
+          letter != ' '; // browsers copy some of these as a plain space
+      default -> letter == 0xFFFD; // replaces bytes that are not valid UTF-8
     };
   }
 
-  /** The name without its type where nobody could take it for something else. */
+  /** Returns the principal name without its type, if that is unambiguous. */
   private static String user(String principal) {
-    String name = new Visitor(principal, "", false).name();
-    return name.matches(PLAIN) ? name : typed(principal);
+    String name = new ConsoleUser(principal, "", false).name();
+    return name.matches(PLAIN) ? name : quoted(principal);
   }
 
-  /** Quotes and backslashes go outside the quotes, where fish reads them as POSIX shells do. */
-  private static String typed(String name) {
+  /**
+   * Quotes a name for the shell. Quotes and backslashes are escaped outside the quotes, where fish
+   * parses them as POSIX shells do.
+   */
+  private static String quoted(String name) {
     return name.matches(PLAIN) ? name : "'" + name.replaceAll("['\\\\]", "'\\\\$0'") + "'";
   }
 

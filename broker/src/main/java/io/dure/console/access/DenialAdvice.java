@@ -1,7 +1,7 @@
 package io.dure.console.access;
 
 import io.dure.console.access.AclCommands.Grant;
-import io.dure.console.login.Rights;
+import io.dure.console.login.Permissions;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.Denial;
@@ -20,26 +20,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Suggests the commands that let a denied client do its job.
+ * Suggests the commands that grant a denied client the permissions it needs.
  *
- * <p>A client is denied at its first request, which needs less than the job does: DESCRIBE to find
- * a topic or a coordinator, IDEMPOTENT_WRITE to get a producer id. So the job is inferred from the
- * client's other denials, and then from its permissions. That is a guess: every job that fits is
- * offered, the likeliest first. One instance serves one request.
+ * <p>A client is denied at its first request, which needs fewer permissions than its actual job:
+ * DESCRIBE to find a topic or a coordinator, IDEMPOTENT_WRITE to get a producer ID. The job is
+ * therefore inferred from the client's other denials, and then from its permissions. This is a
+ * heuristic, so every matching job is offered, the most likely first. An instance serves a single
+ * request.
  */
 public final class DenialAdvice {
-  /** Denials of one principal and address that are further apart are unrelated. */
+  /**
+   * Denials of the same principal and address that are further apart than this are considered
+   * unrelated.
+   */
   private static final long RELATED_MS = 10_000;
 
   private static final int MAX_TOPICS = 3;
 
-  /** What a command is for. */
+  /** The purpose of a command. */
   public enum Purpose {
     CONSUME,
     PRODUCE,
-    /** To produce to a topic that is not known: the command has a placeholder. */
+    /** Produce to an unknown topic. The command contains a placeholder. */
     PRODUCE_TO_UNKNOWN,
-    /** To allow the denied operation and nothing else. */
+    /** Allow only the denied operation. */
     EXACT,
     REMOVE_RULE
   }
@@ -54,25 +58,25 @@ public final class DenialAdvice {
 
   private final Map<Client, List<Denial>> byClient;
   private final ClusterImage image;
-  private final VisitorRights visitor;
-  private final BiFunction<String, String, Rights> rightsOf;
+  private final UserPermissions visitor;
+  private final BiFunction<String, String, Permissions> permissionsOf;
   private final Map<String, Acl> denyRules = new HashMap<>();
   private final Map<Denial, Purpose> jobs = new HashMap<>();
 
   /**
-   * @param denials of all brokers, as the requests of one client go to several
-   * @param image has only the topics that the visitor may describe
-   * @param rightsOf returns the permissions of a principal at an address
+   * @param denials the denials of all brokers, because a client sends requests to several brokers
+   * @param image an image with only the topics that the user may describe
+   * @param permissionsOf returns the permissions of a principal at an address
    */
   public DenialAdvice(
       List<Denial> denials,
       ClusterImage image,
-      VisitorRights visitor,
-      BiFunction<String, String, Rights> rightsOf) {
+      UserPermissions visitor,
+      BiFunction<String, String, Permissions> permissionsOf) {
     this.byClient = denials.stream().collect(Collectors.groupingBy(Client::of));
     this.image = image;
     this.visitor = visitor;
-    this.rightsOf = rightsOf;
+    this.permissionsOf = permissionsOf;
     image
         .acls()
         .forEach(acl -> {
@@ -82,7 +86,7 @@ public final class DenialAdvice {
         });
   }
 
-  /** Returns the suggestions for a denial; none for a name that cannot be typed safely. */
+  /** Returns the suggestions for a denial, or an empty list if the name cannot be typed safely. */
   public List<Suggestion> suggestions(Denial denial) {
     if (denial.rule().isPresent()) {
       return suggest(
@@ -119,8 +123,8 @@ public final class DenialAdvice {
   }
 
   /**
-   * WRITE on any topic allows a producer id. The topic is one that the producer was denied, or else
-   * one that it may describe.
+   * Suggests WRITE on a topic, because WRITE on any topic allows a client to get a producer ID.
+   * Prefers topics that the producer was denied, and otherwise topics that it may describe.
    */
   private List<Suggestion> forProducerId(Denial denial) {
     List<String> denied =
@@ -148,16 +152,16 @@ public final class DenialAdvice {
 
   /** Returns the topics that the client may describe, up to one more than are suggested. */
   private List<String> describable(Denial denial) {
-    Rights rights = rightsOf.apply(denial.principal(), denial.host());
+    Permissions permissions = permissionsOf.apply(denial.principal(), denial.host());
     return image.topics().stream()
         .filter(topic -> !topic.internal())
         .map(TopicImage::name)
-        .filter(name -> rights.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, name))
+        .filter(name -> permissions.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, name))
         .limit(MAX_TOPICS + 1)
         .toList();
   }
 
-  /** Returns why the client asked for a topic; EXACT if nothing indicates a job. */
+  /** Infers why the client requested a topic. Returns EXACT if there is no evidence of a job. */
   private Purpose job(Denial denial) {
     return jobs.computeIfAbsent(
         denial,
@@ -180,11 +184,11 @@ public final class DenialAdvice {
   }
 
   private Purpose usualJob(Denial denial) {
-    Rights rights = rightsOf.apply(denial.principal(), denial.host());
-    boolean produces = rights.showsOnAny(AclOperation.WRITE, ResourceType.TOPIC);
+    Permissions permissions = permissionsOf.apply(denial.principal(), denial.host());
+    boolean produces = permissions.showsOnAny(AclOperation.WRITE, ResourceType.TOPIC);
     boolean consumes =
-        rights.showsOnAny(AclOperation.READ, ResourceType.GROUP)
-            || rights.showsOnAny(AclOperation.READ, ResourceType.TOPIC);
+        permissions.showsOnAny(AclOperation.READ, ResourceType.GROUP)
+            || permissions.showsOnAny(AclOperation.READ, ResourceType.TOPIC);
     if (produces == consumes) {
       return Purpose.EXACT;
     }
@@ -198,7 +202,10 @@ public final class DenialAdvice {
         .sorted(Comparator.comparingLong(each -> distanceMs(each, denial)));
   }
 
-  /** A client may repeat one request and not the other, so their beginnings count too. */
+  /**
+   * Returns the time between two denials. First occurrences count too, because a client may retry
+   * only one of the requests.
+   */
   private static long distanceMs(Denial one, Denial other) {
     return Math.min(
         Math.abs(one.lastMs() - other.lastMs()), Math.abs(one.firstMs() - other.firstMs()));

@@ -14,30 +14,33 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The node as a visitor sees it who may not describe every topic: the others are missing in its
- * image. All pages find topics there, so that for them, too, those topics do not exist.
+ * A view of the broker for a user who may not describe every topic. The other topics are removed
+ * from the image. All pages look up topics in the image, so they treat those topics as nonexistent.
  */
 public final class VisibleNode implements NodeView {
   private final NodeView node;
-  private final VisitorRights rights;
+  private final UserPermissions permissions;
   private Seen seen = new Seen(ClusterImage.EMPTY, ClusterImage.EMPTY);
 
   /**
-   * @param visible what of {@code whole} the visitor may know
+   * @param visible the part of {@code whole} that the user may see
    */
   private record Seen(ClusterImage whole, ClusterImage visible) {}
 
-  public VisibleNode(NodeView node, VisitorRights rights) {
+  public VisibleNode(NodeView node, UserPermissions permissions) {
     this.node = node;
-    this.rights = rights;
+    this.permissions = permissions;
   }
 
-  /** The access lists are in the image, too: the same one shows the same. */
+  /**
+   * Returns the filtered image. It can be cached per image, because the image also contains the
+   * ACLs.
+   */
   @Override
   public synchronized ClusterImage image() {
     ClusterImage whole = node.image();
     if (!Identity.same(seen.whole(), whole)) {
-      seen = new Seen(whole, whole.showing(topic -> rights.showsTopic(topic.name())));
+      seen = new Seen(whole, whole.filterTopics(topic -> permissions.showsTopic(topic.name())));
     }
     return seen.visible();
   }
@@ -73,13 +76,13 @@ public final class VisibleNode implements NodeView {
   }
 
   @Override
-  public NodeMetrics reading() {
-    return node.reading();
+  public NodeMetrics metrics() {
+    return node.metrics();
   }
 
   @Override
-  public List<Copy> copies() {
-    return node.copies();
+  public List<LocalReplica> replicas() {
+    return node.replicas();
   }
 
   @Override
@@ -118,8 +121,8 @@ public final class VisibleNode implements NodeView {
   }
 
   @Override
-  public Optional<Long> certificateEndsMs() {
-    return node.certificateEndsMs();
+  public Optional<Long> certificateExpiryMs() {
+    return node.certificateExpiryMs();
   }
 
   @Override

@@ -1,12 +1,12 @@
 package io.dure.console.api;
 
+import io.dure.console.access.ConsoleQuotas;
+import io.dure.console.access.UserPermissions;
 import io.dure.console.access.VisibleNode;
-import io.dure.console.access.VisitorQuotas;
-import io.dure.console.access.VisitorRights;
-import io.dure.console.http.Answer;
 import io.dure.console.http.Page;
 import io.dure.console.http.Query;
-import io.dure.console.login.Rights;
+import io.dure.console.http.Response;
+import io.dure.console.login.Permissions;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
@@ -18,15 +18,15 @@ import java.util.Map;
 import java.util.function.BiFunction;
 
 /**
- * Serves {@code /api/…} to one visitor: the data of the pages as JSON. GET reads. POST changes
- * something; its body has form-encoded values. An error is {@code {"error": …}}, which says what to
- * do.
+ * Serves the data of the pages as JSON under {@code /api/…} for one user. GET requests read. POST
+ * requests modify, and have a form-encoded body. An error response is {@code {"error": …}}, with a
+ * message that explains what to do.
  *
- * <p>Requests about the whole cluster, or for a topic's records, need a right. The others show what
- * the visitor may see.
+ * <p>Requests for cluster-wide data or for a topic's records require a permission. Other responses
+ * are filtered to what the user may see.
  */
 public final class Api implements Page {
-  private final VisitorRights rights;
+  private final UserPermissions permissions;
   private final NodeView nodeView;
   private final Map<String, Page> reads;
   private final Map<String, Page> changes;
@@ -36,11 +36,11 @@ public final class Api implements Page {
       ClusterClient clusterClient,
       Events events,
       GroupLag lag,
-      VisitorRights rights,
-      BiFunction<String, String, Rights> rightsOf,
+      UserPermissions permissions,
+      BiFunction<String, String, Permissions> permissionsOf,
       boolean mayWrite) {
-    NodeView visible = rights.areAll() ? nodeView : new VisibleNode(nodeView, rights);
-    return new Api(visible, clusterClient, events, lag, rights, rightsOf, mayWrite);
+    NodeView visible = permissions.allowsAll() ? nodeView : new VisibleNode(nodeView, permissions);
+    return new Api(visible, clusterClient, events, lag, permissions, permissionsOf, mayWrite);
   }
 
   private Api(
@@ -48,19 +48,19 @@ public final class Api implements Page {
       ClusterClient clusterClient,
       Events events,
       GroupLag lag,
-      VisitorRights rights,
-      BiFunction<String, String, Rights> rightsOf,
+      UserPermissions permissions,
+      BiFunction<String, String, Permissions> permissionsOf,
       boolean mayWrite) {
-    this.rights = rights;
+    this.permissions = permissions;
     this.nodeView = nodeView;
-    var cluster = new ClusterApi(nodeView, clusterClient, events, rights, mayWrite);
+    var cluster = new ClusterApi(nodeView, clusterClient, events, permissions, mayWrite);
     var doctor = new Doctor(nodeView, events);
-    var quotas = new VisitorQuotas(nodeView.quotas(), rights.visitor());
-    var topics = new TopicApi(nodeView, clusterClient, rights, quotas, mayWrite);
+    var quotas = new ConsoleQuotas(nodeView.quotas(), permissions.visitor());
+    var topics = new TopicApi(nodeView, clusterClient, permissions, quotas, mayWrite);
     var records = new RecordApi(nodeView);
-    var groups = new GroupApi(nodeView, clusterClient, lag, rights);
+    var groups = new GroupApi(nodeView, clusterClient, lag, permissions);
     var clients = new ClientApi(nodeView);
-    var denials = new DenialApi(nodeView, rights, rightsOf);
+    var denials = new DenialApi(nodeView, permissions, permissionsOf);
     reads =
         Map.ofEntries(
             Map.entry("/api/pulse", cluster::pulse),
@@ -72,7 +72,7 @@ public final class Api implements Page {
             Map.entry("/api/denials", ofCluster(denials::list)),
             Map.entry("/api/topics", topics::list),
             Map.entry("/api/topic", topics::one),
-            Map.entry("/api/rights", topics::rights),
+            Map.entry("/api/rights", topics::permissions),
             Map.entry(
                 "/api/messages", ofTopic(AclOperation.READ, quotas.consuming(records::messages))),
             Map.entry("/api/records", ofTopic(AclOperation.READ, quotas.consuming(records::page))),
@@ -89,38 +89,41 @@ public final class Api implements Page {
                 ofTopic(AclOperation.DELETE, quotas.limiting(Kind.PARTITIONS, topics::delete)));
   }
 
-  /** A page about the whole cluster. */
+  /** Wraps a page that requires DESCRIBE on the cluster. */
   private Page ofCluster(Page page) {
     return query -> {
-      rights.needCluster();
+      permissions.requireDescribeCluster();
       return page.answer(query);
     };
   }
 
-  /** A page for those who may perform the operation on the topic that is asked for. */
+  /** Wraps a page that requires the given operation on the requested topic. */
   private Page ofTopic(AclOperation operation, Page page) {
     return query -> {
-      if (!rights.areAll()) {
-        String topic = query.needed("topic");
+      if (!permissions.allowsAll()) {
+        String topic = query.required("topic");
         if (nodeView.image().topic(topic).isEmpty()) {
-          return Answer.refused(404, "there is no topic %s that you may describe".formatted(topic));
+          return Response.rejected(
+              404,
+              "topic %s does not exist, or you do not have permission to describe it"
+                  .formatted(topic));
         }
-        rights.need(operation, ResourceType.TOPIC, topic);
+        permissions.require(operation, ResourceType.TOPIC, topic);
       }
       return page.answer(query);
     };
   }
 
   @Override
-  public Answer answer(Query query) throws java.io.IOException {
+  public Response answer(Query query) throws java.io.IOException {
     Page page = (query.isPost() ? changes : reads).get(query.path());
     if (page == null) {
-      return Answer.refused(404, query.method() + " " + query.path() + " is not served");
+      return Response.rejected(404, query.method() + " " + query.path() + " is not supported");
     }
     try {
-      return VisitorRights.explaining(page).answer(query);
-    } catch (ClusterClient.Refused e) {
-      return Answer.refused(409, String.valueOf(e.getMessage()));
+      return UserPermissions.explaining(page).answer(query);
+    } catch (ClusterClient.Rejected e) {
+      return Response.rejected(409, String.valueOf(e.getMessage()));
     }
   }
 }

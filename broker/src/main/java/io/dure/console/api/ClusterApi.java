@@ -3,9 +3,9 @@ package io.dure.console.api;
 import io.dure.base.Identity;
 import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
-import io.dure.console.access.VisitorRights;
-import io.dure.console.http.Answer;
+import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
+import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Event;
 import io.dure.console.node.Events;
@@ -28,22 +28,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Serves the state of the whole cluster: brokers, leaders, moves, events and the history of the
- * nodes' metrics.
+ * Serves cluster-wide state: brokers, leaders, reassignments, events and the metrics history of the
+ * brokers.
  */
 final class ClusterApi {
-  /** Up to this many partitions the map has each of them; above, it has counts per topic. */
+  /**
+   * The maximum number of partitions that the map lists individually. Above this, it has counts per
+   * topic.
+   */
   private static final int MAX_DETAIL = 600;
 
-  private static final int TOPICS_A_PAGE = 40;
-  private static final int MOVES_MEASURED = 100;
-  private static final int MOVES_PLANNED = 50;
-  private static final int EVENTS_AT_ONCE = 100;
+  private static final int TOPICS_PER_PAGE = 40;
+  private static final int MAX_MEASURED_MOVES = 100;
+  private static final int MAX_PLANNED_MOVES = 50;
+  private static final int MAX_EVENTS = 100;
 
   private final NodeView nodeView;
   private final ClusterClient clusterClient;
   private final Events events;
-  private final VisitorRights rights;
+  private final UserPermissions permissions;
   private final boolean mayWrite;
   private PartitionSummary partitionSummary = PartitionSummary.of(ClusterImage.EMPTY);
 
@@ -51,17 +54,17 @@ final class ClusterApi {
       NodeView nodeView,
       ClusterClient clusterClient,
       Events events,
-      VisitorRights rights,
+      UserPermissions permissions,
       boolean mayWrite) {
     this.nodeView = nodeView;
     this.clusterClient = clusterClient;
     this.events = events;
-    this.rights = rights;
+    this.permissions = permissions;
     this.mayWrite = mayWrite;
   }
 
   /** Returns the counts for the current image. They are computed once per image. */
-  private synchronized PartitionSummary tally() {
+  private synchronized PartitionSummary summary() {
     ClusterImage image = nodeView.image();
     if (!Identity.same(partitionSummary.image(), image)) {
       partitionSummary = PartitionSummary.of(image);
@@ -70,11 +73,11 @@ final class ClusterApi {
   }
 
   /**
-   * What every page shows. Pages ask for it about twice a second, so it stays small whatever the
-   * size of the cluster. They reload other data only when {@code image} changes.
+   * Returns the summary that every page shows. Pages poll it about twice a second, so it stays
+   * small regardless of cluster size. They reload other data only when {@code image} changes.
    */
-  Answer pulse(Query query) {
-    PartitionSummary now = tally();
+  Response pulse(Query query) {
+    PartitionSummary now = summary();
     ClusterImage image = now.image();
     Optional<NodeView.Quorum> quorum = nodeView.quorum();
     quorum.ifPresent(known -> events.onController(known.leader()));
@@ -91,14 +94,14 @@ final class ClusterApi {
             .put("offline", now.offline())
             .put("behind", now.behind())
             .put("moving", now.moving());
-    // This asks all event loops, so only ask while there is nothing else to show.
+    // This queries all event loops, so do it only while there is nothing else to show.
     List<String> waitsFor = image.brokers().isEmpty() ? nodeView.waitsFor() : List.of();
     json.array("waitsFor", into -> waitsFor.forEach(into::item));
     quorum.ifPresent(known -> writeQuorum(json, known));
     json.array(
         "brokers", into -> image.brokers().forEach(broker -> writeBroker(into, broker, now)));
     long after = query.number("after", 0, 0, Long.MAX_VALUE);
-    boolean seesCluster = rights.showsCluster();
+    boolean seesCluster = permissions.showsCluster();
     json.array(
         "events",
         into -> {
@@ -106,31 +109,32 @@ final class ClusterApi {
             events(after).forEach(event -> event.write(into));
           }
         });
-    json.put("user", rights.visitor().name()).put("session", rights.visitor().hasSession());
+    json.put("user", permissions.visitor().name())
+        .put("session", permissions.visitor().hasSession());
     json.object(
         "may",
         into ->
             into.put("cluster", seesCluster)
                 .put("create", mayWrite && mayCreate())
-                .put("denials", seesCluster && !rights.areAll()));
-    return Answer.json(json.end().toString());
+                .put("denials", seesCluster && !permissions.allowsAll()));
+    return Response.json(json.end().toString());
   }
 
-  /** Returns the newest events after {@code id}, without those about topics that are not shown. */
+  /** Returns the latest events after {@code id}, excluding events about hidden topics. */
   private List<Event> events(long id) {
-    if (rights.areAll()) {
-      return events.after(id, EVENTS_AT_ONCE);
+    if (permissions.allowsAll()) {
+      return events.after(id, MAX_EVENTS);
     }
     List<Event> shown =
-        events.after(id, Events.KEPT).stream()
-            .filter(event -> event.topics().stream().allMatch(rights::showsTopic))
+        events.after(id, Events.MAX_EVENTS).stream()
+            .filter(event -> event.topics().stream().allMatch(permissions::showsTopic))
             .toList();
-    return shown.subList(Math.max(0, shown.size() - EVENTS_AT_ONCE), shown.size());
+    return shown.subList(Math.max(0, shown.size() - MAX_EVENTS), shown.size());
   }
 
   private boolean mayCreate() {
-    return rights.showsOnAny(AclOperation.CREATE, ResourceType.TOPIC)
-        || rights.shows(AclOperation.CREATE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    return permissions.showsOnAny(AclOperation.CREATE, ResourceType.TOPIC)
+        || permissions.shows(AclOperation.CREATE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
   }
 
   private static void writeQuorum(JsonWriter json, NodeView.Quorum quorum) {
@@ -145,7 +149,7 @@ final class ClusterApi {
   }
 
   private void writeBroker(JsonWriter json, BrokerImage broker, PartitionSummary now) {
-    PartitionSummary.OfBroker counts = now.of(broker.node());
+    PartitionSummary.BrokerCounts counts = now.of(broker.node());
     json.begin()
         .put("id", broker.node().value())
         .put("address", broker.endpoint().toString())
@@ -153,18 +157,18 @@ final class ClusterApi {
         .put("live", broker.live())
         .put("heard", nodeView.reachable(broker.node()))
         .put("leads", counts.leads())
-        .put("copies", counts.copies())
+        .put("copies", counts.replicas())
         .put("behind", counts.behind())
         .end();
   }
 
   /**
-   * The leaders and replicas of the partitions. If there are few partitions, each is listed;
-   * otherwise the response has counts for one page of topics, and lists the partitions of {@code
-   * topic} only.
+   * Returns the leaders and replicas of the partitions. If there are few partitions, each is
+   * listed. Otherwise the response has counts for one page of topics, and lists only the partitions
+   * of {@code topic}.
    */
-  Answer map(Query query) {
-    PartitionSummary now = tally();
+  Response map(Query query) {
+    PartitionSummary now = summary();
     boolean internal = query.flag("internal");
     String filter = query.value("filter").orElse("");
     List<TopicImage> topics =
@@ -183,12 +187,12 @@ final class ClusterApi {
             .put("total", topics.size())
             .put("partitions", partitions)
             .put("from", detail ? 0 : from)
-            .put("page", detail ? topics.size() : TOPICS_A_PAGE);
+            .put("page", detail ? topics.size() : TOPICS_PER_PAGE);
     json.array(
         "topics",
         into -> {
           for (TopicImage topic :
-              detail ? topics : topics.stream().skip(from).limit(TOPICS_A_PAGE).toList()) {
+              detail ? topics : topics.stream().skip(from).limit(TOPICS_PER_PAGE).toList()) {
             into.begin().put("name", topic.name()).put("count", topic.partitions().size());
             if (detail || chosen.filter(topic.name()::equals).isPresent()) {
               into.array(
@@ -203,7 +207,7 @@ final class ClusterApi {
             into.end();
           }
         });
-    return Answer.json(json.end().toString());
+    return Response.json(json.end().toString());
   }
 
   private static void write(JsonWriter json, PartitionImage partition, ClusterImage image) {
@@ -213,7 +217,7 @@ final class ClusterApi {
         .put("epoch", partition.epoch());
     writeNodes(json, "replicas", partition.replicas());
     writeNodes(json, "inSync", inSync(partition, image));
-    writeNodes(json, "inStep", inSync(partition, image)); // the older name
+    writeNodes(json, "inStep", inSync(partition, image)); // legacy field name
     if (partition.isChanging()) {
       writeNodes(json, "adding", partition.adding());
       writeNodes(json, "removing", partition.removing());
@@ -235,20 +239,20 @@ final class ClusterApi {
   private static void writeSums(JsonWriter json, TopicImage topic, ClusterImage image) {
     PartitionSummary sums = PartitionSummary.of(image, List.of(topic));
     for (BrokerImage broker : image.brokers()) {
-      PartitionSummary.OfBroker of = sums.of(broker.node());
+      PartitionSummary.BrokerCounts of = sums.of(broker.node());
       json.begin()
           .put("broker", broker.node().value())
           .put("leads", of.leads())
-          .put("copies", of.copies())
+          .put("copies", of.replicas())
           .put("behind", of.behind())
           .end();
     }
   }
 
   /**
-   * The partitions that are moving, and the moves that the balancer plans; the first ones of each.
+   * Returns the first reassignments in progress and the first moves that the balancer has planned.
    */
-  Answer moves(Query query) {
+  Response moves(Query query) {
     List<Move> moving =
         nodeView.image().topics().stream()
             .flatMap(topic ->
@@ -263,27 +267,28 @@ final class ClusterApi {
     Optional<ClusterClient.Plan> plan = plan();
     List<ClusterClient.PlannedMove> planned =
         plan.map(ClusterClient.Plan::moves).orElse(List.of()).stream()
-            .filter(move -> rights.showsTopic(Event.topicOf(move.partition())))
+            .filter(move -> permissions.showsTopic(Event.topicOf(move.partition())))
             .toList();
     json.put("balance", plan.map(ClusterClient.Plan::state).orElse(""))
         .put("planned", planned.size());
     json.array(
         "carried",
-        into -> plan.ifPresent(known -> known.carried().forEach(each -> write(into, each))));
+        into -> plan.ifPresent(known -> known.loads().forEach(each -> write(into, each))));
     json.array(
-        "plan", into -> planned.stream().limit(MOVES_PLANNED).forEach(move -> write(into, move)));
-    return Answer.json(json.end().toString());
+        "plan",
+        into -> planned.stream().limit(MAX_PLANNED_MOVES).forEach(move -> write(into, move)));
+    return Response.json(json.end().toString());
   }
 
   private Optional<ClusterClient.Plan> plan() {
     try {
       return clusterClient.plan();
-    } catch (ClusterClient.Refused e) {
+    } catch (ClusterClient.Rejected e) {
       return Optional.empty(); // without a controller there is no plan
     }
   }
 
-  private static void write(JsonWriter json, ClusterClient.Carried carried) {
+  private static void write(JsonWriter json, ClusterClient.BrokerLoad carried) {
     json.begin()
         .put("id", carried.broker())
         .put("bytes", carried.bytes())
@@ -294,12 +299,13 @@ final class ClusterApi {
   private static void write(JsonWriter json, ClusterClient.PlannedMove move) {
     json.begin().put("partition", move.partition()).put("from", move.from()).put("to", move.to());
     json.array("reasons", into -> move.reasons().forEach(into::item));
-    json.array("reasonsKo", into -> move.inKorean().forEach(into::item)).end();
+    json.array("reasonsKo", into -> move.koreanReasons().forEach(into::item)).end();
   }
 
-  /** Returns the sizes of the first moving partitions' replicas, by node. */
+  /** Returns the replica sizes of the first partitions being reassigned, by broker. */
   private Map<NodeId, Sizes.Response> sizes(List<Move> moving) {
-    List<TopicPartition> partitions = moving.stream().limit(MOVES_MEASURED).map(Move::id).toList();
+    List<TopicPartition> partitions =
+        moving.stream().limit(MAX_MEASURED_MOVES).map(Move::id).toList();
     return partitions.isEmpty() ? Map.of() : PeerConsoles.all(nodeView, new Sizes(partitions));
   }
 
@@ -308,7 +314,7 @@ final class ClusterApi {
       json.begin().put("topic", topic).put("partition", partition.id().index());
       writeNodes(json, "replicas", partition.replicas());
       writeNodes(json, "inSync", partition.inSync());
-      writeNodes(json, "inStep", partition.inSync()); // the older name
+      writeNodes(json, "inStep", partition.inSync()); // legacy field name
       writeNodes(json, "adding", partition.adding());
       writeNodes(json, "removing", partition.removing());
       long whole = partition.leader().map(leader -> size(leader, sizes)).orElse(0L);
@@ -326,11 +332,11 @@ final class ClusterApi {
     }
   }
 
-  /** The metrics history of every node. Nodes that do not answer are left out. */
-  Answer numbers(Query query) {
+  /** Returns the metrics history of every broker. Brokers that do not respond are omitted. */
+  Response numbers(Query query) {
     var request = new MetricsHistory(query.number("since", 0, 0, Long.MAX_VALUE));
-    var json = new JsonWriter().begin().put("everyMs", History.EVERY_MS);
+    var json = new JsonWriter().begin().put("everyMs", History.INTERVAL_MS);
     PeerConsoles.write(json, "history", nodeView, request);
-    return Answer.json(json.end().toString());
+    return Response.json(json.end().toString());
   }
 }

@@ -3,9 +3,9 @@ package io.dure.console.api;
 import io.dure.base.Endpoint;
 import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
-import io.dure.console.http.Answer;
 import io.dure.console.http.HttpGateway;
 import io.dure.console.http.Query;
+import io.dure.console.http.Response;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.metadata.BrokerImage;
@@ -25,7 +25,7 @@ public final class ConsoleLinks {
     this.nodeView = nodeView;
   }
 
-  /** Returns what a broker reports of its own console. */
+  /** Returns the link to this broker's console. */
   public static Link.Response report(HttpGateway gateway, Optional<String> advertisedHost) {
     Endpoint bound = gateway.address();
     String host = gateway.isWildcard() ? advertisedHost.orElse(bound.host()) : bound.host();
@@ -33,8 +33,11 @@ public final class ConsoleLinks {
     return new Link.Response(scheme + new Endpoint(host, bound.port()), gateway.isLoopback());
   }
 
-  /** Leaves out consoles that are off, of an earlier release, or on another machine's loopback. */
-  Answer list(Query query) {
+  /**
+   * Lists the consoles, except those that are disabled, run an earlier release, or listen on
+   * another machine's loopback address.
+   */
+  Response list(Query query) {
     var json = new JsonWriter().begin();
     Map<NodeId, Link.Response> links = PeerConsoles.all(nodeView, new Link());
     json.array(
@@ -46,7 +49,7 @@ public final class ConsoleLinks {
                 into.put("loopback", link.loopback()).end();
               }
             }));
-    return Answer.json(json.end().toString());
+    return Response.json(json.end().toString());
   }
 
   private boolean isOnThisHost(NodeId node) {

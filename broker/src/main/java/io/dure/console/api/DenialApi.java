@@ -5,10 +5,10 @@ import io.dure.base.NodeId;
 import io.dure.console.access.AclCommands;
 import io.dure.console.access.DenialAdvice;
 import io.dure.console.access.DenialAdvice.Suggestion;
-import io.dure.console.access.VisitorRights;
-import io.dure.console.http.Answer;
+import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
-import io.dure.console.login.Rights;
+import io.dure.console.http.Response;
+import io.dure.console.login.Permissions;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.rpc.ConsoleRequest.Denials;
@@ -20,38 +20,41 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Lists the recent denials of all brokers, with commands that would allow them. Denials of
- * resources that the visitor may not describe are only counted.
+ * Lists the recent denials of all brokers, with commands that would allow the operations. Denials
+ * on resources that the user may not describe are only counted.
  */
 public final class DenialApi {
   private final NodeView nodeView;
-  private final VisitorRights rights;
-  private final BiFunction<String, String, Rights> rightsOf;
+  private final UserPermissions permissions;
+  private final BiFunction<String, String, Permissions> permissionsOf;
 
   /**
-   * @param rightsOf returns the permissions of a principal at an address
+   * @param permissionsOf returns the permissions of a principal at an address
    */
-  DenialApi(NodeView nodeView, VisitorRights rights, BiFunction<String, String, Rights> rightsOf) {
+  DenialApi(
+      NodeView nodeView,
+      UserPermissions permissions,
+      BiFunction<String, String, Permissions> permissionsOf) {
     this.nodeView = nodeView;
-    this.rights = rights;
-    this.rightsOf = rightsOf;
+    this.permissions = permissions;
+    this.permissionsOf = permissionsOf;
   }
 
-  /** Lists the denials of all brokers. Brokers that do not respond are left out. */
-  Answer list(Query query) {
+  /** Lists the denials of all brokers. Brokers that do not respond are omitted. */
+  Response list(Query query) {
     Map<NodeId, Denials.Response> byNode = PeerConsoles.all(nodeView, new Denials());
     List<Denial> all = byNode.values().stream().flatMap(each -> each.denials().stream()).toList();
-    var advice = new DenialAdvice(all, nodeView.image(), rights, rightsOf);
+    var advice = new DenialAdvice(all, nodeView.image(), permissions, permissionsOf);
     var json = new JsonWriter().begin();
     json.array(
         "nodes", into -> byNode.forEach((node, each) -> write(into, node, each.denials(), advice)));
-    return Answer.json(json.end().toString());
+    return Response.json(json.end().toString());
   }
 
   private void write(JsonWriter json, NodeId node, List<Denial> denials, DenialAdvice advice) {
     List<Denial> shown =
         denials.stream()
-            .filter(each -> rights.shows(AclOperation.DESCRIBE, each.type(), each.name()))
+            .filter(each -> permissions.shows(AclOperation.DESCRIBE, each.type(), each.name()))
             .toList();
     json.begin().put("node", node.value());
     json.array(
@@ -71,7 +74,7 @@ public final class DenialApi {
     json.end();
   }
 
-  /** Begins the object of a denial; the caller ends it. */
+  /** Opens the JSON object of a denial. The caller must close it. */
   public static JsonWriter begin(JsonWriter json, Denial denial, Optional<String> command) {
     return json.begin()
         .put("principal", denial.principal())

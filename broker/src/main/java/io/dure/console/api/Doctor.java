@@ -6,8 +6,8 @@ import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.QuotaWait;
-import io.dure.console.http.Answer;
 import io.dure.console.http.Query;
+import io.dure.console.http.Response;
 import io.dure.console.node.Events;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
@@ -15,7 +15,7 @@ import io.dure.doctor.Checkup;
 import io.dure.doctor.Finding;
 import io.dure.doctor.FindingTexts;
 import io.dure.doctor.Observations;
-import io.dure.doctor.Observations.Reach;
+import io.dure.doctor.Observations.Reachability;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -32,13 +32,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs the {@link Checkup} from inside this node. The observations are its image, the status of all
- * nodes, and an attempt to connect to each address that clients are given. Findings are cached for
- * {@value #KEPT_MS} ms.
+ * Runs the {@link Checkup} inside this broker. It uses the broker's image, the status of all
+ * brokers, and a connection attempt to each advertised address. Findings are cached for {@value
+ * #CACHE_MS} ms.
  */
 final class Doctor {
-  private static final long KEPT_MS = 2_000;
-  private static final int KNOCK_MS = 1_000;
+  private static final long CACHE_MS = 2_000;
+  private static final int CONNECT_TIMEOUT_MS = 1_000;
 
   private final NodeView nodeView;
   private final Events events;
@@ -50,7 +50,7 @@ final class Doctor {
     this.events = events;
   }
 
-  Answer answer(Query query) {
+  Response answer(Query query) {
     var json = new JsonWriter().begin();
     json.array(
         "findings",
@@ -64,7 +64,7 @@ final class Doctor {
             into.end();
           }
         });
-    return Answer.json(json.end().toString());
+    return Response.json(json.end().toString());
   }
 
   private static void write(
@@ -72,13 +72,13 @@ final class Doctor {
     json.object(
         name,
         into ->
-            into.put("what", findingTexts.what(finding))
+            into.put("what", findingTexts.description(finding))
                 .put("remedy", findingTexts.remedy(finding)));
   }
 
   private synchronized List<Finding> findings() {
     long nowMs = nodeView.wallMs();
-    if (Math.abs(nowMs - foundAtMs) > KEPT_MS) {
+    if (Math.abs(nowMs - foundAtMs) > CACHE_MS) {
       found = Checkup.of(observe(nowMs));
       foundAtMs = nodeView.wallMs();
     }
@@ -109,7 +109,7 @@ final class Doctor {
         broker.node().value(),
         broker.endpoint().toString(),
         broker.live(),
-        broker.live() ? knock(broker.endpoint()) : new Reach.NotTried(),
+        broker.live() ? probe(broker.endpoint()) : new Reachability.NotTried(),
         status
             .flatMap(NodeStatus::disk)
             .map(it ->
@@ -122,21 +122,21 @@ final class Doctor {
         status.filter(NodeStatus::isOpenToAll).isPresent());
   }
 
-  private static Reach knock(Endpoint address) {
+  private static Reachability probe(Endpoint address) {
     var target = new InetSocketAddress(address.host(), address.port());
     if (target.isUnresolved()) {
-      return new Reach.Unresolved();
+      return new Reachability.Unresolved();
     }
     try (var socket = new Socket()) {
-      socket.connect(target, KNOCK_MS);
-      return new Reach.Answers();
+      socket.connect(target, CONNECT_TIMEOUT_MS);
+      return new Reachability.Reachable();
     } catch (IOException e) {
-      return new Reach.Silent(String.valueOf(e.getMessage()));
+      return new Reachability.Unreachable(String.valueOf(e.getMessage()));
     }
   }
 
   private List<Observations.Partition> partitions(ClusterImage image, long nowMs) {
-    Map<PartitionId, Long> troubledSince = events.troubledSince();
+    Map<PartitionId, Long> troubledSince = events.unhealthySince();
     List<Observations.Partition> partitions = new ArrayList<>();
     for (TopicImage topic : image.topics()) {
       boolean unflushed = nodeView.acknowledgesUnflushed(topic);

@@ -2,9 +2,9 @@ package io.dure.console.api;
 
 import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
-import io.dure.console.access.VisitorRights;
-import io.dure.console.http.Answer;
+import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
+import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.NodeView;
@@ -18,26 +18,30 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Serves consumer groups: their members, and how far they are behind. */
+/** Serves consumer groups, with their members and lag. */
 final class GroupApi {
-  private static final int GROUPS_A_PAGE = 50;
-  private static final int PARTITIONS_A_PAGE = 100;
+  private static final int GROUPS_PER_PAGE = 50;
+  private static final int PARTITIONS_PER_PAGE = 100;
 
   private final NodeView nodeView;
   private final ClusterClient clusterClient;
   private final GroupLag lag;
-  private final VisitorRights rights;
+  private final UserPermissions permissions;
 
-  GroupApi(NodeView nodeView, ClusterClient clusterClient, GroupLag lag, VisitorRights rights) {
+  GroupApi(
+      NodeView nodeView, ClusterClient clusterClient, GroupLag lag, UserPermissions permissions) {
     this.nodeView = nodeView;
     this.clusterClient = clusterClient;
     this.lag = lag;
-    this.rights = rights;
+    this.permissions = permissions;
   }
 
-  /** The groups that the visitor may know. Who may describe the cluster is told their names. */
+  /**
+   * Returns the groups that the user may list. A user who may describe the cluster sees all group
+   * names.
+   */
   private List<ClusterClient.Group> groups() {
-    boolean seesCluster = rights.showsCluster();
+    boolean seesCluster = permissions.showsCluster();
     List<NodeId> live =
         nodeView.image().brokers().stream()
             .filter(BrokerImage::live)
@@ -50,10 +54,10 @@ final class GroupApi {
   }
 
   private boolean shows(ClusterClient.Group group) {
-    return rights.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group.id());
+    return permissions.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group.id());
   }
 
-  /** The partitions of a group in the topics that the visitor may describe. */
+  /** The partitions of a group in the topics that the user may describe. */
   private record Progress(List<GroupLag.Lag> lags, List<GroupLag.Uncommitted> uncommitted) {
     long topics() {
       return Stream.concat(
@@ -63,7 +67,10 @@ final class GroupApi {
           .count();
     }
 
-    /** Partitions whose lag is not known. One that has never had a record has none. */
+    /**
+     * Returns the number of partitions whose lag is unknown. A partition that has never had a
+     * record has no lag.
+     */
     long unmeasured() {
       return lags.stream().filter(each -> each.records() < 0).count()
           + uncommitted.stream().filter(each -> each.end() != 0).count();
@@ -72,11 +79,13 @@ final class GroupApi {
 
   private Progress progress(ClusterClient.Group group) {
     return new Progress(
-        lag.of(group).stream().filter(each -> rights.showsTopic(each.topic())).toList(),
-        lag.uncommitted(group).stream().filter(each -> rights.showsTopic(each.topic())).toList());
+        lag.of(group).stream().filter(each -> permissions.showsTopic(each.topic())).toList(),
+        lag.uncommitted(group).stream()
+            .filter(each -> permissions.showsTopic(each.topic()))
+            .toList());
   }
 
-  Answer list(Query query) {
+  Response list(Query query) {
     String filter = query.value("filter").orElse("");
     int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
     List<ClusterClient.Group> groups =
@@ -86,31 +95,31 @@ final class GroupApi {
             .begin()
             .put("total", groups.size())
             .put("from", from)
-            .put("page", GROUPS_A_PAGE);
+            .put("page", GROUPS_PER_PAGE);
     json.array(
         "groups",
         into -> {
           for (ClusterClient.Group group :
-              groups.stream().skip(from).limit(GROUPS_A_PAGE).toList()) {
+              groups.stream().skip(from).limit(GROUPS_PER_PAGE).toList()) {
             write(into, group, progressIfKnown(group)).put("described", shows(group)).end();
           }
         });
-    return Answer.json(json.end().toString());
+    return Response.json(json.end().toString());
   }
 
   /**
-   * Returns no lag for a group that was deleted or has another coordinator now, so that it does not
-   * hide the other groups.
+   * Returns empty for a group that was deleted or whose coordinator has moved, so that the other
+   * groups are still listed.
    */
   private Optional<Progress> progressIfKnown(ClusterClient.Group group) {
     try {
       return shows(group) ? Optional.of(progress(group)) : Optional.empty();
-    } catch (ClusterClient.Refused moved) {
+    } catch (ClusterClient.Rejected moved) {
       return Optional.empty();
     }
   }
 
-  /** Begins the object of a group; the caller ends it. */
+  /** Opens the JSON object of a group. The caller must close it. */
   private static JsonWriter write(
       JsonWriter json, ClusterClient.Group group, Optional<Progress> progress) {
     List<GroupLag.Lag> lags = progress.map(Progress::lags).orElse(List.of());
@@ -127,19 +136,19 @@ final class GroupApi {
         .put("seconds", lags.stream().mapToDouble(GroupLag.Lag::seconds).max().orElse(0));
   }
 
-  Answer one(Query query) {
-    String id = query.needed("group");
+  Response one(Query query) {
+    String id = query.required("group");
     ClusterClient.Group group =
         groups().stream()
             .filter(each -> each.id().equals(id))
             .findFirst()
-            .orElseThrow(() -> new ClusterClient.Refused("there is no group " + id));
-    rights.need(AclOperation.DESCRIBE, ResourceType.GROUP, id);
+            .orElseThrow(() -> new ClusterClient.Rejected("group " + id + " does not exist"));
+    permissions.require(AclOperation.DESCRIBE, ResourceType.GROUP, id);
     Progress progress = progress(group);
     List<GroupLag.Lag> lags = progress.lags();
     var json = write(new JsonWriter(), group, Optional.of(progress));
     int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
-    json.put("total", lags.size()).put("from", from).put("page", PARTITIONS_A_PAGE);
+    json.put("total", lags.size()).put("from", from).put("page", PARTITIONS_PER_PAGE);
     json.array(
         "lags",
         into -> {
@@ -164,33 +173,33 @@ final class GroupApi {
                 .put("id", member.id())
                 .put("client", member.client())
                 .put("host", member.host())
-                .put("holds", words(member))
+                .put("holds", formatAssignment(member))
                 .end();
           }
         });
-    return Answer.json(json.end().toString());
+    return Response.json(json.end().toString());
   }
 
   /**
-   * Returns a page in the order of topics and partitions, or of the largest lag if there is more
-   * than one page.
+   * Returns a page sorted by topic and partition, or by descending lag if there is more than one
+   * page.
    */
   private static List<GroupLag.Lag> page(List<GroupLag.Lag> lags, int from) {
     Comparator<GroupLag.Lag> order =
         Comparator.comparing(GroupLag.Lag::topic).thenComparing(GroupLag.Lag::partition);
-    if (lags.size() > PARTITIONS_A_PAGE) {
+    if (lags.size() > PARTITIONS_PER_PAGE) {
       order = Comparator.comparing(GroupLag.Lag::records).reversed().thenComparing(order);
     }
-    return lags.stream().sorted(order).skip(from).limit(PARTITIONS_A_PAGE).toList();
+    return lags.stream().sorted(order).skip(from).limit(PARTITIONS_PER_PAGE).toList();
   }
 
   private static void write(JsonWriter json, List<GroupLag.Uncommitted> all, int from) {
-    json.put("total", all.size()).put("from", from).put("page", PARTITIONS_A_PAGE);
+    json.put("total", all.size()).put("from", from).put("page", PARTITIONS_PER_PAGE);
     json.array(
         "partitions",
         into -> {
           for (GroupLag.Uncommitted each :
-              all.stream().skip(from).limit(PARTITIONS_A_PAGE).toList()) {
+              all.stream().skip(from).limit(PARTITIONS_PER_PAGE).toList()) {
             into.begin()
                 .put("topic", each.topic())
                 .put("partition", each.partition())
@@ -200,9 +209,9 @@ final class GroupApi {
         });
   }
 
-  private String words(ClusterClient.Member member) {
+  private String formatAssignment(ClusterClient.Member member) {
     return member.partitions().entrySet().stream()
-        .filter(topic -> rights.showsTopic(topic.getKey()))
+        .filter(topic -> permissions.showsTopic(topic.getKey()))
         .map(topic -> topic.getKey() + " " + ranges(topic.getValue()))
         .sorted()
         .collect(Collectors.joining("; "));
@@ -211,13 +220,14 @@ final class GroupApi {
   /** Formats partitions as ranges: 0–4, 7, 9–11. */
   private static String ranges(List<Integer> partitions) {
     int[] sorted = partitions.stream().mapToInt(Integer::intValue).sorted().toArray();
-    var words = new ArrayList<String>();
+    var formatAssignment = new ArrayList<String>();
     for (int i = 0, first = 0; i < sorted.length; i++) {
       if (i + 1 == sorted.length || sorted[i + 1] != sorted[i] + 1) {
-        words.add(first == i ? String.valueOf(sorted[i]) : sorted[first] + "–" + sorted[i]);
+        formatAssignment.add(
+            first == i ? String.valueOf(sorted[i]) : sorted[first] + "–" + sorted[i]);
         first = i + 1;
       }
     }
-    return String.join(", ", words);
+    return String.join(", ", formatAssignment);
   }
 }

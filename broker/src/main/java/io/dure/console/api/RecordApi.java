@@ -2,8 +2,8 @@ package io.dure.console.api;
 
 import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
-import io.dure.console.http.Answer;
 import io.dure.console.http.Query;
+import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
@@ -28,9 +28,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Serves the records of a topic from all its leaders: a page of records, or a single one. */
+/** Serves the records of a topic from all its leaders, either as a page or as a single record. */
 final class RecordApi {
-  /** Most partitions on one page; of a larger topic, the first ones. */
+  /**
+   * The maximum number of partitions on one page. For a larger topic, the first partitions are
+   * used.
+   */
   static final int MAX_PARTITIONS = 1_000;
 
   private final NodeView nodeView;
@@ -44,20 +47,20 @@ final class RecordApi {
    * RecordParameters}. In the response, {@code rest} is the value of {@code at} for the next page,
    * and {@code after} the value for records written since.
    */
-  Answer page(Query query) {
+  Response page(Query query) {
     return ofTopic(query, this::page);
   }
 
-  private Answer ofTopic(Query query, BiFunction<TopicImage, Query, Answer> answer) {
-    String name = query.needed("topic");
+  private Response ofTopic(Query query, BiFunction<TopicImage, Query, Response> response) {
+    String name = query.required("topic");
     return nodeView
         .image()
         .topic(name)
-        .map(topic -> answer.apply(topic, query))
-        .orElseGet(() -> Answer.refused(404, "there is no topic " + name));
+        .map(topic -> response.apply(topic, query))
+        .orElseGet(() -> Response.rejected(404, "topic " + name + " does not exist"));
   }
 
-  private Answer page(TopicImage topic, Query query) {
+  private Response page(TopicImage topic, Query query) {
     int partitions = topic.partitions().size();
     List<Part> wanted =
         query
@@ -70,12 +73,13 @@ final class RecordApi {
                     .toList());
     Records asked = RecordParameters.records(query, wanted);
     if (asked.parts().size() > MAX_PARTITIONS) {
-      throw new Query.Wrong("'at' takes at most " + MAX_PARTITIONS + " partitions");
+      throw new Query.InvalidQueryException(
+          "the parameter at accepts at most " + MAX_PARTITIONS + " partitions");
     }
-    return Answer.json(write(topic, asked, ask(asked)));
+    return Response.json(write(topic, asked, fetch(asked)));
   }
 
-  private RecordPage ask(Records asked) {
+  private RecordPage fetch(Records asked) {
     Map<NodeId, List<Part>> byLeader = new HashMap<>();
     for (Part part : asked.parts()) {
       PeerConsoles.leader(nodeView, asked.topic(), part.partition())
@@ -98,9 +102,9 @@ final class RecordApi {
         asked.parts().stream()
             .filter(part -> parts.stream().noneMatch(told -> told.partition() == part.partition()))
             .toList();
-    Stream<Part> rest = parts.stream().filter(part -> part.leftToRead() > 0).map(Part::rest);
+    Stream<Part> rest = parts.stream().filter(part -> part.remaining() > 0).map(Part::rest);
     Stream<Part> after = parts.stream().map(Part::after);
-    long left = parts.stream().mapToLong(PartitionPage::leftToRead).sum();
+    long left = parts.stream().mapToLong(PartitionPage::remaining).sum();
     var json =
         new JsonWriter()
             .begin()
@@ -134,31 +138,33 @@ final class RecordApi {
   }
 
   /**
-   * Returns one record: key and value from byte {@code skip} on, at most {@value
-   * RecordJson#PIECE_BYTES} bytes of each, so that a large record is loaded in pieces.
+   * Returns one record, with at most {@value RecordJson#PIECE_BYTES} bytes each of the key and
+   * value, starting at byte {@code skip}. A large record is thus loaded in chunks.
    */
-  Answer one(Query query) {
+  Response one(Query query) {
     return ofTopic(query, this::one);
   }
 
-  private Answer one(TopicImage topic, Query query) {
+  private Response one(TopicImage topic, Query query) {
     OneRecord request = RecordParameters.oneRecord(query, partition(topic, query));
-    return requestLeader(request.partition(), request, "did not answer; try again in a moment")
+    return requestLeader(request.partition(), request, "did not respond; try again in a moment")
         .record()
-        .map(record -> Answer.json(record.json()))
+        .map(record -> Response.json(record.json()))
         .orElseGet(() ->
-            Answer.refused(
+            Response.rejected(
                 404,
-                "%s has no record with the offset %d: it was deleted or compacted away, or none was written there"
+                ("%s has no record at offset %d: it was deleted, removed by compaction, or"
+                        + " never written")
                     .formatted(name(request.partition()), request.offset())));
   }
 
   /** Returns consecutive records of one partition. */
-  Answer messages(Query query) {
+  Response messages(Query query) {
     Messages request =
         RecordParameters.messages(query, partition(TopicApi.topic(nodeView, query), query));
-    return Answer.json(
-        requestLeader(request.partition(), request, "has nothing to read there, or did not answer")
+    return Response.json(
+        requestLeader(
+                request.partition(), request, "has no records at that position or did not respond")
             .json());
   }
 
@@ -168,17 +174,18 @@ final class RecordApi {
   }
 
   /**
-   * @param failure what the error says about a leader that does not respond
+   * @param failure the error text to use if the leader does not respond
    */
   private <R> R requestLeader(TopicPartition partition, ConsoleRequest<R> request, String failure) {
     NodeId leader =
         PeerConsoles.leader(nodeView, partition.topic(), partition.partition())
-            .orElseThrow(() -> new ClusterClient.Refused(name(partition) + " has no leader now"));
+            .orElseThrow(
+                () -> new ClusterClient.Rejected(name(partition) + " currently has no leader"));
     return nodeView
         .request(leader, request)
         .orElseThrow(() ->
-            new ClusterClient.Refused(
-                "broker %d, which leads %s, %s"
+            new ClusterClient.Rejected(
+                "broker %d, the leader of %s, %s"
                     .formatted(leader.value(), name(partition), failure)));
   }
 

@@ -2,10 +2,10 @@ package io.dure.console.api;
 
 import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
-import io.dure.console.access.VisitorQuotas;
-import io.dure.console.access.VisitorRights;
-import io.dure.console.http.Answer;
+import io.dure.console.access.ConsoleQuotas;
+import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
+import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PartitionSummary;
@@ -26,32 +26,32 @@ import java.util.TreeMap;
 
 /** Lists, shows, creates and deletes topics, and reads and writes their records. */
 final class TopicApi {
-  private static final int TOPICS_A_PAGE = 100;
-  private static final int PARTITIONS_A_PAGE = 100;
+  private static final int TOPICS_PER_PAGE = 100;
+  private static final int PARTITIONS_PER_PAGE = 100;
 
-  /** About what a batch of one record has besides key and value. */
+  /** The approximate size of a single-record batch, excluding key and value. */
   private static final int BATCH_OVERHEAD_BYTES = 70;
 
   private final NodeView nodeView;
   private final ClusterClient clusterClient;
-  private final VisitorRights rights;
-  private final VisitorQuotas quotas;
+  private final UserPermissions permissions;
+  private final ConsoleQuotas quotas;
   private final boolean mayWrite;
 
   TopicApi(
       NodeView nodeView,
       ClusterClient clusterClient,
-      VisitorRights rights,
-      VisitorQuotas quotas,
+      UserPermissions permissions,
+      ConsoleQuotas quotas,
       boolean mayWrite) {
     this.nodeView = nodeView;
     this.clusterClient = clusterClient;
-    this.rights = rights;
+    this.permissions = permissions;
     this.quotas = quotas;
     this.mayWrite = mayWrite;
   }
 
-  Answer list(Query query) {
+  Response list(Query query) {
     boolean internal = query.flag("internal");
     String filter = query.value("filter").orElse("");
     int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
@@ -64,12 +64,12 @@ final class TopicApi {
             .begin()
             .put("total", topics.size())
             .put("from", from)
-            .put("page", TOPICS_A_PAGE);
+            .put("page", TOPICS_PER_PAGE);
     json.array(
         "topics",
         into ->
-            topics.stream().skip(from).limit(TOPICS_A_PAGE).forEach(topic -> write(into, topic)));
-    return Answer.json(json.end().toString());
+            topics.stream().skip(from).limit(TOPICS_PER_PAGE).forEach(topic -> write(into, topic)));
+    return Response.json(json.end().toString());
   }
 
   private void write(JsonWriter json, TopicImage topic) {
@@ -87,17 +87,17 @@ final class TopicApi {
   }
 
   static TopicImage topic(NodeView nodeView, Query query) {
-    String name = query.needed("topic");
+    String name = query.required("topic");
     return nodeView
         .image()
         .topic(name)
-        .orElseThrow(() -> new ClusterClient.Refused("there is no topic " + name));
+        .orElseThrow(() -> new ClusterClient.Rejected("topic " + name + " does not exist"));
   }
 
-  /** Returns what to offer for one topic. */
-  Answer rights(Query query) {
+  /** Returns the operations that the console should offer for a topic. */
+  Response permissions(Query query) {
     String name = topic(nodeView, query).name();
-    return Answer.json(
+    return Response.json(
         new JsonWriter()
             .begin()
             .put("read", shows(AclOperation.READ, name))
@@ -109,14 +109,14 @@ final class TopicApi {
   }
 
   private boolean shows(AclOperation operation, String topic) {
-    return rights.shows(operation, ResourceType.TOPIC, topic);
+    return permissions.shows(operation, ResourceType.TOPIC, topic);
   }
 
   /**
-   * Returns one topic: its settings, and a page of its partitions with what each node reports of
-   * its replicas.
+   * Returns the settings of a topic and a page of its partitions, with the replica state that each
+   * broker reports.
    */
-  Answer one(Query query) {
+  Response one(Query query) {
     TopicImage topic = topic(nodeView, query);
     int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
     var json =
@@ -127,16 +127,16 @@ final class TopicApi {
             .put("internal", topic.internal())
             .put("total", topic.partitions().size())
             .put("from", from)
-            .put("page", PARTITIONS_A_PAGE);
+            .put("page", PARTITIONS_PER_PAGE);
     json.array(
         "partitions",
         into ->
             topic.partitions().stream()
                 .skip(from)
-                .limit(PARTITIONS_A_PAGE)
+                .limit(PARTITIONS_PER_PAGE)
                 .forEach(each -> write(into, each, nodeView.image())));
     PeerConsoles.write(
-        json, "replicas", nodeView, new Replicas(topic.name(), from, PARTITIONS_A_PAGE));
+        json, "replicas", nodeView, new Replicas(topic.name(), from, PARTITIONS_PER_PAGE));
     json.array(
         "settings",
         into -> {
@@ -152,7 +152,7 @@ final class TopicApi {
                 .end();
           }
         });
-    return Answer.json(json.end().toString());
+    return Response.json(json.end().toString());
   }
 
   private static void write(JsonWriter json, PartitionImage partition, ClusterImage image) {
@@ -163,12 +163,12 @@ final class TopicApi {
         .put("quorum", partition.commitQuorum());
     ClusterApi.writeNodes(json, "replicas", partition.replicas());
     ClusterApi.writeNodes(json, "inSync", ClusterApi.inSync(partition, image));
-    ClusterApi.writeNodes(json, "inStep", ClusterApi.inSync(partition, image)); // the older name
+    ClusterApi.writeNodes(json, "inStep", ClusterApi.inSync(partition, image)); // legacy field name
     json.end();
   }
 
   /** Writes one record. Key and value are text, or Base64 with {@code base64=true}. */
-  Answer write(Query query) {
+  Response write(Query query) {
     TopicImage topic = topic(nodeView, query);
     Optional<Integer> partition =
         query
@@ -179,7 +179,7 @@ final class TopicApi {
     Optional<byte[]> value = bytes(query.given("value"), base64);
     quotas.count(Kind.PRODUCE, BATCH_OVERHEAD_BYTES + size(key) + size(value));
     ClusterClient.Written written = clusterClient.write(topic.name(), partition, key, value);
-    return Answer.json(
+    return Response.json(
         new JsonWriter()
             .begin()
             .put("partition", written.partition())
@@ -197,13 +197,13 @@ final class TopicApi {
       return text.map(given ->
           base64 ? Base64.getDecoder().decode(given) : given.getBytes(StandardCharsets.UTF_8));
     } catch (IllegalArgumentException e) {
-      throw new Query.Wrong("not Base64: " + e.getMessage());
+      throw new Query.InvalidQueryException("the key or value is not valid Base64");
     }
   }
 
   /** Creates a topic. Settings are sent as {@code set.NAME=VALUE}. */
-  Answer create(Query query) {
-    rights.needCreation(query.needed("topic"));
+  Response create(Query query) {
+    permissions.requireCreate(query.required("topic"));
     Map<String, String> settings = new TreeMap<>();
     query
         .values()
@@ -214,26 +214,26 @@ final class TopicApi {
         });
     int partitions =
         clusterClient.createTopic(
-            query.needed("topic"),
+            query.required("topic"),
             (int) query.number("partitions", -1, 1, 100_000),
             (int) query.number("replicas", -1, 1, 100),
             settings);
     quotas.count(Kind.PARTITIONS, partitions);
-    return done(query.needed("topic"));
+    return done(query.required("topic"));
   }
 
-  /** Deletes a topic. {@code confirm} has to repeat its name. */
-  Answer delete(Query query) {
+  /** Deletes a topic. {@code confirm} must equal the topic name. */
+  Response delete(Query query) {
     TopicImage topic = topic(nodeView, query);
-    if (!topic.name().equals(query.needed("confirm"))) {
-      throw new Query.Wrong("'confirm' has to be the topic's name");
+    if (!topic.name().equals(query.required("confirm"))) {
+      throw new Query.InvalidQueryException("the confirmation does not match the topic name");
     }
     clusterClient.deleteTopic(topic.name());
     quotas.count(Kind.PARTITIONS, topic.partitions().size());
     return done(topic.name());
   }
 
-  private static Answer done(String topic) {
-    return Answer.json(new JsonWriter().begin().put("topic", topic).end().toString());
+  private static Response done(String topic) {
+    return Response.json(new JsonWriter().begin().put("topic", topic).end().toString());
   }
 }

@@ -11,19 +11,20 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
 /**
- * How the pages are served.
+ * The settings of the console's HTTP server.
  *
- * @param elsewhere how many of the following ports may be tried if the address's port is in use; 0
- *     if the user chose the address
- * @param write who may make changes through the pages
- * @param hosts names under which browsers may reach this console, in addition to IP addresses,
- *     {@code localhost} and the host on which it listens; the advertised host first
- * @param tls how pages are encrypted that other machines can reach; empty if they are not
- * @param login who may use them; empty if everybody may who reaches them
+ * @param fallbackPorts the number of following ports to try if the configured port is in use; 0 if
+ *     the user chose the address
+ * @param write the policy for changes through the console
+ * @param hosts the host names by which browsers may reach this console, in addition to IP
+ *     addresses, {@code localhost} and the host on which it listens; the advertised host comes
+ *     first
+ * @param tls the TLS settings for non-loopback addresses; empty if TLS is disabled
+ * @param login the login settings; empty if no login is required
  */
 public record ConsoleSettings(
     Endpoint address,
-    int elsewhere,
+    int fallbackPorts,
     Write write,
     List<String> hosts,
     Optional<Tls> tls,
@@ -31,11 +32,12 @@ public record ConsoleSettings(
   /**
    * The TLS settings of the broker's port.
    *
-   * @param context returns the certificates in use
+   * @param context returns the context with the current certificates
    * @param parameters returns a new copy of the enabled protocols and cipher suites
-   * @param trusts whether a client's certificate chain is trusted now; false for an empty one
-   * @param wantsCertificate whether browsers may show a certificate
-   * @param needsCertificate whether they have to
+   * @param trusts tests whether a client's certificate chain is currently trusted; false for an
+   *     empty chain
+   * @param wantsCertificate whether a client certificate is requested
+   * @param needsCertificate whether a client certificate is required
    */
   public record Tls(
       Supplier<SSLContext> context,
@@ -45,15 +47,15 @@ public record ConsoleSettings(
       boolean needsCertificate) {}
 
   /**
-   * @param forMetrics whether {@code /metrics} asks for a login, too
+   * @param forMetrics whether {@code /metrics} also requires a login
    */
   public record Login(Accounts accounts, boolean forMetrics) {}
 
-  /** Who may make changes. */
+  /** The policy for changes through the console. */
   public enum Write {
     /**
-     * Everybody, if the console listens on the loopback interface only. Otherwise those who have
-     * logged in, if it uses TLS, and nobody if not.
+     * Changes are allowed if the console listens on loopback only, or if it uses TLS and the user
+     * has logged in.
      */
     LOCAL,
     ALWAYS,
@@ -64,8 +66,8 @@ public record ConsoleSettings(
     hosts = List.copyOf(hosts);
   }
 
-  /** Settings of pages that are not encrypted. */
-  public ConsoleSettings(Endpoint address, int elsewhere, Write write, List<String> hosts) {
-    this(address, elsewhere, write, hosts, Optional.empty(), Optional.empty());
+  /** Creates settings without TLS or login. */
+  public ConsoleSettings(Endpoint address, int fallbackPorts, Write write, List<String> hosts) {
+    this(address, fallbackPorts, write, hosts, Optional.empty(), Optional.empty());
   }
 }

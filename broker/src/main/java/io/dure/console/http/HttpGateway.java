@@ -17,27 +17,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP server of the console. It limits the number and size of requests, and refuses those that
- * do not come from its own pages ({@link OriginCheck}).
+ * The HTTP server of the console. It limits the number and size of requests, and rejects
+ * cross-origin requests ({@link OriginCheck}).
  */
 public final class HttpGateway implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HttpGateway.class);
 
   private static final int CONNECTIONS = 512;
 
-  /** Beyond these, a connection is closed after its response: idle ones never take all places. */
+  /**
+   * Beyond this limit a connection is closed after its response, so that idle connections cannot
+   * occupy all slots.
+   */
   private static final int IDLE_CONNECTIONS = 128;
 
-  /** The request line is included; that of a page of 1,000 partitions has some 50 KB. */
+  /** Includes the request line, which is about 50 KB for a page of 1,000 partitions. */
   private static final int MAX_HEADER_BYTES = 128 << 10;
 
-  private static final int REQUESTS_AT_A_TIME = 16;
+  private static final int MAX_CONCURRENT_REQUESTS = 16;
 
-  /** For {@code /metrics}, and as many for {@code /health}: other requests must not delay them. */
-  private static final int PROBES_AT_A_TIME = 8;
+  /**
+   * A separate limit each for {@code /metrics} and {@code /health}, so that other requests cannot
+   * delay them.
+   */
+  private static final int MAX_CONCURRENT_PROBES = 8;
 
-  /** So that who tries passwords does not hold up those who have logged in. */
-  private static final int LOGINS_AT_A_TIME = 4;
+  /** A separate limit, so that password guessing does not delay users who are logged in. */
+  private static final int MAX_CONCURRENT_LOGINS = 4;
 
   private static final int MAX_BODY_BYTES = 1 << 20;
 
@@ -46,15 +52,17 @@ public final class HttpGateway implements AutoCloseable {
   private final boolean loopback;
   private final OriginCheck origins;
   private final RequestThreads threads = new RequestThreads();
-  private final RequestClass pages = new RequestClass(new Semaphore(REQUESTS_AT_A_TIME), true);
-  private final RequestClass logins = new RequestClass(new Semaphore(LOGINS_AT_A_TIME), true);
-  private final RequestClass scrapes = new RequestClass(new Semaphore(PROBES_AT_A_TIME), false);
-  private final RequestClass probes = new RequestClass(new Semaphore(PROBES_AT_A_TIME), false);
+  private final RequestClass pages = new RequestClass(new Semaphore(MAX_CONCURRENT_REQUESTS), true);
+  private final RequestClass logins = new RequestClass(new Semaphore(MAX_CONCURRENT_LOGINS), true);
+  private final RequestClass scrapes =
+      new RequestClass(new Semaphore(MAX_CONCURRENT_PROBES), false);
+  private final RequestClass probes = new RequestClass(new Semaphore(MAX_CONCURRENT_PROBES), false);
 
   /**
-   * A class of requests with its own limit.
+   * A class of requests with its own concurrency limit.
    *
-   * @param readsBody false if its pages take no body, so that a slow one holds no permit
+   * @param readsBody false if its pages accept no body, so that a slowly sent body does not hold a
+   *     permit
    */
   private record RequestClass(Semaphore permits, boolean readsBody) {}
 
@@ -88,7 +96,7 @@ public final class HttpGateway implements AutoCloseable {
         server.bind(new InetSocketAddress(address, wanted.port() + i), CONNECTIONS);
         break;
       } catch (BindException e) {
-        if (i >= settings.elsewhere()) {
+        if (i >= settings.fallbackPorts()) {
           throw e;
         }
       }
@@ -98,7 +106,7 @@ public final class HttpGateway implements AutoCloseable {
     return gateway;
   }
 
-  /** Uses the certificates that are in use now for new connections. */
+  /** Applies the current certificates to new connections. */
   public void refresh() {
     if (server instanceof HttpsServer secure && settings.tls().isPresent()) {
       secure.setHttpsConfigurator(new HttpsPolicy(settings.tls().get()));
@@ -129,41 +137,41 @@ public final class HttpGateway implements AutoCloseable {
     };
   }
 
-  /** Adds a page for browsers, which have to use one of this console's names. */
+  /** Adds a page for browsers, which must use one of this console's host names. */
   public void on(String path, HttpPage page) {
     serve(path, page, pages, exchange -> browserRejection(exchange, mayWrite()));
   }
 
-  /** Adds a page that begins or ends sessions, which is no change of the cluster. */
+  /** Adds a login or logout page. Such a page is also allowed on a read-only console. */
   public void onLogin(String path, HttpPage page) {
     serve(path, page, logins, exchange -> browserRejection(exchange, true));
   }
 
-  /** Adds a page for programs, which may use any name. Such a page must not change anything. */
+  /** Adds a page for programs, which may use any host name. Such a page must be read-only. */
   public void onAnyName(String path, HttpPage page) {
     serve(path, page, scrapes, this::certificateRejection);
   }
 
-  /** As {@link #onAnyName}, for health probes, which have no client certificate. */
+  /** Adds a page like {@link #onAnyName} for health probes, which have no client certificate. */
   public void onProbe(String path, HttpPage page) {
     serve(path, page, probes, _ -> Optional.empty());
   }
 
-  /** Whether every page but those for probes needs a client certificate. */
+  /** Returns whether all pages except the health probes require a client certificate. */
   public boolean needsCertificate() {
     return isEncrypted()
         && settings.tls().filter(ConsoleSettings.Tls::needsCertificate).isPresent();
   }
 
-  private Optional<Answer> certificateRejection(HttpExchange exchange) {
+  private Optional<Response> certificateRejection(HttpExchange exchange) {
     return settings
         .tls()
         .filter(_ -> isEncrypted())
         .flatMap(tls -> HttpsPolicy.rejection(tls, exchange));
   }
 
-  private Optional<Answer> browserRejection(HttpExchange exchange, boolean mayWrite) {
-    return certificateRejection(exchange).or(() -> origins.refusal(exchange, mayWrite));
+  private Optional<Response> browserRejection(HttpExchange exchange, boolean mayWrite) {
+    return certificateRejection(exchange).or(() -> origins.rejection(exchange, mayWrite));
   }
 
   public void start() {
@@ -172,19 +180,19 @@ public final class HttpGateway implements AutoCloseable {
   }
 
   /**
-   * An IOException is left to the server, which then closes the connection and frees its place at
-   * once. Closing the exchange instead would keep the place until a timeout.
+   * Registers a page. An IOException is propagated to the server, which closes the connection and
+   * frees its slot immediately. Closing the exchange instead would hold the slot until a timeout.
    */
   private void serve(
       String path,
       HttpPage page,
       RequestClass kind,
-      Function<HttpExchange, Optional<Answer>> check) {
+      Function<HttpExchange, Optional<Response>> check) {
     server.createContext(
         path,
         exchange -> {
           threads.endWaiting();
-          Optional<Answer> rejection = check.apply(exchange);
+          Optional<Response> rejection = check.apply(exchange);
           if (rejection.isPresent()) {
             HttpReply.send(exchange, rejection.get());
           } else if (kind.permits().tryAcquire()) {
@@ -196,7 +204,7 @@ public final class HttpGateway implements AutoCloseable {
           } else {
             HttpReply.send(
                 exchange,
-                Answer.refused(503, "too many requests at a time; try again in a moment"));
+                Response.rejected(503, "too many concurrent requests; try again in a moment"));
           }
           threads.beginWaiting();
           HttpReply.discardBody(exchange);
@@ -204,12 +212,13 @@ public final class HttpGateway implements AutoCloseable {
         });
   }
 
-  private static Answer answer(HttpExchange exchange, HttpPage page, boolean readsBody)
+  private static Response answer(HttpExchange exchange, HttpPage page, boolean readsBody)
       throws IOException {
     byte[] body =
         readsBody ? exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1) : new byte[0];
     if (body.length > MAX_BODY_BYTES) {
-      return Answer.refused(413, "a request may have at most " + MAX_BODY_BYTES + " bytes")
+      return Response.rejected(
+              413, "the request body exceeds the limit of " + MAX_BODY_BYTES + " bytes")
           .with("Connection", "close");
     }
     try {
@@ -221,11 +230,11 @@ public final class HttpGateway implements AutoCloseable {
               exchange.getRequestURI().getPath(),
               query == null ? "" : query,
               new String(body, StandardCharsets.UTF_8)));
-    } catch (Query.Wrong e) {
-      return Answer.refused(400, String.valueOf(e.getMessage()));
+    } catch (Query.InvalidQueryException e) {
+      return Response.rejected(400, String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
       log.error("{} failed", exchange.getRequestURI().getPath(), e);
-      return Answer.refused(500, "this is a mistake of Dure's own; its log tells more: " + e);
+      return Response.rejected(500, "internal error; see the broker log for details");
     }
   }
 

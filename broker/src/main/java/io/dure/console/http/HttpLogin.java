@@ -4,10 +4,10 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
 import io.dure.base.JsonWriter;
 import io.dure.console.login.Accounts;
+import io.dure.console.login.ConsoleUser;
 import io.dure.console.login.PasswordLogin;
 import io.dure.console.login.PasswordLogin.Outcome;
 import io.dure.console.login.Sessions;
-import io.dure.console.login.Visitor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -18,11 +18,11 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Finds out who sends a request over HTTP: by the cookie of a session, by name and password (HTTP
- * Basic, for programs), or by a certificate. Serves {@code /api/login} and {@code /api/logout}.
+ * Authenticates HTTP requests by session cookie, by user name and password (HTTP Basic, for
+ * programs), or by client certificate. Serves {@code /api/login} and {@code /api/logout}.
  */
 public final class HttpLogin {
-  /** The value of {@link OriginCheck#OUR_HEADER} while nobody uses the page that asks. */
+  /** The value of {@link OriginCheck#OUR_HEADER} when the requesting page has no user activity. */
   private static final String IDLE = "idle";
 
   private static final String BASIC = "Basic ";
@@ -32,17 +32,17 @@ public final class HttpLogin {
   private final Sessions sessions;
   private final String cookie;
 
-  /** Who has sent a request, or what he is answered if that is not known. */
+  /** The authenticated user of a request, or the error response if authentication failed. */
   private sealed interface Admission {
-    record Known(Visitor visitor) implements Admission {}
+    record Known(ConsoleUser visitor) implements Admission {}
 
-    record Refused(Answer answer) implements Admission {}
+    record Rejected(Response response) implements Admission {}
   }
 
   /**
    * @param nowMs monotonic time
-   * @param port of the console. Cookies are for all ports of a host, where other brokers may have
-   *     their consoles.
+   * @param port the port of the console. It is part of the cookie name, because cookies apply to
+   *     all ports of a host, where other brokers may run their consoles.
    */
   public HttpLogin(Accounts accounts, LongSupplier nowMs, int port) {
     this.accounts = accounts;
@@ -51,12 +51,12 @@ public final class HttpLogin {
     this.cookie = "dure-" + port;
   }
 
-  /** The page for those only who have logged in. */
+  /** Wraps a page so that it requires authentication. */
   public HttpPage guard(Page page) {
     return (exchange, query) ->
         switch (admit(exchange)) {
-          case Admission.Known(Visitor visitor) -> page.answer(query.by(visitor));
-          case Admission.Refused(Answer answer) -> answer;
+          case Admission.Known(ConsoleUser visitor) -> page.answer(query.withUser(visitor));
+          case Admission.Rejected(Response response) -> response;
         };
   }
 
@@ -66,7 +66,7 @@ public final class HttpLogin {
     Optional<String> user =
         session(exchange).flatMap(key -> sessions.user(key, !page.equals(IDLE)));
     if (user.isPresent()) {
-      return new Admission.Known(new Visitor("User:" + user.get(), host, true));
+      return new Admission.Known(new ConsoleUser("User:" + user.get(), host, true));
     }
     Optional<String> given =
         header(exchange, "Authorization")
@@ -76,8 +76,8 @@ public final class HttpLogin {
       return byPassword(given.get(), host, page);
     }
     return certificate(exchange)
-        .<Admission>map(principal -> new Admission.Known(new Visitor(principal, host, false)))
-        .orElseGet(() -> new Admission.Refused(unknown("log in first", page)));
+        .<Admission>map(principal -> new Admission.Known(new ConsoleUser(principal, host, false)))
+        .orElseGet(() -> new Admission.Rejected(unauthorized("login required", page)));
   }
 
   private Admission byPassword(String given, String host, String page) {
@@ -89,73 +89,79 @@ public final class HttpLogin {
       parts = new String[0];
     }
     if (parts.length < 2) {
-      return new Admission.Refused(unknown("the Authorization header is not NAME:PASSWORD", page));
+      return new Admission.Rejected(
+          unauthorized("the Authorization header must contain NAME:PASSWORD", page));
     }
     Outcome outcome = passwords.check(parts[0], parts[1], host);
     return outcome instanceof Outcome.Right
-        ? new Admission.Known(new Visitor("User:" + parts[0], host, false))
-        : new Admission.Refused(refusal(outcome, page));
+        ? new Admission.Known(new ConsoleUser("User:" + parts[0], host, false))
+        : new Admission.Rejected(rejection(outcome, page));
   }
 
-  /** A browser asks for a name and password by itself, unless one of the console's pages does. */
-  private static Answer unknown(String reason, String page) {
+  /**
+   * Returns a 401 response. It triggers the browser's login dialog, unless the request came from
+   * one of the console's pages.
+   */
+  private static Response unauthorized(String reason, String page) {
     if (!page.isEmpty()) {
-      return Answer.refused(401, reason);
+      return Response.rejected(401, reason);
     }
-    return Answer.refused(
+    return Response.rejected(
             401,
             reason
-                + "; the users are those of the cluster, and programs send HTTP Basic: curl -u"
-                + " NAME")
+                + "; use the credentials of a cluster user with HTTP Basic authentication, for"
+                + " example: curl -u NAME")
         .with("WWW-Authenticate", "Basic realm=\"Dure\", charset=\"UTF-8\"");
   }
 
-  private static Answer refusal(Outcome outcome, String page) {
+  private static Response rejection(Outcome outcome, String page) {
     return switch (outcome) {
-      case Outcome.Right _ -> throw new IllegalArgumentException("nothing to refuse");
-      case Outcome.Wrong _ -> unknown("the name or the password is wrong", page);
+      case Outcome.Right _ -> throw new IllegalArgumentException("the login succeeded");
+      case Outcome.Wrong _ -> unauthorized("invalid user name or password", page);
       case Outcome.TooEarly(long waitMs) -> {
         long seconds = (waitMs + 999) / 1_000;
-        yield Answer.refused(429, "too many wrong passwords; try again in %d s".formatted(seconds))
+        yield Response.rejected(
+                429, "too many failed login attempts; try again in %d s".formatted(seconds))
             .with("Retry-After", String.valueOf(seconds));
       }
       case Outcome.Busy _ ->
-          Answer.refused(503, "too many logins at a time; try again in a moment");
+          Response.rejected(503, "too many concurrent logins; try again in a moment");
       case Outcome.Undecided _ ->
-          Answer.refused(
+          Response.rejected(
               503,
-              "this broker has no connection to the others yet and does not know all users; try"
-                  + " again in a moment, or at another broker");
+              "this broker is not yet connected to the other brokers and has not loaded all"
+                  + " users; try again in a moment, or use another broker");
     };
   }
 
-  /** Begins a session. */
-  public Answer login(HttpExchange exchange, Query query) {
+  /** Starts a session. */
+  public Response login(HttpExchange exchange, Query query) {
     if (!query.isPost() || !query.path().equals("/api/login")) {
-      return Answer.refused(404, "POST /api/login takes 'user' and 'password'");
+      return Response.rejected(
+          404, "to log in, send POST /api/login with the parameters user and password");
     }
-    String user = query.needed("user");
-    Outcome outcome = passwords.check(user, query.needed("password"), host(exchange));
+    String user = query.required("user");
+    Outcome outcome = passwords.check(user, query.required("password"), host(exchange));
     if (!(outcome instanceof Outcome.Right(String passwordVersion))) {
-      return refusal(outcome, "login");
+      return rejection(outcome, "login");
     }
     session(exchange).ifPresent(sessions::end);
     String key = sessions.begin(user, passwordVersion);
-    return Answer.json(new JsonWriter().begin().put("user", user).end().toString())
+    return Response.json(new JsonWriter().begin().put("user", user).end().toString())
         .with("Set-Cookie", cookie(exchange, key, ""));
   }
 
-  /** Ends the session, if there is one. */
-  public Answer logout(HttpExchange exchange, Query query) {
+  /** Ends the session, if any. */
+  public Response logout(HttpExchange exchange, Query query) {
     if (!query.isPost() || !query.path().equals("/api/logout")) {
-      return Answer.refused(404, "POST /api/logout ends a session");
+      return Response.rejected(404, "to log out, send POST /api/logout");
     }
     session(exchange).ifPresent(sessions::end);
-    return Answer.json("{}").with("Set-Cookie", cookie(exchange, "", "; Max-Age=0"));
+    return Response.json("{}").with("Set-Cookie", cookie(exchange, "", "; Max-Age=0"));
   }
 
   private String cookie(HttpExchange exchange, String key, String more) {
-    // A proxy in front of the console may accept HTTPS: the browser knows.
+    // A proxy in front of the console may terminate HTTPS, which shows in the Origin header.
     boolean isEncrypted =
         exchange instanceof HttpsExchange
             || header(exchange, "Origin").filter(from -> from.startsWith("https://")).isPresent();
@@ -163,7 +169,7 @@ public final class HttpLogin {
         .formatted(cookie, key, isEncrypted ? "; Secure" : "", more);
   }
 
-  /** The key of the session that the request names. */
+  /** Returns the session key from the request's cookie. */
   private Optional<String> session(HttpExchange exchange) {
     return exchange.getRequestHeaders().getOrDefault("Cookie", List.of()).stream()
         .flatMap(line -> Stream.of(line.split(";", -1)))
@@ -186,8 +192,8 @@ public final class HttpLogin {
     return exchange.getRemoteAddress().getAddress().getHostAddress();
   }
 
-  /** A page that needs more of a request than its values. */
+  /** A page that needs the HTTP exchange in addition to the request parameters. */
   public interface HttpPage {
-    Answer answer(HttpExchange exchange, Query query) throws IOException;
+    Response answer(HttpExchange exchange, Query query) throws IOException;
   }
 }

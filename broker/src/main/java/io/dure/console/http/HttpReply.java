@@ -13,9 +13,9 @@ final class HttpReply {
   private HttpReply() {}
 
   /** Sends the response. The exchange stays open for {@link #discardBody}, except after HEAD. */
-  static void send(HttpExchange exchange, Answer answer) throws IOException {
+  static void send(HttpExchange exchange, Response response) throws IOException {
     Headers headers = exchange.getResponseHeaders();
-    headers.set("Content-Type", answer.contentType());
+    headers.set("Content-Type", response.contentType());
     headers.set("Cache-Control", "no-store");
     headers.set("X-Content-Type-Options", "nosniff");
     headers.set("Referrer-Policy", "no-referrer");
@@ -25,12 +25,12 @@ final class HttpReply {
         "Content-Security-Policy",
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
-    answer.headers().forEach(headers::set);
+    response.headers().forEach(headers::set);
     if (isHead(exchange)) {
-      exchange.sendResponseHeaders(answer.status(), -1);
+      exchange.sendResponseHeaders(response.status(), -1);
     } else {
-      exchange.sendResponseHeaders(answer.status(), answer.body().length);
-      exchange.getResponseBody().write(answer.body());
+      exchange.sendResponseHeaders(response.status(), response.body().length);
+      exchange.getResponseBody().write(response.body());
       exchange.getResponseBody().flush();
     }
   }

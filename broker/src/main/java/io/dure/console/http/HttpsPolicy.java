@@ -33,11 +33,14 @@ final class HttpsPolicy extends HttpsConfigurator {
     parameters.setSSLParameters(ssl);
   }
 
-  /** Returns the response to a request that lacks a required certificate, or one still trusted. */
-  static Optional<Answer> rejection(ConsoleSettings.Tls tls, HttpExchange exchange) {
+  /**
+   * Returns an error response if a client certificate is required and is missing or no longer
+   * trusted.
+   */
+  static Optional<Response> rejection(ConsoleSettings.Tls tls, HttpExchange exchange) {
     return tls.needsCertificate() && !tls.trusts().test(clientCertificates(exchange))
         ? Optional.of(
-            Answer.refused(
+            Response.rejected(
                 403,
                 "this console requires a client certificate that the broker trusts"
                     + " (ssl.client.auth=required); only /health is served without one"))

@@ -9,18 +9,19 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Refuses requests that other web sites make a browser send.
+ * Rejects cross-site requests.
  *
- * <p>A request is answered only if its Host header has one of this console's names, which prevents
- * DNS rebinding. And it may change something only if it comes from one of the console's own pages.
+ * <p>A request is served only if its Host header contains one of this console's names, which
+ * prevents DNS rebinding. It may make changes only if it originates from one of the console's own
+ * pages.
  *
  * @param host the host on which the console listens
- * @param others further names of this console
+ * @param others additional host names of this console
  */
 public record OriginCheck(String host, List<String> others) {
   /**
-   * The console's pages send this header. A page from another site can only send it after a
-   * preflight request, which is refused.
+   * The console's pages send this header. A page from another site can send it only after a
+   * preflight request, which is rejected.
    */
   public static final String OUR_HEADER = "X-Dure-Console";
 
@@ -28,14 +29,15 @@ public record OriginCheck(String host, List<String> others) {
     others = List.copyOf(others);
   }
 
-  Optional<Answer> refusal(HttpExchange exchange, boolean mayWrite) {
+  Optional<Response> rejection(HttpExchange exchange, boolean mayWrite) {
     Headers headers = exchange.getRequestHeaders();
     String host = Optional.ofNullable(headers.getFirst("Host")).orElse("");
     if (!isOurs(nameOf(host))) {
       return Optional.of(
-          Answer.refused(
+          Response.rejected(
               421,
-              "this console does not go by the name '%s'; open it by its address, or by the host that --advertise or --console names"
+              ("this console does not accept the host name '%s'; open it by its IP address, or"
+                      + " by the host given in --advertise or --console")
                   .formatted(nameOf(host))));
     }
     switch (exchange.getRequestMethod()) {
@@ -44,24 +46,24 @@ public record OriginCheck(String host, List<String> others) {
       }
       case "POST" -> {}
       default -> {
-        return Optional.of(Answer.refused(405, "GET, HEAD and POST are served"));
+        return Optional.of(Response.rejected(405, "only GET, HEAD and POST are supported"));
       }
     }
     if (!mayWrite) {
       return Optional.of(
-          Answer.refused(
+          Response.rejected(
               403,
-              "this console only shows; start the node with -c console.write=true to change things"
-                  + " through it"));
+              "this console is read-only; start the broker with -c console.write=true to"
+                  + " allow changes"));
     }
-    // A proxy in front of the console may accept HTTPS.
+    // A proxy in front of the console may terminate HTTPS.
     String origin = Optional.ofNullable(headers.getFirst("Origin")).orElse("http://" + host);
     if (!headers.containsKey(OUR_HEADER) || !origin.replaceFirst("^https?://", "").equals(host)) {
       return Optional.of(
-          Answer.refused(
+          Response.rejected(
               403,
-              "changes are taken from this console's own pages only; a proxy before it has to pass"
-                  + " Host on as the browser sent it"));
+              "changes are accepted only from this console's own pages; a proxy in front of"
+                  + " it must forward the Host header unchanged"));
     }
     return Optional.empty();
   }
@@ -72,8 +74,8 @@ public record OriginCheck(String host, List<String> others) {
   }
 
   /**
-   * Returns whether the Host header names this console. Any IP address is accepted: DNS rebinding
-   * needs a name.
+   * Returns whether the host name belongs to this console. Any IP address is accepted, because DNS
+   * rebinding requires a name.
    */
   private boolean isOurs(String name) {
     return name.equals("localhost")

@@ -2,7 +2,9 @@ package io.dure.console.http;
 
 import java.io.IOException;
 
-/** Answers the requests under one path. Runs on a virtual thread of its own and may block. */
+/**
+ * Handles the requests under one path. Each request runs on its own virtual thread and may block.
+ */
 public interface Page {
-  Answer answer(Query query) throws IOException;
+  Response answer(Query query) throws IOException;
 }

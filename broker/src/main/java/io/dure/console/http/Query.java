@@ -1,6 +1,6 @@
 package io.dure.console.http;
 
-import io.dure.console.login.Visitor;
+import io.dure.console.login.ConsoleUser;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -9,25 +9,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An HTTP request: method, path, and the values of the query and of a form-encoded body, by name.
- * If a name occurs several times, the first value counts.
+ * An HTTP request: its method, path, and the parameters of the query string and form-encoded body.
+ * If a parameter occurs several times, the first value is used.
  *
- * @param visitor who sends it
+ * @param visitor the user who sent the request
  */
-public record Query(String method, String path, Map<String, String> values, Visitor visitor) {
-  /** The request is invalid. The message says how to ask. */
-  public static final class Wrong extends RuntimeException {
-    public Wrong(String message) {
+public record Query(String method, String path, Map<String, String> values, ConsoleUser visitor) {
+  /** Thrown for an invalid request. The message explains how to correct it. */
+  public static final class InvalidQueryException extends RuntimeException {
+    public InvalidQueryException(String message) {
       super(message);
     }
   }
 
   public Query(String method, String path, Map<String, String> values) {
-    this(method, path, values, Visitor.ANYBODY);
+    this(method, path, values, ConsoleUser.ANONYMOUS);
   }
 
   /**
-   * @throws Wrong if the values cannot be decoded
+   * @throws InvalidQueryException if the values cannot be decoded
    */
   public static Query of(String method, String path, String query, String body) {
     Map<String, String> values = new HashMap<>();
@@ -36,7 +36,7 @@ public record Query(String method, String path, Map<String, String> values, Visi
     return new Query(method, path, Map.copyOf(values));
   }
 
-  Query by(Visitor sender) {
+  Query withUser(ConsoleUser sender) {
     return new Query(method, path, values, sender);
   }
 
@@ -54,7 +54,7 @@ public record Query(String method, String path, Map<String, String> values, Visi
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw new Wrong("the request's values are not encoded as a form's: " + e.getMessage());
+      throw new InvalidQueryException("the request parameters are not correctly URL-encoded");
     }
   }
 
@@ -62,7 +62,7 @@ public record Query(String method, String path, Map<String, String> values, Visi
     return method.equals("POST");
   }
 
-  /** Encodes a value for a query. */
+  /** Encodes a value for a query string. */
   public static String encoded(String value) {
     return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
@@ -71,32 +71,33 @@ public record Query(String method, String path, Map<String, String> values, Visi
     return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
   }
 
-  /** Returns the value even if it is the empty text. */
+  /** Returns the value even if it is the empty string. */
   public Optional<String> given(String name) {
     return Optional.ofNullable(values.get(name));
   }
 
-  public String needed(String name) {
-    return value(name).orElseThrow(() -> new Wrong("'" + name + "' is missing"));
+  public String required(String name) {
+    return value(name)
+        .orElseThrow(() -> new InvalidQueryException("the parameter " + name + " is required"));
   }
 
-  /** Returns a whole number within bounds (inclusive). */
-  public long number(String name, long otherwise, long least, long most) {
+  /** Returns an integer parameter within the given bounds (inclusive). */
+  public long number(String name, long defaultValue, long min, long most) {
     Optional<String> given = value(name);
     if (given.isEmpty()) {
-      return otherwise;
+      return defaultValue;
     }
     try {
       long number = Long.parseLong(given.get());
-      if (number >= least && number <= most) {
+      if (number >= min && number <= most) {
         return number;
       }
     } catch (NumberFormatException e) {
       // Reported below.
     }
-    throw new Wrong(
-        "'%s' takes a whole number from %d to %d, not %s"
-            .formatted(name, least, most, given.get()));
+    throw new InvalidQueryException(
+        "the parameter %s must be an integer from %d to %d, but is %s"
+            .formatted(name, min, most, given.get()));
   }
 
   public boolean flag(String name) {

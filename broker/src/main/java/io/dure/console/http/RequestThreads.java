@@ -8,19 +8,19 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Runs each HTTP request on a virtual thread, and bounds the threads that wait for a client: for
- * its TLS handshake, for its request headers, or for the rest of a rejected body.
+ * Runs each HTTP request on a virtual thread, and limits the number of threads that wait for a
+ * client's TLS handshake, request headers, or the remainder of a rejected body.
  *
- * <p>Beyond the bound, the thread that has waited longest is interrupted, which closes its
- * connection. So clients that stop in the middle of a request cannot lock out a new one.
- * Thread-safe.
+ * <p>When the limit is exceeded, the thread that has waited longest is interrupted, which closes
+ * its connection. This prevents clients that stall in the middle of a request from locking out new
+ * clients. Thread-safe.
  */
 final class RequestThreads implements Executor, AutoCloseable {
   static final int MAX_WAITING = 128;
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-  /** The oldest first. Guarded by this. */
+  /** The waiting threads, oldest first. Guarded by this. */
   private final SequencedSet<Thread> waiting = new LinkedHashSet<>();
 
   @Override

@@ -7,9 +7,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Serves the console's static files from the program's jar. */
+/** Serves the console's static files from the JAR. */
 public final class StaticPages implements Page {
-  private static final String IN_A_CHECKOUT = "./dure";
+  private static final String CHECKOUT_COMMAND = "./dure";
 
   private static final Map<String, String> TYPES =
       Map.of(
@@ -19,30 +19,32 @@ public final class StaticPages implements Page {
           "svg", "image/svg+xml");
 
   @Override
-  public Answer answer(Query query) throws IOException {
+  public Response answer(Query query) throws IOException {
     if (query.isPost()) {
-      return Answer.refused(405, "pages are only read");
+      return Response.rejected(405, "static pages are read-only");
     }
     String name = query.path().equals("/") ? "index.html" : query.path().substring(1);
     String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
     if (type == null || !name.matches("[a-z0-9-]+(/[a-z0-9-]+)?\\.[a-z]+")) {
-      return notHere();
+      return notFound();
     }
     try (InputStream file = StaticPages.class.getResourceAsStream("/console/" + name)) {
-      return file == null ? notHere() : new Answer(200, type, named(file.readAllBytes()));
+      return file == null
+          ? notFound()
+          : new Response(200, type, withCommandName(file.readAllBytes()));
     }
   }
 
-  /** The files tell what to type as in a checkout. */
-  private static byte[] named(byte[] file) {
-    return DURE.equals(IN_A_CHECKOUT)
+  /** Replaces {@code ./dure} in a file with the command name of this installation. */
+  private static byte[] withCommandName(byte[] file) {
+    return DURE.equals(CHECKOUT_COMMAND)
         ? file
         : new String(file, StandardCharsets.UTF_8)
-            .replace(IN_A_CHECKOUT, DURE)
+            .replace(CHECKOUT_COMMAND, DURE)
             .getBytes(StandardCharsets.UTF_8);
   }
 
-  private static Answer notHere() {
-    return Answer.text(404, "nothing is here; the console is at /\n");
+  private static Response notFound() {
+    return Response.text(404, "not found; the console is at /\n");
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The HTTP server: its limits, TLS, origin checks, logins by cookie or header, and static files.
- * Start reading at {@link io.dure.console.http.HttpGateway}.
+ * The HTTP server: limits, TLS, origin checks, authentication by cookie or header, and static
+ * files. The entry point is {@link io.dure.console.http.HttpGateway}.
  */
 @NullMarked
 package io.dure.console.http;

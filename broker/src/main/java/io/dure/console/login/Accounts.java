@@ -4,36 +4,39 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 
-/** The users of the cluster, who are those of the console, too. Callable from any thread. */
+/** The users of the cluster, who are also the users of the console. Thread-safe. */
 public interface Accounts {
-  /** What the check of a password has led to. */
+  /** The result of a password check. */
   enum Check {
     RIGHT,
     WRONG,
-    /** This node has not caught up with the metadata, which may have the user. */
+    /** This broker has not caught up with the metadata, which may contain the user. */
     UNDECIDED
   }
 
   /**
-   * Compares a password with that of the user. Takes as long for a user who does not exist, and
-   * computes for some milliseconds.
+   * Verifies a user's password. This uses a few milliseconds of CPU time, and takes equally long
+   * for an unknown user.
    */
   Check check(String user, String password);
 
-  /** A text that changes with the user's password; empty if there is no such user. */
+  /**
+   * Returns a string that changes whenever the user's password changes, or empty if the user does
+   * not exist.
+   */
   Optional<String> passwordVersion(String user);
 
   /**
-   * Who has shown a certificate, in Kafka's notation; empty if certificates are no logins at the
-   * port of the broker, or this one is not trusted.
+   * Returns the principal of a certificate in Kafka's notation. Returns empty if the broker's port
+   * does not authenticate by certificate, or if the certificate is not trusted.
    */
   Optional<String> principal(List<X509Certificate> chain);
 
   /**
-   * What somebody may do.
+   * Returns the permissions of a user.
    *
-   * @param principal in Kafka's notation
-   * @param host the IP address that he comes from
+   * @param principal the principal in Kafka's notation
+   * @param host the client's IP address
    */
-  Rights rights(String principal, String host);
+  Permissions permissions(String principal, String host);
 }

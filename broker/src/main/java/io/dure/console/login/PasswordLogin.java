@@ -8,19 +8,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks names and passwords, a few at a time, as each check costs some milliseconds of a
- * processor. Blocks, so it is not for event loops. Thread-safe.
+ * Verifies user names and passwords. Concurrency is limited because each check uses a few
+ * milliseconds of CPU time. Blocks, so it must not be called on an event loop. Thread-safe.
  */
 public final class PasswordLogin {
   private static final Logger log = LoggerFactory.getLogger(PasswordLogin.class);
 
-  private static final int CHECKS_AT_A_TIME = 2;
-  private static final long WAITS_MS = 1_000;
+  private static final int MAX_CONCURRENT_CHECKS = 2;
+  private static final long ACQUIRE_TIMEOUT_MS = 1_000;
 
-  /** No user has a longer name; what is remembered of failed logins stays bounded. */
+  /** The maximum length of a user name. It also bounds the memory used to track failed logins. */
   private static final int MAX_NAME_CHARS = 255;
 
-  /** What a login has led to. */
+  /** The result of a login attempt. */
   public sealed interface Outcome {
     /**
      * @param passwordVersion see {@link Accounts#passwordVersion}
@@ -29,20 +29,20 @@ public final class PasswordLogin {
 
     record Wrong() implements Outcome {}
 
-    /** There were too many wrong passwords. */
+    /** There were too many failed attempts. */
     record TooEarly(long waitMs) implements Outcome {}
 
-    /** Others log in at the same time. */
+    /** There are too many concurrent logins. */
     record Busy() implements Outcome {}
 
-    /** This node does not know all users yet. */
+    /** This broker has not loaded all users yet. */
     record Undecided() implements Outcome {}
   }
 
   private final Accounts accounts;
   private final LongSupplier nowMs;
   private final FailedLogins failures = new FailedLogins();
-  private final Semaphore checks = new Semaphore(CHECKS_AT_A_TIME);
+  private final Semaphore checks = new Semaphore(MAX_CONCURRENT_CHECKS);
 
   /**
    * @param nowMs monotonic time
@@ -57,7 +57,7 @@ public final class PasswordLogin {
       return new Outcome.Wrong();
     }
     try {
-      if (!checks.tryAcquire(WAITS_MS, TimeUnit.MILLISECONDS)) {
+      if (!checks.tryAcquire(ACQUIRE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
         return new Outcome.Busy();
       }
     } catch (InterruptedException e) {
@@ -73,7 +73,8 @@ public final class PasswordLogin {
   }
 
   private Outcome compare(String user, String password, String host) {
-    // Read first: if the password changes meanwhile, the session ends with the next request.
+    // Read the version first, so that a concurrent password change ends the session at the next
+    // request.
     Optional<String> version = accounts.passwordVersion(user);
     return switch (accounts.check(user, password)) {
       case RIGHT -> {
@@ -82,11 +83,12 @@ public final class PasswordLogin {
       }
       case WRONG -> {
         failures.failed(user, host, nowMs.getAsLong());
-        // Only users who exist are named: people also type a password in place of their name.
+        // Log only the names of existing users, because people sometimes type a password into the
+        // name field.
         log.info(
-            "a login at the console failed, from {}: {}",
+            "console login from {} failed: {}",
             host,
-            version.isEmpty() ? "there is no such user" : "the password of " + user + " is wrong");
+            version.isEmpty() ? "unknown user" : "invalid password for user " + user);
         yield new Outcome.Wrong();
       }
       case UNDECIDED -> new Outcome.Undecided();

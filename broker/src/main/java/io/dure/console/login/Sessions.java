@@ -12,28 +12,28 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * The sessions of browsers that have logged in at this node. A session is known by a random key,
- * which only the browser keeps. It ends when nobody has used the page for {@value #IDLE_MS} ms,
- * after {@value #LONGEST_MS} ms in any case, with this process, and at once when the user is
- * deleted or gets another password. Thread-safe.
+ * The browser sessions of this broker. A session is identified by a random key that only the
+ * browser stores. It expires after {@value #IDLE_MS} ms without user activity, and after {@value
+ * #MAX_LIFETIME_MS} ms in any case. It also ends when the process exits, and immediately when the
+ * user is deleted or the password changes. Thread-safe.
  */
 public final class Sessions {
   static final long IDLE_MS = 30 * 60_000;
-  static final long LONGEST_MS = 12 * 3_600_000;
-  static final int MOST = 1_000;
-  static final int MOST_OF_A_USER = 20;
+  static final long MAX_LIFETIME_MS = 12 * 3_600_000;
+  static final int MAX_SESSIONS = 1_000;
+  static final int MAX_SESSIONS_PER_USER = 20;
   private static final int KEY_BYTES = 32;
 
   private final Accounts accounts;
   private final LongSupplier nowMs;
   private final SecureRandom random = new SecureRandom();
 
-  /** By the hash of their keys, the one that was not used for the longest time first. */
+  /** The sessions by key hash, least recently used first. */
   private final Map<String, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
-  private record Session(String user, String passwordVersion, long begunMs, long usedMs) {
-    boolean isOver(long nowMs) {
-      return nowMs - usedMs > IDLE_MS || nowMs - begunMs > LONGEST_MS;
+  private record Session(String user, String passwordVersion, long startedMs, long usedMs) {
+    boolean isExpired(long nowMs) {
+      return nowMs - usedMs > IDLE_MS || nowMs - startedMs > MAX_LIFETIME_MS;
     }
   }
 
@@ -46,16 +46,16 @@ public final class Sessions {
   }
 
   /**
-   * Begins a session and returns its key. If there are too many, the one ends that was not used for
-   * the longest time: first one of the same user.
+   * Starts a session and returns its key. If there are too many sessions, the least recently used
+   * one is evicted; if the user is at the per-user limit, it is one of that user's sessions.
    */
   public synchronized String begin(String user, String passwordVersion) {
     long now = nowMs.getAsLong();
-    sessions.values().removeIf(each -> each.isOver(now));
+    sessions.values().removeIf(each -> each.isExpired(now));
     long own = sessions.values().stream().filter(each -> each.user().equals(user)).count();
-    if (own >= MOST_OF_A_USER) {
+    if (own >= MAX_SESSIONS_PER_USER) {
       endOldest(Optional.of(user));
-    } else if (sessions.size() >= MOST) {
+    } else if (sessions.size() >= MAX_SESSIONS) {
       endOldest(Optional.empty());
     }
     byte[] bits = new byte[KEY_BYTES];
@@ -74,9 +74,9 @@ public final class Sessions {
   }
 
   /**
-   * Returns the user whose session has this key.
+   * Returns the user of the session with this key.
    *
-   * @param isUse whether somebody does something; a page that only refreshes itself keeps no
+   * @param isUse whether the request results from user activity; automatic refreshes do not keep a
    *     session alive
    */
   public synchronized Optional<String> user(String key, boolean isUse) {
@@ -91,13 +91,13 @@ public final class Sessions {
             .passwordVersion(session.user())
             .filter(session.passwordVersion()::equals)
             .isPresent();
-    if (session.isOver(now) || !isSame) {
+    if (session.isExpired(now) || !isSame) {
       sessions.remove(hash);
       return Optional.empty();
     }
     if (isUse) {
       sessions.put(
-          hash, new Session(session.user(), session.passwordVersion(), session.begunMs(), now));
+          hash, new Session(session.user(), session.passwordVersion(), session.startedMs(), now));
     }
     return Optional.of(session.user());
   }
@@ -106,13 +106,13 @@ public final class Sessions {
     sessions.remove(hash(key));
   }
 
-  /** So that the time of a look-up tells nothing about the keys. */
+  /** Hashes a key, so that lookup timing reveals nothing about the keys. */
   private static String hash(String key) {
     try {
       byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

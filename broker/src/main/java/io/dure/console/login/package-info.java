@@ -1,7 +1,7 @@
 /**
- * Who uses the console of a secured cluster: logins with the passwords of the cluster's users, and
- * the sessions of browsers. It knows nothing of HTTP, and the cluster only by {@link
- * io.dure.console.login.Accounts}.
+ * Authentication for the console of a secured cluster: password logins of cluster users, and
+ * browser sessions. This package is independent of HTTP, and accesses the cluster only through
+ * {@link io.dure.console.login.Accounts}.
  */
 @NullMarked
 package io.dure.console.login;

@@ -1,41 +1,41 @@
 package io.dure.console.metrics;
 
-import io.dure.console.http.Answer;
 import io.dure.console.http.Page;
 import io.dure.console.http.Query;
+import io.dure.console.http.Response;
 import io.dure.console.node.NodeView;
 import java.util.List;
 
 /**
- * Serves {@code /health/live}, which shows that the process runs, and {@code /health/ready}, which
- * shows whether the node serves clients. If it does not, the answer is 503, with the reasons, one
- * per line, where the console is open to everybody.
+ * Serves {@code /health/live}, which reports that the process is running, and {@code
+ * /health/ready}, which reports whether the broker is serving clients. If it is not, the response
+ * is 503. The response lists the reasons, one per line, if the console requires no authentication.
  */
 public final class HealthPages implements Page {
   private final NodeView nodeView;
-  private final boolean tellsReasons;
+  private final boolean includesReasons;
 
-  public HealthPages(NodeView nodeView, boolean tellsReasons) {
+  public HealthPages(NodeView nodeView, boolean includesReasons) {
     this.nodeView = nodeView;
-    this.tellsReasons = tellsReasons;
+    this.includesReasons = includesReasons;
   }
 
   @Override
-  public Answer answer(Query query) {
+  public Response answer(Query query) {
     return switch (query.path()) {
-      case "/health/live" -> Answer.text(200, "live\n");
+      case "/health/live" -> Response.text(200, "live\n");
       case "/health/ready" -> ready();
-      default -> Answer.text(404, "/health/live and /health/ready are here\n");
+      default -> Response.text(404, "not found; use /health/live or /health/ready\n");
     };
   }
 
-  private Answer ready() {
+  private Response ready() {
     List<String> missing = nodeView.waitsFor();
     if (missing.isEmpty()) {
-      return Answer.text(200, "ready\n");
+      return Response.text(200, "ready\n");
     }
-    return !tellsReasons
-        ? Answer.text(503, "not ready\n")
-        : Answer.text(503, "not ready:\n" + String.join("\n", missing) + "\n");
+    return !includesReasons
+        ? Response.text(503, "not ready\n")
+        : Response.text(503, "not ready:\n" + String.join("\n", missing) + "\n");
   }
 }

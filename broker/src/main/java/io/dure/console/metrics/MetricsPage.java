@@ -2,9 +2,9 @@ package io.dure.console.metrics;
 
 import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
-import io.dure.console.http.Answer;
 import io.dure.console.http.Page;
 import io.dure.console.http.Query;
+import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
@@ -28,15 +28,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves {@code /metrics}: the metrics of this node in the Prometheus text format. They are
- * computed on request. The number of series does not depend on topics and partitions, and grows
- * with groups up to {@value #MAX_GROUPS}. docs/monitoring.md lists them.
+ * Serves {@code /metrics}, the metrics of this broker in the Prometheus text format. They are
+ * computed on request. The number of series is independent of topics and partitions, and grows with
+ * the number of groups up to {@value #MAX_GROUPS}. See docs/monitoring.md for the list.
  */
 public final class MetricsPage implements Page {
   private static final int MAX_GROUPS = 200;
 
-  /** The time limit for computing the groups' lag; groups beyond it are left out. */
-  private static final long GROUPS_WITHIN_MS = 3_000;
+  /** The time limit for computing group lag. The remaining groups are omitted. */
+  private static final long GROUP_LAG_TIMEOUT_MS = 3_000;
 
   private static final Pattern RESIDENT = Pattern.compile("(?m)^VmRSS:\\s+(\\d+) kB$");
 
@@ -53,12 +53,12 @@ public final class MetricsPage implements Page {
   }
 
   @Override
-  public Answer answer(Query query) throws IOException {
+  public Response answer(Query query) throws IOException {
     var page = new Series();
-    requests(page, nodeView.reading());
+    requests(page, nodeView.metrics());
     page.throttled(
         "dure_throttled_seconds",
-        "How long clients had to wait for their quotas",
+        "Time that clients were throttled by quotas",
         nodeView.throttled());
     partitions(page, nodeView.image());
     metadata(page);
@@ -67,50 +67,54 @@ public final class MetricsPage implements Page {
     groups(page);
     var bytes = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(bytes, page.all());
-    return new Answer(200, PrometheusTextFormatWriter.CONTENT_TYPE, bytes.toByteArray());
+    return new Response(200, PrometheusTextFormatWriter.CONTENT_TYPE, bytes.toByteArray());
   }
 
   private static void requests(Series page, NodeMetrics nodeMetrics) {
     page.histograms(
         "dure_request_seconds",
-        "From a client's request to its answer, by kind; a fetch includes its wait for records",
+        "Request latency by request type; fetch latency includes the wait for records",
         "kind",
         nodeMetrics.requests());
     page.counter(
-        "dure_records_appended", "Records of producers, appended as leader", nodeMetrics.records());
+        "dure_records_appended", "Records appended for producers as leader", nodeMetrics.records());
     page.counter(
         "dure_appended_bytes",
-        "Batches of producers, appended as leader",
+        "Bytes of record batches appended for producers as leader",
         nodeMetrics.recordBytes());
-    page.counter("dure_fetched_bytes", "Batches found for consumers", nodeMetrics.readBytes());
     page.counter(
-        "dure_appends_refused", "Producers' batches that were not taken", nodeMetrics.refused());
+        "dure_fetched_bytes",
+        "Bytes of record batches fetched by consumers",
+        nodeMetrics.readBytes());
+    page.counter(
+        "dure_appends_refused", "Producer batches that were rejected", nodeMetrics.rejected());
     page.counter(
         "dure_scrub_read_bytes",
-        "Stored bytes that were read again and verified",
+        "Bytes read and verified by the scrubber",
         nodeMetrics.scrub().readBytes());
     page.counter(
         "dure_scrub_damages",
-        "Stretches of logs that did not read as they were written",
+        "Corrupt log ranges found by the scrubber",
         nodeMetrics.scrub().damages());
     page.counter(
         "dure_scrub_mended",
-        "Those of them that were copied from another replica",
-        nodeMetrics.scrub().mended());
+        "Corrupt log ranges repaired from another replica",
+        nodeMetrics.scrub().repaired());
     page.histogram(
-        "dure_commit_seconds", "From an append to its commit by a majority", nodeMetrics.commits());
-    page.histogram("dure_flush_seconds", "Waits for the disk", nodeMetrics.flushes());
+        "dure_commit_seconds",
+        "Time from an append until it is committed by a majority",
+        nodeMetrics.commits());
+    page.histogram("dure_flush_seconds", "Time taken to flush to disk", nodeMetrics.flushes());
     page.gauge(
-        "dure_flushes_waiting", "Flushes that wait for a thread", nodeMetrics.flushesWaiting());
+        "dure_flushes_waiting", "Flushes waiting for a flush thread", nodeMetrics.flushesWaiting());
+    page.gauge("dure_tasks_waiting", "Tasks queued on the event loops", nodeMetrics.tasksWaiting());
     page.gauge(
-        "dure_tasks_waiting",
-        "Tasks posted to the event loops, not yet begun",
-        nodeMetrics.tasksWaiting());
-    page.gauge(
-        "dure_peer_queue_bytes", "Waiting to be sent to other nodes", nodeMetrics.peerBytes());
-    page.gauge("dure_connections", "Clients' connections", nodeMetrics.connections());
-    page.counter("dure_received_bytes", "Bytes read from clients", nodeMetrics.inBytes());
-    page.counter("dure_sent_bytes", "Bytes written to clients", nodeMetrics.outBytes());
+        "dure_peer_queue_bytes",
+        "Bytes queued for sending to other brokers",
+        nodeMetrics.peerBytes());
+    page.gauge("dure_connections", "Open client connections", nodeMetrics.connections());
+    page.counter("dure_received_bytes", "Bytes received from clients", nodeMetrics.inBytes());
+    page.counter("dure_sent_bytes", "Bytes sent to clients", nodeMetrics.outBytes());
   }
 
   private void partitions(Series page, ClusterImage image) {
@@ -126,84 +130,96 @@ public final class MetricsPage implements Page {
         boolean first = partition.preferredLeader().equals(self);
         led += leads ? 1 : 0;
         followed += !leads && partition.hasMember(self) ? 1 : 0;
-        // Every node reports all partitions without a leader: the one that should lead them may be
-        // down.
+        // Every broker reports all offline partitions, because the broker that should lead them may
+        // be down.
         offline += partition.leader().isEmpty() ? 1 : 0;
-        behind += leads && !Events.isWhole(partition, image) ? 1 : 0;
+        behind += leads && !Events.isHealthy(partition, image) ? 1 : 0;
         notPreferred += leads && !first ? 1 : 0;
       }
     }
-    page.gauge("dure_partitions_led", "Partitions led here", led);
-    page.gauge("dure_partitions_followed", "Partitions copied here from their leaders", followed);
+    page.gauge("dure_partitions_led", "Partitions for which this broker is the leader", led);
+    page.gauge(
+        "dure_partitions_followed", "Partitions for which this broker is a follower", followed);
     page.gauge(
         "dure_partitions_offline",
-        "Partitions of the whole cluster without a leader, as this node knows",
+        "Partitions in the cluster without a leader, as seen by this broker",
         offline);
     page.gauge(
         "dure_partitions_under_replicated",
-        "Partitions led here with a replica that is not in sync",
+        "Partitions led by this broker that have an out-of-sync replica",
         behind);
     page.gauge(
         "dure_partitions_not_led_by_preferred",
-        "Partitions led here whose preferred leader is another broker",
+        "Partitions led by this broker whose preferred leader is another broker",
         notPreferred);
     page.gauge(
         "dure_partitions_led_for_others",
-        "The same as dure_partitions_not_led_by_preferred, by its older name",
+        "Legacy alias of dure_partitions_not_led_by_preferred",
         notPreferred);
     page.counter(
-        "dure_leaderships_taken", "Leaderships given to this node", events.leaderChanges(self));
+        "dure_leaderships_taken",
+        "Number of times this broker became the leader of a partition",
+        events.leaderChanges(self));
     page.gauge(
         "dure_brokers_live",
-        "Brokers counted among the living",
+        "Live brokers in the cluster",
         image.brokers().stream().filter(broker -> broker.live()).count());
-    page.gauge("dure_brokers", "Brokers registered", image.brokers().size());
+    page.gauge("dure_brokers", "Registered brokers in the cluster", image.brokers().size());
   }
 
   private void metadata(Series page) {
     page.gauge(
-        "dure_ready", "1 while this node serves clients", nodeView.waitsFor().isEmpty() ? 1 : 0);
+        "dure_ready",
+        "1 if this broker is serving clients, otherwise 0",
+        nodeView.waitsFor().isEmpty() ? 1 : 0);
     nodeView
         .quorum()
         .ifPresent(quorum -> {
           page.gauge(
               "dure_controller",
-              "1 while this node's controller is active",
+              "1 if this broker is the active controller, otherwise 0",
               quorum.controllerHere() ? 1 : 0);
-          page.gauge("dure_metadata_epoch", "Elections of the metadata log", quorum.epoch());
+          page.gauge(
+              "dure_metadata_epoch", "Current leader epoch of the metadata log", quorum.epoch());
           page.gauge(
               "dure_metadata_lag",
-              "Committed metadata records that this node has not applied yet",
+              "Committed metadata records that this broker has not applied yet",
               Math.max(0, quorum.committed() - nodeView.image().endOffset()));
         });
   }
 
   private void machine(Series page) {
     NodeView.Disk disk = nodeView.disk();
-    page.gauge("dure_disk_total_bytes", "Size of the volume of the data folder", disk.totalBytes());
-    page.gauge("dure_disk_free_bytes", "Free on the volume of the data folder", disk.usableBytes());
+    page.gauge(
+        "dure_disk_total_bytes",
+        "Size of the volume that contains the data directory",
+        disk.totalBytes());
+    page.gauge(
+        "dure_disk_free_bytes",
+        "Free space on the volume that contains the data directory",
+        disk.usableBytes());
     page.gauge(
         "dure_disk_low",
-        "1 while producers' records are refused here for want of room",
+        "1 if this broker rejects produce requests because disk space is low, otherwise 0",
         disk.low() ? 1 : 0);
     nodeView
-        .certificateEndsMs()
+        .certificateExpiryMs()
         .ifPresent(endsMs ->
             page.gauge(
                 "dure_certificate_expires_seconds",
-                "Until this node's certificate ends; negative after that",
+                "Time until this broker's certificate expires; negative if it has expired",
                 (endsMs - nodeView.wallMs()) / 1e3));
     page.gauge(
         "dure_replicas_failed",
-        "Replicas here that are out of use since the disk failed under them",
+        "Replicas on this broker that are offline because of a disk failure",
         nodeView.failures().size());
     page.gauge(
         "dure_logs_bytes",
-        "All replicas here",
-        nodeView.copies().stream().mapToLong(NodeView.Copy::sizeBytes).sum());
+        "Total size of the replicas on this broker",
+        nodeView.replicas().stream().mapToLong(NodeView.LocalReplica::sizeBytes).sum());
     Runtime jvm = Runtime.getRuntime();
-    page.gauge("dure_jvm_heap_bytes", "Heap in use", jvm.totalMemory() - jvm.freeMemory());
-    page.gauge("dure_jvm_heap_max_bytes", "Heap at most", jvm.maxMemory());
+    page.gauge("dure_jvm_heap_bytes", "Used JVM heap", jvm.totalMemory() - jvm.freeMemory());
+    page.gauge("dure_jvm_heap_max_bytes", "Maximum JVM heap size", jvm.maxMemory());
     page.gauge("dure_process_resident_bytes", "Resident memory of the process", residentBytes());
     double gcSeconds = 0;
     long collections = 0;
@@ -211,14 +227,13 @@ public final class MetricsPage implements Page {
       gcSeconds += each.getCollectionTime() / 1e3;
       collections += each.getCollectionCount();
     }
-    page.counter("dure_jvm_gc_seconds", "Time spent in garbage collections", gcSeconds);
-    page.counter("dure_jvm_gc_collections", "Garbage collections", collections);
+    page.counter("dure_jvm_gc_seconds", "Time spent in garbage collection", gcSeconds);
+    page.counter("dure_jvm_gc_collections", "Number of garbage collections", collections);
   }
 
   private static void memory(Series page, List<MemoryUse> shares) {
-    var limits = page.labelled("dure_memory_limit_bytes", "Size of a share of the heap", "share");
-    var used =
-        page.labelled("dure_memory_used_bytes", "Estimated use of a share of the heap", "share");
+    var limits = page.labelled("dure_memory_limit_bytes", "Size limit of a heap share", "share");
+    var used = page.labelled("dure_memory_used_bytes", "Estimated usage of a heap share", "share");
     Map<String, Long> rejections = new HashMap<>();
     Map<String, Long> evictions = new HashMap<>();
     for (MemoryUse use : shares) {
@@ -230,17 +245,20 @@ public final class MetricsPage implements Page {
     }
     page.counters(
         "dure_memory_rejections",
-        "Requests rejected because a share was full",
+        "Requests rejected because a heap share was full",
         "share",
         rejections);
     page.counters(
         "dure_memory_evictions",
-        "Entries or connections dropped because a share was full",
+        "Entries or connections evicted because a heap share was full",
         "share",
         evictions);
   }
 
-  /** Returns 0 on systems without Linux's /proc. statm would count pages, whose size varies. */
+  /**
+   * Returns the resident memory, or 0 on systems without Linux's /proc. Avoids statm, which counts
+   * pages of varying size.
+   */
   private static long residentBytes() {
     try {
       Matcher line =
@@ -257,28 +275,32 @@ public final class MetricsPage implements Page {
       return;
     }
     List<ClusterClient.Group> here = clusterClient.groups(List.of(nodeView.self()));
-    page.gauge("dure_groups", "Groups whose coordinator is here", here.size());
+    page.gauge("dure_groups", "Groups coordinated by this broker", here.size());
     var sums =
         page.labelled(
-            "dure_group_lag_records", "Unread records of a group, at its coordinator", "group");
+            "dure_group_lag_records",
+            "Total lag of a group in records, reported by its coordinator",
+            "group");
     var most =
         page.labelled(
-            "dure_group_lag_records_max", "The same, of its partition with the most", "group");
+            "dure_group_lag_records_max",
+            "Maximum partition lag of a group in records, reported by its coordinator",
+            "group");
     var seconds =
         page.labelled(
             "dure_group_lag_seconds",
-            "Age of a group's oldest unread record, at its coordinator",
+            "Age of a group's oldest unconsumed record, reported by its coordinator",
             "group");
-    long untilMs = nodeView.wallMs() + GROUPS_WITHIN_MS;
+    long untilMs = nodeView.wallMs() + GROUP_LAG_TIMEOUT_MS;
     for (ClusterClient.Group group : here.subList(0, Math.min(MAX_GROUPS, here.size()))) {
       if (nodeView.wallMs() > untilMs) {
-        break; // a live node that does not answer costs some groups' lag, not the page
+        break; // an unresponsive broker must not fail the whole scrape
       }
       List<GroupLag.Lag> lags;
       try {
         lags = lag.of(group);
-      } catch (ClusterClient.Refused e) {
-        continue; // it has another coordinator now, or was deleted
+      } catch (ClusterClient.Rejected e) {
+        continue; // the coordinator has moved, or the group was deleted
       }
       List<GroupLag.Lag> known = lags.stream().filter(each -> each.records() >= 0).toList();
       if (!known.isEmpty()) {

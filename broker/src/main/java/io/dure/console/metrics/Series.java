@@ -98,7 +98,7 @@ final class Series {
         .build();
   }
 
-  /** A counter with two labels. */
+  /** Adds a counter with the labels {@code quota} and {@code client}. */
   void throttled(String name, String help, List<NodeView.Throttled> clients) {
     var counter = CounterSnapshot.builder().name(name).help(help);
     for (NodeView.Throttled each : clients) {
@@ -111,7 +111,7 @@ final class Series {
     all.metricSnapshot(counter.build());
   }
 
-  /** A counter with one label. */
+  /** Adds a counter with one label. */
   void counters(String name, String help, String label, Map<String, Long> byLabel) {
     var counter = CounterSnapshot.builder().name(name).help(help);
     byLabel.forEach((labelValue, value) ->

@@ -6,18 +6,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads and changes the cluster as a client does. Methods block. They throw {@link Refused} if the
- * cluster refuses a request.
+ * Reads and modifies the cluster as a client would. All methods block, and throw {@link Rejected}
+ * if the cluster rejects a request.
  */
 public interface ClusterClient {
-  /** The request was refused. The message says why, for people. */
-  final class Refused extends RuntimeException {
-    public Refused(String reason) {
+  /** Thrown if a request is rejected. The message is a human-readable reason. */
+  final class Rejected extends RuntimeException {
+    public Rejected(String reason) {
       super(reason);
     }
   }
 
-  /** Returns the groups coordinated by {@code nodes}. Nodes that do not answer are left out. */
+  /** Returns the groups coordinated by {@code nodes}. Brokers that do not respond are omitted. */
   List<Group> groups(List<NodeId> nodes);
 
   /**
@@ -43,7 +43,7 @@ public interface ClusterClient {
   List<Setting> settings(String topic);
 
   /**
-   * @param source the source of the value, by Kafka's name
+   * @param source Kafka's name for the source of the value
    */
   record Setting(String name, String value, String source, boolean isDefault) {}
 
@@ -52,27 +52,27 @@ public interface ClusterClient {
 
   /**
    * @param state {@code on} or {@code paused}
-   * @param carried the load of each broker; empty if not known yet
+   * @param loads the load of each broker; empty if not yet known
    */
-  record Plan(String state, List<Carried> carried, List<PlannedMove> moves) {
+  record Plan(String state, List<BrokerLoad> loads, List<PlannedMove> moves) {
     public Plan {
-      carried = List.copyOf(carried);
+      loads = List.copyOf(loads);
       moves = List.copyOf(moves);
     }
   }
 
   /** The disk space of a broker's replicas, and the rate at which it receives records as leader. */
-  record Carried(int broker, long bytes, long bytesPerSecond) {}
+  record BrokerLoad(int broker, long bytes, long bytesPerSecond) {}
 
   /**
    * A planned move: the replicas before and after, in order of preference, and the reasons in
    * English and Korean.
    */
   record PlannedMove(
-      String partition, String from, String to, List<String> reasons, List<String> inKorean) {
+      String partition, String from, String to, List<String> reasons, List<String> koreanReasons) {
     public PlannedMove {
       reasons = List.copyOf(reasons);
-      inKorean = List.copyOf(inKorean);
+      koreanReasons = List.copyOf(koreanReasons);
     }
   }
 
@@ -82,8 +82,8 @@ public interface ClusterClient {
   void deleteTopic(String name);
 
   /**
-   * Appends one record and returns its offset once it is committed. Without a partition, the key
-   * decides as in Kafka's clients; without a key, the partition is random.
+   * Appends one record and returns its offset once it is committed. If no partition is given, it is
+   * derived from the key as in Kafka's clients, or chosen at random if there is no key.
    */
   Written write(
       String topic, Optional<Integer> partition, Optional<byte[]> key, Optional<byte[]> value);

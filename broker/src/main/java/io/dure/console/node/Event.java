@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * An event in the cluster, derived from the committed metadata.
+ * A cluster event, derived from the committed metadata.
  *
- * @param id counts up from 1
- * @param atMs when this node learned of it; milliseconds since 1970
- * @param facts the values for the placeholders in the event's text; the pages have the texts
+ * @param id a sequence number starting at 1
+ * @param atMs when this broker observed the event, in milliseconds since the epoch
+ * @param facts the values for the placeholders in the event's text, which is defined in the pages
  */
 public record Event(long id, long atMs, Kind kind, Map<String, String> facts) {
   enum Kind {
@@ -37,7 +37,7 @@ public record Event(long id, long atMs, Kind kind, Map<String, String> facts) {
     facts = Map.copyOf(facts);
   }
 
-  /** The names of the topics that the event tells. */
+  /** Returns the names of the topics that the event mentions. */
   public List<String> topics() {
     String partitions = facts.getOrDefault("partitions", "");
     return Stream.concat(
@@ -49,7 +49,7 @@ public record Event(long id, long atMs, Kind kind, Map<String, String> facts) {
         .toList();
   }
 
-  /** The topic of a partition by its name, such as orders-3. */
+  /** Returns the topic of a partition name such as orders-3. */
   public static String topicOf(String partition) {
     return partition.substring(0, Math.max(0, partition.lastIndexOf('-')));
   }

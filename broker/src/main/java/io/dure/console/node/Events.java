@@ -21,27 +21,30 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * Derives events from consecutive committed images, and keeps the newest {@value #KEPT} since this
- * node started. The cost depends on what changed, not on the size of the cluster. Thread-safe.
+ * Derives events from consecutive committed images, and retains the latest {@value #MAX_EVENTS}
+ * since startup. The cost is proportional to the change, not to the size of the cluster.
+ * Thread-safe.
  */
 public final class Events {
-  public static final int KEPT = 500;
+  public static final int MAX_EVENTS = 500;
 
-  /** Most partitions named in an event that they share. */
-  private static final int NAMED = 5;
+  /** The maximum number of partitions listed in one event. */
+  private static final int MAX_LISTED_PARTITIONS = 5;
 
   private final LongSupplier wallMs;
   private final ArrayDeque<Event> events = new ArrayDeque<>();
-  private final Map<PartitionId, Long> troubledSince = new HashMap<>();
+  private final Map<PartitionId, Long> unhealthySince = new HashMap<>();
 
   /**
-   * Partitions that recovered with the newest image, with the time since which they had not been
-   * whole.
+   * The partitions that recovered in the latest image, with the time at which they became
+   * unhealthy.
    */
   private final Map<PartitionId, Long> recovered = new HashMap<>();
 
-  /** Replicas that were reported as out of sync, and not yet as in sync again. */
-  private final Map<PartitionId, Set<NodeId>> toldBehind = new HashMap<>();
+  /**
+   * The replicas that were reported as out of sync and have not yet been reported as back in sync.
+   */
+  private final Map<PartitionId, Set<NodeId>> reportedOutOfSync = new HashMap<>();
 
   private ClusterImage image = ClusterImage.EMPTY;
   private Optional<NodeId> controller = Optional.empty();
@@ -57,9 +60,9 @@ public final class Events {
     image = newer;
     boolean first = older.brokers().isEmpty();
     ClusterDelta delta = newer.changedSince(older);
-    watchTrouble(delta, newer);
+    trackHealth(delta, newer);
     if (first) {
-      return; // the initial state is no event
+      return; // the initial state produces no events
     }
     delta.changedBrokers().forEach(broker -> onBroker(older.broker(broker.node()), broker));
     delta
@@ -69,7 +72,7 @@ public final class Events {
     onPartitions(older, newer, delta);
   }
 
-  /** Takes the current leader of the metadata log, as far as this node knows it. */
+  /** Records the current leader of the metadata log, as known to this broker. */
   public synchronized void onController(Optional<NodeId> now) {
     if (now.isPresent() && !now.equals(controller)) {
       if (controller.isPresent()) {
@@ -124,11 +127,11 @@ public final class Events {
     return String.join(", ", changes);
   }
 
-  /** The key by which partitions share one event. */
-  private record Same(Event.Kind kind, String from, String to) {}
+  /** The key by which partition changes are grouped into one event. */
+  private record EventKey(Event.Kind kind, String from, String to) {}
 
   private void onPartitions(ClusterImage older, ClusterImage newer, ClusterDelta delta) {
-    Map<Same, List<PartitionImage>> together = new LinkedHashMap<>();
+    Map<EventKey, List<PartitionImage>> together = new LinkedHashMap<>();
     for (PartitionImage now : delta.changedPartitions()) {
       older
           .partition(now.id())
@@ -140,64 +143,68 @@ public final class Events {
     together.forEach((same, partitions) -> add(same.kind(), facts(same, partitions, newer)));
   }
 
-  private List<Same> changes(PartitionImage before, PartitionImage now, ClusterImage newer) {
-    var all = new ArrayList<Same>(1);
+  private List<EventKey> changes(PartitionImage before, PartitionImage now, ClusterImage newer) {
+    var all = new ArrayList<EventKey>(1);
     if (!before.leader().equals(now.leader())) {
       leaderChange(before, now, newer).ifPresent(all::add);
     }
     if (!before.isChanging() && now.isChanging()) {
-      all.add(new Same(Event.Kind.MOVE_BEGUN, texts(before.replicas()), texts(wanted(now))));
+      all.add(
+          new EventKey(
+              Event.Kind.MOVE_BEGUN, texts(before.replicas()), texts(targetReplicas(now))));
     } else if (before.isChanging() && !now.isChanging()) {
-      all.add(new Same(Event.Kind.MOVE_DONE, "", texts(now.replicas())));
+      all.add(new EventKey(Event.Kind.MOVE_DONE, "", texts(now.replicas())));
     }
     if (before.epoch() == now.epoch() && now.leader().isPresent()) {
       for (NodeId replica : now.replicas()) {
         boolean was = before.inSync().contains(replica);
         boolean is = now.inSync().contains(replica);
         if (was && !is) {
-          toldBehind.computeIfAbsent(now.id(), _ -> new HashSet<>()).add(replica);
-          all.add(new Same(Event.Kind.COPY_BEHIND, "", text(replica)));
-        } else if (!was && is && (wasToldBehind(replica, now.id()) || troubledLong(now.id()))) {
-          all.add(new Same(Event.Kind.COPY_IN_STEP, "", text(replica)));
+          reportedOutOfSync.computeIfAbsent(now.id(), _ -> new HashSet<>()).add(replica);
+          all.add(new EventKey(Event.Kind.COPY_BEHIND, "", text(replica)));
+        } else if (!was
+            && is
+            && (clearReportedOutOfSync(replica, now.id()) || wasUnhealthyLong(now.id()))) {
+          all.add(new EventKey(Event.Kind.COPY_IN_STEP, "", text(replica)));
         }
       }
     }
     return all;
   }
 
-  /** Returns whether the replica was reported as out of sync, and forgets that. */
-  private boolean wasToldBehind(NodeId replica, PartitionId id) {
-    Set<NodeId> told = toldBehind.get(id);
+  /** Returns whether the replica was reported as out of sync, and clears that mark. */
+  private boolean clearReportedOutOfSync(NodeId replica, PartitionId id) {
+    Set<NodeId> told = reportedOutOfSync.get(id);
     if (told == null || !told.remove(replica)) {
       return false;
     }
     if (told.isEmpty()) {
-      toldBehind.remove(id);
+      reportedOutOfSync.remove(id);
     }
     return true;
   }
 
   /**
-   * Returns whether the partition was not whole for more than 2 s. At the start of an epoch only
-   * the leader is in sync, which is not worth an event if it is short.
+   * Returns whether the partition was unhealthy for more than 2 s. At the start of an epoch only
+   * the leader is in sync, which does not warrant an event if it is brief.
    */
-  private boolean troubledLong(PartitionId id) {
+  private boolean wasUnhealthyLong(PartitionId id) {
     Long since = recovered.get(id);
     return since != null && wallMs.getAsLong() - since > 2_000;
   }
 
-  private Optional<Same> leaderChange(
+  private Optional<EventKey> leaderChange(
       PartitionImage before, PartitionImage now, ClusterImage newer) {
     String from = before.leader().map(Events::text).orElse("");
     if (now.leader().isEmpty()) {
-      return Optional.of(new Same(Event.Kind.LEADER_MISSING, from, ""));
+      return Optional.of(new EventKey(Event.Kind.LEADER_MISSING, from, ""));
     }
     NodeId leader = now.leader().get();
     leaderChanges.merge(leader, 1L, Long::sum);
     if (before.leader().isEmpty()) {
       return before.epoch() < 0
-          ? Optional.empty() // it was created just now
-          : Optional.of(new Same(Event.Kind.LEADER_FOUND, "", text(leader)));
+          ? Optional.empty() // the partition was just created
+          : Optional.of(new EventKey(Event.Kind.LEADER_FOUND, "", text(leader)));
     }
     boolean died = !newer.isLive(before.leader().get());
     Event.Kind kind =
@@ -206,11 +213,11 @@ public final class Events {
             : leader.equals(now.preferredLeader())
                 ? Event.Kind.LEADER_HOME
                 : Event.Kind.LEADER_MOVED;
-    return Optional.of(new Same(kind, from, text(leader)));
+    return Optional.of(new EventKey(kind, from, text(leader)));
   }
 
   private static Map<String, String> facts(
-      Same same, List<PartitionImage> partitions, ClusterImage image) {
+      EventKey same, List<PartitionImage> partitions, ClusterImage image) {
     Map<String, String> facts = new TreeMap<>();
     facts.put("from", same.from());
     facts.put("to", same.to());
@@ -225,7 +232,8 @@ public final class Events {
     for (boolean internal : new boolean[] {false, true}) {
       for (PartitionImage each : partitions) {
         Optional<TopicImage> topic = image.topic(each.id().topic());
-        if (names.size() < NAMED && topic.map(TopicImage::internal).orElse(true) == internal) {
+        if (names.size() < MAX_LISTED_PARTITIONS
+            && topic.map(TopicImage::internal).orElse(true) == internal) {
           names.add(topic.map(TopicImage::name).orElse("?") + "-" + each.id().index());
         }
       }
@@ -233,28 +241,28 @@ public final class Events {
     return String.join(", ", names);
   }
 
-  private static List<NodeId> wanted(PartitionImage partition) {
+  private static List<NodeId> targetReplicas(PartitionImage partition) {
     return partition.target().isEmpty() ? partition.replicas() : partition.target();
   }
 
-  private void watchTrouble(ClusterDelta delta, ClusterImage newer) {
+  private void trackHealth(ClusterDelta delta, ClusterImage newer) {
     recovered.clear();
     if (delta.changedBrokers().isEmpty()) {
-      delta.changedPartitions().forEach(now -> watchTrouble(now, newer));
+      delta.changedPartitions().forEach(now -> trackHealth(now, newer));
     } else {
-      // A broker that becomes live or dead affects partitions that did not change themselves.
-      newer.topics().forEach(topic -> topic.partitions().forEach(now -> watchTrouble(now, newer)));
+      // A change in broker liveness also affects partitions whose metadata did not change.
+      newer.topics().forEach(topic -> topic.partitions().forEach(now -> trackHealth(now, newer)));
     }
     delta
         .removedPartitions()
         .forEach(gone -> {
-          troubledSince.remove(gone.id());
-          toldBehind.remove(gone.id());
+          unhealthySince.remove(gone.id());
+          reportedOutOfSync.remove(gone.id());
         });
   }
 
   /** Returns whether the partition has a leader and all its replicas are live and in sync. */
-  public static boolean isWhole(PartitionImage partition, ClusterImage image) {
+  public static boolean isHealthy(PartitionImage partition, ClusterImage image) {
     if (partition.leader().isEmpty()) {
       return false;
     }
@@ -267,32 +275,32 @@ public final class Events {
   }
 
   /**
-   * Returns whether the replica is live and in sync. Liveness is checked too, because a leader
-   * without writes does not remove a dead replica from the in-sync set at once.
+   * Returns whether the replica is live and in sync. Liveness is checked because an idle leader
+   * does not remove an offline replica from the ISR immediately.
    */
   public static boolean isInSync(NodeId replica, PartitionImage partition, ClusterImage image) {
     return partition.inSync().contains(replica) && image.isLive(replica);
   }
 
-  private void watchTrouble(PartitionImage now, ClusterImage newer) {
-    if (isWhole(now, newer)) {
-      Long since = troubledSince.remove(now.id());
+  private void trackHealth(PartitionImage now, ClusterImage newer) {
+    if (isHealthy(now, newer)) {
+      Long since = unhealthySince.remove(now.id());
       if (since != null) {
         recovered.put(now.id(), since);
       }
     } else {
-      troubledSince.putIfAbsent(now.id(), wallMs.getAsLong());
+      unhealthySince.putIfAbsent(now.id(), wallMs.getAsLong());
     }
   }
 
   private void add(Event.Kind kind, Map<String, String> facts) {
     events.addLast(new Event(++lastId, wallMs.getAsLong(), kind, facts));
-    if (events.size() > KEPT) {
+    if (events.size() > MAX_EVENTS) {
       events.removeFirst();
     }
   }
 
-  /** Returns the newest events after {@code id}, at most {@code most}, oldest first. */
+  /** Returns up to {@code most} of the latest events after {@code id}, oldest first. */
   public synchronized List<Event> after(long id, int most) {
     List<Event> found = new ArrayList<>();
     for (Event event : events) {
@@ -303,12 +311,17 @@ public final class Events {
     return List.copyOf(found.subList(Math.max(0, found.size() - most), found.size()));
   }
 
-  /** Returns the partitions without a leader or with a replica out of sync, and since when. */
-  public synchronized Map<PartitionId, Long> troubledSince() {
-    return Map.copyOf(troubledSince);
+  /**
+   * Returns the partitions that have no leader or have an out-of-sync replica, with the time at
+   * which that began.
+   */
+  public synchronized Map<PartitionId, Long> unhealthySince() {
+    return Map.copyOf(unhealthySince);
   }
 
-  /** Returns how often {@code node} became leader of a partition since this node started. */
+  /**
+   * Returns how many times {@code node} has become a partition leader since this broker started.
+   */
   public synchronized long leaderChanges(NodeId node) {
     return leaderChanges.getOrDefault(node, 0L);
   }

@@ -16,44 +16,43 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Computes the lag of groups: in records, and in seconds since the oldest unread record was
- * written. Asks coordinators and leaders, and caches each group's result for a few seconds.
- * Thread-safe.
+ * Computes the lag of groups, in records and as the age of the oldest unconsumed record. Queries
+ * coordinators and leaders, and caches each group's result for a few seconds. Thread-safe.
  */
 public final class GroupLag {
-  private static final long KEPT_MS = 4_000;
-  private static final int MAX_KEPT = 500;
+  private static final long CACHE_MS = 4_000;
+  private static final int MAX_CACHED_GROUPS = 500;
 
-  /** Most partitions in one request to a leader. */
-  private static final int ASKED_AT_ONCE = 200;
+  /** The maximum number of partitions in one request to a leader. */
+  private static final int MAX_PARTITIONS_PER_REQUEST = 200;
 
   private final NodeView nodeView;
   private final ClusterClient clusterClient;
   private final Cache<Lag> lags = new Cache<>();
   private final Cache<Uncommitted> uncommitted = new Cache<>();
 
-  private record Kept<T>(long atMs, List<T> values) {}
+  private record Cached<T>(long atMs, List<T> values) {}
 
   /** Recent results by group. */
   private static final class Cache<T> {
-    private final Map<String, Kept<T>> kept =
+    private final Map<String, Cached<T>> kept =
         new LinkedHashMap<>() {
           @Override
-          protected boolean removeEldestEntry(Map.Entry<String, Kept<T>> eldest) {
-            return size() > MAX_KEPT;
+          protected boolean removeEldestEntry(Map.Entry<String, Cached<T>> eldest) {
+            return size() > MAX_CACHED_GROUPS;
           }
         };
 
     List<T> get(String group, long nowMs, Supplier<List<T>> load) {
       synchronized (kept) {
-        Kept<T> known = kept.get(group);
-        if (known != null && Math.abs(nowMs - known.atMs()) < KEPT_MS) {
+        Cached<T> known = kept.get(group);
+        if (known != null && Math.abs(nowMs - known.atMs()) < CACHE_MS) {
           return known.values();
         }
       }
       List<T> values = load.get();
       synchronized (kept) {
-        kept.put(group, new Kept<>(nowMs, values));
+        kept.put(group, new Cached<>(nowMs, values));
       }
       return values;
     }
@@ -67,19 +66,18 @@ public final class GroupLag {
   /**
    * The lag on one partition.
    *
-   * @param end the offset after the last committed record; -1 if the leader did not answer
-   * @param seconds age of the oldest unread record; 0 if there is none, -1 if unknown
+   * @param end the high watermark, or -1 if the leader did not respond
+   * @param seconds the age of the oldest unconsumed record; 0 if there is no lag, -1 if unknown
    */
   public record Lag(String topic, int partition, long committed, long end, double seconds) {
-    /** The number of unread records; -1 if unknown. */
+    /** Returns the number of unconsumed records, or -1 if unknown. */
     public long records() {
       return end < 0 ? -1 : Math.max(0, end - committed);
     }
   }
 
   /**
-   * A partition that is assigned to a member and has no committed offset, so that its lag is not
-   * known.
+   * A partition that is assigned to a member but has no committed offset, so its lag is unknown.
    *
    * @param end as in {@link Lag}
    */
@@ -91,7 +89,7 @@ public final class GroupLag {
     return lags.get(group.id(), nowMs, () -> measure(clusterClient.committed(group), nowMs));
   }
 
-  /** Returns the group's other partitions, ordered by topic and number. */
+  /** Returns the assigned partitions without a committed offset, sorted by topic and partition. */
   public List<Uncommitted> uncommitted(ClusterClient.Group group) {
     long nowMs = nodeView.wallMs();
     Set<TopicPartition> committed =
@@ -110,7 +108,8 @@ public final class GroupLag {
             .flatMap(member -> member.partitions().entrySet().stream())
             .flatMap(topic ->
                 topic.getValue().stream()
-                    // Beyond the end, the leader reports the end and reads no record.
+                    // For an offset past the end, the leader returns the end offset without reading
+                    // a record.
                     .map(index ->
                         new ClusterClient.Committed(topic.getKey(), index, Long.MAX_VALUE)))
             .filter(each ->
@@ -124,7 +123,10 @@ public final class GroupLag {
         .toList();
   }
 
-  /** Clients write the assignments of classic groups, which may name anything. */
+  /**
+   * Returns whether the partition exists. Assignments of classic groups are written by clients and
+   * may contain anything.
+   */
   private boolean exists(ClusterClient.Committed each) {
     return nodeView
         .image()
@@ -141,9 +143,9 @@ public final class GroupLag {
     }
     Map<TopicPartition, Backlog> backlogs = new HashMap<>();
     byLeader.forEach((leader, all) -> {
-      for (int i = 0; i < all.size(); i += ASKED_AT_ONCE) {
+      for (int i = 0; i < all.size(); i += MAX_PARTITIONS_PER_REQUEST) {
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-        all.subList(i, Math.min(all.size(), i + ASKED_AT_ONCE))
+        all.subList(i, Math.min(all.size(), i + MAX_PARTITIONS_PER_REQUEST))
             .forEach(each ->
                 offsets.put(new TopicPartition(each.topic(), each.partition()), each.offset()));
         nodeView

@@ -6,13 +6,13 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * The metrics of this node in the last {@value #MINUTES} minutes, one sample per {@value #EVERY_MS}
- * ms. Sampled by its own virtual thread; thread-safe.
+ * The metrics of this broker for the last {@value #MINUTES} minutes, sampled every {@value
+ * #INTERVAL_MS} ms by a dedicated virtual thread. Thread-safe.
  */
 public final class History implements AutoCloseable {
   static final int MINUTES = 15;
-  public static final long EVERY_MS = 2_000;
-  private static final int KEPT = (int) (MINUTES * 60_000 / EVERY_MS);
+  public static final long INTERVAL_MS = 2_000;
+  private static final int MAX_SAMPLES = (int) (MINUTES * 60_000 / INTERVAL_MS);
 
   /** The columns of {@link #write}, in order. */
   private static final String[] COLUMNS = {
@@ -32,27 +32,27 @@ public final class History implements AutoCloseable {
   };
 
   private final NodeView nodeView;
-  private final ArrayDeque<double[]> samples = new ArrayDeque<>(KEPT);
+  private final ArrayDeque<double[]> samples = new ArrayDeque<>(MAX_SAMPLES);
   private Optional<NodeMetrics> last = Optional.empty();
   private long lastMs;
-  private Optional<Thread> looking = Optional.empty();
+  private Optional<Thread> sampler = Optional.empty();
 
   public History(NodeView nodeView) {
     this.nodeView = nodeView;
   }
 
   public synchronized void start() {
-    if (looking.isEmpty()) {
-      looking = Optional.of(Thread.ofVirtual().name("console-history").start(this::look));
+    if (sampler.isEmpty()) {
+      sampler = Optional.of(Thread.ofVirtual().name("console-history").start(this::sampleLoop));
     }
   }
 
-  private void look() {
+  private void sampleLoop() {
     try {
       while (true) {
-        NodeMetrics now = nodeView.reading();
+        NodeMetrics now = nodeView.metrics();
         sample(now, nodeView.wallMs());
-        Thread.sleep(EVERY_MS);
+        Thread.sleep(INTERVAL_MS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // closed
@@ -61,7 +61,7 @@ public final class History implements AutoCloseable {
 
   synchronized void sample(NodeMetrics now, long wallMs) {
     if (last.isPresent() && wallMs > lastMs) {
-      if (samples.size() == KEPT) {
+      if (samples.size() == MAX_SAMPLES) {
         samples.removeFirst();
       }
       samples.addLast(between(last.get(), now, (wallMs - lastMs) / 1e3, wallMs));
@@ -88,7 +88,7 @@ public final class History implements AutoCloseable {
       commits.quantileMs(0.5),
       commits.quantileMs(0.99),
       flushes.quantileMs(0.99),
-      (now.refused() - before.refused()) / seconds,
+      (now.rejected() - before.rejected()) / seconds,
       now.connections(),
       (jvm.totalMemory() - jvm.freeMemory()) / 1048576.0
     };
@@ -128,7 +128,7 @@ public final class History implements AutoCloseable {
     return json.end().toString();
   }
 
-  /** Returns the newest value of a column; -1 if there is none. */
+  /** Returns the latest value of a column, or -1 if there is no sample. */
   public synchronized double newest(String column) {
     for (int i = 0; i < COLUMNS.length; i++) {
       if (COLUMNS[i].equals(column) && !samples.isEmpty()) {
@@ -140,6 +140,6 @@ public final class History implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    looking.ifPresent(Thread::interrupt);
+    sampler.ifPresent(Thread::interrupt);
   }
 }

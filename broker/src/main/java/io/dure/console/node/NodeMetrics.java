@@ -4,18 +4,18 @@ import io.dure.base.Latencies;
 import java.util.Map;
 
 /**
- * The metrics of a node at one moment. Counters begin at 0 when the node starts.
+ * A snapshot of a broker's metrics. Counters start at 0 at startup.
  *
- * @param requests by kind of request, in display order
- * @param connections open client connections
- * @param replicas replicas on this node
- * @param records appended for producers by this node as leader; {@code recordBytes} likewise
- * @param refused batches of producers that were refused
- * @param readBytes read for consumers
- * @param commits times from an append to its commit by a majority
- * @param flushesWaiting flushes that wait for a flush thread
- * @param tasksWaiting tasks in the mailboxes of the event loops
- * @param peerBytes waiting to be sent to other nodes
+ * @param requests the latencies by request type, in display order
+ * @param connections the number of open client connections
+ * @param replicas the number of replicas on this broker
+ * @param records the records appended for producers as leader; {@code recordBytes} is their size
+ * @param rejected the number of rejected producer batches
+ * @param readBytes the bytes read for consumers
+ * @param commits the latencies from an append to its commit by a majority
+ * @param flushesWaiting the number of flushes waiting for a flush thread
+ * @param tasksWaiting the number of tasks in the mailboxes of the event loops
+ * @param peerBytes the bytes queued for other brokers
  */
 public record NodeMetrics(
     Map<String, Latencies> requests,
@@ -25,7 +25,7 @@ public record NodeMetrics(
     int replicas,
     long records,
     long recordBytes,
-    long refused,
+    long rejected,
     long readBytes,
     Scrub scrub,
     Latencies commits,
@@ -34,10 +34,10 @@ public record NodeMetrics(
     int tasksWaiting,
     long peerBytes) {
   /**
-   * The results of scrubbing, which reads all stored records again.
+   * The results of scrubbing, which rereads all stored records.
    *
-   * @param damages ranges of logs that did not read as they were written
-   * @param mended those of them that were copied from another replica
+   * @param damages the number of corrupt log ranges
+   * @param repaired the number of corrupt ranges that were repaired from another replica
    */
-  public record Scrub(long readBytes, long damages, long mended) {}
+  public record Scrub(long readBytes, long damages, long repaired) {}
 }

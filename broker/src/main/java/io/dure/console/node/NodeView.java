@@ -12,25 +12,34 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a console reads from its node, and through it from the cluster. Thread-safe. Methods that
- * need data of the node's event loops wait for them briefly.
+ * The console's view of its broker and, through that broker, of the cluster. Thread-safe. Methods
+ * that need data from the event loops block briefly.
  */
 public interface NodeView {
   NodeId self();
 
-  /** The newest committed image known to this node; empty until it has joined the cluster. */
+  /**
+   * Returns the latest committed image on this broker. It is empty until the broker has joined the
+   * cluster.
+   */
   ClusterImage image();
 
-  /** Why this node does not serve clients yet, as short phrases for people; empty if it does. */
+  /**
+   * Returns short, human-readable reasons why this broker is not serving clients yet, or an empty
+   * list if it is ready.
+   */
   List<String> waitsFor();
 
-  /** The metadata quorum as this node knows it; empty until it has joined the cluster. */
+  /**
+   * Returns this broker's view of the metadata quorum, or empty until it has joined the cluster.
+   */
   Optional<Quorum> quorum();
 
   /**
-   * @param controllerHere whether this node is the active controller
-   * @param committed end (exclusive) of the known committed records
-   * @param behind how many records are not yet durable on each node; only the leader knows this
+   * @param controllerHere whether this broker is the active controller
+   * @param committed the end offset (exclusive) of the records known to be committed
+   * @param behind the number of records that are not yet durable on each broker; known only to the
+   *     leader
    */
   record Quorum(
       Optional<NodeId> leader,
@@ -50,37 +59,37 @@ public interface NodeView {
   /** Returns whether a message from the node arrived within about the last second. */
   boolean reachable(NodeId node);
 
-  /** Whether replicas of the topic acknowledge records before they flush them. */
+  /** Returns whether replicas of the topic acknowledge records before flushing them. */
   boolean acknowledgesUnflushed(TopicImage topic);
 
   /** Returns the metrics, summed over the event loops. Waits for them. */
-  NodeMetrics reading();
+  NodeMetrics metrics();
 
   /** Returns this node's replicas. Waits for the event loops. */
-  List<Copy> copies();
+  List<LocalReplica> replicas();
 
   /**
-   * @param lag how many committed records the replica is known to lack
+   * @param lag the number of committed records that the replica is known to be missing
    */
-  record Copy(PartitionId partition, long sizeBytes, long lag) {}
+  record LocalReplica(PartitionId partition, long sizeBytes, long lag) {}
 
   /**
-   * Returns the clients that push their metrics to this node (KIP-714), the newest first. Waits for
-   * an event loop.
+   * Returns the clients that push metrics to this broker (KIP-714), newest first. Waits for an
+   * event loop.
    *
-   * @param filter a part of their ids; empty for all
-   * @param most how many to return
+   * @param filter a substring of the client ID; empty for all clients
+   * @param most the maximum number to return
    */
   List<Client> clients(String filter, int most);
 
   /**
-   * @param instance the id that distinguishes clients with the same client id
-   * @param software its library and version
-   * @param address of its connection, HOST:PORT
-   * @param everyMs the requested push interval
-   * @param labels such as its group and its transactional id
-   * @param figures by the names of {@code /api/clients}; only those for which it sends enough
-   *     metrics
+   * @param instance the ID that distinguishes clients with the same client ID
+   * @param software the client library and its version
+   * @param address the address of the connection, as HOST:PORT
+   * @param pushIntervalMs the requested push interval
+   * @param labels attributes such as the group and the transactional ID
+   * @param figures the values by their names in {@code /api/clients}; contains only values that can
+   *     be derived from the pushed metrics
    */
   record Client(
       String instance,
@@ -88,7 +97,7 @@ public interface NodeView {
       String software,
       String address,
       long silentMs,
-      int everyMs,
+      int pushIntervalMs,
       Map<String, String> labels,
       Map<String, Double> figures) {
     public Client {
@@ -97,48 +106,49 @@ public interface NodeView {
     }
   }
 
-  /** Returns what this node has denied clients lately, the last one first. */
+  /** Returns this broker's recent authorization denials, newest first. */
   List<Denial> denials();
 
-  /** The quotas that apply to users of this console. */
+  /** Returns the quotas that apply to users of this console. */
   UserQuotas quotas();
 
-  /** Returns which clients had to wait for their quotas on this node, and for how long. */
+  /** Returns the clients that were throttled on this broker, and for how long. */
   List<Throttled> throttled();
 
   /**
    * @param quota Kafka's name of the quota
-   * @param client whom it is for, such as {@code user billing}
-   * @param seconds the waits of all connections since this node started
+   * @param client the quota entity, such as {@code user billing}
+   * @param seconds the total throttle time of all connections since startup
    */
   record Throttled(String quota, String client, double seconds) {}
 
   /**
-   * Returns the folders of replicas that are out of use because the disk failed. Waits for the
-   * event loops.
+   * Returns the directories of the replicas that are offline because of a disk failure. Waits for
+   * the event loops.
    */
   List<String> failures();
 
   Disk disk();
 
   /**
-   * The volume that holds the data folder.
+   * The volume that contains the data directory.
    *
-   * @param low whether producers' records are refused for lack of space
+   * @param low whether produce requests are rejected for lack of space
    */
   record Disk(String path, long totalBytes, long usableBytes, boolean low) {}
 
-  /** Sends a request to a node, possibly this one. Blocks; empty without a response in time. */
+  /** Sends a request to a broker, which may be this one. Blocks, and returns empty on timeout. */
   <R> Optional<R> request(NodeId node, TypedRequest<R> request);
 
   /**
-   * When this node's certificate ends, in milliseconds since 1970; empty if its port has no TLS.
+   * Returns when this broker's certificate expires, in milliseconds since the epoch, or empty if
+   * its port does not use TLS.
    */
-  Optional<Long> certificateEndsMs();
+  Optional<Long> certificateExpiryMs();
 
-  /** The shares of this node's heap. */
+  /** Returns the usage of this broker's heap shares. */
   List<MemoryUse> memory();
 
-  /** Milliseconds since 1970. */
+  /** Returns the wall-clock time in milliseconds since the epoch. */
   long wallMs();
 }

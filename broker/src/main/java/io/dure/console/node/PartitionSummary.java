@@ -9,11 +9,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts of the partitions of some topics.
+ * Partition counts for a set of topics.
  *
- * @param offline without a leader
- * @param behind with a leader, and a replica out of sync
- * @param moving with a changing replica list
+ * @param offline the partitions without a leader
+ * @param behind the partitions that have a leader and an out-of-sync replica
+ * @param moving the partitions being reassigned
  */
 public record PartitionSummary(
     ClusterImage image,
@@ -22,15 +22,15 @@ public record PartitionSummary(
     int offline,
     int behind,
     int moving,
-    Map<NodeId, OfBroker> brokers) {
+    Map<NodeId, BrokerCounts> brokers) {
   /**
-   * @param behind replicas on the broker that are out of sync
+   * @param behind the out-of-sync replicas on the broker
    */
-  public record OfBroker(int leads, int copies, int behind) {
-    static final OfBroker NOTHING = new OfBroker(0, 0, 0);
+  public record BrokerCounts(int leads, int replicas, int behind) {
+    static final BrokerCounts ZERO = new BrokerCounts(0, 0, 0);
 
-    OfBroker plus(boolean leader, boolean late) {
-      return new OfBroker(leads + (leader ? 1 : 0), copies + 1, behind + (late ? 1 : 0));
+    BrokerCounts plus(boolean leader, boolean late) {
+      return new BrokerCounts(leads + (leader ? 1 : 0), replicas + 1, behind + (late ? 1 : 0));
     }
   }
 
@@ -43,19 +43,19 @@ public record PartitionSummary(
     int offline = 0;
     int behind = 0;
     int moving = 0;
-    Map<NodeId, OfBroker> brokers = new HashMap<>();
+    Map<NodeId, BrokerCounts> brokers = new HashMap<>();
     for (TopicImage topic : topics) {
       for (PartitionImage partition : topic.partitions()) {
         partitions++;
         boolean led = partition.leader().isPresent();
         offline += led ? 0 : 1;
-        behind += led && !Events.isWhole(partition, image) ? 1 : 0;
+        behind += led && !Events.isHealthy(partition, image) ? 1 : 0;
         moving += partition.isChanging() ? 1 : 0;
         for (NodeId member : partition.members()) {
           boolean leads = partition.leader().filter(member::equals).isPresent();
           boolean late = !Events.isInSync(member, partition, image);
           brokers.merge(
-              member, OfBroker.NOTHING.plus(leads, late), (old, one) -> old.plus(leads, late));
+              member, BrokerCounts.ZERO.plus(leads, late), (old, one) -> old.plus(leads, late));
         }
       }
     }
@@ -63,7 +63,7 @@ public record PartitionSummary(
         image, topics.size(), partitions, offline, behind, moving, Map.copyOf(brokers));
   }
 
-  public OfBroker of(NodeId broker) {
-    return brokers.getOrDefault(broker, OfBroker.NOTHING);
+  public BrokerCounts of(NodeId broker) {
+    return brokers.getOrDefault(broker, BrokerCounts.ZERO);
   }
 }

@@ -15,7 +15,9 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Sends requests to several nodes in parallel. Nodes without a response in time are omitted. */
+/**
+ * Sends requests to several brokers in parallel. Brokers that do not respond in time are omitted.
+ */
 public final class PeerConsoles {
   private PeerConsoles() {}
 
@@ -24,7 +26,10 @@ public final class PeerConsoles {
     return all(nodeView, _ -> request);
   }
 
-  /** As {@link #all(NodeView, TypedRequest)}, for a request that names its node. */
+  /**
+   * Sends a request like {@link #all(NodeView, TypedRequest)}, for requests that contain the target
+   * node.
+   */
   public static <R> SortedMap<NodeId, R> all(
       NodeView nodeView, Function<NodeId, TypedRequest<R>> request) {
     return each(
@@ -35,7 +40,7 @@ public final class PeerConsoles {
             .collect(Collectors.toMap(node -> node, request)));
   }
 
-  /** Sends each node its own request. Blocks. */
+  /** Sends a separate request to each node. Blocks. */
   public static <R> SortedMap<NodeId, R> each(
       NodeView nodeView, Map<NodeId, ? extends TypedRequest<R>> requests) {
     Map<NodeId, Future<Optional<R>>> tasks = new TreeMap<>();
@@ -64,7 +69,9 @@ public final class PeerConsoles {
                     into.begin().put("node", node.value()).raw(name, response.json()).end()));
   }
 
-  /** Returns the leader of a partition; empty if there is none, or no such partition. */
+  /**
+   * Returns the leader of a partition, or empty if the partition does not exist or has no leader.
+   */
   public static Optional<NodeId> leader(NodeView nodeView, String topic, int partition) {
     return nodeView
         .image()

@@ -2,7 +2,7 @@ package io.dure.console.node;
 
 /** The client quotas of this broker, as they apply to users of the console. Thread-safe. */
 public interface UserQuotas {
-  /** What a quota limits. */
+  /** The quantity that a quota limits. */
   enum Kind {
     PRODUCE("producer_byte_rate"),
     CONSUME("consumer_byte_rate"),
@@ -14,16 +14,16 @@ public interface UserQuotas {
       this.key = key;
     }
 
-    /** The quota's name in Kafka. */
+    /** Returns Kafka's name of the quota. */
     public String key() {
       return key;
     }
   }
 
   /**
-   * Returns how long the user has to wait before using more; 0 within the quota.
+   * Returns how long the user is throttled, or 0 if the user is within the quota.
    *
-   * @param principal in Kafka's notation
+   * @param principal the principal in Kafka's notation
    */
   long waitMs(Kind kind, String principal);
 

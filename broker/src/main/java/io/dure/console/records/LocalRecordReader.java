@@ -4,7 +4,7 @@ import io.dure.base.PartitionId;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.PartitionPage.Ends;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +15,7 @@ public interface LocalRecordReader {
   /** Returns the partition's offsets; empty if this node does not lead it. */
   Optional<Ends> ends(PartitionId partition);
 
-  /** Returns what remains to be read from an offset on; empty if this node is not the leader. */
+  /** Returns the backlog from an offset, or empty if this node is not the leader. */
   Optional<Backlog> backlog(PartitionId partition, long offset);
 
   /**
@@ -26,30 +26,31 @@ public interface LocalRecordReader {
 
   /**
    * Passes the committed records at one end of a range to {@code reader}, in offset order and
-   * without transaction markers. Reads whole batches, about 1 MiB at most.
+   * without transaction markers. Reads whole batches, up to about 1 MiB.
    *
-   * @param stretch not empty, and within the log
+   * @param range a non-empty range within the log
    * @param fromEnd whether to read the last records of the range instead of the first
-   * @param most about how many offsets to read
+   * @param most the approximate number of offsets to read
    */
-  Look look(
-      PartitionId partition, Stretch stretch, boolean fromEnd, int most, Consumer<Entry> reader);
+  ReadResult readLocal(
+      PartitionId partition, Range range, boolean fromEnd, int most, Consumer<Entry> reader);
 
-  /** The result of {@link #look}. */
-  sealed interface Look {
+  /** The result of {@link #readLocal}. */
+  sealed interface ReadResult {
     /**
-     * @param stretch the range that was read: never empty, and at one end of the requested one
-     * @param bytes how much was read for it, as stored
+     * @param range the range that was read, which is never empty and is at one end of the requested
+     *     range
+     * @param bytes the number of stored bytes that were read
      * @param whole false if some records were skipped because their batch took too long to
      *     decompress
      */
-    record Seen(Stretch stretch, int bytes, boolean whole) implements Look {}
+    record Success(Range range, int bytes, boolean whole) implements ReadResult {}
 
-    /** This node does not lead the partition, or not yet. */
-    record NotLed() implements Look {}
+    /** This node is not, or not yet, the leader of the partition. */
+    record NotLeader() implements ReadResult {}
 
-    /** The disk failed, or the stored data are damaged. */
-    record Damaged() implements Look {}
+    /** The disk failed, or the stored data is corrupt. */
+    record Damaged() implements ReadResult {}
   }
 
   /** A record as stored. The buffers are views and must not be modified. */
@@ -66,9 +67,9 @@ public interface LocalRecordReader {
   /** Whether consumers with {@code isolation.level=read_committed} can read a record. */
   enum Visible {
     YES,
-    /** Its transaction was aborted. */
+    /** The record's transaction was aborted. */
     ABORTED,
-    /** Not yet: an earlier transaction is still open. */
+    /** The record is not visible yet because an earlier transaction is still open. */
     WAITING
   }
 }

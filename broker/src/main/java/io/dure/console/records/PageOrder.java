@@ -2,9 +2,9 @@ package io.dure.console.records;
 
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.PartitionPage.Found;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 
-/** The order in which records are shown, which decides from which end partitions are read. */
+/** The display order of records, which determines the end from which partitions are read. */
 public enum PageOrder {
   NEWEST_FIRST,
   OLDEST_FIRST;
@@ -13,22 +13,22 @@ public enum PageOrder {
     return from instanceof From.Latest ? NEWEST_FIRST : OLDEST_FIRST;
   }
 
-  /** Records with a smaller rank are shown first. */
+  /** Returns the sort key of a timestamp. Records with a smaller rank are shown first. */
   long rank(long timestampMs) {
     return this == NEWEST_FIRST ? -timestampMs : timestampMs;
   }
 
   /** Returns the rest of the range after {@code seen} was read. */
-  Stretch without(Stretch seen, Stretch stretch) {
+  Range without(Range seen, Range range) {
     return this == NEWEST_FIRST
-        ? new Stretch(stretch.from(), seen.from())
-        : new Stretch(seen.to(), stretch.to());
+        ? new Range(range.from(), seen.from())
+        : new Range(seen.to(), range.to());
   }
 
   /** Returns the rest of the range if {@code next} is the first record that is not shown yet. */
-  Stretch beginningWith(Found next, Stretch stretch) {
+  Range beginningWith(Found next, Range range) {
     return this == NEWEST_FIRST
-        ? new Stretch(stretch.from(), next.offset() + 1)
-        : new Stretch(next.offset(), stretch.to());
+        ? new Range(range.from(), next.offset() + 1)
+        : new Range(next.offset(), range.to());
   }
 }

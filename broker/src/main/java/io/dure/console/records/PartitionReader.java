@@ -2,54 +2,55 @@ package io.dure.console.records;
 
 import io.dure.base.PartitionId;
 import io.dure.console.records.LocalRecordReader.Entry;
-import io.dure.console.records.LocalRecordReader.Look;
+import io.dure.console.records.LocalRecordReader.ReadResult;
 import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.PartitionPage;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Found;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads one partition from one end, step by step, for a page of records. Not thread-safe. */
+/** Reads one partition incrementally from one end, for a page of records. Not thread-safe. */
 final class PartitionReader {
-  private static final int OFFSETS_A_SEARCH = 8_192;
+  private static final int OFFSETS_PER_SEARCH = 8_192;
 
   private final LocalRecordReader localRecordReader;
   private final PartitionId partition;
   private final Ends ends;
   private final PageOrder order;
   private final int limit;
-  private final Optional<SearchText> sought;
+  private final Optional<SearchText> searchText;
 
   private final long size;
   private final List<Found> found = new ArrayList<>();
-  private Stretch left;
+  private Range left;
   private long reachedMs;
   private boolean whole = true;
   private boolean led = true;
 
   /**
    * @param left the range to read, within {@code ends}
-   * @param reachedMs timestamp of the last record that was read before, or {@link
-   *     PartitionPage#NOWHERE}
+   * @param reachedMs the timestamp of the last record read previously, or {@link
+   *     PartitionPage#NO_TIMESTAMP}
    */
   PartitionReader(
       LocalRecordReader localRecordReader,
       PartitionId partition,
       Ends ends,
       Records query,
-      Stretch left,
+      Range left,
       long reachedMs) {
     this.localRecordReader = localRecordReader;
     this.partition = partition;
     this.ends = ends;
     this.order = PageOrder.of(query.from());
     this.limit = query.limit();
-    this.sought = Optional.of(query.find()).filter(text -> !text.isEmpty()).map(SearchText::new);
+    this.searchText =
+        Optional.of(query.find()).filter(text -> !text.isEmpty()).map(SearchText::new);
     this.size = left.to() - left.from();
     this.left = left;
     this.reachedMs = reachedMs;
@@ -61,16 +62,16 @@ final class PartitionReader {
 
   /** Returns the rank of the last record that was read. Later records are shown after it. */
   long rank() {
-    return reachedMs == PartitionPage.NOWHERE ? Long.MIN_VALUE : order.rank(reachedMs);
+    return reachedMs == PartitionPage.NO_TIMESTAMP ? Long.MIN_VALUE : order.rank(reachedMs);
   }
 
   /** Reads the next records, and returns how many bytes were read for them. */
-  int look() {
-    var finds = new Finds();
-    int most = sought.isPresent() ? OFFSETS_A_SEARCH : limit;
+  int readNext() {
+    var finds = new Matches();
+    int most = searchText.isPresent() ? OFFSETS_PER_SEARCH : limit;
     boolean fromEnd = order == PageOrder.NEWEST_FIRST;
-    switch (localRecordReader.look(partition, left, fromEnd, most, finds::read)) {
-      case Look.Seen(Stretch seen, int bytes, boolean all) -> {
+    switch (localRecordReader.readLocal(partition, left, fromEnd, most, finds::read)) {
+      case ReadResult.Success(Range seen, int bytes, boolean all) -> {
         left =
             finds.next.isPresent()
                 ? order.beginningWith(finds.next.get(), left)
@@ -80,11 +81,11 @@ final class PartitionReader {
         found.addAll(finds.found);
         return bytes;
       }
-      case Look.Damaged _ -> {
-        left = new Stretch(left.to(), left.to());
+      case ReadResult.Damaged _ -> {
+        left = new Range(left.to(), left.to());
         whole = false;
       }
-      case Look.NotLed _ -> led = false;
+      case ReadResult.NotLeader _ -> led = false;
     }
     return 0;
   }
@@ -102,24 +103,25 @@ final class PartitionReader {
         : Optional.empty();
   }
 
-  /** The records found in one step, at most a page full. */
-  private final class Finds {
+  /** The records found in one step, up to one page. */
+  private final class Matches {
     private final Deque<Found> found = new ArrayDeque<>();
 
-    /** The first record of the next step; empty if all that were found fit on the page. */
+    /** The first record of the next step; empty if all matches fit on the page. */
     private Optional<Found> next = Optional.empty();
 
     private long reachedMs = PartitionReader.this.reachedMs;
     private boolean begun;
 
     void read(Entry entry) {
-      // Records come oldest first, even if the page shows the newest first.
+      // Records are read oldest first, even if the page shows the newest first.
       if ((order == PageOrder.OLDEST_FIRST && next.isEmpty()) || !begun) {
         reachedMs = entry.timestampMs();
       }
       begun = true;
-      int valueAt = entry.value().flatMap(value -> sought.map(text -> text.in(value))).orElse(-1);
-      if (sought.isEmpty() || valueAt >= 0 || isBeside(entry, sought.get())) {
+      int valueAt =
+          entry.value().flatMap(value -> searchText.map(text -> text.in(value))).orElse(-1);
+      if (searchText.isEmpty() || valueAt >= 0 || matchesKeyOrHeaders(entry, searchText.get())) {
         keep(entry, valueAt);
       }
     }
@@ -136,27 +138,27 @@ final class PartitionReader {
       if (order == PageOrder.NEWEST_FIRST) {
         found.addFirst(one);
         if (found.size() > limit) {
-          giveBack(found.removeLast());
+          deferToNextStep(found.removeLast());
         }
       } else if (found.size() < limit) {
         found.addLast(one);
       } else {
-        giveBack(one);
+        deferToNextStep(one);
       }
     }
 
-    private void giveBack(Found one) {
+    private void deferToNextStep(Found one) {
       next = Optional.of(one);
       reachedMs = one.timestampMs();
     }
   }
 
   /** Returns whether a record's key or headers contain the text. */
-  private static boolean isBeside(Entry entry, SearchText sought) {
-    return entry.key().filter(key -> sought.in(key) >= 0).isPresent()
+  private static boolean matchesKeyOrHeaders(Entry entry, SearchText searchText) {
+    return entry.key().filter(key -> searchText.in(key) >= 0).isPresent()
         || entry.headers().stream()
             .anyMatch(header ->
-                sought.isIn(header.key())
-                    || header.value().filter(value -> sought.in(value) >= 0).isPresent());
+                searchText.isIn(header.key())
+                    || header.value().filter(value -> searchText.in(value) >= 0).isPresent());
   }
 }

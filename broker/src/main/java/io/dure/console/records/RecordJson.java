@@ -11,18 +11,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Writes a record as JSON. Bytes are Base64: the browser decides whether they are text. Sizes are
- * the full ones, -1 for null.
+ * Writes a record as JSON. Bytes are Base64-encoded, and the browser decides whether they are text.
+ * Sizes are the untruncated sizes, or -1 for null.
  */
 public final class RecordJson {
   private static final int EXCERPT_BYTES = 1 << 10;
   private static final int HEADERS = 8;
   private static final int HEADER_BYTES = 128;
 
-  /** How many bytes are shown before a match in a truncated value. */
+  /** The number of bytes shown before a match in a truncated value. */
   private static final int BEFORE_FOUND_BYTES = 200;
 
-  /** Most bytes of the key, and of the value, in one answer. */
+  /** The maximum number of bytes of the key, and of the value, in one response. */
   public static final int PIECE_BYTES = 1 << 20;
 
   private static final int WHOLE_HEADER_BYTES = 64 << 10;
@@ -47,7 +47,7 @@ public final class RecordJson {
   /**
    * Writes a record for a list, with long fields truncated.
    *
-   * @param foundAt position of the match in the value; -1 if there is none
+   * @param foundAt the position of the match in the value, or -1 if there is no match
    */
   static String excerpt(int partition, Entry entry, int foundAt) {
     var json = begin(partition, entry);
@@ -63,7 +63,10 @@ public final class RecordJson {
     return json.end().toString();
   }
 
-  /** Writes a single record, with up to 1 MiB of key and value from byte {@code from} on. */
+  /**
+   * Writes a single record, with up to 1 MiB each of the key and value, starting at byte {@code
+   * from}.
+   */
   static String piece(int partition, Entry entry, int from) {
     var json = begin(partition, entry);
     put(json, "key", entry.key(), from, PIECE_BYTES);

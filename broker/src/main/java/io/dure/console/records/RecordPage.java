@@ -12,13 +12,13 @@ import java.util.stream.LongStream;
 /**
  * Records of several partitions, merged by time.
  *
- * @param records in display order
- * @param parts contain only the records on the page
+ * @param records the records in display order
+ * @param parts the partitions, containing only the records on the page
  */
 public record RecordPage(List<Found> records, List<PartitionPage> parts) {
   /**
-   * Takes the first records of all partitions. Within a partition the order in which it was read is
-   * kept, even if timestamps go backwards.
+   * Merges the first records of all partitions. The read order within a partition is preserved,
+   * even if timestamps are not monotonic.
    */
   public static RecordPage of(List<PartitionPage> parts, PageOrder order, int most) {
     var heads =
@@ -49,11 +49,11 @@ public record RecordPage(List<Found> records, List<PartitionPage> parts) {
   }
 
   /**
-   * Returns the time up to which the page is complete: records beyond it may still be found in
-   * between. Empty while a partition was not read at all.
+   * Returns the time up to which the page is complete. Beyond it, more records may still be found
+   * between those shown. Returns empty if a partition has not been read at all.
    */
   public OptionalLong reachedMs(PageOrder order) {
-    List<PartitionPage> unread = parts.stream().filter(part -> part.leftToRead() > 0).toList();
+    List<PartitionPage> unread = parts.stream().filter(part -> part.remaining() > 0).toList();
     if (unread.stream().anyMatch(PartitionPage::isUntouched)) {
       return OptionalLong.empty();
     }
@@ -67,7 +67,7 @@ public record RecordPage(List<Found> records, List<PartitionPage> parts) {
       return part.found().get(index);
     }
 
-    /** Returns the part up to this record, which belongs to the rest of the range. */
+    /** Returns the part before this record. The record itself belongs to the remaining range. */
     PartitionPage shown(PageOrder order) {
       return new PartitionPage(
           part.partition(),

@@ -7,7 +7,7 @@ import io.dure.rpc.ConsoleRequest.OneRecord;
 import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -18,14 +18,14 @@ import java.util.stream.Collectors;
  *
  * <pre>
  *   topic=NAME
- *   from=latest|earliest|offset:N|time:MS   latest: newest first, else oldest first
- *   limit=N                                 most records
+ *   from=latest|earliest|offset:N|time:MS   latest: newest first, otherwise oldest first
+ *   limit=N                                 the maximum number of records
  *   find=TEXT                               only records with this text in key, value or headers
- *   at=PARTITION[:FROM:TO:REACHED],…        the partitions; with a range if an earlier response
- *                                           named the rest of it, or what was written since
+ *   at=PARTITION[:FROM:TO:REACHED],…        the partitions, optionally with the remaining or newly
+ *                                           written range from an earlier response
  * </pre>
  *
- * <p>Parsing throws {@link Query.Wrong} for an invalid value.
+ * <p>Parsing throws {@link Query.InvalidQueryException} for an invalid value.
  */
 public final class RecordParameters {
   private static final int MAX_RECORDS = 500;
@@ -37,23 +37,24 @@ public final class RecordParameters {
   /**
    * Parses a request for a page of records.
    *
-   * @param otherwise the partitions to read if the query names none
+   * @param defaultParts the partitions to read if the query does not specify any
    */
-  public static Records records(Query query, List<Part> otherwise) {
+  public static Records records(Query query, List<Part> defaultParts) {
     String find = query.value("find").orElse("");
     if (find.length() > MAX_FIND) {
-      throw new Query.Wrong("'find' takes a text of at most " + MAX_FIND + " letters");
+      throw new Query.InvalidQueryException(
+          "the search text must not be longer than " + MAX_FIND + " characters");
     }
     From from = from(query);
     return new Records(
-        query.needed("topic"),
+        query.required("topic"),
         from,
         (int) query.number("limit", 50, 1, MAX_RECORDS),
         find,
         query
             .value("at")
             .map(at -> Arrays.stream(at.split(",", -1)).map(RecordParameters::part).toList())
-            .orElse(otherwise));
+            .orElse(defaultParts));
   }
 
   public static Messages messages(Query query, TopicPartition partition) {
@@ -82,7 +83,8 @@ public final class RecordParameters {
     } catch (NumberFormatException e) {
       // Reported below.
     }
-    throw new Query.Wrong("'from' takes earliest, latest, offset:N or time:MILLISECONDS");
+    throw new Query.InvalidQueryException(
+        "the parameter from must be earliest, latest, offset:N or time:MILLISECONDS");
   }
 
   private static Part part(String text) {
@@ -95,13 +97,14 @@ public final class RecordParameters {
         long to = words[2].isEmpty() ? Part.OPEN : Long.parseLong(words[2]);
         return new Part(
             partition,
-            Optional.of(new Stretch(Long.parseLong(words[1]), to)),
+            Optional.of(new Range(Long.parseLong(words[1]), to)),
             Long.parseLong(words[3]));
       }
     } catch (NumberFormatException e) {
       // Reported below.
     }
-    throw new Query.Wrong("'at' takes PARTITION or PARTITION:FROM:TO:REACHED, not " + text);
+    throw new Query.InvalidQueryException(
+        "the parameter at must be PARTITION or PARTITION:FROM:TO:REACHED, but is " + text);
   }
 
   /** Formats parts as a value of {@code at}. */
@@ -113,7 +116,7 @@ public final class RecordParameters {
     if (part.left().isEmpty()) {
       return String.valueOf(part.partition());
     }
-    Stretch left = part.left().get();
+    Range left = part.left().get();
     String to = left.to() == Part.OPEN ? "" : String.valueOf(left.to());
     return part.partition() + ":" + left.from() + ":" + to + ":" + part.reachedMs();
   }

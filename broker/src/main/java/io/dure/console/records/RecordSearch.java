@@ -4,7 +4,7 @@ import io.dure.base.JsonWriter;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.console.records.LocalRecordReader.Entry;
-import io.dure.console.records.LocalRecordReader.Look;
+import io.dure.console.records.LocalRecordReader.ReadResult;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.ConsoleRequest.Messages;
 import io.dure.rpc.ConsoleRequest.OneRecord;
@@ -14,7 +14,7 @@ import io.dure.rpc.ConsoleRequest.Rendered;
 import io.dure.rpc.PartitionPage;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Found;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,20 +27,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Reads the partitions that this node leads for a page of records: the first ones by time over all
- * partitions, or the first ones that contain a text.
+ * Reads a page of records from the partitions that this node leads: either the first records by
+ * time across all partitions, or the first records that contain a search text.
  *
- * <p>Each answer has limits for time, bytes and records, and says where to continue. Only one
- * search for a text runs at a time, so all consoles together use at most one of the node's
- * processors. Thread-safe; blocks.
+ * <p>Each response is limited in time, bytes and records, and indicates where to continue. Only one
+ * text search runs at a time, so all consoles together use at most one processor of the node.
+ * Thread-safe; blocks.
  */
 public final class RecordSearch {
-  // The asking console waits 2 s, and the last read may take 0.8 s.
-  private static final long READING_MS = 500;
-  private static final long SEARCHING_MS = 250;
-  private static final long TURN_WITHIN_MS = 700;
+  // The requesting console waits 2 s, and the last read may take 0.8 s.
+  private static final long READ_TIMEOUT_MS = 500;
+  private static final long SEARCH_TIMEOUT_MS = 250;
+  private static final long ACQUIRE_TIMEOUT_MS = 700;
 
-  private static final long MOST_BYTES = 32L << 20;
+  private static final long MAX_BYTES = 32L << 20;
   private static final long MESSAGES_BYTES = 8L << 20;
 
   private final LocalRecordReader localRecordReader;
@@ -53,12 +53,12 @@ public final class RecordSearch {
   /** Returns this node's share of a page; empty if the thread is interrupted. */
   public Optional<Records.Response> page(TopicId topic, Records query) {
     if (query.find().isEmpty()) {
-      return Optional.of(new Round(topic, query, READING_MS).answer(true));
+      return Optional.of(new Round(topic, query, READ_TIMEOUT_MS).answer(true));
     }
     boolean mine = false;
     try {
-      mine = turns.tryAcquire(TURN_WITHIN_MS, TimeUnit.MILLISECONDS);
-      return Optional.of(new Round(topic, query, SEARCHING_MS).answer(mine));
+      mine = turns.tryAcquire(ACQUIRE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      return Optional.of(new Round(topic, query, SEARCH_TIMEOUT_MS).answer(mine));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();
@@ -77,9 +77,9 @@ public final class RecordSearch {
         .map(ends -> {
           var found = new ArrayList<Rendered>(1);
           if (offset >= ends.start() && offset < ends.end()) {
-            localRecordReader.look(
+            localRecordReader.readLocal(
                 partition,
-                new Stretch(offset, offset + 1),
+                new Range(offset, offset + 1),
                 false,
                 1,
                 entry ->
@@ -112,27 +112,27 @@ public final class RecordSearch {
     long next = Math.min(from, ends.end());
     long bytes = 0;
     while (found.size() < limit && next < ends.end() && bytes < MESSAGES_BYTES) {
-      var left = new Stretch(next, ends.end());
-      if (!(localRecordReader.look(partition, left, false, limit - found.size(), keep)
-          instanceof Look.Seen seen)) {
+      var left = new Range(next, ends.end());
+      if (!(localRecordReader.readLocal(partition, left, false, limit - found.size(), keep)
+          instanceof ReadResult.Success seen)) {
         break;
       }
       bytes += seen.bytes();
-      next = found.size() < limit ? seen.stretch().to() : found.getLast().offset() + 1;
+      next = found.size() < limit ? seen.range().to() : found.getLast().offset() + 1;
     }
     var json = new JsonWriter().begin().put("start", ends.start()).put("end", ends.end());
     return new Rendered(
         json.put("next", next).raw("messages", RecordJson.array(found)).end().toString());
   }
 
-  /** The state of one answer. */
+  /** The state of one request. */
   private final class Round {
     private final TopicId topic;
     private final Records query;
     private final PageOrder order;
     private final long untilNs;
 
-    /** The ranks of the records found for the page so far, the largest on top. */
+    /** The ranks of the records found for the page so far, largest first. */
     private final PriorityQueue<Long> ranks = new PriorityQueue<>(Comparator.reverseOrder());
 
     Round(TopicId topic, Records query, long withinMs) {
@@ -143,8 +143,8 @@ public final class RecordSearch {
     }
 
     /**
-     * @param mayRead false while another search runs: then nothing is read, and the whole range is
-     *     left for the next request
+     * @param mayRead false while another search is running, in which case nothing is read and the
+     *     whole range is left for the next request
      */
     Records.Response answer(boolean mayRead) {
       List<PartitionReader> readers = open();
@@ -180,30 +180,30 @@ public final class RecordSearch {
                           localRecordReader, partition, ends, query, left, part.reachedMs())));
     }
 
-    private Optional<Stretch> left(PartitionId partition, Part part, Ends ends) {
+    private Optional<Range> left(PartitionId partition, Part part, Ends ends) {
       if (part.left().isPresent()) {
         long from = Math.clamp(part.left().get().from(), ends.start(), ends.end());
-        return Optional.of(new Stretch(from, Math.clamp(part.left().get().to(), from, ends.end())));
+        return Optional.of(new Range(from, Math.clamp(part.left().get().to(), from, ends.end())));
       }
       return order == PageOrder.NEWEST_FIRST
-          ? Optional.of(new Stretch(ends.start(), ends.end()))
+          ? Optional.of(new Range(ends.start(), ends.end()))
           : localRecordReader
               .first(partition, query.from())
-              .map(from -> new Stretch(Math.min(from, ends.end()), ends.end()));
+              .map(from -> new Range(Math.min(from, ends.end()), ends.end()));
     }
 
     /**
-     * Reads until the page is complete or a limit is reached. The first read is always made, so
-     * that every answer makes progress.
+     * Reads until the page is complete or a limit is reached. At least one read is performed, so
+     * that every request makes progress.
      */
     private void read(List<PartitionReader> readers) {
       long bytes = 0;
       Optional<PartitionReader> next = next(readers);
       while (next.isPresent()) {
         int known = next.get().found().size();
-        bytes += next.get().look();
+        bytes += next.get().readNext();
         next.get().found().stream().skip(known).forEach(this::count);
-        next = bytes < MOST_BYTES && hasTime() ? next(readers) : Optional.empty();
+        next = bytes < MAX_BYTES && hasTime() ? next(readers) : Optional.empty();
       }
     }
 

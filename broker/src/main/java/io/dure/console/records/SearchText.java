@@ -6,26 +6,26 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * A text to search for in stored bytes. It is compared as UTF-8 without regard to case, and
- * characters beyond ASCII also match their JSON escapes.
+ * A text to search for in stored bytes. It is compared as UTF-8, ignoring case. Non-ASCII
+ * characters also match their JSON escapes.
  */
 final class SearchText {
-  /** For each character, its possible encodings. None is a prefix of another. */
+  /** The possible encodings of each character. No encoding is a prefix of another. */
   private final byte[][][] characters;
 
   private final boolean[] begins = new boolean[256];
 
   /**
-   * @param text not empty
+   * @param text a non-empty text
    */
   SearchText(String text) {
-    characters = text.codePoints().mapToObj(SearchText::waysToWrite).toArray(byte[][][]::new);
+    characters = text.codePoints().mapToObj(SearchText::encodings).toArray(byte[][][]::new);
     for (byte[] way : characters[0]) {
       begins[way[0] & 0xff] = true;
     }
   }
 
-  private static byte[][] waysToWrite(int character) {
+  private static byte[][] encodings(int character) {
     Set<String> ways = new LinkedHashSet<>();
     int[] letters = {character, Character.toLowerCase(character), Character.toUpperCase(character)};
     for (int letter : letters) {
@@ -46,8 +46,8 @@ final class SearchText {
   }
 
   /**
-   * Returns the position of the first match, relative to the buffer's position; -1 if there is
-   * none.
+   * Returns the position of the first match relative to the buffer's position, or -1 if there is no
+   * match.
    */
   int in(ByteBuffer bytes) {
     for (int at = bytes.position(); at < bytes.limit(); at++) {
@@ -65,7 +65,7 @@ final class SearchText {
   private boolean isAt(ByteBuffer bytes, int start) {
     int at = start;
     for (byte[][] ways : characters) {
-      int length = written(ways, bytes, at);
+      int length = matchLength(ways, bytes, at);
       if (length == 0) {
         return false;
       }
@@ -74,7 +74,7 @@ final class SearchText {
     return true;
   }
 
-  private static int written(byte[][] ways, ByteBuffer bytes, int at) {
+  private static int matchLength(byte[][] ways, ByteBuffer bytes, int at) {
     for (byte[] way : ways) {
       if (way.length <= bytes.limit() - at && startsWith(bytes, at, way)) {
         return way.length;

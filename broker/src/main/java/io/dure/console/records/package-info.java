@@ -1,6 +1,6 @@
 /**
- * Reads and searches records at the leaders of their partitions, and merges them into pages. Start
- * reading at {@link io.dure.console.records.RecordSearch}.
+ * Reads and searches records on the partition leaders, and merges them into pages. The entry point
+ * is {@link io.dure.console.records.RecordSearch}.
  */
 @NullMarked
 package io.dure.console.records;

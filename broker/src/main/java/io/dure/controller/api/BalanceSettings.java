@@ -8,24 +8,25 @@ import java.util.Map;
 /**
  * Settings of the balancer.
  *
- * @param enabled whether it moves anything
- * @param graceMs a broker that has been dead for this long is not expected to return
- * @param movesPerBroker most replicas that are copied to or from one broker at a time
- * @param movePlaced whether replicas that an operator placed are also moved to balance the cluster
- * @param lookEveryMs interval at which it checks for changes
- * @param imbalanceTolerance how uneven disk usage and traffic may be
- * @param weighEveryMs interval at which it checks disk usage and traffic
- * @param restMs how long disk usage and traffic are left alone after they were balanced
+ * @param enabled whether the balancer is enabled
+ * @param graceMs a broker that has been offline for this long is not expected to return
+ * @param movesPerBroker the maximum number of replicas that are copied to or from one broker at a
+ *     time
+ * @param movePlaced whether manually assigned replicas are also moved to balance the cluster
+ * @param checkIntervalMs the interval between checks for changes
+ * @param imbalanceTolerance the tolerated imbalance of disk usage and traffic
+ * @param loadCheckIntervalMs the interval between checks of disk usage and traffic
+ * @param cooldownMs the cooldown period after disk usage and traffic were balanced
  */
 public record BalanceSettings(
     boolean enabled,
     long graceMs,
     int movesPerBroker,
     boolean movePlaced,
-    long lookEveryMs,
+    long checkIntervalMs,
     ImbalanceTolerance imbalanceTolerance,
-    long weighEveryMs,
-    long restMs) {
+    long loadCheckIntervalMs,
+    long cooldownMs) {
   public static final BalanceSettings DEFAULTS =
       of(
           BalanceKeys.BALANCE_GRACE_MS.parsedDefault(),
@@ -33,45 +34,59 @@ public record BalanceSettings(
           500);
 
   public BalanceSettings {
-    Check.that(movesPerBroker > 0, "%d moves at a time", movesPerBroker);
+    Check.that(movesPerBroker > 0, "movesPerBroker must be positive, but is %d", movesPerBroker);
   }
 
-  public static BalanceSettings of(long graceMs, int movesPerBroker, long lookEveryMs) {
+  public static BalanceSettings of(long graceMs, int movesPerBroker, long checkIntervalMs) {
     return new BalanceSettings(
         true,
         graceMs,
         movesPerBroker,
         false,
-        lookEveryMs,
+        checkIntervalMs,
         ImbalanceTolerance.DEFAULT,
         30_000,
         600_000);
   }
 
-  /** These settings with another balancing of disk usage and traffic. */
-  public BalanceSettings withWeighing(
-      ImbalanceTolerance otherSlack, long everyMs, long thenRestMs) {
+  /** Returns a copy with the given parameters for balancing disk usage and traffic. */
+  public BalanceSettings withLoadBalancing(
+      ImbalanceTolerance tolerance, long everyMs, long newCooldownMs) {
     return new BalanceSettings(
-        enabled, graceMs, movesPerBroker, movePlaced, lookEveryMs, otherSlack, everyMs, thenRestMs);
+        enabled,
+        graceMs,
+        movesPerBroker,
+        movePlaced,
+        checkIntervalMs,
+        tolerance,
+        everyMs,
+        newCooldownMs);
   }
 
-  /** These settings with those that a node was started with. */
-  public BalanceSettings startedWith(boolean isEnabled, long grace, int moves) {
+  /** Returns a copy with the node's static settings applied. */
+  public BalanceSettings withStaticSettings(boolean isEnabled, long grace, int moves) {
     return new BalanceSettings(
-        isEnabled, grace, moves, movePlaced, lookEveryMs, imbalanceTolerance, weighEveryMs, restMs);
+        isEnabled,
+        grace,
+        moves,
+        movePlaced,
+        checkIntervalMs,
+        imbalanceTolerance,
+        loadCheckIntervalMs,
+        cooldownMs);
   }
 
-  /** These settings with those that were changed while the cluster ran. */
+  /** Returns a copy with the dynamic overrides applied. */
   public BalanceSettings with(Map<String, String> changed) {
     return new BalanceSettings(
         BalanceKeys.BALANCE.in(changed).orElse(enabled),
         BalanceKeys.BALANCE_GRACE_MS.in(changed).orElse(graceMs),
         BalanceKeys.BALANCE_MOVES.in(changed).orElse(movesPerBroker),
         BalanceKeys.BALANCE_PLACED.in(changed).orElse(movePlaced)
-            || BalanceKeys.BALANCE_PLACED_BY_HAND.get(changed),
-        lookEveryMs,
+            || BalanceKeys.BALANCE_PLACED_LEGACY.get(changed),
+        checkIntervalMs,
         imbalanceTolerance,
-        weighEveryMs,
-        restMs);
+        loadCheckIntervalMs,
+        cooldownMs);
   }
 }

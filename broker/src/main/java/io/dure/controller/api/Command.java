@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A request that only the controller can decide. */
+/** A request that only the controller can process. */
 public sealed interface Command {
   /**
-   * Creates topics; each succeeds or fails by itself. With {@code validateOnly} none is created.
+   * Creates topics; each succeeds or fails independently. With {@code validateOnly}, no topic is
+   * created.
    */
   record CreateTopics(List<NewTopic> topics, boolean validateOnly) implements Command {
     public CreateTopics {
@@ -28,15 +29,15 @@ public sealed interface Command {
   /**
    * A topic to create.
    *
-   * @param id a new random id
-   * @param partitions number of partitions; -1 stands for the default, or for as many as {@code
-   *     assignments} has
-   * @param replicationFactor replicas of each partition; -1 stands for the default, or for as many
-   *     as {@code assignments} has
-   * @param assignments replicas by partition, in preference order; if empty, the controller places
-   *     them
-   * @param configs the topic's own settings; an empty value stands for a null of the client
-   * @param internal whether the cluster creates the topic for itself
+   * @param id a new random ID
+   * @param partitions the number of partitions; -1 means the default, or the number given by {@code
+   *     assignments}
+   * @param replicationFactor the number of replicas of each partition; -1 means the default, or the
+   *     number given by {@code assignments}
+   * @param assignments the replicas by partition, in preference order; if empty, the controller
+   *     places them
+   * @param configs the topic's overrides; an empty value represents a null sent by the client
+   * @param internal whether this is an internal topic
    */
   record NewTopic(
       TopicId id,
@@ -51,7 +52,7 @@ public sealed interface Command {
       configs = Map.copyOf(configs);
     }
 
-    /** A topic with defaults only, as auto-creation makes it. */
+    /** Returns a topic with default settings, as used for auto-creation. */
     public static NewTopic withDefaults(TopicId id, String name) {
       return new NewTopic(id, name, -1, -1, List.of(), Map.of(), false);
     }
@@ -70,14 +71,14 @@ public sealed interface Command {
     }
   }
 
-  /** A reference to a topic, by name or id. */
+  /** A reference to a topic, by name or ID. */
   sealed interface TopicRef {
     record ByName(String name) implements TopicRef {}
 
     record ById(TopicId id) implements TopicRef {}
   }
 
-  /** Adds partitions to topics; each succeeds or fails by itself. */
+  /** Adds partitions to topics; each succeeds or fails independently. */
   record CreatePartitions(List<Growth> topics, boolean validateOnly) implements Command {
     public CreatePartitions {
       topics = List.copyOf(topics);
@@ -85,9 +86,9 @@ public sealed interface Command {
   }
 
   /**
-   * @param totalPartitions number of partitions that the topic has afterwards
-   * @param assignments replicas of the added partitions, in order; if empty, the controller places
-   *     them
+   * @param totalPartitions the new total number of partitions
+   * @param assignments the replicas of the added partitions, in order; if empty, the controller
+   *     places them
    */
   record Growth(String topic, int totalPartitions, Optional<List<List<NodeId>>> assignments) {
     public Growth {
@@ -98,7 +99,7 @@ public sealed interface Command {
   /** A reference to a partition by its topic's name. */
   record PartitionRef(String topic, int partition) {}
 
-  /** Reassigns partitions to other replicas; each partition succeeds or fails by itself. */
+  /** Reassigns partitions to other replicas; each partition succeeds or fails independently. */
   record AlterReassignments(List<Reassignment> partitions, boolean allowReplicationFactorChange)
       implements Command {
     public AlterReassignments {
@@ -108,7 +109,7 @@ public sealed interface Command {
 
   /**
    * @param replicas the new replicas in preference order; if empty, the reassignment in progress is
-   *     cancelled
+   *     canceled
    */
   record Reassignment(String topic, int partition, Optional<List<NodeId>> replicas) {
     public Reassignment {
@@ -128,13 +129,13 @@ public sealed interface Command {
     }
   }
 
-  /** Asks which moves the balancer would make, and why. */
+  /** Requests the moves that the balancer would make, with their reasons. */
   record DescribeBalance() implements Command {}
 
   /** Unregisters a broker that will not return. */
   record UnregisterBroker(NodeId node) implements Command {}
 
-  /** Changes settings; each resource succeeds or fails as a whole and by itself. */
+  /** Changes settings; each resource is changed atomically and independently of the others. */
   record AlterConfigs(List<Alteration> alterations, boolean validateOnly) implements Command {
     public AlterConfigs {
       alterations = List.copyOf(alterations);
@@ -144,7 +145,7 @@ public sealed interface Command {
   /**
    * Changes to the settings of one resource.
    *
-   * @param replace whether own settings of the resource that no change names are removed
+   * @param replace whether to remove the resource's overrides that are not listed in the changes
    */
   record Alteration(ConfigTarget target, boolean replace, List<ConfigChange> changes) {
     public Alteration {
@@ -171,7 +172,7 @@ public sealed interface Command {
     SUBTRACT
   }
 
-  /** Changes the levels of features; either all of them or none. */
+  /** Changes feature levels atomically. */
   record UpdateFeatures(List<FeatureUpdate> updates, boolean validateOnly) implements Command {
     public UpdateFeatures {
       updates = List.copyOf(updates);
@@ -179,29 +180,29 @@ public sealed interface Command {
   }
 
   /**
-   * @param level the new level; 0 turns the feature off
-   * @param mayFall whether the level may become lower
+   * @param level the new level; 0 disables the feature
+   * @param allowDowngrade whether a downgrade is allowed
    */
-  record FeatureUpdate(String feature, int level, boolean mayFall) {}
+  record FeatureUpdate(String feature, int level, boolean allowDowngrade) {}
 
-  /** Allocates a block of producer ids for one broker. */
+  /** Allocates a block of producer IDs for one broker. */
   record AllocateProducerIds() implements Command {}
 
-  /** Creates ACLs, either all of them or none. Those that exist already stay as they are. */
+  /** Creates ACLs atomically. ACLs that already exist are left unchanged. */
   record CreateAcls(List<Acl> acls) implements Command {
     public CreateAcls {
       acls = List.copyOf(acls);
     }
   }
 
-  /** Deletes the ACLs that any of the filters selects, either all of them or none. */
+  /** Atomically deletes the ACLs that match any of the filters. */
   record DeleteAcls(List<AclFilter> filters) implements Command {
     public DeleteAcls {
       filters = List.copyOf(filters);
     }
   }
 
-  /** Changes SCRAM credentials; each user succeeds or fails by itself. */
+  /** Changes SCRAM credentials; each user succeeds or fails independently. */
   record AlterCredentials(List<CredentialChange> changes) implements Command {
     public AlterCredentials {
       changes = List.copyOf(changes);
@@ -209,13 +210,13 @@ public sealed interface Command {
   }
 
   /**
-   * @param mechanism empty if the client has named none that exists
-   * @param credential empty: it is removed
+   * @param mechanism empty if the client specified an unknown mechanism
+   * @param credential empty to remove the credential
    */
   record CredentialChange(
       String user, Optional<ScramMechanism> mechanism, Optional<ScramCredential> credential) {}
 
-  /** Changes client quotas, either all of them or none. */
+  /** Changes client quotas atomically. */
   record AlterQuotas(List<QuotaChange> changes, boolean validateOnly) implements Command {
     public AlterQuotas {
       changes = List.copyOf(changes);
@@ -223,7 +224,7 @@ public sealed interface Command {
   }
 
   /**
-   * @param values the new quotas by Kafka's keys; an empty one is removed
+   * @param values the new quotas by Kafka's keys; an empty value removes the quota
    */
   record QuotaChange(QuotaEntity entity, Map<String, Optional<Double>> values) {
     public QuotaChange {
@@ -232,9 +233,9 @@ public sealed interface Command {
   }
 
   /**
-   * Records what happens to a join token whose signature and expiry a broker has verified.
+   * Records an event for a join token whose signature and expiry a broker has verified.
    *
-   * @param token its state if the cluster has no record of it yet
+   * @param token the token's state if the cluster has no record of it yet
    * @param wallMs the broker's wall clock time
    */
   record ChangeJoinToken(JoinTokenEvent event, JoinTokenImage token, long wallMs)

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The controller's answer to a {@link Command}: one result per item, in the order of the request.
+ * The controller's response to a {@link Command}: one result per item, in the order of the request.
  */
 public sealed interface CommandResult {
   record TopicsCreated(List<TopicCreation> topics) implements CommandResult {
@@ -22,10 +22,10 @@ public sealed interface CommandResult {
   }
 
   /**
-   * The result for one topic. The fields after {@code result} have a meaning only if it is {@link
+   * The result for one topic. The fields after {@code result} are valid only if it is {@link
    * Result#DONE}.
    *
-   * @param configs the settings in force for the topic
+   * @param configs the effective settings of the topic
    */
   record TopicCreation(
       String name,
@@ -34,7 +34,7 @@ public sealed interface CommandResult {
       int partitions,
       int replicationFactor,
       TopicSettings configs) {
-    public static TopicCreation refused(String name, Result result) {
+    public static TopicCreation rejected(String name, Result result) {
       return new TopicCreation(name, result, TopicId.ZERO, -1, -1, TopicSettings.of(Map.of()));
     }
   }
@@ -46,7 +46,7 @@ public sealed interface CommandResult {
   }
 
   /**
-   * @param name empty if the request named the topic by an id that does not exist
+   * @param name empty if the request specified an unknown topic ID
    */
   record TopicDeletion(Optional<String> name, TopicId id, Result result) {}
 
@@ -70,36 +70,38 @@ public sealed interface CommandResult {
   /**
    * The moves that the balancer would make, and the reassignments in progress.
    *
-   * @param enabled whether the balancer makes moves
-   * @param loads the load of each broker; empty while it is not known
-   * @param moves the planned moves, most urgent first; reassignments in progress count as done
+   * @param enabled whether the balancer is enabled
+   * @param loads the load of each broker; empty while it is unknown
+   * @param moves the planned moves, most urgent first; reassignments in progress are treated as
+   *     complete
    */
   record Balance(
       boolean enabled,
       Map<NodeId, BrokerDuty> brokers,
-      Map<NodeId, Carried> loads,
+      Map<NodeId, BrokerLoad> loads,
       List<Move> moves,
-      List<UnderWay> underWay)
+      List<OngoingReassignment> ongoing)
       implements CommandResult {
     public Balance {
       brokers = Map.copyOf(brokers);
       loads = Map.copyOf(loads);
       moves = List.copyOf(moves);
-      underWay = List.copyOf(underWay);
+      ongoing = List.copyOf(ongoing);
     }
   }
 
   /**
-   * Load of one broker, as leaders have reported it.
+   * The load of one broker, as reported by the leaders.
    *
-   * @param bytes the size of all its replicas
+   * @param bytes the total size of its replicas
    * @param bytesPerSecond the rate at which producers write to the partitions that it leads
    */
-  record Carried(long bytes, long bytesPerSecond) {}
+  record BrokerLoad(long bytes, long bytesPerSecond) {}
 
   /** A reassignment in progress. */
-  record UnderWay(String topic, int partition, List<NodeId> from, List<NodeId> to, boolean byHand) {
-    public UnderWay {
+  record OngoingReassignment(
+      String topic, int partition, List<NodeId> from, List<NodeId> to, boolean byHand) {
+    public OngoingReassignment {
       from = List.copyOf(from);
       to = List.copyOf(to);
     }
@@ -121,13 +123,13 @@ public sealed interface CommandResult {
     }
   }
 
-  /** The ids {@code first} to {@code first + count - 1}, which no other broker gets. */
+  /** The IDs {@code first} to {@code first + count - 1}, reserved for the requesting broker. */
   record ProducerIds(long first, int count) implements CommandResult {}
 
-  /** The ACLs, quotas or join tokens are as the command wants them. */
+  /** The ACLs, quotas or join tokens are now in the requested state. */
   record SecurityChanged() implements CommandResult {}
 
-  /** The deleted ACLs, for each filter those that it selects. */
+  /** The deleted ACLs, grouped by the filter that matched them. */
   record AclsDeleted(List<List<Acl>> byFilter) implements CommandResult {
     public AclsDeleted {
       byFilter = List.copyOf(byFilter);
@@ -141,14 +143,14 @@ public sealed interface CommandResult {
     }
   }
 
-  /** The command was refused as a whole. */
-  record Refused(Result result) implements CommandResult {}
+  /** The entire command was rejected. */
+  record Rejected(Result result) implements CommandResult {}
 
-  /** An error with a message for people, or {@link #DONE}. */
+  /** An error with a human-readable message, or {@link #DONE}. */
   record Result(WireError error, Optional<String> message) {
     public static final Result DONE = new Result(WireError.NONE, Optional.empty());
 
-    public static Result refused(WireError error, String message) {
+    public static Result rejected(WireError error, String message) {
       return new Result(error, Optional.of(message));
     }
 

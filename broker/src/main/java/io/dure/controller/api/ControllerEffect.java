@@ -6,12 +6,12 @@ import io.dure.metadata.MetadataRecord;
 import java.util.List;
 import java.util.UUID;
 
-/** An action that the controller asks its host to run. The effects of a step are run in order. */
+/** An action for the controller's host to run. The effects of a step are run in order. */
 public sealed interface ControllerEffect {
   /**
-   * Append these records to the metadata log as one atomic batch; each takes one offset.
+   * Append these records to the metadata log as one atomic batch; each occupies one offset.
    *
-   * @param baseOffset the offset that the first record must get. If the log ends elsewhere, the
+   * @param baseOffset the required offset of the first record. If the log end offset differs, the
    *     controller's image does not match the log, and the controller must be deposed.
    */
   record Append(long baseOffset, List<MetadataRecord> records) implements ControllerEffect {
@@ -21,32 +21,35 @@ public sealed interface ControllerEffect {
   }
 
   /**
-   * Answer a command once everything appended before is committed. If that can no longer happen,
-   * the command gets no answer.
+   * Respond to a command once everything appended earlier is committed. If that can no longer
+   * happen, no response is sent.
    */
   record Reply(long id, CommandResult commandResult) implements ControllerEffect {}
 
   /**
-   * Ask a broker, possibly this one, to refuse all older epochs of these partitions. The message
-   * may be lost or repeated. A replica that knows a higher epoch answers with that one.
+   * Request that a broker, possibly this one, reject all older epochs of these partitions. The
+   * message may be lost or duplicated. A replica that knows a higher epoch responds with that
+   * epoch.
    */
-  record SendFence(NodeId to, int controllerEpoch, List<FenceOf> fences)
+  record SendFence(NodeId to, int controllerEpoch, List<PartitionFence> fences)
       implements ControllerEffect {
     public SendFence {
       fences = List.copyOf(fences);
     }
   }
 
-  record FenceOf(PartitionId partition, int epoch) {}
+  record PartitionFence(PartitionId partition, int epoch) {}
 
-  /** For the log: elections wait up to {@code remainingMs} for replicas on these brokers. */
+  /** Log that elections are waiting up to {@code remainingMs} for replicas on these brokers. */
   record WaitsForReplicas(List<NodeId> missing, int partitions, long remainingMs)
       implements ControllerEffect {}
 
-  /** For the log: leaders were elected without the awaited replicas on these brokers. */
+  /** Log that leaders were elected without the awaited replicas on these brokers. */
   record WaitExpired(List<NodeId> missing, int partitions) implements ControllerEffect {}
 
-  /** The process is not registered; the reason is for the operator of the broker. */
-  record RegistrationRefused(NodeId node, UUID process, String reason)
+  /**
+   * The registration of the process was rejected; the reason is intended for the broker's operator.
+   */
+  record RegistrationRejected(NodeId node, UUID process, String reason)
       implements ControllerEffect {}
 }

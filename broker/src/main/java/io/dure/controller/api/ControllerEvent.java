@@ -21,7 +21,7 @@ public sealed interface ControllerEvent {
    * @param image the image at the end of the log: the next record gets the offset {@code endOffset}
    * @param voters the voters of the metadata quorum; replicas may be placed on them even before
    *     they first register
-   * @param newClusterId a new random id, used only if the cluster has none yet
+   * @param newClusterId a new random ID, used only if the cluster has no ID yet
    */
   record Activated(
       int controllerEpoch, ClusterImage image, Set<NodeId> voters, UUID newClusterId, long nowMs)
@@ -38,16 +38,16 @@ public sealed interface ControllerEvent {
   record Deposed() implements ControllerEvent {}
 
   /**
-   * A command from a client or a broker; answered by exactly one {@link ControllerEffect.Reply}
-   * with the same id.
+   * A command from a client or a broker. The controller responds with exactly one {@link
+   * ControllerEffect.Reply} with the same ID.
    */
-  record Commanded(long id, Command command) implements ControllerEvent {}
+  record CommandReceived(long id, Command command) implements ControllerEvent {}
 
   /**
-   * A broker process asks to be registered. It repeats the request until its registration is in the
-   * metadata log.
+   * A broker process requests registration. It retries until its registration is in the metadata
+   * log.
    *
-   * @param features the features that its program supports
+   * @param features the features that its release supports
    * @param controllerOnly see {@link io.dure.metadata.BrokerImage}, also for {@code
    *     recordedInDirectory}
    */
@@ -66,34 +66,34 @@ public sealed interface ControllerEvent {
   }
 
   /**
-   * The answers of one broker process to a {@link ControllerEffect.SendFence}.
+   * The responses of one broker process to a {@link ControllerEffect.SendFence}.
    *
-   * @param imageEnd the smallest end (exclusive) of the metadata that the replicas had seen when
-   *     they answered
+   * @param imageEnd the smallest metadata end offset (exclusive) that the replicas had seen when
+   *     they responded
    */
-  record FencesAnswered(
+  record FenceResponsesReceived(
       NodeId from,
       int controllerEpoch,
       Incarnation incarnation,
       long imageEnd,
-      List<FenceAnswer> answers)
+      List<FenceResponse> responses)
       implements ControllerEvent {
-    public FencesAnswered {
-      answers = List.copyOf(answers);
+    public FenceResponsesReceived {
+      responses = List.copyOf(responses);
     }
   }
 
   /**
-   * The answer of one replica to a fence.
+   * The response of one replica to a fence.
    *
-   * @param epoch the epoch that the replica now refuses older ones for, durably: the requested one,
-   *     or a higher one that it knew already. With {@link #DISK_FAILED} the other fields have no
-   *     meaning.
+   * @param epoch the epoch below which the replica now durably rejects all epochs: the requested
+   *     epoch, or a higher one that it already knew. With {@link #DISK_FAILED} the other fields are
+   *     undefined.
    * @param joinedEpoch the last epoch that it has joined; -1 if none
-   * @param start start of its log; everything before is deleted
-   * @param end end (exclusive) of its log
+   * @param start its log start offset; all earlier records are deleted
+   * @param end its log end offset (exclusive)
    */
-  record FenceAnswer(
+  record FenceResponse(
       PartitionId partition,
       int epoch,
       int joinedEpoch,
@@ -101,15 +101,15 @@ public sealed interface ControllerEvent {
       long end,
       Assurance assurance) {
     /**
-     * Stands for the epoch of a replica whose disk has failed. It takes part in no election until
-     * its broker is restarted.
+     * The epoch reported by a replica whose disk has failed. The replica is excluded from elections
+     * until its broker is restarted.
      */
     public static final int DISK_FAILED = -2;
   }
 
   /**
-   * The election that made this node the controller has waited for these voters since {@code
-   * sinceMs}, and ended without them.
+   * The election that made this node the controller waited for these voters from {@code sinceMs}
+   * and completed without them.
    */
   record QuorumWaited(Set<NodeId> missing, long sinceMs) implements ControllerEvent {
     public QuorumWaited {
@@ -126,8 +126,8 @@ public sealed interface ControllerEvent {
   }
 
   /**
-   * A leader reports the sizes and the traffic of partitions. The report may come late, twice or
-   * not at all.
+   * A leader reports the sizes and the traffic of partitions. The report may be delayed, duplicated
+   * or lost.
    */
   record LoadsReported(NodeId from, List<Load> loads) implements ControllerEvent {
     public LoadsReported {
@@ -143,40 +143,40 @@ public sealed interface ControllerEvent {
    */
   record Load(PartitionId partition, long bytes, long bytesPerSecond) {}
 
-  /** A leader reports that its epoch is open. Repeated until the metadata contain it. */
+  /** A leader reports that its epoch is open. Repeated until the metadata reflects it. */
   record OpenedReported(NodeId from, PartitionId partition, int epoch) implements ControllerEvent {}
 
   /**
    * The appointed leader of this epoch, on a live broker, cannot lead: its disk has failed, or it
-   * cannot commit because it does not reach enough followers. Repeated until another replica leads
-   * or it can.
+   * cannot commit because it cannot reach enough followers. Repeated until it recovers or another
+   * replica becomes the leader.
    */
   record CannotLeadReported(NodeId from, PartitionId partition, int epoch)
       implements ControllerEvent {}
 
   /**
-   * The controller received a message from this process, for instance an acknowledgement of the
-   * metadata log, so it is alive.
+   * The controller received a message from this process, for example an acknowledgment of the
+   * metadata log, so the process is alive.
    */
-  record BrokerHeard(NodeId node, UUID process, long nowMs) implements ControllerEvent {}
+  record BrokerContacted(NodeId node, UUID process, long nowMs) implements ControllerEvent {}
 
   /**
-   * The node's process is known to have ended: its port refuses connections, or another process
-   * answers in its place. Or it was the leader of the metadata log and was replaced because it was
-   * silent.
+   * The node's process is known to have exited: connections to its port are refused, or a different
+   * process responds at its address. Also sent if it was the leader of the metadata log and was
+   * replaced because it was unresponsive.
    */
   record BrokerGone(NodeId node) implements ControllerEvent {}
 
   /**
-   * The process is shutting down and hands over what it leads. It repeats the request until it
-   * leads nothing.
+   * The process is shutting down and requests that its leaderships be transferred. It repeats the
+   * request until it no longer leads any partition.
    */
   record ShutdownRequested(NodeId node, Incarnation incarnation) implements ControllerEvent {}
 
   /**
-   * The last change of the metadata log's voters is committed, so the next one may be decided.
+   * The last change of the metadata log's voters is committed, so the next change may be decided.
    *
-   * @param inSync the nodes whose replica of the metadata log is in sync, voters or not
+   * @param inSync the nodes, voters or not, whose replica of the metadata log is in sync
    */
   record QuorumSettled(Set<NodeId> inSync) implements ControllerEvent {
     public QuorumSettled {

@@ -7,40 +7,40 @@ import java.util.Map;
 /**
  * Settings of the controller.
  *
- * @param brokerSilenceMs a broker that was silent for this long counts as dead
- * @param silenceDoublings how often that timeout is doubled at most for a broker that was
- *     repeatedly fenced by mistake
- * @param fenceResendMs how long to wait for a broker's answers before the fence is sent again
+ * @param brokerTimeoutMs a broker that has sent nothing for this long is considered dead
+ * @param maxTimeoutDoublings the maximum number of times that this timeout is doubled for a broker
+ *     that was repeatedly fenced by mistake
+ * @param fenceResendMs how long to wait for a broker's responses before the fence is resent
  * @param leaderLostAfterMs after this time without a result, an election is shown to clients as "no
  *     leader"
- * @param returnAfterMs how long a preferred leader must have been live and in sync before it leads
- *     again
- * @param returnEveryMs interval of the batches in which leaders return to preferred replicas
- * @param gatherChangesMs how long changes of replicas that the balancer wants are gathered before
- *     they are made together
- * @param defaultPartitions number of partitions of a topic that is created without one
- * @param defaultReplicationFactor replication factor of a topic that is created without one; lower
- *     while the cluster has fewer brokers
- * @param started topic defaults that the node was started with, by the name of the broker setting
- * @param maxPartitionsPerRequest most partitions that one request may create
- * @param maxPartitions most partitions in the cluster
- * @param maxRecordsPerBatch most leader changes in one batch of metadata records
- * @param balance settings of the balancer, unless the metadata log has others
- * @param groups limits of the settings that consumer groups may have of their own
+ * @param preferredLeaderDelayMs how long a preferred leader must have been live and in sync before
+ *     it leads again
+ * @param preferredLeaderIntervalMs the interval between batches of preferred leader elections
+ * @param changeBatchDelayMs how long the balancer's replica changes are accumulated before they are
+ *     applied as a batch
+ * @param defaultPartitions the default number of partitions of a new topic
+ * @param defaultReplicationFactor the default replication factor of a new topic; reduced while the
+ *     cluster has fewer brokers
+ * @param staticDefaults the node's static topic defaults, keyed by the name of the broker setting
+ * @param maxPartitionsPerRequest the maximum number of partitions that one request may create
+ * @param maxPartitions the maximum number of partitions in the cluster
+ * @param maxRecordsPerBatch the maximum number of leader changes in one batch of metadata records
+ * @param balance the settings of the balancer, unless overridden in the metadata log
+ * @param groups the limits for consumer group overrides
  * @param uncleanRestartWaitMs how long an election with a bare majority waits for another replica
- *     after an unclean stop; 0: not at all
+ *     after an unclean shutdown; 0 disables the wait
  */
 public record ControllerSettings(
-    int brokerSilenceMs,
-    int silenceDoublings,
+    int brokerTimeoutMs,
+    int maxTimeoutDoublings,
     int fenceResendMs,
     int leaderLostAfterMs,
-    int returnAfterMs,
-    int returnEveryMs,
-    int gatherChangesMs,
+    int preferredLeaderDelayMs,
+    int preferredLeaderIntervalMs,
+    int changeBatchDelayMs,
     int defaultPartitions,
     int defaultReplicationFactor,
-    Map<String, String> started,
+    Map<String, String> staticDefaults,
     int maxPartitionsPerRequest,
     int maxPartitions,
     int maxRecordsPerBatch,
@@ -67,22 +67,27 @@ public record ControllerSettings(
           0);
 
   public ControllerSettings {
-    started = Map.copyOf(started);
-    Check.that(brokerSilenceMs > 0, "broker silence of %d ms", brokerSilenceMs);
-    Check.that(defaultPartitions > 0, "%d partitions by default", defaultPartitions);
+    staticDefaults = Map.copyOf(staticDefaults);
+    Check.that(brokerTimeoutMs > 0, "brokerSilenceMs must be positive, but is %d", brokerTimeoutMs);
+    Check.that(
+        defaultPartitions > 0, "defaultPartitions must be positive, but is %d", defaultPartitions);
     Check.that(
         defaultReplicationFactor > 0,
-        "replication factor of %d by default",
+        "defaultReplicationFactor must be positive, but is %d",
         defaultReplicationFactor);
-    Check.that(maxRecordsPerBatch > 0, "at most %d records in a batch", maxRecordsPerBatch);
+    Check.that(
+        maxRecordsPerBatch > 0,
+        "maxRecordsPerBatch must be positive, but is %d",
+        maxRecordsPerBatch);
   }
 
-  /** These settings with other defaults for topics. */
+  /** Returns a copy with the given topic defaults. */
   public ControllerSettings withTopicDefaults(int partitions, int replicationFactor) {
-    return with(partitions, replicationFactor, started, balance, groups, uncleanRestartWaitMs);
+    return with(
+        partitions, replicationFactor, staticDefaults, balance, groups, uncleanRestartWaitMs);
   }
 
-  public ControllerSettings withStarted(Map<String, String> topicDefaults) {
+  public ControllerSettings withStaticDefaults(Map<String, String> topicDefaults) {
     return with(
         defaultPartitions,
         defaultReplicationFactor,
@@ -94,21 +99,27 @@ public record ControllerSettings(
 
   public ControllerSettings withBalance(BalanceSettings other) {
     return with(
-        defaultPartitions, defaultReplicationFactor, started, other, groups, uncleanRestartWaitMs);
+        defaultPartitions,
+        defaultReplicationFactor,
+        staticDefaults,
+        other,
+        groups,
+        uncleanRestartWaitMs);
   }
 
   public ControllerSettings withGroups(GroupKeys.Brokers brokers) {
     return with(
         defaultPartitions,
         defaultReplicationFactor,
-        started,
+        staticDefaults,
         balance,
         brokers,
         uncleanRestartWaitMs);
   }
 
   public ControllerSettings withUncleanRestartWaitMs(long waitMs) {
-    return with(defaultPartitions, defaultReplicationFactor, started, balance, groups, waitMs);
+    return with(
+        defaultPartitions, defaultReplicationFactor, staticDefaults, balance, groups, waitMs);
   }
 
   private ControllerSettings with(
@@ -119,13 +130,13 @@ public record ControllerSettings(
       GroupKeys.Brokers brokers,
       long waitMs) {
     return new ControllerSettings(
-        brokerSilenceMs,
-        silenceDoublings,
+        brokerTimeoutMs,
+        maxTimeoutDoublings,
         fenceResendMs,
         leaderLostAfterMs,
-        returnAfterMs,
-        returnEveryMs,
-        gatherChangesMs,
+        preferredLeaderDelayMs,
+        preferredLeaderIntervalMs,
+        changeBatchDelayMs,
         partitions,
         replicationFactor,
         topicDefaults,

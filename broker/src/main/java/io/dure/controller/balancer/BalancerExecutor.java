@@ -25,37 +25,43 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Carries out the planner's moves, a few at a time, as ordinary reassignments. No plan is stored:
- * each pass begins with the current image, so a new controller continues the work, and
- * reassignments by an operator are taken into account.
+ * Executes the planner's moves, a few at a time, as ordinary reassignments. No plan is stored: each
+ * pass starts from the current image, so a new controller continues the work, and manual
+ * reassignments are taken into account.
  */
 public final class BalancerExecutor {
-  /** Number of moves that are planned at a time; not all of them may begin at once. */
-  private static final int PLANNED_AT_ONCE = 100;
+  /** The number of moves that are planned at a time; not all of them may start immediately. */
+  private static final int MAX_PLANNED_MOVES = 100;
 
   /**
-   * Limit of reassignments in progress that copy nothing, for instance those that change the
-   * preferred leader.
+   * The maximum number of concurrent reassignments that copy no data, such as those that only
+   * change the preferred leader.
    */
-  private static final int REORDERED_AT_ONCE = 50;
+  private static final int MAX_CONCURRENT_REORDERS = 50;
 
-  /** Limit of planned moves, and of reassignments in progress, in the answer to a dry run. */
-  private static final int MAX_TOLD = 2_000;
+  /**
+   * The maximum number of planned moves, and of reassignments in progress, in the response to a dry
+   * run.
+   */
+  private static final int MAX_REPORTED = 2_000;
 
-  /** One pass reads all partitions, so the interval between two grows by 1 ms for this many. */
+  /**
+   * A pass reads all partitions, so the interval between passes grows by 1 ms per this many
+   * partitions.
+   */
   private static final int PARTITIONS_PER_MS = 20;
 
   private final ControllerContext context;
   private final Reassignments reassignments;
   private final BrokerDuties brokerDuties;
   private final LoadBalancingTrigger loadBalancingTrigger;
-  private long lookedMs;
-  private Seen seen = new Seen(ClusterImage.EMPTY, Map.of());
+  private long lastCheckMs;
+  private PlanInput lastInput = new PlanInput(ClusterImage.EMPTY, Map.of());
 
-  /** The input of the last plan. While it stays the same, the plan does, too. */
-  private record Seen(ClusterImage image, Map<NodeId, BrokerDuty> standings) {
-    boolean isSame(ClusterImage now, Map<NodeId, BrokerDuty> standingsNow) {
-      return Identity.same(image, now) && standings.equals(standingsNow);
+  /** The input of the last plan. The plan does not change unless its input does. */
+  private record PlanInput(ClusterImage image, Map<NodeId, BrokerDuty> duties) {
+    boolean isSame(ClusterImage now, Map<NodeId, BrokerDuty> currentDuties) {
+      return Identity.same(image, now) && duties.equals(currentDuties);
     }
   }
 
@@ -64,14 +70,14 @@ public final class BalancerExecutor {
     this.reassignments = new Reassignments(context, partitionElections);
     this.brokerDuties = new BrokerDuties(context);
     this.loadBalancingTrigger = new LoadBalancingTrigger(context);
-    lookedMs = context.nowMs();
+    lastCheckMs = context.nowMs();
   }
 
   private BalanceSettings settings() {
     return context.balanceSettings();
   }
 
-  /** Takes the loads that a leader reports. */
+  /** Records the loads reported by a leader. */
   public void onLoadsReported(ControllerEvent.LoadsReported report) {
     loadBalancingTrigger.onLoadsReported(report);
   }
@@ -79,75 +85,75 @@ public final class BalancerExecutor {
   public void tick() {
     brokerDuties.tick();
     long everyMs =
-        context.settings().balance().lookEveryMs()
+        context.settings().balance().checkIntervalMs()
             + context.image().partitionCount() / PARTITIONS_PER_MS;
-    if (context.nowMs() - lookedMs < everyMs) {
+    if (context.nowMs() - lastCheckMs < everyMs) {
       return;
     }
-    lookedMs = context.nowMs();
+    lastCheckMs = context.nowMs();
     BalanceSettings settings = settings();
-    forgetTheEmptied();
+    unregisterDecommissioned();
     Map<NodeId, BrokerDuty> now = brokerDuties.of(settings.graceMs());
     boolean turn =
         loadBalancingTrigger.tick(
-            () -> plan(now, settings, settings.imbalanceTolerance(), PLANNED_AT_ONCE));
-    if (settings.enabled() && (turn || !seen.isSame(context.image(), now))) {
-      seen = new Seen(context.image(), now);
-      List<Move> moves = plan(now, settings, loadBalancingTrigger.slack(), PLANNED_AT_ONCE);
+            () -> plan(now, settings, settings.imbalanceTolerance(), MAX_PLANNED_MOVES));
+    if (settings.enabled() && (turn || !lastInput.isSame(context.image(), now))) {
+      lastInput = new PlanInput(context.image(), now);
+      List<Move> moves = plan(now, settings, loadBalancingTrigger.tolerance(), MAX_PLANNED_MOVES);
       loadBalancingTrigger.planned(moves);
-      begin(moves, settings);
+      start(moves, settings);
     }
   }
 
   private List<Move> plan(
-      Map<NodeId, BrokerDuty> standingsNow,
+      Map<NodeId, BrokerDuty> currentDuties,
       BalanceSettings settings,
       ImbalanceTolerance imbalanceTolerance,
       int maxMoves) {
-    return Planner.plan(layout(standingsNow, settings), imbalanceTolerance, maxMoves);
+    return Planner.plan(layout(currentDuties, settings), imbalanceTolerance, maxMoves);
   }
 
-  private Layout layout(Map<NodeId, BrokerDuty> standingsNow, BalanceSettings settings) {
+  private Layout layout(Map<NodeId, BrokerDuty> currentDuties, BalanceSettings settings) {
     return Layout.of(
         context.image(),
-        standingsNow,
+        currentDuties,
         loadBalancingTrigger.weights(),
         context.settings().defaultReplicationFactor(),
         settings.movePlaced());
   }
 
   /**
-   * The moves that the balancer would make, even if it is disabled, and the reassignments in
-   * progress; at most {@link #MAX_TOLD} of each.
+   * Returns the moves that the balancer would make, even if it is disabled, and the reassignments
+   * in progress; at most {@link #MAX_REPORTED} of each.
    */
   public CommandResult.Balance describe() {
     BalanceSettings settings = settings();
     Map<NodeId, BrokerDuty> now = brokerDuties.of(settings.graceMs());
-    List<CommandResult.UnderWay> underWay = new ArrayList<>();
+    List<CommandResult.OngoingReassignment> ongoing = new ArrayList<>();
     for (TopicImage topic : context.image().topics()) {
       for (PartitionImage partition : topic.partitions()) {
-        if (partition.isChanging() && underWay.size() < MAX_TOLD) {
-          underWay.add(
-              new CommandResult.UnderWay(
+        if (partition.isChanging() && ongoing.size() < MAX_REPORTED) {
+          ongoing.add(
+              new CommandResult.OngoingReassignment(
                   topic.name(),
                   partition.id().index(),
                   partition.replicas(),
                   partition.target().isEmpty() ? partition.replicas() : partition.target(),
-                  partition.placedByHand()));
+                  partition.manuallyAssigned()));
         }
       }
     }
     return new CommandResult.Balance(
         settings.enabled(),
         now,
-        loadBalancingTrigger.isKnown() ? loadBalancingTrigger.carried() : Map.of(),
-        plan(now, settings, loadBalancingTrigger.slackOfDryRun(), MAX_TOLD),
-        underWay);
+        loadBalancingTrigger.isKnown() ? loadBalancingTrigger.brokerLoads() : Map.of(),
+        plan(now, settings, loadBalancingTrigger.dryRunTolerance(), MAX_REPORTED),
+        ongoing);
   }
 
-  // ---- beginning moves ----
+  // ---- starting moves ----
 
-  private void begin(List<Move> moves, BalanceSettings settings) {
+  private void start(List<Move> moves, BalanceSettings settings) {
     if (moves.isEmpty()) {
       return;
     }
@@ -168,26 +174,27 @@ public final class BalancerExecutor {
       List<NodeId> learners =
           move.to().stream().filter(node -> !partition.hasMember(node)).toList();
       if (learners.isEmpty()) {
-        if (reordered < REORDERED_AT_ONCE) {
+        if (reordered < MAX_CONCURRENT_REORDERS) {
           reordered++;
-          begin(partition, move);
+          start(partition, move);
         }
       } else if (fits(learners, partition, busy, settings.movesPerBroker())) {
         learners.forEach(node -> busy.merge(node, 1, Integer::sum));
         partition.leader().ifPresent(node -> busy.merge(node, learners.size(), Integer::sum));
-        begin(partition, move);
+        start(partition, move);
       }
     }
   }
 
-  private void begin(PartitionImage partition, Move move) {
-    RequestedReplicationFactor.note(context, partition, move.from().size(), move.to().size());
+  private void start(PartitionImage partition, Move move) {
+    RequestedReplicationFactor.recordIfReduced(
+        context, partition, move.from().size(), move.to().size());
     reassignments.setTarget(partition, move.to());
   }
 
   /**
-   * The learners that are not yet in sync. The others only wait for the next batch of {@code
-   * VotingSetChanges} and cause little load.
+   * Returns the learners that are not yet in sync. The other learners are only waiting for the next
+   * batch of {@code VotingSetChanges} and cause little load.
    */
   private static List<NodeId> stillCopying(PartitionImage partition) {
     return partition.learners().stream()
@@ -204,16 +211,14 @@ public final class BalancerExecutor {
 
   // ---- decommissioned brokers ----
 
-  /**
-   * Unregisters brokers that were decommissioned, hold no replicas, have stopped and are no voters.
-   */
-  private void forgetTheEmptied() {
+  /** Unregisters decommissioned brokers that host no replicas, have stopped and are not voters. */
+  private void unregisterDecommissioned() {
     for (BrokerImage broker : List.copyOf(context.image().brokers())) {
       NodeId node = broker.node();
       if (context.image().isLeaving(node)
           && !broker.live()
           && !context.isVoter(node)
-          && context.loads().copies(node) == 0) {
+          && context.loads().replicaCount(node) == 0) {
         context.append(BrokerUnregistration.records(context.image(), node));
       }
     }

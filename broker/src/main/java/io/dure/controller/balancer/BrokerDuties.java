@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The {@link BrokerDuty} of each broker, and since when the dead ones are dead. A new controller
- * does not know that, so a dead broker gets the whole grace period again.
+ * Tracks the {@link BrokerDuty} of each broker and the time at which each offline broker went
+ * offline. A new controller does not know these times, so the grace period restarts after a
+ * controller change.
  */
 final class BrokerDuties {
   private final ControllerContext context;
@@ -32,13 +33,13 @@ final class BrokerDuties {
   }
 
   Map<NodeId, BrokerDuty> of(long graceMs) {
-    Map<NodeId, BrokerDuty> standings = new TreeMap<>();
+    Map<NodeId, BrokerDuty> duties = new TreeMap<>();
     for (BrokerImage broker : context.image().brokers()) {
       if (!broker.controllerOnly()) {
-        standings.put(broker.node(), of(broker, graceMs));
+        duties.put(broker.node(), of(broker, graceMs));
       }
     }
-    return standings;
+    return duties;
   }
 
   private BrokerDuty of(BrokerImage broker, long graceMs) {
@@ -47,7 +48,7 @@ final class BrokerDuties {
       return BrokerDuty.DECOMMISSIONED;
     }
     if (broker.live()) {
-      // A broker that is shutting down may return; once it is fenced, its grace period begins.
+      // A broker that is shutting down may return; its grace period starts once it is fenced.
       boolean open = !context.image().isDrained(node) && !context.isStopping(node);
       return open ? BrokerDuty.OPEN : BrokerDuty.DRAINED;
     }

@@ -15,28 +15,28 @@ import java.util.function.Supplier;
 
 /**
  * Decides when disk usage and traffic are balanced. Sizes grow and traffic varies, so an imbalance
- * must last for a while. It is then removed in one go, further than the tolerance asks for, by the
- * loads known when that began. After that there is a long pause.
+ * must persist for some time. It is then reduced to well below the tolerance in a single run, based
+ * on the loads known at the start of the run. A long cooldown follows.
  *
  * <pre>
- *   Watching ── uneven, time and again ─▶ Rebalancing ── nothing left, or too long ─▶ Resting
- *       ◀──────────────────────────── a while later ────────────────────────────────┘
+ *   Watching ── repeated imbalance ─▶ Rebalancing ── done or timed out ─▶ CoolingDown
+ *       ◀─────────────────────────── cooldown expired ───────────────────────┘
  * </pre>
  */
 final class LoadBalancingTrigger {
   /** Number of consecutive checks that must find an imbalance. */
-  private static final int CONFIRMING = 3;
+  private static final int REQUIRED_CHECKS = 3;
 
   /**
-   * Limit of one rebalancing, as a multiple of {@link BalanceSettings#weighEveryMs}. After it, the
-   * loads are too old to go on.
+   * The maximum duration of a rebalancing, as a multiple of {@link
+   * BalanceSettings#loadCheckIntervalMs}. After that, the loads are too stale to continue.
    */
-  private static final int MAX_EVENING = 60;
+  private static final int MAX_REBALANCING_INTERVALS = 60;
 
   private final ControllerContext context;
-  private final ReportedLoads told = new ReportedLoads();
+  private final ReportedLoads reported = new ReportedLoads();
   private boolean known;
-  private long lookMs;
+  private long nextCheckMs;
   private State state = new State.Watching(0);
 
   private sealed interface State {
@@ -47,12 +47,12 @@ final class LoadBalancingTrigger {
 
     record Rebalancing(ReportedLoads asOf, long endMs) implements State {}
 
-    record Resting(long endMs) implements State {}
+    record CoolingDown(long endMs) implements State {}
   }
 
   LoadBalancingTrigger(ControllerContext context) {
     this.context = context;
-    lookMs = context.nowMs() + settings().weighEveryMs();
+    nextCheckMs = context.nowMs() + settings().loadCheckIntervalMs();
   }
 
   private BalanceSettings settings() {
@@ -60,70 +60,70 @@ final class LoadBalancingTrigger {
   }
 
   void onLoadsReported(ControllerEvent.LoadsReported report) {
-    told.onLoadsReported(context, report);
+    reported.onLoadsReported(context, report);
   }
 
-  /** The partition weights for the next plan. */
+  /** Returns the partition weights for the next plan. */
   PartitionWeights weights() {
     if (state instanceof State.Rebalancing rebalancing) {
       return rebalancing.asOf;
     }
-    return known ? told : PartitionWeights.UNKNOWN;
+    return known ? reported : PartitionWeights.UNKNOWN;
   }
 
-  /** Whether sizes and traffic of nearly all partitions are known. */
+  /** Returns whether the sizes and traffic of nearly all partitions are known. */
   boolean isKnown() {
     return known;
   }
 
-  Map<NodeId, CommandResult.Carried> carried() {
-    return told.carried(context.image());
+  Map<NodeId, CommandResult.BrokerLoad> brokerLoads() {
+    return reported.brokerLoads(context.image());
   }
 
-  /** The imbalance that the next plan tolerates. */
-  ImbalanceTolerance slack() {
+  /** Returns the imbalance that the next plan tolerates. */
+  ImbalanceTolerance tolerance() {
     return state instanceof State.Rebalancing
         ? settings().imbalanceTolerance().half()
-        : settings().imbalanceTolerance().still();
+        : settings().imbalanceTolerance().withoutMoves();
   }
 
   /**
-   * The imbalance that a dry run tolerates: it shows the moves that will be made if the imbalance
-   * lasts.
+   * Returns the imbalance that a dry run tolerates. A dry run shows the moves that will be made if
+   * the imbalance persists.
    */
-  ImbalanceTolerance slackOfDryRun() {
-    return state instanceof State.Watching ? settings().imbalanceTolerance() : slack();
+  ImbalanceTolerance dryRunTolerance() {
+    return state instanceof State.Watching ? settings().imbalanceTolerance() : tolerance();
   }
 
   /**
    * Updates the state, and returns whether the next plan may differ from the last one.
    *
-   * @param plan computes the moves that would be made if disk usage and traffic counted
+   * @param plan computes the moves that would be made if disk usage and traffic were considered
    */
   boolean tick(Supplier<List<Move>> plan) {
     long nowMs = context.nowMs();
-    if (nowMs < lookMs) {
+    if (nowMs < nextCheckMs) {
       return false;
     }
-    lookMs = nowMs + settings().weighEveryMs();
-    known = told.areEnough(context);
+    nextCheckMs = nowMs + settings().loadCheckIntervalMs();
+    known = reported.pruneAndCheckCoverage(context);
     switch (state) {
       case State.Watching watching -> {
-        int found = known && isByWeight(plan.get()) ? watching.found + 1 : 0;
-        long endMs = nowMs + settings().weighEveryMs() * MAX_EVENING;
+        int found = known && hasLoadMoves(plan.get()) ? watching.found + 1 : 0;
+        long endMs = nowMs + settings().loadCheckIntervalMs() * MAX_REBALANCING_INTERVALS;
         state =
-            found < CONFIRMING
+            found < REQUIRED_CHECKS
                 ? new State.Watching(found)
-                : new State.Rebalancing(told.asOfNow(), endMs);
-        return found >= CONFIRMING;
+                : new State.Rebalancing(reported.snapshot(), endMs);
+        return found >= REQUIRED_CHECKS;
       }
       case State.Rebalancing rebalancing -> {
         if (nowMs >= rebalancing.endMs) {
-          rest();
+          startCooldown();
         }
       }
-      case State.Resting resting -> {
-        if (nowMs >= resting.endMs) {
+      case State.CoolingDown coolingDown -> {
+        if (nowMs >= coolingDown.endMs) {
           state = new State.Watching(0);
         }
       }
@@ -136,16 +136,16 @@ final class LoadBalancingTrigger {
    * improvement is possible.
    */
   void planned(List<Move> moves) {
-    if (state instanceof State.Rebalancing && !isByWeight(moves)) {
-      rest();
+    if (state instanceof State.Rebalancing && !hasLoadMoves(moves)) {
+      startCooldown();
     }
   }
 
-  private void rest() {
-    state = new State.Resting(context.nowMs() + settings().restMs());
+  private void startCooldown() {
+    state = new State.CoolingDown(context.nowMs() + settings().cooldownMs());
   }
 
-  private static boolean isByWeight(List<Move> moves) {
+  private static boolean hasLoadMoves(List<Move> moves) {
     return moves.stream()
         .flatMap(move -> move.reasons().stream())
         .map(Reason::code)

@@ -13,15 +13,22 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Sizes and traffic of partitions, as their leaders have reported them. Kept in memory only, as
- * leaders report to a new controller anew. A report is accepted only from the current leader of a
- * partition, so late or repeated reports do no harm, and the image limits their number.
+ * The sizes and traffic of partitions, as reported by their leaders. Kept in memory only, because
+ * leaders report again to a new controller. A report is accepted only from the current leader of a
+ * partition, so delayed or duplicate reports are harmless, and the image bounds the number of
+ * entries.
  */
 final class ReportedLoads implements PartitionWeights {
-  /** Of ten partitions that a broker leads, at least this many must be known for a plan. */
-  private static final int ENOUGH_OF_TEN = 9;
+  /**
+   * Planning requires reports for at least this many out of every ten partitions that a broker
+   * leads.
+   */
+  private static final int MIN_REPORTED_TENTHS = 9;
 
-  /** Without the id of a report, which would stay in memory beside that of the image. */
+  /**
+   * Omits the report's partition ID, which would be retained in memory in addition to the image's
+   * instance.
+   */
   private record Load(long bytes, long bytesPerSecond) {}
 
   private final Map<PartitionId, Load> loads;
@@ -45,16 +52,16 @@ final class ReportedLoads implements PartitionWeights {
     }
   }
 
-  /** A copy, which later reports do not change. */
-  ReportedLoads asOfNow() {
+  /** Returns a copy that is not affected by later reports. */
+  ReportedLoads snapshot() {
     return new ReportedLoads(new HashMap<>(loads));
   }
 
   /**
-   * Whether every live leader has reported nearly all partitions that it leads. Also discards the
-   * loads of deleted partitions.
+   * Returns whether every live leader has reported nearly all partitions that it leads. Also
+   * discards the loads of deleted partitions.
    */
-  boolean areEnough(ControllerContext context) {
+  boolean pruneAndCheckCoverage(ControllerContext context) {
     loads.keySet().removeIf(id -> context.image().partition(id).isEmpty());
     Map<NodeId, int[]> knownAndAll = new HashMap<>();
     for (TopicImage topic : context.image().topics()) {
@@ -70,13 +77,13 @@ final class ReportedLoads implements PartitionWeights {
       }
     }
     return knownAndAll.values().stream()
-        .allMatch(counts -> counts[0] * 10L >= counts[1] * (long) ENOUGH_OF_TEN);
+        .allMatch(counts -> counts[0] * 10L >= counts[1] * (long) MIN_REPORTED_TENTHS);
   }
 
-  /** The load of every registered broker. */
-  Map<NodeId, CommandResult.Carried> carried(ClusterImage image) {
-    Map<NodeId, CommandResult.Carried> sums = new HashMap<>();
-    image.brokers().forEach(broker -> sums.put(broker.node(), new CommandResult.Carried(0, 0)));
+  /** Returns the load of every registered broker. */
+  Map<NodeId, CommandResult.BrokerLoad> brokerLoads(ClusterImage image) {
+    Map<NodeId, CommandResult.BrokerLoad> sums = new HashMap<>();
+    image.brokers().forEach(broker -> sums.put(broker.node(), new CommandResult.BrokerLoad(0, 0)));
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
         long bytes = bytes(partition.id());
@@ -90,11 +97,12 @@ final class ReportedLoads implements PartitionWeights {
   }
 
   private static void add(
-      Map<NodeId, CommandResult.Carried> sums, NodeId node, long bytes, long bytesPerSecond) {
+      Map<NodeId, CommandResult.BrokerLoad> sums, NodeId node, long bytes, long bytesPerSecond) {
     sums.computeIfPresent(
         node,
         (_, sum) ->
-            new CommandResult.Carried(sum.bytes() + bytes, sum.bytesPerSecond() + bytesPerSecond));
+            new CommandResult.BrokerLoad(
+                sum.bytes() + bytes, sum.bytesPerSecond() + bytesPerSecond));
   }
 
   @Override

@@ -30,9 +30,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Changes settings, with the checks and the error messages of Apache Kafka's controller. The
- * changes to a resource are checked together, as they would be in force, and made in one atomic
- * batch or not at all.
+ * Changes settings, with the validation and the error messages of Apache Kafka's controller. The
+ * changes to a resource are validated together, on the resulting settings, and applied in one
+ * atomic batch or not at all.
  */
 public final class ConfigChanges {
   private final ControllerContext context;
@@ -61,15 +61,15 @@ public final class ConfigChanges {
 
   private static CommandResult.Result unknown(String topic) {
     if (topic.isEmpty()) {
-      return CommandResult.Result.refused(
+      return CommandResult.Result.rejected(
           WireError.INVALID_REQUEST, "Default topic resources are not allowed.");
     }
-    return TopicNames.illegality(topic)
+    return TopicNames.validationError(topic)
         .map(why ->
-            CommandResult.Result.refused(
+            CommandResult.Result.rejected(
                 WireError.INVALID_TOPIC_EXCEPTION, "Topic name is invalid: " + why))
         .orElseGet(() ->
-            CommandResult.Result.refused(
+            CommandResult.Result.rejected(
                 WireError.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + topic + "' does not exist."));
   }
 
@@ -80,17 +80,17 @@ public final class ConfigChanges {
             alteration,
             topic.configs(),
             Scope.TOPIC,
-            setting -> context.inForce(Map.of()).layers(setting).getFirst().value());
-    if (changed.refusal().isPresent()) {
-      return changed.refusal().get();
+            setting -> context.effectiveSettings(Map.of()).layers(setting).getFirst().value());
+    if (changed.rejectionReason().isPresent()) {
+      return changed.rejectionReason().get();
     }
     Map<String, Optional<String>> after = new LinkedHashMap<>();
     changed.after().forEach((key, value) -> after.put(key, Optional.of(value)));
     int replicas =
         topic.partitions().stream().mapToInt(each -> each.replicas().size()).min().orElse(1);
-    Optional<String> refusal = TopicSettings.refusal(after, replicas);
-    if (refusal.isPresent()) {
-      return CommandResult.Result.refused(WireError.INVALID_CONFIG, refusal.get());
+    Optional<String> rejectionReason = TopicSettings.rejection(after, replicas);
+    if (rejectionReason.isPresent()) {
+      return CommandResult.Result.rejected(WireError.INVALID_CONFIG, rejectionReason.get());
     }
     List<MetadataRecord> records = new ArrayList<>();
     differences(topic.configs(), changed.after())
@@ -110,16 +110,16 @@ public final class ConfigChanges {
 
   private CommandResult.Result alter(
       Command.Alteration alteration, ConfigResource resource, boolean validateOnly) {
-    Optional<CommandResult.Result> stranger = refusalOfName(resource);
-    if (stranger.isPresent()) {
-      return stranger.get();
+    Optional<CommandResult.Result> unknownName = validateName(resource);
+    if (unknownName.isPresent()) {
+      return unknownName.get();
     }
     Map<String, String> before = context.image().configs().of(resource);
     Changed changed = changed(alteration, before, scope(resource.kind()), Setting::defaultValue);
-    Optional<CommandResult.Result> refusal =
-        changed.refusal().or(() -> refusal(resource, before, changed.after()));
-    if (refusal.isPresent()) {
-      return refusal.get();
+    Optional<CommandResult.Result> rejectionReason =
+        changed.rejectionReason().or(() -> rejectionReason(resource, before, changed.after()));
+    if (rejectionReason.isPresent()) {
+      return rejectionReason.get();
     }
     List<MetadataRecord> records = new ArrayList<>();
     differences(before, changed.after())
@@ -133,9 +133,9 @@ public final class ConfigChanges {
         validateOnly);
   }
 
-  private Optional<CommandResult.Result> refusalOfName(ConfigResource resource) {
+  private Optional<CommandResult.Result> validateName(ConfigResource resource) {
     return switch (resource.kind()) {
-      case BROKER -> refusalOfBroker(resource.name());
+      case BROKER -> validateBrokerName(resource.name());
       case CLIENT_METRICS ->
           resource.name().isEmpty()
               ? invalid("Subscription name can't be empty")
@@ -147,20 +147,20 @@ public final class ConfigChanges {
     };
   }
 
-  private Optional<CommandResult.Result> refusalOfBroker(String name) {
+  private Optional<CommandResult.Result> validateBrokerName(String name) {
     if (name.isEmpty()) {
       return Optional.empty();
     }
     try {
       int id = Integer.parseInt(name);
       if (id >= 0 && context.image().broker(new NodeId(id)).isPresent()) {
-        // A spelling such as "01" would be another resource of the same broker.
+        // A spelling such as "01" would create a second resource for the same broker.
         return Integer.toString(id).equals(name)
             ? Optional.empty()
-            : invalid("Unable to parse broker name " + name + ": write it as " + id);
+            : invalid("Unable to parse broker name " + name + ": specify it as " + id);
       }
       return Optional.of(
-          CommandResult.Result.refused(
+          CommandResult.Result.rejected(
               WireError.BROKER_ID_NOT_REGISTERED, "No broker with id " + id + " found."));
     } catch (NumberFormatException _) {
       return invalid("Unable to parse broker name as a base 10 number.");
@@ -168,7 +168,7 @@ public final class ConfigChanges {
   }
 
   private static Optional<CommandResult.Result> invalid(String reason) {
-    return Optional.of(CommandResult.Result.refused(WireError.INVALID_REQUEST, reason));
+    return Optional.of(CommandResult.Result.rejected(WireError.INVALID_REQUEST, reason));
   }
 
   private static Scope scope(ConfigResource.Kind kind) {
@@ -179,32 +179,35 @@ public final class ConfigChanges {
     };
   }
 
-  private Optional<CommandResult.Result> refusal(
+  private Optional<CommandResult.Result> rejectionReason(
       ConfigResource resource, Map<String, String> before, Map<String, String> after) {
     Optional<String> reason =
         switch (resource.kind()) {
-          case BROKER -> refusalOfBrokers(resource, before, after);
+          case BROKER -> validateBrokerConfigs(resource, before, after);
           case CLIENT_METRICS -> ClientMetricsKeys.rejection(after);
           case GROUP -> GroupKeys.rejection(after, context.settings().groups());
         };
     return reason.map(text ->
-        CommandResult.Result.refused(
+        CommandResult.Result.rejected(
             isMalformed(resource, text) ? WireError.INVALID_REQUEST : WireError.INVALID_CONFIG,
             text));
   }
 
-  /** Whether the refusal is an INVALID_REQUEST, as in Kafka, instead of an INVALID_CONFIG. */
-  private static boolean isMalformed(ConfigResource resource, String refusal) {
+  /**
+   * Returns whether the rejection is reported as INVALID_REQUEST, as in Kafka, instead of
+   * INVALID_CONFIG.
+   */
+  private static boolean isMalformed(ConfigResource resource, String rejectionReason) {
     return switch (resource.kind()) {
-      case BROKER -> !refusal.startsWith("Broker-level");
+      case BROKER -> !rejectionReason.startsWith("Broker-level");
       case CLIENT_METRICS ->
-          refusal.startsWith("Unknown client metrics")
-              || refusal.contains("interval must be between");
+          rejectionReason.startsWith("Unknown client metrics")
+              || rejectionReason.contains("interval must be between");
       case GROUP -> false;
     };
   }
 
-  private Optional<String> refusalOfNumbers(String key, String value) {
+  private Optional<String> validateBrokerIds(String key, String value) {
     if (!key.equals(BalanceKeys.DRAINED.key()) && !key.equals(BalanceKeys.DECOMMISSIONED.key())) {
       return Optional.empty();
     }
@@ -213,10 +216,10 @@ public final class ConfigChanges {
     return ValueType.items(value).stream()
         .filter(number -> !known.contains(number))
         .findFirst()
-        .map(number -> "%s names broker %s, which is not registered".formatted(key, number));
+        .map(number -> "%s contains broker %s, which is not registered".formatted(key, number));
   }
 
-  private Optional<String> refusalOfBrokers(
+  private Optional<String> validateBrokerConfigs(
       ConfigResource resource, Map<String, String> before, Map<String, String> after) {
     for (Map.Entry<String, String> config : after.entrySet()) {
       Optional<Setting<?>> key = Settings.find(Scope.BROKER, config.getKey());
@@ -224,21 +227,21 @@ public final class ConfigChanges {
         return Optional.of(
             "Cannot update these configs dynamically: ["
                 + config.getKey()
-                + "]; set it in the node's own configuration and start it again");
+                + "]; set it in the broker's static configuration and restart the broker");
       }
-      Optional<String> refusal = key.get().rejection(config.getValue());
-      if (refusal.isPresent()) {
-        return refusal;
+      Optional<String> rejectionReason = key.get().rejection(config.getValue());
+      if (rejectionReason.isPresent()) {
+        return rejectionReason;
       }
       if (key.get().is(Setting.Trait.CLUSTER_WIDE)
           && !resource.equals(ConfigResource.ALL_BROKERS)) {
         return Optional.of(
             config.getKey()
-                + " is the whole cluster's: set it for all brokers (the default entity)");
+                + " is a cluster-wide setting: set it for all brokers (the default entity)");
       }
-      Optional<String> stranger = refusalOfNumbers(config.getKey(), config.getValue());
-      if (stranger.isPresent()) {
-        return stranger;
+      Optional<String> unknownName = validateBrokerIds(config.getKey(), config.getValue());
+      if (unknownName.isPresent()) {
+        return unknownName;
       }
     }
     String minInSync = TopicKeys.MIN_INSYNC_REPLICAS.key();
@@ -248,13 +251,14 @@ public final class ConfigChanges {
             && !after.get(minInSync).equals(before.get(minInSync));
     return quorumOfOne
         ? Optional.of(
-            "Broker-level min.insync.replicas cannot be altered: every broker must count alike;"
-                + " set it for all brokers (the default entity) or for a topic")
+            "Broker-level min.insync.replicas cannot be altered: all brokers must use the"
+                + " same value; set it for all brokers (the default entity) or for a topic")
         : Optional.empty();
   }
 
   /** The settings after the changes, or the reason why a change is impossible. */
-  private record Changed(Map<String, String> after, Optional<CommandResult.Result> refusal) {}
+  private record Changed(
+      Map<String, String> after, Optional<CommandResult.Result> rejectionReason) {}
 
   private static Changed changed(
       Command.Alteration alteration,
@@ -277,7 +281,7 @@ public final class ConfigChanges {
             return new Changed(
                 after,
                 Optional.of(
-                    CommandResult.Result.refused(
+                    CommandResult.Result.rejected(
                         WireError.INVALID_CONFIG,
                         "Can't "
                             + change.change()
@@ -305,7 +309,10 @@ public final class ConfigChanges {
     return String.join(",", items);
   }
 
-  /** Includes an unchanged setting whose feature level was lowered, so that it rises again. */
+  /**
+   * Returns the changed settings. Includes an unchanged setting whose feature level was lowered, so
+   * that the level is raised again.
+   */
   private Map<String, Optional<String>> differences(
       Map<String, String> before, Map<String, String> after) {
     Map<String, Optional<String>> differences = new TreeMap<>();

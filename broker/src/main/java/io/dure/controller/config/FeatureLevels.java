@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes the levels of features, either all that a request names or none, with the error messages
- * of Apache Kafka's controller.
+ * Changes the requested feature levels atomically, with the error messages of Apache Kafka's
+ * controller.
  */
 public final class FeatureLevels {
   private final ControllerContext context;
@@ -28,12 +28,12 @@ public final class FeatureLevels {
     List<CommandResult.Result> results = new ArrayList<>();
     List<MetadataRecord> records = new ArrayList<>();
     for (Command.FeatureUpdate update : command.updates()) {
-      Optional<String> refusal = refusal(update);
+      Optional<String> rejection = rejection(update);
       results.add(
-          refusal
-              .map(text -> CommandResult.Result.refused(WireError.INVALID_UPDATE_VERSION, text))
+          rejection
+              .map(text -> CommandResult.Result.rejected(WireError.INVALID_UPDATE_VERSION, text))
               .orElse(CommandResult.Result.DONE));
-      if (refusal.isEmpty() && update.level() != level(update.feature())) {
+      if (rejection.isEmpty() && update.level() != level(update.feature())) {
         records.add(new MetadataRecord.FeatureLevelSet(update.feature(), update.level()));
       }
     }
@@ -47,7 +47,7 @@ public final class FeatureLevels {
     return context.image().features().getOrDefault(feature, 0);
   }
 
-  private Optional<String> refusal(Command.FeatureUpdate update) {
+  private Optional<String> rejection(Command.FeatureUpdate update) {
     String start = "Invalid update version " + update.level() + " for feature " + update.feature();
     Optional<Feature> feature = Feature.find(update.feature());
     if (feature.isEmpty()) {
@@ -63,17 +63,17 @@ public final class FeatureLevels {
           "%s. Local controller %d only supports versions %d-%d"
               .formatted(start, context.self().value(), here.min(), here.max()));
     }
-    if (update.level() < level(update.feature()) && !feature.get().mayFall()) {
+    if (update.level() < level(update.feature()) && !feature.get().isDowngradable()) {
       return Optional.of(
           start
-              + ". This level is never lowered, as the brokers have stored data that releases"
-              + " without it cannot read.");
+              + ". This feature cannot be downgraded, because the brokers have stored data that"
+              + " releases without it cannot read.");
     }
-    Optional<String> broker = whoCannot(update);
+    Optional<String> broker = findUnsupportedBroker(update);
     if (broker.isPresent()) {
       return Optional.of(start + ". " + broker.get());
     }
-    if (update.level() < level(update.feature()) && !update.mayFall()) {
+    if (update.level() < level(update.feature()) && !update.allowDowngrade()) {
       return Optional.of(
           start
               + ". Can't downgrade the version of this feature without setting the upgrade type to"
@@ -83,11 +83,11 @@ public final class FeatureLevels {
   }
 
   /**
-   * The first broker that does not support the level. Dead brokers count, too, as they would be
-   * refused when they return. A broker that registered before brokers listed their features is
-   * checked when it returns.
+   * Describes the first broker that does not support the level. Offline brokers are included,
+   * because they would be rejected when they return. A broker that registered before brokers
+   * reported their features is checked when it returns.
    */
-  private Optional<String> whoCannot(Command.FeatureUpdate update) {
+  private Optional<String> findUnsupportedBroker(Command.FeatureUpdate update) {
     for (BrokerImage broker : context.image().brokers()) {
       FeatureRange range = FeatureMismatch.range(broker.features(), update.feature());
       if (!broker.features().isEmpty() && !range.has(update.level())) {

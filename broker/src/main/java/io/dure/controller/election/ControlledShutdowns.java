@@ -7,8 +7,9 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 
 /**
- * Moves leaders away from a process that is shutting down, by planned elections, while it still
- * answers. The process repeats its request until it leads nothing, so little state is needed here.
+ * Moves leadership away from a process that is shutting down, by planned elections, while it still
+ * responds. The process repeats its request until it no longer leads any partition, so little state
+ * is needed here.
  */
 public final class ControlledShutdowns {
   private final ControllerContext context;
@@ -29,11 +30,12 @@ public final class ControlledShutdowns {
     if (!current) {
       return;
     }
-    context.stops(event.node(), event.incarnation());
+    context.markStopping(event.node(), event.incarnation());
     int moved = 0;
     for (TopicImage topic : context.image().topics()) {
       for (PartitionImage partition : topic.partitions()) {
-        if (moved < context.settings().maxRecordsPerBatch() && canGo(partition, event.node())) {
+        if (moved < context.settings().maxRecordsPerBatch()
+            && canTransferLeadership(partition, event.node())) {
           moved++;
           partitionElections.startPlanned(partition);
         }
@@ -41,7 +43,7 @@ public final class ControlledShutdowns {
     }
   }
 
-  private boolean canGo(PartitionImage partition, NodeId from) {
+  private boolean canTransferLeadership(PartitionImage partition, NodeId from) {
     return partition.leader().filter(from::equals).isPresent()
         && !partitionElections.isOpen(partition.id())
         && partition.replicas().stream()

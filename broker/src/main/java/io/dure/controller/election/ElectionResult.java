@@ -9,17 +9,18 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * The result of an election with enough answers: the leader, and the voting set of the epoch. The
- * {@code order} of the methods puts the replicas first that should lead; it decides only among
- * replicas that may lead.
+ * The result of an election with enough responses: the leader and the voting set of the epoch. The
+ * {@code order} parameter of the methods sorts the preferred leaders first; it only chooses among
+ * eligible replicas.
  */
 record ElectionResult(NodeId leader, VotingSet votingSet) {
   /**
-   * The result of an election that was not planned. After the death of a leader, the most advanced
-   * replica leads. If the leader is live but has reported that it cannot lead, as others in {@code
-   * stuck} did before, it may be the most advanced one only by records that no other replica has.
-   * Then any other replica leads that certainly holds everything committed. While the replicas
-   * change, that may be one of the old voting set only, which votes again then.
+   * Returns the result of an unplanned election. After a leader failure, the most advanced replica
+   * is elected. If the leader is live but has reported that it cannot lead, as the others in {@code
+   * stuck} did earlier, it may be the most advanced only because of records that no other replica
+   * has. In that case any other replica that is guaranteed to have all committed records is
+   * elected. During a replica change, that replica may belong only to the old voting set, which is
+   * then reinstated.
    */
   static ElectionResult unplanned(
       PartitionImage partition,
@@ -32,19 +33,20 @@ record ElectionResult(NodeId leader, VotingSet votingSet) {
       stuck.forEach(candidates::remove);
       stuck.stream().filter(partition.replicas()::contains).forEach(candidates::add);
       for (NodeId candidate : candidates) {
-        if (responses.holdsAllCommitted(candidate)) {
+        if (responses.hasAllCommitted(candidate)) {
           return new ElectionResult(candidate, newestSetOf(candidate, partition));
         }
       }
     }
-    return furthest(partition, responses, order);
+    return mostAdvanced(partition, responses, order);
   }
 
   /**
-   * The result of a planned election: the leader is the first replica of the {@code wanted} set
-   * that certainly holds everything committed. If none does, the voting set stays as it was.
+   * Returns the result of a planned election: the leader is the first replica of the {@code wanted}
+   * set that is guaranteed to have all committed records. If there is no such replica, the voting
+   * set is unchanged.
    *
-   * @param candidates all replicas of that set, the one that should lead first
+   * @param candidates all replicas of that set, the preferred leader first
    */
   static ElectionResult planned(
       PartitionImage partition,
@@ -53,26 +55,28 @@ record ElectionResult(NodeId leader, VotingSet votingSet) {
       List<NodeId> candidates,
       UnaryOperator<List<NodeId>> order) {
     for (NodeId candidate : candidates) {
-      if (responses.holdsAllCommitted(candidate)) {
+      if (responses.hasAllCommitted(candidate)) {
         return new ElectionResult(candidate, wanted);
       }
     }
-    return furthest(partition, responses, order);
+    return mostAdvanced(partition, responses, order);
   }
 
   /**
-   * Elects the most advanced replica. While the replicas change, that may be a replica of the old
-   * voting set only; then the old set votes again.
+   * Elects the most advanced replica. During a replica change, that replica may belong only to the
+   * old voting set, which is then reinstated.
    */
-  private static ElectionResult furthest(
+  private static ElectionResult mostAdvanced(
       PartitionImage partition, FenceResponses responses, UnaryOperator<List<NodeId>> order) {
     Set<NodeId> voters = new LinkedHashSet<>(partition.replicas());
     partition.earlier().forEach(set -> voters.addAll(set.replicas()));
-    NodeId leader = responses.furthest(order.apply(List.copyOf(voters))).orElseThrow();
+    NodeId leader = responses.mostAdvanced(order.apply(List.copyOf(voters))).orElseThrow();
     return ledBy(leader, partition);
   }
 
-  /** The result with this voter as the leader, and the newest voting set that contains it. */
+  /**
+   * Returns the result with this voter as the leader and the newest voting set that contains it.
+   */
   static ElectionResult ledBy(NodeId leader, PartitionImage partition) {
     return new ElectionResult(leader, newestSetOf(leader, partition));
   }
@@ -84,15 +88,19 @@ record ElectionResult(NodeId leader, VotingSet votingSet) {
         .orElseThrow();
   }
 
-  /** Whether the result is what was wanted, so that there is no need to wait for more answers. */
-  boolean isAsWished(VotingSet wanted, NodeId wantedLeader) {
+  /**
+   * Returns whether this is the desired result, so that there is no need to wait for more
+   * responses.
+   */
+  boolean isDesired(VotingSet wanted, NodeId wantedLeader) {
     return votingSet.equals(wanted) && leader.equals(wantedLeader);
   }
 
   /**
-   * Whether an earlier voting set votes again, so that the change of replicas has to begin anew.
+   * Returns whether an earlier voting set is reinstated, so that the replica change must be
+   * restarted.
    */
-  boolean isStepBack(PartitionImage partition) {
+  boolean isRollback(PartitionImage partition) {
     return partition.target().isEmpty()
         && !votingSet.replicas().equals(partition.replicas())
         && partition.earlier().contains(votingSet);

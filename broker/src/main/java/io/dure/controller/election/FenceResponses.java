@@ -11,38 +11,40 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The answers of a partition's replicas to the fence of one epoch, and which of them may lead it.
+ * The responses of a partition's replicas to the fence of one epoch, and the rules that determine
+ * which replicas may lead it.
  *
- * <p>A committed record is held by {@code commitQuorum} replicas of the voting set that committed
- * it, so at least one of any {@link VotingSet#answersNeeded} replicas holds it. With fewer answers
- * nothing can be decided. While the replicas change, several voting sets may have committed
- * records, and enough answers of each are needed.
+ * <p>A committed record is stored on {@code commitQuorum} replicas of the voting set that committed
+ * it, so at least one of any {@link VotingSet#requiredResponses} replicas has it. With fewer
+ * responses nothing can be decided. During a replica change, several voting sets may have committed
+ * records, and enough responses are required from each.
  *
- * @param answers the answers of all complete replicas. One that is in no voting set may lead, but
- *     does not count towards the answers needed. The answer of an incomplete replica is left out,
- *     as it may lack committed records.
+ * @param responses the responses of all complete replicas. A replica that is in no voting set may
+ *     lead, but does not count toward the required responses. The response of an incomplete replica
+ *     is excluded, because the replica may lack committed records.
  */
-record FenceResponses(List<VotingSet> sets, Map<NodeId, FenceResponse> answers) {
+record FenceResponses(List<VotingSet> sets, Map<NodeId, FenceResponse> responses) {
   /**
-   * How far a replica is, ordered by the last epoch that it joined, then by the end of its log.
+   * The position of a replica, ordered by its last joined epoch, then by its log end offset.
    *
-   * @param start where its log starts; not part of the order
+   * @param start its log start offset; not part of the order
    */
   record FenceResponse(int joinedEpoch, long start, long end) implements Comparable<FenceResponse> {
     boolean isComplete() {
       return !JoinedEpoch.isIncomplete(joinedEpoch);
     }
 
-    /** The last epoch that the replica joined, even if it is incomplete; -1 if none is known. */
+    /** Returns the last epoch that the replica joined, even if it is incomplete; -1 if unknown. */
     int lastJoined() {
       return JoinedEpoch.last(joinedEpoch);
     }
 
     /**
-     * The order for elections that may lose committed records. Replicas of which no joined epoch is
-     * known come last, the longest of them first, whether they are incomplete or still being added.
+     * The order for elections that may lose committed records. Replicas with no known joined epoch
+     * rank lowest, the longest log first among them, whether they are incomplete or still being
+     * added.
      */
-    static final Comparator<FenceResponse> MOST_HELD =
+    static final Comparator<FenceResponse> UNCLEAN_ORDER =
         Comparator.comparingInt(FenceResponse::lastJoined).thenComparingLong(FenceResponse::end);
 
     private static final Comparator<FenceResponse> ORDER =
@@ -55,18 +57,19 @@ record FenceResponses(List<VotingSet> sets, Map<NodeId, FenceResponse> answers) 
   }
 
   boolean isEnough() {
-    return sets.stream().allMatch(set -> answered(set) >= set.answersNeeded());
+    return sets.stream().allMatch(set -> responseCount(set) >= set.requiredResponses());
   }
 
   /**
-   * The log start: everything before it is deleted. A deletion that was confirmed to a client is
-   * durable on {@code commitQuorum} replicas of a voting set, as a commit is, so enough answers
-   * include it. Deletions of earlier epochs are known from the appointment to the newest joined
-   * epoch, so only replicas that joined that epoch count. Another one may have been lost when an
-   * unclean election took place: new records may stand at the offsets that it has deleted.
+   * Returns the log start offset; all earlier records are deleted. A deletion that was acknowledged
+   * to a client is durable on {@code commitQuorum} replicas of a voting set, like a commit, so any
+   * sufficient set of responses includes it. Deletions of earlier epochs are known from the
+   * appointment to the newest joined epoch, so only replicas that joined that epoch are considered.
+   * Any other replica may have been lost at the time of an unclean election, in which case new
+   * records may occupy the offsets that it has deleted.
    */
   long logStart() {
-    return logStart(answers.values());
+    return logStart(responses.values());
   }
 
   static long logStart(Collection<FenceResponse> all) {
@@ -78,84 +81,88 @@ record FenceResponses(List<VotingSet> sets, Map<NodeId, FenceResponse> answers) 
         .orElse(0);
   }
 
-  private long answered(VotingSet set) {
-    return set.replicas().stream().filter(answers::containsKey).count();
+  private long responseCount(VotingSet set) {
+    return set.replicas().stream().filter(responses::containsKey).count();
   }
 
   /**
-   * The most advanced replica of {@code preference}, which must name all replicas of all voting
-   * sets; of equal ones the first. Empty if there are not enough answers.
+   * Returns the most advanced replica of {@code preference}, which must contain all replicas of all
+   * voting sets; ties go to the first. Returns empty if there are not enough responses.
    */
-  Optional<NodeId> furthest(Collection<NodeId> preference) {
+  Optional<NodeId> mostAdvanced(Collection<NodeId> preference) {
     if (!isEnough()) {
       return Optional.empty();
     }
     Optional<NodeId> best = Optional.empty();
-    Optional<FenceResponse> furthest = Optional.empty();
+    Optional<FenceResponse> mostAdvanced = Optional.empty();
     for (NodeId node : preference) {
-      FenceResponse fenceResponse = answers.get(node);
+      FenceResponse fenceResponse = responses.get(node);
       if (fenceResponse != null
-          && (furthest.isEmpty() || fenceResponse.compareTo(furthest.get()) > 0)) {
+          && (mostAdvanced.isEmpty() || fenceResponse.compareTo(mostAdvanced.get()) > 0)) {
         best = Optional.of(node);
-        furthest = Optional.of(fenceResponse);
+        mostAdvanced = Optional.of(fenceResponse);
       }
     }
     return best;
   }
 
   /**
-   * Whether {@code node} certainly holds everything committed, even if it is not the most advanced
-   * replica. A replica that joined an epoch holds everything committed before it. So only the
-   * newest epoch matters in which a commit was possible, and a replica that joined a later epoch
-   * holds everything. For a replica that joined just that epoch, {@link #committedAtMost} is
-   * checked for every voting set, as any of them may be the one of that epoch.
+   * Returns whether {@code node} is guaranteed to have all committed records, even if it is not the
+   * most advanced replica. A replica that joined an epoch has everything committed before that
+   * epoch. Therefore only the newest epoch in which a commit was possible matters, and a replica
+   * that joined a later epoch has all committed records. For a replica that joined exactly that
+   * epoch, {@link #committedUpperBound} is checked for every voting set, because any of them may be
+   * the voting set of that epoch.
    */
-  boolean holdsAllCommitted(NodeId node) {
-    FenceResponse fenceResponse = answers.get(node);
+  boolean hasAllCommitted(NodeId node) {
+    FenceResponse fenceResponse = responses.get(node);
     if (!isEnough() || fenceResponse == null) {
       return false;
     }
     int newest = newestCommitted();
     return fenceResponse.joinedEpoch() > newest
         || (fenceResponse.joinedEpoch() == newest
-            && sets.stream().allMatch(set -> fenceResponse.end() >= committedAtMost(set, newest)));
+            && sets.stream()
+                .allMatch(set -> fenceResponse.end() >= committedUpperBound(set, newest)));
   }
 
   /**
-   * The newest epoch that a commit quorum may have joined. Later epochs do not count: a leader that
-   * reaches no follower joins one epoch after another alone, and would otherwise seem to be the
-   * only possible leader.
+   * Returns the newest epoch that a commit quorum may have joined. Later epochs are ignored: a
+   * leader that cannot reach any follower joins one epoch after another alone, and would otherwise
+   * appear to be the only possible leader.
    */
   private int newestCommitted() {
-    return answers.values().stream()
+    return responses.values().stream()
         .mapToInt(FenceResponse::joinedEpoch)
         .filter(epoch ->
-            sets.stream().anyMatch(set -> joined(set, epoch).count() >= leastOfQuorum(set)))
+            sets.stream().anyMatch(set -> joined(set, epoch).count() >= minQuorumResponses(set)))
         .max()
         .orElse(-1);
   }
 
-  /** The smallest number of replicas of any commit quorum of {@code set} that have answered. */
-  private int leastOfQuorum(VotingSet set) {
-    return (int) (set.commitQuorum() - (set.replicas().size() - answered(set)));
+  /**
+   * Returns the minimum number of replicas in any commit quorum of {@code set} that have responded.
+   */
+  private int minQuorumResponses(VotingSet set) {
+    return (int) (set.commitQuorum() - (set.replicas().size() - responseCount(set)));
   }
 
   private Stream<FenceResponse> joined(VotingSet set, int epoch) {
     return set.replicas().stream()
-        .flatMap(node -> Optional.ofNullable(answers.get(node)).stream())
+        .flatMap(node -> Optional.ofNullable(responses.get(node)).stream())
         .filter(fenceResponse -> fenceResponse.joinedEpoch() >= epoch);
   }
 
   /**
-   * An upper limit (exclusive) of what {@code set} has committed in {@code epoch}. Of the replicas
-   * that committed a record, at least k = {@link #leastOfQuorum} have answered. All of these joined
-   * the epoch or a later one, and their logs end after the record. So the k-th largest end among
-   * such answers is an upper limit.
+   * Returns an upper bound (exclusive) on the offsets that {@code set} has committed in {@code
+   * epoch}. At least k = {@link #minQuorumResponses} of the replicas that committed a record have
+   * responded. All of them joined the epoch or a later one, and their logs end after the record.
+   * The k-th largest log end offset among such responses is therefore an upper bound.
    */
-  private long committedAtMost(VotingSet set, int epoch) {
+  private long committedUpperBound(VotingSet set, int epoch) {
     List<Long> ends =
         joined(set, epoch).map(FenceResponse::end).sorted(Comparator.reverseOrder()).toList();
-    int behindRecord = leastOfQuorum(set);
-    return ends.size() >= behindRecord ? ends.get(behindRecord - 1) : 0;
+    int minResponders = minQuorumResponses(set);
+    return ends.size() >= minResponders ? ends.get(minResponders - 1) : 0;
   }
 }

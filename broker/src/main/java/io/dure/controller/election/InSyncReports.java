@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Writes the leaders' reports to the metadata log: their in-sync replicas, at the next tick, so
- * that many reports share a batch; and that their epochs are open, where that completes a change of
- * replicas.
+ * Writes the leaders' reports to the metadata log. ISR reports are written at the next tick, so
+ * that many share a batch. A report that an epoch is open is written if it completes a replica
+ * change.
  */
 public final class InSyncReports {
   private final ControllerContext context;
@@ -22,18 +22,20 @@ public final class InSyncReports {
     this.context = context;
   }
 
-  /** Keeps at most one report per partition, so their number is limited by the image. */
-  public void reported(ControllerEvent.InSyncReported report) {
+  /**
+   * Queues a report. At most one report is kept per partition, so the image bounds their number.
+   */
+  public void onInSyncReported(ControllerEvent.InSyncReported report) {
     if (partitionOf(report).isPresent()) {
       waiting.put(report.partition(), report);
     }
   }
 
   /**
-   * Accepts only the current epoch, as an older one that was open says nothing about later voting
-   * sets.
+   * Records that an epoch is open. Only the current epoch is accepted, because an older open epoch
+   * implies nothing about later voting sets.
    */
-  public void opened(ControllerEvent.OpenedReported report) {
+  public void onOpenedReported(ControllerEvent.OpenedReported report) {
     context
         .image()
         .partition(report.partition())
@@ -41,8 +43,8 @@ public final class InSyncReports {
             partition.epoch() == report.epoch()
                 && !partition.earlier().isEmpty()
                 && partition.leader().filter(report.from()::equals).isPresent())
-        .ifPresent(
-            _ -> context.note(new MetadataRecord.EpochOpened(report.partition(), report.epoch())));
+        .ifPresent(_ ->
+            context.enqueue(new MetadataRecord.EpochOpened(report.partition(), report.epoch())));
   }
 
   public void tick() {
@@ -50,7 +52,7 @@ public final class InSyncReports {
       partitionOf(report)
           .filter(partition -> !partition.inSync().equals(report.inSync()))
           .ifPresent(partition ->
-              context.note(
+              context.enqueue(
                   new MetadataRecord.InSyncChanged(
                       report.partition(), report.epoch(), report.inSync())));
     }
@@ -58,7 +60,7 @@ public final class InSyncReports {
     context.flush();
   }
 
-  /** The partition, if the report is valid and comes from its current leader. */
+  /** Returns the partition if the report is valid and was sent by its current leader. */
   private Optional<PartitionImage> partitionOf(ControllerEvent.InSyncReported report) {
     return context
         .image()

@@ -19,28 +19,33 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Chooses leaders while the preferred leaders of some partitions cannot lead, or wait for a broker
- * that is away, so that no broker leads more than one partition more than another, as far as the
- * replicas allow. Replica lists stay as they are, so the preferred leaders can return later.
+ * Chooses interim leaders while the preferred leaders of some partitions cannot lead or are waiting
+ * for an offline broker. The leader counts of any two brokers differ by at most one, as far as the
+ * replica assignments allow. Replica lists are not changed, so the preferred leaders can return
+ * later.
  *
- * <p>Each pass begins with the current leaders. It only makes them more even, or equally even with
- * one more at its preferred leader. So the changes come to an end, and no plan has to be stored.
+ * <p>Each pass starts from the current leaders. A change either improves the balance, or keeps it
+ * and returns one more partition to its preferred leader. The changes therefore terminate, and no
+ * plan has to be stored.
  */
 final class InterimLeaders {
-  /** One pass reads all partitions, so the interval between two grows by 1 ms for this many. */
+  /**
+   * A pass reads all partitions, so the interval between passes grows by 1 ms per this many
+   * partitions.
+   */
   private static final int PARTITIONS_PER_MS = 20;
 
   private final ControllerContext context;
   private final StuckLeaders stuckLeaders;
   private Map<PartitionId, NodeId> moves = new HashMap<>();
   private boolean needed;
-  private long nextLookMs;
+  private long nextCheckMs;
 
   /**
-   * A partition with a live leader, and the brokers that could lead it: the current leader, then
-   * others in sync that have not failed to lead it lately.
+   * A partition with a live leader, and its leader candidates: the current leader, then the other
+   * in-sync replicas that have not recently failed to lead it.
    */
-  private record Led(String topic, PartitionImage partition, List<NodeId> able) {}
+  private record LedPartition(String topic, PartitionImage partition, List<NodeId> candidates) {}
 
   InterimLeaders(ControllerContext context, StuckLeaders stuckLeaders) {
     this.stuckLeaders = stuckLeaders;
@@ -48,31 +53,29 @@ final class InterimLeaders {
   }
 
   /**
-   * Whether the preferred leader of any partition cannot lead now, or is about to be another one
-   * but for a broker that is away.
+   * Returns whether the preferred leader of any partition cannot lead now, or a pending change of
+   * the preferred leader is blocked by an offline broker.
    */
   boolean isNeeded() {
     return needed;
   }
 
-  /**
-   * The broker that should lead the partition instead of the current leader; empty if none should.
-   */
-  Optional<NodeId> better(PartitionId partition) {
+  /** Returns the broker that should replace the current leader of the partition, if any. */
+  Optional<NodeId> betterLeader(PartitionId partition) {
     return Optional.ofNullable(moves.get(partition));
   }
 
-  void look() {
-    needed = context.image().topics().stream().anyMatch(this::isConcerned);
+  void update() {
+    needed = context.image().topics().stream().anyMatch(this::isAffected);
     if (!needed) {
       moves = new HashMap<>();
-    } else if (context.nowMs() >= nextLookMs) {
-      nextLookMs = context.nowMs() + context.image().partitionCount() / PARTITIONS_PER_MS;
+    } else if (context.nowMs() >= nextCheckMs) {
+      nextCheckMs = context.nowMs() + context.image().partitionCount() / PARTITIONS_PER_MS;
       spread();
     }
   }
 
-  private boolean isConcerned(TopicImage topic) {
+  private boolean isAffected(TopicImage topic) {
     return topic.partitions().stream()
         .anyMatch(p ->
             !context.canLead(p.preferredLeader())
@@ -80,98 +83,98 @@ final class InterimLeaders {
   }
 
   private void spread() {
-    List<Led> all = led();
+    List<LedPartition> all = ledPartitions();
     moves = new HashMap<>();
-    relieve(all);
-    bringHome(all);
-    even(all, true, partition -> !context.canLead(partition.preferredLeader()));
+    moveOffIneligibleBrokers(all);
+    restorePreferredLeaders(all);
+    balance(all, true, partition -> !context.canLead(partition.preferredLeader()));
     if (context.balanceSettings().enabled()) {
-      even(all, false, partition -> !partition.placedByHand());
+      balance(all, false, partition -> !partition.manuallyAssigned());
     }
-    all.forEach(each -> moves.remove(each.partition().id(), each.able().getFirst()));
+    all.forEach(each -> moves.remove(each.partition().id(), each.candidates().getFirst()));
   }
 
-  private List<Led> led() {
-    var all = new ArrayList<Led>();
+  private List<LedPartition> ledPartitions() {
+    var all = new ArrayList<LedPartition>();
     for (TopicImage topic : context.image().topics()) {
       for (PartitionImage partition : topic.partitions()) {
         Optional<NodeId> leader = partition.leader().filter(context.image()::isLive);
         if (leader.isPresent()) {
-          var able = new ArrayList<>(List.of(leader.get()));
+          var candidates = new ArrayList<>(List.of(leader.get()));
           partition.replicas().stream()
               .filter(node -> !node.equals(leader.get()))
               .filter(node -> context.canLead(node) && partition.inSync().contains(node))
               .filter(node -> !stuckLeaders.couldNotLead(partition.id(), node))
-              .forEach(able::add);
-          all.add(new Led(topic.name(), partition, able));
+              .forEach(candidates::add);
+          all.add(new LedPartition(topic.name(), partition, candidates));
         }
       }
     }
     return all;
   }
 
-  private NodeId leaderOf(Led each) {
-    return moves.getOrDefault(each.partition().id(), each.able().getFirst());
+  private NodeId leaderOf(LedPartition each) {
+    return moves.getOrDefault(each.partition().id(), each.candidates().getFirst());
   }
 
-  /** Moves partitions away from live brokers that should not lead. */
-  private void relieve(List<Led> all) {
-    Map<NodeId, Integer> leads = leads(all);
-    for (Led each : all) {
+  /** Moves leadership away from live brokers that should not lead. */
+  private void moveOffIneligibleBrokers(List<LedPartition> all) {
+    Map<NodeId, Integer> leaderCounts = leaderCounts(all);
+    for (LedPartition each : all) {
       NodeId leader = leaderOf(each);
       if (!context.canLead(leader)) {
-        each.able().stream()
+        each.candidates().stream()
             .skip(1)
-            .min(Comparator.comparing(node -> leads.getOrDefault(node, 0)))
-            .ifPresent(next -> move(each, leader, next, leads));
+            .min(Comparator.comparing(node -> leaderCounts.getOrDefault(node, 0)))
+            .ifPresent(next -> move(each, leader, next, leaderCounts));
       }
     }
   }
 
-  private Map<NodeId, Integer> leads(List<Led> all) {
-    var leads = new HashMap<NodeId, Integer>();
-    all.forEach(each -> leads.merge(leaderOf(each), 1, Integer::sum));
-    return leads;
+  private Map<NodeId, Integer> leaderCounts(List<LedPartition> all) {
+    var leaderCounts = new HashMap<NodeId, Integer>();
+    all.forEach(each -> leaderCounts.merge(leaderOf(each), 1, Integer::sum));
+    return leaderCounts;
   }
 
-  private void move(Led each, NodeId from, NodeId to, Map<NodeId, Integer> leads) {
+  private void move(LedPartition each, NodeId from, NodeId to, Map<NodeId, Integer> leaderCounts) {
     moves.put(each.partition().id(), to);
-    leads.merge(from, -1, Integer::sum);
-    leads.merge(to, 1, Integer::sum);
+    leaderCounts.merge(from, -1, Integer::sum);
+    leaderCounts.merge(to, 1, Integer::sum);
   }
 
-  private void bringHome(List<Led> all) {
-    Map<NodeId, Integer> leads = leads(all);
-    for (Led each : all) {
+  private void restorePreferredLeaders(List<LedPartition> all) {
+    Map<NodeId, Integer> leaderCounts = leaderCounts(all);
+    for (LedPartition each : all) {
       NodeId leader = leaderOf(each);
-      NodeId home = each.partition().preferredLeader();
-      if (!leader.equals(home)
-          && context.canLead(home)
-          && each.able().contains(home)
-          && leads.getOrDefault(leader, 0) > leads.getOrDefault(home, 0)) {
-        move(each, leader, home, leads);
+      NodeId preferred = each.partition().preferredLeader();
+      if (!leader.equals(preferred)
+          && context.canLead(preferred)
+          && each.candidates().contains(preferred)
+          && leaderCounts.getOrDefault(leader, 0) > leaderCounts.getOrDefault(preferred, 0)) {
+        move(each, leader, preferred, leaderCounts);
       }
     }
   }
 
-  private void even(List<Led> all, boolean eachTopic, Predicate<PartitionImage> free) {
+  private void balance(List<LedPartition> all, boolean eachTopic, Predicate<PartitionImage> free) {
     var brokers = new ArrayList<Layout.Broker>();
     for (BrokerImage broker : context.image().brokers()) {
       BrokerDuty brokerDuty = context.canLead(broker.node()) ? BrokerDuty.OPEN : BrokerDuty.ABSENT;
       brokers.add(new Layout.Broker(broker.node(), Optional.empty(), brokerDuty));
     }
     var partitions = new ArrayList<Layout.Partition>();
-    for (Led each : all) {
+    for (LedPartition each : all) {
       NodeId leader = leaderOf(each);
-      var able = new ArrayList<>(each.able());
-      able.remove(leader);
-      able.addFirst(leader);
+      var candidates = new ArrayList<>(each.candidates());
+      candidates.remove(leader);
+      candidates.addFirst(leader);
       partitions.add(
           new Layout.Partition(
               each.topic(),
               each.partition().id(),
-              able,
-              able.size(),
+              candidates,
+              candidates.size(),
               free.test(each.partition()) ? Layout.Hold.FREE : Layout.Hold.PINNED,
               0,
               0));

@@ -20,7 +20,10 @@ import java.util.TreeSet;
  * reports these waits for all partitions together.
  */
 final class MissingReplicaWaits {
-  /** A shorter wait is not reported: brokers that start together respond one after the other. */
+  /**
+   * Shorter waits are not reported, because brokers that start together do not respond
+   * simultaneously.
+   */
   private static final long REPORT_AFTER_MS = 1_000;
 
   private record Wait(Set<NodeId> missing, long sinceMs) {}
@@ -33,7 +36,9 @@ final class MissingReplicaWaits {
 
   private Optional<Wait> quorumWait = Optional.empty();
 
-  /** The missing brokers that were reported since the last time that no election waited. */
+  /**
+   * The missing brokers that have been reported since the last time that no election was waiting.
+   */
   private final Set<NodeId> reported = new TreeSet<>();
 
   private final Set<NodeId> expiredBrokers = new TreeSet<>();
@@ -45,13 +50,13 @@ final class MissingReplicaWaits {
     this.activatedMs = context.nowMs();
   }
 
-  /** The election of this controller has already waited for these brokers. */
+  /** Records that the election of this controller has already waited for these brokers. */
   void onQuorumWaited(ControllerEvent.QuorumWaited event) {
     quorumWait = Optional.of(new Wait(event.missing(), event.sinceMs()));
   }
 
   /** Returns whether an election with enough responses has to wait, and starts its wait. */
-  boolean delays(PartitionElection election, PartitionImage partition) {
+  boolean checkAndStartWait(PartitionElection election, PartitionImage partition) {
     long waitMs = context.settings().uncleanRestartWaitMs();
     Set<NodeId> missing = waitMs == 0 ? Set.of() : awaitedReplicas(election, partition);
     if (missing.isEmpty()) {
@@ -69,13 +74,14 @@ final class MissingReplicaWaits {
     return false;
   }
 
-  /** The partition's election has ended. */
+  /** Discards the wait of a partition whose election has ended. */
   void forget(PartitionId partition) {
     waits.remove(partition);
   }
 
   /**
-   * Time that the metadata quorum has just spent waiting for the same brokers is not spent again.
+   * Returns the start time of a wait. Time that the metadata quorum has just spent waiting for the
+   * same brokers counts toward it.
    */
   private long startMs(Set<NodeId> missing) {
     return quorumWait
@@ -98,7 +104,7 @@ final class MissingReplicaWaits {
     for (VotingSet set : partition.votingSets()) {
       List<Assurance> ofSet =
           set.replicas().stream().filter(responses::containsKey).map(responses::get).toList();
-      if (Assurance.requiresWait(ofSet, set.answersNeeded(), set.replicas().size())) {
+      if (Assurance.requiresWait(ofSet, set.requiredResponses(), set.replicas().size())) {
         set.replicas().stream().filter(node -> !responses.containsKey(node)).forEach(missing::add);
       }
     }
@@ -106,8 +112,8 @@ final class MissingReplicaWaits {
   }
 
   /**
-   * Whether the leader has reported that it went on without the replica. An epoch begins with only
-   * its leader in sync, which says nothing about the followers.
+   * Returns whether the leader has reported that it continued without the replica. An epoch starts
+   * with only its leader in the ISR, which implies nothing about the followers.
    */
   private static boolean isOutOfSync(PartitionImage partition, NodeId node) {
     return partition.inSync().size() > 1 && !partition.inSync().contains(node);

@@ -13,25 +13,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The election of one partition's leader: the epoch that is being fenced, and the answers so far.
+ * The election of one partition's leader: the epoch that is being fenced and the responses received
+ * so far.
  */
 final class PartitionElection {
   private final PartitionId partition;
   private final boolean planned;
-  private final Optional<NodeId> wished;
+  private final Optional<NodeId> desiredLeader;
   private final List<NodeId> stuck;
   private final long startedMs;
-  private final Map<NodeId, Answered> answers = new HashMap<>();
+  private final Map<NodeId, ReceivedResponse> responses = new HashMap<>();
   private int epoch;
-  private long askedMs;
+  private long requestedMs;
 
   /**
-   * @param standing empty if the replica's disk has failed
+   * @param position empty if the replica's disk has failed
    */
-  private record Answered(
+  private record ReceivedResponse(
       Incarnation incarnation,
       long imageEnd,
-      Optional<FenceResponses.FenceResponse> standing,
+      Optional<FenceResponses.FenceResponse> position,
       Assurance assurance) {}
 
   /**
@@ -43,31 +44,33 @@ final class PartitionElection {
   }
 
   /**
-   * @param stuck replicas that have reported that they cannot lead, the latest one last
+   * @param stuck the replicas that have reported that they cannot lead, the most recent last
    */
   PartitionElection(PartitionId partition, int epoch, List<NodeId> stuck, long nowMs) {
     this(partition, epoch, false, Optional.empty(), stuck, nowMs);
   }
 
-  /** A planned election that {@code wished} should win. */
-  static PartitionElection ledBy(NodeId wished, PartitionId partition, int epoch, long nowMs) {
-    return new PartitionElection(partition, epoch, true, Optional.of(wished), List.of(), nowMs);
+  /** Creates a planned election that {@code desiredLeader} should win. */
+  static PartitionElection ledBy(
+      NodeId desiredLeader, PartitionId partition, int epoch, long nowMs) {
+    return new PartitionElection(
+        partition, epoch, true, Optional.of(desiredLeader), List.of(), nowMs);
   }
 
   private PartitionElection(
       PartitionId partition,
       int epoch,
       boolean planned,
-      Optional<NodeId> wished,
+      Optional<NodeId> desiredLeader,
       List<NodeId> stuck,
       long nowMs) {
-    this.wished = wished;
+    this.desiredLeader = desiredLeader;
     this.partition = partition;
     this.epoch = epoch;
     this.planned = planned;
     this.stuck = List.copyOf(stuck);
     startedMs = nowMs;
-    askedMs = nowMs;
+    requestedMs = nowMs;
   }
 
   PartitionId partition() {
@@ -82,12 +85,12 @@ final class PartitionElection {
     return planned;
   }
 
-  /** The replica that should lead instead of the preferred one. */
-  Optional<NodeId> wished() {
-    return wished;
+  /** Returns the replica that should lead instead of the preferred replica. */
+  Optional<NodeId> desiredLeader() {
+    return desiredLeader;
   }
 
-  /** Replicas that lead only if no other replica can. */
+  /** Returns the replicas that are elected only if no other replica is eligible. */
   List<NodeId> stuck() {
     return stuck;
   }
@@ -96,21 +99,21 @@ final class PartitionElection {
     return startedMs;
   }
 
-  long askedMs() {
-    return askedMs;
+  long requestedMs() {
+    return requestedMs;
   }
 
   void onFencesRequested(long nowMs) {
-    askedMs = nowMs;
+    requestedMs = nowMs;
   }
 
   /**
-   * Continues with a higher epoch, which a replica knows from an election that was not finished.
-   * All replicas have to be asked again.
+   * Continues with a higher epoch, which a replica knows from an unfinished election. All replicas
+   * must be fenced again.
    */
   void raiseTo(int higher) {
     epoch = higher;
-    answers.clear();
+    responses.clear();
   }
 
   void onFenceResponse(
@@ -119,83 +122,89 @@ final class PartitionElection {
       long imageEnd,
       FenceResponses.FenceResponse fenceResponse,
       Assurance assurance) {
-    answers.put(from, new Answered(incarnation, imageEnd, Optional.of(fenceResponse), assurance));
+    responses.put(
+        from, new ReceivedResponse(incarnation, imageEnd, Optional.of(fenceResponse), assurance));
   }
 
   /**
-   * Records that the disk of the replica has failed, so that it cannot tell its joined epoch and
-   * end.
+   * Records that the replica's disk has failed, so it cannot report its joined epoch and log end
+   * offset.
    */
-  void diskFailed(NodeId from, Incarnation incarnation, long imageEnd) {
-    answers.put(from, new Answered(incarnation, imageEnd, Optional.empty(), Assurance.INCOMPLETE));
+  void onDiskFailed(NodeId from, Incarnation incarnation, long imageEnd) {
+    responses.put(
+        from, new ReceivedResponse(incarnation, imageEnd, Optional.empty(), Assurance.INCOMPLETE));
   }
 
   /**
-   * Whether the replica has answered from the current process of its broker, and since it became a
-   * member. An earlier answer described a replica that the node has deleted since.
+   * Returns whether the replica has responded from the current process of its broker and after it
+   * became a member. An earlier response describes a replica that the node has since deleted.
    */
-  boolean hasAnswerOf(BrokerImage broker, ControllerContext context) {
-    Answered answer = answers.get(broker.node());
-    return answer != null
-        && answer.incarnation.equals(broker.incarnation())
-        && answer.imageEnd >= context.memberSince(partition, broker.node());
+  boolean hasResponseFrom(BrokerImage broker, ControllerContext context) {
+    ReceivedResponse response = responses.get(broker.node());
+    return response != null
+        && response.incarnation.equals(broker.incarnation())
+        && response.imageEnd >= context.memberSince(partition, broker.node());
   }
 
   /**
-   * The answers that count: those of live members with complete replicas, as {@link #hasAnswerOf}
-   * defines them.
+   * Returns the valid responses, as defined by {@link #hasResponseFrom}, of live members with
+   * complete replicas.
    */
-  FenceResponses ballot(ControllerContext context, PartitionImage image) {
-    Map<NodeId, FenceResponses.FenceResponse> standings = standings(context, image);
-    standings.values().removeIf(fenceResponse -> !fenceResponse.isComplete());
-    return new FenceResponses(image.votingSets(), standings);
+  FenceResponses countedResponses(ControllerContext context, PartitionImage image) {
+    Map<NodeId, FenceResponses.FenceResponse> positions = positions(context, image);
+    positions.values().removeIf(fenceResponse -> !fenceResponse.isComplete());
+    return new FenceResponses(image.votingSets(), positions);
   }
 
-  /** The assurance of each live member that has answered, whether its answer counts or not. */
+  /**
+   * Returns the assurance of each live member that has responded, whether or not its response is
+   * counted.
+   */
   Map<NodeId, Assurance> assurances(ControllerContext context, PartitionImage image) {
     Map<NodeId, Assurance> assurances = new HashMap<>();
-    answers.forEach((node, answer) ->
+    responses.forEach((node, response) ->
         context
             .image()
             .broker(node)
-            .filter(
-                broker -> image.hasMember(node) && broker.live() && hasAnswerOf(broker, context))
-            .ifPresent(_ -> assurances.put(node, answer.assurance)));
+            .filter(broker ->
+                image.hasMember(node) && broker.live() && hasResponseFrom(broker, context))
+            .ifPresent(_ -> assurances.put(node, response.assurance)));
     return assurances;
   }
 
   /**
-   * As {@link #ballot}, but without unverified replicas if the other answers are enough. The end of
-   * such a replica is no evidence of what was committed, so it must not qualify a replica that is
-   * not the most advanced one.
+   * Like {@link #countedResponses}, but excludes unverified replicas if the other responses are
+   * sufficient. The log end offset of such a replica is not evidence of what was committed, so it
+   * must not qualify a replica other than the most advanced one.
    */
-  FenceResponses verifiedBallot(ControllerContext context, PartitionImage image) {
-    FenceResponses all = ballot(context, image);
+  FenceResponses verifiedResponses(ControllerContext context, PartitionImage image) {
+    FenceResponses all = countedResponses(context, image);
     Map<NodeId, Assurance> assurances = assurances(context, image);
-    Map<NodeId, FenceResponses.FenceResponse> verified = new HashMap<>(all.answers());
+    Map<NodeId, FenceResponses.FenceResponse> verified = new HashMap<>(all.responses());
     verified.keySet().removeIf(node -> assurances.get(node) == Assurance.UNVERIFIED);
     var rest = new FenceResponses(all.sets(), verified);
     return rest.isEnough() ? rest : all;
   }
 
   /**
-   * A voter that may have lost its newest records, but is still ahead of all complete replicas,
-   * while these are only enough with an unverified one. What it holds beyond them may be committed.
-   * It can lead safely, because its joined epoch and its end describe its log truthfully.
+   * Returns a voter that may have lost its newest records but is still ahead of all complete
+   * replicas, if the complete replicas are sufficient only when an unverified replica is included.
+   * Its additional records may be committed. It can lead safely, because its joined epoch and its
+   * log end offset describe its log accurately.
    */
-  Optional<NodeId> furthestWithLostTail(ControllerContext context, PartitionImage image) {
+  Optional<NodeId> mostAdvancedWithLostTail(ControllerContext context, PartitionImage image) {
     Map<NodeId, Assurance> assurances = assurances(context, image);
     if (!assurances.containsValue(Assurance.INCOMPLETE)) {
       return Optional.empty();
     }
     boolean reliesOnUnverified =
-        verifiedBallot(context, image).answers().keySet().stream()
+        verifiedResponses(context, image).responses().keySet().stream()
             .anyMatch(node -> assurances.get(node) == Assurance.UNVERIFIED);
-    return standings(context, image).entrySet().stream()
+    return positions(context, image).entrySet().stream()
         .filter(each -> image.votingSets().stream().anyMatch(set -> set.contains(each.getKey())))
         .max(
             Map.Entry.<NodeId, FenceResponses.FenceResponse>comparingByValue(
-                    FenceResponses.FenceResponse.MOST_HELD)
+                    FenceResponses.FenceResponse.UNCLEAN_ORDER)
                 .thenComparing(each -> each.getValue().isComplete())
                 .thenComparing(Map.Entry::getKey))
         .filter(each -> !each.getValue().isComplete() && each.getValue().lastJoined() >= 0)
@@ -203,31 +212,31 @@ final class PartitionElection {
         .map(Map.Entry::getKey);
   }
 
-  /** Live members that have not answered yet. */
-  List<NodeId> unheard(ControllerContext context, PartitionImage image) {
+  /** Returns the live members that have not responded yet. */
+  List<NodeId> pendingMembers(ControllerContext context, PartitionImage image) {
     return image.members().stream()
         .filter(node ->
             context
                 .image()
                 .broker(node)
-                .filter(broker -> broker.live() && !hasAnswerOf(broker, context))
+                .filter(broker -> broker.live() && !hasResponseFrom(broker, context))
                 .isPresent())
         .toList();
   }
 
-  /** As {@link #ballot}, with the answers of incomplete replicas. */
-  Map<NodeId, FenceResponses.FenceResponse> standings(
+  /** Like {@link #countedResponses}, but includes the responses of incomplete replicas. */
+  Map<NodeId, FenceResponses.FenceResponse> positions(
       ControllerContext context, PartitionImage image) {
-    Map<NodeId, FenceResponses.FenceResponse> standings = new HashMap<>();
+    Map<NodeId, FenceResponses.FenceResponse> positions = new HashMap<>();
     for (NodeId node : image.members()) {
       context
           .image()
           .broker(node)
-          .filter(broker -> broker.live() && hasAnswerOf(broker, context))
-          .flatMap(_ -> Optional.ofNullable(answers.get(node)))
-          .flatMap(Answered::standing)
-          .ifPresent(fenceResponse -> standings.put(node, fenceResponse));
+          .filter(broker -> broker.live() && hasResponseFrom(broker, context))
+          .flatMap(_ -> Optional.ofNullable(responses.get(node)))
+          .flatMap(ReceivedResponse::position)
+          .ifPresent(fenceResponse -> positions.put(node, fenceResponse));
     }
-    return standings;
+    return positions;
   }
 }

@@ -26,31 +26,31 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Elects the leaders of partitions: fences the next epoch at the replicas, waits for enough
- * answers, and appoints a leader.
+ * Elects partition leaders: fences the replicas with the next epoch, waits for enough responses,
+ * and appoints a leader.
  *
- * <p>Elections in progress are not in the metadata log. A new controller starts them anew, from the
- * image and from what {@link StaleFenceProbes} find at the replicas.
+ * <p>Elections in progress are not recorded in the metadata log. A new controller restarts them,
+ * based on the image and on the results of {@link StaleFenceProbes}.
  */
 public final class PartitionElections {
   /**
-   * How long an election of a partition whose leader is live waits for more than the necessary
-   * answers, so that the preferred replica can win.
+   * How long an election for a partition with a live leader waits for more than the required
+   * responses, so that the preferred replica can win.
    */
   private static final long PLANNED_WAIT_MS = 300;
 
   /**
-   * With each tick, a new controller checks so many partitions, or one in so many if those are
-   * more.
+   * On each tick, a new controller checks this many partitions, or the total divided by this number
+   * if that is larger.
    */
   private static final int CHECKS_PER_TICK = 100;
 
-  /** A failover is taken to last a millisecond for each partition, and at most so long. */
-  private static final long LONGEST_FAILOVER_MS = 3_000;
+  /** The upper bound on the estimated duration of a failover, which is 1 ms per partition. */
+  private static final long MAX_FAILOVER_MS = 3_000;
 
   /**
-   * Brokers get a millisecond more to answer for so many open elections. Fences that are repeated
-   * too early, and partitions that are shown without a leader, only add to their work.
+   * Brokers get an additional 1 ms to respond per this many open elections. Resending fences too
+   * early, or reporting partitions as leaderless, only adds to their load.
    */
   private static final int ELECTIONS_PER_MS = 4;
 
@@ -77,9 +77,9 @@ public final class PartitionElections {
 
   /**
    * Continues the work of the previous controller: elects leaders for partitions without a live
-   * one, and later looks for replicas that it fenced for an election it did not finish. These are
-   * rare, while a controller often takes over because a broker has died, whose partitions must not
-   * wait for the others.
+   * leader, and later checks for replicas that were fenced for an unfinished election. Such
+   * replicas are rare, whereas a controller often takes over because a broker has failed, and that
+   * broker's partitions must not wait for the others.
    */
   public void takeOver() {
     for (TopicImage topic : context.image().topics()) {
@@ -104,7 +104,7 @@ public final class PartitionElections {
     }
   }
 
-  /** Elects new leaders for the partitions that these brokers led, which are no longer live. */
+  /** Elects new leaders for the partitions led by these brokers, which are no longer live. */
   public void onLost(Collection<NodeId> nodes) {
     if (nodes.isEmpty()) {
       return;
@@ -122,8 +122,8 @@ public final class PartitionElections {
   }
 
   /**
-   * Elects another leader than these replicas, which have reported that they cannot lead. The last
-   * of them leads again only if no other replica certainly holds everything committed.
+   * Elects a leader other than these replicas, which have reported that they cannot lead. The last
+   * of them is re-elected only if no other replica is guaranteed to have all committed records.
    */
   void startWithout(PartitionImage partition, List<NodeId> stuck) {
     start(
@@ -131,107 +131,111 @@ public final class PartitionElections {
         new PartitionElection(partition.id(), partition.epoch() + 1, stuck, context.nowMs()));
   }
 
-  /** Asks a replica for the epoch that it was fenced for. */
+  /** Queries a replica for the epoch that it was fenced for. */
   void probe(PartitionImage partition, NodeId node) {
     probes.requestFences(partition, List.of(node));
   }
 
   /**
-   * Since when the node has not answered a probe for this partition, in ms; empty: no answer is
-   * awaited.
+   * Returns the time in milliseconds since which a probe of the node for this partition has been
+   * pending; empty if no probe is pending.
    */
-  Optional<Long> unansweredSinceMs(NodeId node, PartitionId partition) {
-    return probes.unansweredSinceMs(node, partition);
+  Optional<Long> pendingSinceMs(NodeId node, PartitionId partition) {
+    return probes.pendingSinceMs(node, partition);
   }
 
   /**
-   * Elects the most advanced of the remaining replicas, which alone form the new voting set,
-   * although too few remain to tell what was committed. That may lose committed records, and is
-   * done only on request. Replicas on live brokers have to answer first, unless their disk has
-   * failed. A learner joins the voting set only if it is the most advanced replica.
+   * Runs an unclean election: elects the most advanced of the remaining replicas, which alone form
+   * the new voting set, although too few remain to determine what was committed. This may lose
+   * committed records and is done only on request. Replicas on live brokers must respond first,
+   * unless their disk has failed. A learner joins the voting set only if it is the most advanced
+   * replica.
    *
-   * @return the reason why no leader was elected; empty if one was
+   * @return the reason why no leader was elected; empty on success
    */
   Optional<String> recover(PartitionImage partition) {
     PartitionElection partitionElection = open.get(partition.id());
     if (partitionElection == null) {
-      return Optional.of("Its election has not begun yet. Try again in a moment.");
+      return Optional.of("The leader election has not started yet. Retry in a moment.");
     }
-    List<NodeId> unheard = partitionElection.unheard(context, partition);
-    if (!unheard.isEmpty()) {
+    List<NodeId> pending = partitionElection.pendingMembers(context, partition);
+    if (!pending.isEmpty()) {
       return Optional.of(
-          "Some that live have yet to say how far their replicas are: brokers "
-              + unheard.stream().map(node -> "" + node.value()).collect(Collectors.joining(", "))
-              + ". Try again in a moment.");
+          "Waiting for log end offsets from brokers "
+              + pending.stream().map(node -> "" + node.value()).collect(Collectors.joining(", "))
+              + ". Retry in a moment.");
     }
-    return appointFurthest(
-            partitionElection, partition, partitionElection.standings(context, partition))
+    return appointMostAdvanced(
+            partitionElection, partition, partitionElection.positions(context, partition))
         ? Optional.empty()
-        : Optional.of("No broker that lives has a replica that can be read.");
+        : Optional.of("No live broker has a readable replica.");
   }
 
   /**
-   * Has the most advanced of the replicas that answered lead, and these alone vote. Returns false
-   * if there is none.
+   * Appoints the most advanced of the responding replicas as the leader, with only those replicas
+   * as voters. Returns false if no replica has responded.
    */
-  private boolean appointFurthest(
+  private boolean appointMostAdvanced(
       PartitionElection partitionElection,
       PartitionImage partition,
-      Map<NodeId, FenceResponses.FenceResponse> answers) {
+      Map<NodeId, FenceResponses.FenceResponse> responses) {
     Set<NodeId> left = new LinkedHashSet<>(partition.replicas());
     partition.earlier().forEach(set -> left.addAll(set.replicas()));
-    left.retainAll(answers.keySet());
+    left.retainAll(responses.keySet());
     Set<NodeId> candidates = new LinkedHashSet<>(left);
-    candidates.addAll(answers.keySet());
-    Optional<NodeId> furthest =
+    candidates.addAll(responses.keySet());
+    Optional<NodeId> mostAdvanced =
         candidates.stream()
             .max(
                 Comparator.comparing(
-                    node -> Objects.requireNonNull(answers.get(node)),
-                    FenceResponses.FenceResponse.MOST_HELD));
-    furthest.ifPresent(left::add);
+                    node -> Objects.requireNonNull(responses.get(node)),
+                    FenceResponses.FenceResponse.UNCLEAN_ORDER));
+    mostAdvanced.ifPresent(left::add);
     Optional<TopicImage> topic = context.image().topic(partition.id().topic());
-    if (furthest.isEmpty() || topic.isEmpty()) {
+    if (mostAdvanced.isEmpty() || topic.isEmpty()) {
       return false;
     }
     close(partition.id());
-    BrokerImage leader = context.image().broker(furthest.get()).orElseThrow();
+    BrokerImage leader = context.image().broker(mostAdvanced.get()).orElseThrow();
     VotingSet set = context.votingSet(topic.get().configs(), List.copyOf(left));
-    FenceResponses.FenceResponse fenceResponse = Objects.requireNonNull(answers.get(leader.node()));
-    // Records deleted beyond the new leader's end are lost with the rest, and their offsets are
-    // used again.
-    long start = FenceResponses.logStart(answers.values());
+    FenceResponses.FenceResponse fenceResponse =
+        Objects.requireNonNull(responses.get(leader.node()));
+    // Deleted records beyond the new leader's log end offset are lost with the rest, and their
+    // offsets are reused.
+    long start = FenceResponses.logStart(responses.values());
     long logStart = Math.min(start, fenceResponse.end());
-    context.note(appointment(partition.id(), partitionElection.epoch(), leader, set, logStart));
-    RequestedReplicationFactor.note(context, partition, partition.replicas().size(), left.size());
+    context.enqueue(appointment(partition.id(), partitionElection.epoch(), leader, set, logStart));
+    RequestedReplicationFactor.recordIfReduced(
+        context, partition, partition.replicas().size(), left.size());
     return true;
   }
 
   /**
-   * Elects a leader of a partition whose topic has {@code durability=replicated}, after most of its
-   * replicas have lost their memory at about the same time. Once every replica has said what is
-   * left, waiting longer could not bring anything back.
+   * Elects a leader for a partition of a topic with {@code durability=replicated} after a majority
+   * of its replicas have lost unflushed data at about the same time. Once every replica has
+   * reported its remaining log, waiting longer cannot recover any more records.
    */
-  private boolean decideAfterMemoryLoss(
+  private boolean decideAfterUnflushedLoss(
       PartitionElection partitionElection, PartitionImage partition) {
-    Map<NodeId, FenceResponses.FenceResponse> answers =
-        partitionElection.standings(context, partition);
+    Map<NodeId, FenceResponses.FenceResponse> responses =
+        partitionElection.positions(context, partition);
     boolean allAnswered =
         partition.votingSets().stream()
-            .allMatch(set -> answers.keySet().containsAll(set.replicas()));
+            .allMatch(set -> responses.keySet().containsAll(set.replicas()));
     return allAnswered
         && context
             .image()
             .topic(partition.id().topic())
-            .filter(
-                topic -> context.inForce(topic.configs()).acknowledgesUnflushed(topic.internal()))
+            .filter(topic ->
+                context.effectiveSettings(topic.configs()).acknowledgesUnflushed(topic.internal()))
             .isPresent()
-        && appointFurthest(partitionElection, partition, answers);
+        && appointMostAdvanced(partitionElection, partition, responses);
   }
 
   /**
-   * The broker is live, perhaps as a new process. Asks it for the answers that elections need, and
-   * elects new leaders for what its previous process led.
+   * Handles a broker that has become live, possibly as a new process. Requests the fence responses
+   * that elections need from it, and elects new leaders for the partitions that its previous
+   * process led.
    */
   public void onLive(NodeId node) {
     for (TopicImage topic : context.image().topics()) {
@@ -254,15 +258,15 @@ public final class PartitionElections {
   }
 
   /**
-   * Begins an epoch although the leader is live: with the preferred replica as leader, and with the
-   * wanted voting set if one of its replicas certainly holds everything committed.
+   * Starts a new epoch although the leader is live, with the preferred replica as the leader, and
+   * with the target voting set if one of its replicas is guaranteed to have all committed records.
    */
   void startPlanned(PartitionImage partition) {
     start(partition, partition.epoch() + 1, true);
   }
 
   /**
-   * Begins an epoch although the leader is live, with {@code leader} instead of the preferred
+   * Starts a new epoch although the leader is live, with {@code leader} instead of the preferred
    * replica.
    */
   void startPlanned(PartitionImage partition, NodeId leader) {
@@ -272,8 +276,8 @@ public final class PartitionElections {
   }
 
   /**
-   * Asks members that are new, or new to this controller, for their epoch, as they may have been
-   * fenced for an election that was not finished.
+   * Queries the epoch of members that are new, or new to this controller, because they may have
+   * been fenced for an unfinished election.
    */
   public void onNewMembers(PartitionImage partition, Collection<NodeId> nodes) {
     PartitionElection partitionElection = open.get(partition.id());
@@ -286,8 +290,8 @@ public final class PartitionElections {
   }
 
   /**
-   * Whether many partitions have just lost their leaders. Work that reads all partitions and can
-   * wait would delay their producers.
+   * Returns whether many partitions have just lost their leaders. Non-urgent work that reads all
+   * partitions would delay their producers.
    */
   public boolean isFailingOver() {
     return context.nowMs() < failoverEndsMs;
@@ -297,85 +301,84 @@ public final class PartitionElections {
     return open.containsKey(partition);
   }
 
-  public void onAnswers(ControllerEvent.FencesAnswered event) {
+  public void onFenceResponses(ControllerEvent.FenceResponsesReceived event) {
     Optional<BrokerImage> from = context.image().broker(event.from());
     boolean current = from.isPresent() && from.get().incarnation().equals(event.incarnation());
     if (!current || event.controllerEpoch() != context.controllerEpoch()) {
       return;
     }
-    List<ControllerEvent.FenceAnswer> others = new ArrayList<>();
-    for (ControllerEvent.FenceAnswer answer : event.answers()) {
-      if (answer.epoch() != ControllerEvent.FenceAnswer.DISK_FAILED) {
-        probes.onFenceResponse(event.from(), answer.partition());
+    List<ControllerEvent.FenceResponse> others = new ArrayList<>();
+    for (ControllerEvent.FenceResponse response : event.responses()) {
+      if (response.epoch() != ControllerEvent.FenceResponse.DISK_FAILED) {
+        probes.onFenceResponse(event.from(), response.partition());
       }
-      PartitionElection partitionElection = open.get(answer.partition());
+      PartitionElection partitionElection = open.get(response.partition());
       if (partitionElection != null) {
-        count(partitionElection, event, answer);
-      } else if (answer.epoch() != ControllerEvent.FenceAnswer.DISK_FAILED) {
-        others.add(answer);
+        count(partitionElection, event, response);
+      } else if (response.epoch() != ControllerEvent.FenceResponse.DISK_FAILED) {
+        others.add(response);
       }
     }
     context.flush();
-    for (ControllerEvent.FenceAnswer answer : others) {
-      onProbeAnswer(event, answer);
+    for (ControllerEvent.FenceResponse response : others) {
+      onProbeResponse(event, response);
     }
   }
 
   /**
-   * Handles the answer to a probe. A replica that knows a higher epoch than the image was fenced
-   * for an election that was not finished, so an election of that epoch begins.
+   * Handles the response to a probe. A replica that knows a higher epoch than the image was fenced
+   * for an unfinished election, so an election for that epoch is started.
    */
-  private void onProbeAnswer(
-      ControllerEvent.FencesAnswered event, ControllerEvent.FenceAnswer answer) {
-    // A previous answer of the same event may have been about this partition, and have ended its
-    // election.
+  private void onProbeResponse(
+      ControllerEvent.FenceResponsesReceived event, ControllerEvent.FenceResponse response) {
+    // An earlier response in the same event may have completed this partition's election.
     context.flush();
-    Optional<PartitionImage> partition = context.image().partition(answer.partition());
+    Optional<PartitionImage> partition = context.image().partition(response.partition());
     if (partition.isPresent()
-        && !isOpen(answer.partition())
+        && !isOpen(response.partition())
         && partition.get().hasMember(event.from())
-        && answer.epoch() > partition.get().epoch()) {
-      count(start(partition.get(), answer.epoch(), false), event, answer);
+        && response.epoch() > partition.get().epoch()) {
+      count(start(partition.get(), response.epoch(), false), event, response);
     }
   }
 
   private void count(
       PartitionElection partitionElection,
-      ControllerEvent.FencesAnswered event,
-      ControllerEvent.FenceAnswer answer) {
+      ControllerEvent.FenceResponsesReceived event,
+      ControllerEvent.FenceResponse response) {
     Optional<PartitionImage> partition = context.image().partition(partitionElection.partition());
     if (partition.isEmpty() || !partition.get().hasMember(event.from())) {
       return;
     }
-    if (answer.epoch() == ControllerEvent.FenceAnswer.DISK_FAILED) {
-      partitionElection.diskFailed(event.from(), event.incarnation(), event.imageEnd());
+    if (response.epoch() == ControllerEvent.FenceResponse.DISK_FAILED) {
+      partitionElection.onDiskFailed(event.from(), event.incarnation(), event.imageEnd());
       return;
     }
-    if (answer.epoch() < partitionElection.epoch()) {
+    if (response.epoch() < partitionElection.epoch()) {
       return;
     }
-    boolean raised = answer.epoch() > partitionElection.epoch();
+    boolean raised = response.epoch() > partitionElection.epoch();
     if (raised) {
-      partitionElection.raiseTo(answer.epoch());
+      partitionElection.raiseTo(response.epoch());
     }
     partitionElection.onFenceResponse(
         event.from(),
         event.incarnation(),
         event.imageEnd(),
-        new FenceResponses.FenceResponse(answer.joinedEpoch(), answer.start(), answer.end()),
-        answer.assurance());
+        new FenceResponses.FenceResponse(response.joinedEpoch(), response.start(), response.end()),
+        response.assurance());
     if (raised) {
-      askMissing(partitionElection, partition.get());
+      requestMissingFences(partitionElection, partition.get());
     }
     decide(partitionElection, partition.get());
   }
 
   /**
-   * Decides elections that have waited long enough for further answers, repeats unanswered fences,
-   * and records that a partition has no leader once its election has taken long.
+   * Decides elections that have waited long enough for further responses, resends fences that got
+   * no response, and marks a partition as leaderless if its election takes too long.
    */
   public void tick() {
-    long graceMs = Math.min(open.size() / ELECTIONS_PER_MS, LONGEST_FAILOVER_MS);
+    long graceMs = Math.min(open.size() / ELECTIONS_PER_MS, MAX_FAILOVER_MS);
     for (PartitionElection partitionElection : List.copyOf(open.values())) {
       Optional<PartitionImage> partition = context.image().partition(partitionElection.partition());
       if (partition.isEmpty()) {
@@ -386,12 +389,13 @@ public final class PartitionElections {
         continue;
       }
       long nowMs = context.nowMs();
-      if (nowMs - partitionElection.askedMs() >= context.settings().fenceResendMs() + graceMs) {
-        askMissing(partitionElection, partition.get());
+      if (nowMs - partitionElection.requestedMs() >= context.settings().fenceResendMs() + graceMs) {
+        requestMissingFences(partitionElection, partition.get());
       }
       if (nowMs - partitionElection.startedMs() >= context.settings().leaderLostAfterMs() + graceMs
           && partition.get().leader().isPresent()) {
-        context.note(new MetadataRecord.LeaderLost(partition.get().id(), partition.get().epoch()));
+        context.enqueue(
+            new MetadataRecord.LeaderLost(partition.get().id(), partition.get().epoch()));
       }
     }
     context.flush();
@@ -403,8 +407,8 @@ public final class PartitionElections {
   }
 
   /**
-   * Returns whether the partition has no live leader. If so, one is appointed now or an election is
-   * open.
+   * Returns whether the partition has no live leader. In that case a leader has now been appointed
+   * or an election is open.
    */
   private boolean electIfLeaderless(PartitionImage partition) {
     ClusterImage image = context.image();
@@ -424,19 +428,19 @@ public final class PartitionElections {
           .map(topic ->
               firstLeader(
                   image, partition.id(), context.votingSet(topic.configs(), partition.replicas())))
-          .ifPresent(records -> records.forEach(context::note));
+          .ifPresent(records -> records.forEach(context::enqueue));
     } else {
       start(partition, partition.epoch() + 1, false);
       long nowMs = context.nowMs();
-      failoverEndsMs = Math.clamp(failoverEndsMs + 1, nowMs, nowMs + LONGEST_FAILOVER_MS);
+      failoverEndsMs = Math.clamp(failoverEndsMs + 1, nowMs, nowMs + MAX_FAILOVER_MS);
     }
     return true;
   }
 
   /**
-   * The records of a partition's first appointment, without an election: nothing was ever appended,
-   * so no replica has to be asked. All live replicas count as in sync until the leader reports
-   * otherwise. Empty if none of the replicas is live.
+   * Returns the records of a partition's first appointment, which needs no election: nothing was
+   * ever appended, so no replica has to be queried. All live replicas are considered in sync until
+   * the leader reports otherwise. Returns an empty list if no replica is live.
    */
   public static List<MetadataRecord> firstLeader(
       ClusterImage image, PartitionId id, VotingSet votingSet) {
@@ -475,7 +479,7 @@ public final class PartitionElections {
 
   private PartitionElection start(PartitionImage partition, PartitionElection partitionElection) {
     open.put(partition.id(), partitionElection);
-    askMissing(partitionElection, partition);
+    requestMissingFences(partitionElection, partition);
     return partitionElection;
   }
 
@@ -484,7 +488,7 @@ public final class PartitionElections {
     waits.forget(partition);
   }
 
-  private void askMissing(PartitionElection partitionElection, PartitionImage partition) {
+  private void requestMissingFences(PartitionElection partitionElection, PartitionImage partition) {
     partitionElection.onFencesRequested(context.nowMs());
     partition.members().forEach(node -> requestFence(partitionElection, node));
   }
@@ -493,35 +497,36 @@ public final class PartitionElections {
     if (context
         .image()
         .broker(node)
-        .filter(broker -> broker.live() && !partitionElection.hasAnswerOf(broker, context))
+        .filter(broker -> broker.live() && !partitionElection.hasResponseFrom(broker, context))
         .isPresent()) {
       context.fence(
           node,
-          new ControllerEffect.FenceOf(partitionElection.partition(), partitionElection.epoch()));
+          new ControllerEffect.PartitionFence(
+              partitionElection.partition(), partitionElection.epoch()));
     }
   }
 
-  /** Appoints the leader if there are enough answers, and returns whether it did. */
+  /** Appoints the leader if there are enough responses, and returns whether it did. */
   private boolean decide(PartitionElection partitionElection, PartitionImage partition) {
-    FenceResponses responses = partitionElection.ballot(context, partition);
+    FenceResponses responses = partitionElection.countedResponses(context, partition);
     if (!responses.isEnough()) {
-      return decideAfterMemoryLoss(partitionElection, partition);
+      return decideAfterUnflushedLoss(partitionElection, partition);
     }
-    if (waits.delays(partitionElection, partition)) {
+    if (waits.checkAndStartWait(partitionElection, partition)) {
       return false;
     }
     ElectionResult electionResult;
-    Optional<NodeId> furthest = partitionElection.furthestWithLostTail(context, partition);
-    if (furthest.isPresent()) {
-      electionResult = ElectionResult.ledBy(furthest.get(), partition);
+    Optional<NodeId> mostAdvanced = partitionElection.mostAdvancedWithLostTail(context, partition);
+    if (mostAdvanced.isPresent()) {
+      electionResult = ElectionResult.ledBy(mostAdvanced.get(), partition);
     } else if (partitionElection.isPlanned()) {
       VotingSet wanted = VotingSetChanges.wanted(context, partition);
       List<NodeId> candidates = candidates(partitionElection, partition, wanted);
-      FenceResponses verified = partitionElection.verifiedBallot(context, partition);
+      FenceResponses verified = partitionElection.verifiedResponses(context, partition);
       electionResult =
           ElectionResult.planned(partition, verified, wanted, candidates, context::byLeadership);
-      if (!electionResult.isAsWished(wanted, candidates.getFirst())
-          && mayBecomeBetter(partitionElection, responses, partition)) {
+      if (!electionResult.isDesired(wanted, candidates.getFirst())
+          && mayImprove(partitionElection, responses, partition)) {
         return false;
       }
     } else {
@@ -529,36 +534,36 @@ public final class PartitionElections {
           ElectionResult.unplanned(
               partition, responses, partitionElection.stuck(), context::byLeadership);
       if (partitionElection.stuck().contains(electionResult.leader())
-          && mayBecomeBetter(partitionElection, responses, partition)) {
+          && mayImprove(partitionElection, responses, partition)) {
         return false;
       }
     }
     close(partition.id());
     BrokerImage leader = context.image().broker(electionResult.leader()).orElseThrow();
-    // A deletion that the image contains may not be durable yet on the replicas that answered.
+    // A deletion in the image may not be durable yet on the replicas that responded.
     long logStart = Math.max(partition.logStart(), responses.logStart());
-    context.note(
+    context.enqueue(
         appointment(
             partition.id(),
             partitionElection.epoch(),
             leader,
             electionResult.votingSet(),
             logStart));
-    if (electionResult.isStepBack(partition)) {
-      context.note(new MetadataRecord.TargetSet(partition.id(), partition.replicas()));
+    if (electionResult.isRollback(partition)) {
+      context.enqueue(new MetadataRecord.TargetSet(partition.id(), partition.replicas()));
     }
     return true;
   }
 
   /**
-   * The replicas of the wanted voting set, in the order in which they should lead: the requested
-   * one, the preferred one and the current leader, as far as they can lead; then those on the
-   * brokers that lead least.
+   * Returns the replicas of the target voting set in order of preference: the requested leader, the
+   * preferred leader and the current leader, if they can lead, followed by the replicas on the
+   * brokers with the fewest leaders.
    */
   private List<NodeId> candidates(
       PartitionElection partitionElection, PartitionImage partition, VotingSet wanted) {
     Set<NodeId> candidates = new LinkedHashSet<>();
-    partitionElection.wished().ifPresent(candidates::add);
+    partitionElection.desiredLeader().ifPresent(candidates::add);
     candidates.add(wanted.replicas().getFirst());
     partition.leader().ifPresent(candidates::add);
     candidates.removeIf(node -> !wanted.contains(node) || !context.canLead(node));
@@ -566,10 +571,10 @@ public final class PartitionElections {
     return List.copyOf(candidates);
   }
 
-  private boolean mayBecomeBetter(
+  private boolean mayImprove(
       PartitionElection partitionElection, FenceResponses responses, PartitionImage partition) {
     long live = partition.members().stream().filter(context.image()::isLive).count();
-    return responses.answers().size() < live
+    return responses.responses().size() < live
         && context.nowMs() - partitionElection.startedMs() < PLANNED_WAIT_MS;
   }
 }

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Moves leaders back to the preferred replicas, so that they stay distributed as they were placed.
- * While some preferred replicas cannot lead, moves leaders to those that {@link InterimLeaders}
- * names. A replica must have been live and in sync for a while; leaders move in batches; an attempt
- * that failed is repeated ever less often.
+ * Moves leadership back to the preferred replicas, so that leaders stay distributed as they were
+ * placed. While some preferred replicas cannot lead, moves leadership to the brokers chosen by
+ * {@link InterimLeaders}. A replica must have been live and in sync for some time, leaders are
+ * moved in batches, and failed attempts are retried with exponential backoff.
  */
 public final class PreferredLeaderElection {
-  private static final long FIRST_BACKOFF_MS = 2_000;
-  private static final long LAST_BACKOFF_MS = 60_000;
+  private static final long INITIAL_BACKOFF_MS = 2_000;
+  private static final long MAX_BACKOFF_MS = 60_000;
   private static final long NEVER = -1;
 
   private final ControllerContext context;
@@ -26,13 +26,13 @@ public final class PreferredLeaderElection {
   private final InterimLeaders interim;
   private final Map<PartitionId, Long> readySinceMs = new HashMap<>();
   private final Map<PartitionId, Attempt> attempts = new HashMap<>();
-  private long lookedMs;
+  private long lastCheckMs;
 
-  /** The context's revision in which every partition is led by its preferred replica. */
+  /** The context revision at which every partition was led by its preferred replica. */
   private long settledRevision = NEVER;
 
-  /** An attempt, which is not repeated before {@code againMs}. */
-  private record Attempt(long againMs, long backoffMs) {}
+  /** An attempt, which is not retried before {@code retryAtMs}. */
+  private record Attempt(long retryAtMs, long backoffMs) {}
 
   public PreferredLeaderElection(
       ControllerContext context, PartitionElections partitionElections, StuckLeaders stuckLeaders) {
@@ -40,18 +40,18 @@ public final class PreferredLeaderElection {
     this.partitionElections = partitionElections;
     this.stuckLeaders = stuckLeaders;
     interim = new InterimLeaders(context, stuckLeaders);
-    lookedMs = context.nowMs();
+    lastCheckMs = context.nowMs();
   }
 
   public void tick() {
     if (settledRevision == context.revision()
-        || context.nowMs() - lookedMs < context.settings().returnEveryMs()) {
+        || context.nowMs() - lastCheckMs < context.settings().preferredLeaderIntervalMs()) {
       return;
     }
-    lookedMs = context.nowMs();
+    lastCheckMs = context.nowMs();
     long revision = context.revision();
     forgetDeletedTopics();
-    interim.look();
+    interim.update();
     boolean settled = !interim.isNeeded();
     int moved = 0;
     for (TopicImage topic : context.image().topics()) {
@@ -65,7 +65,7 @@ public final class PreferredLeaderElection {
         settled = false;
         if (moved < context.settings().maxRecordsPerBatch() && isDue(partition, wanted.get())) {
           moved++;
-          note(partition.id());
+          recordAttempt(partition.id());
           partitionElections.startPlanned(partition, wanted.get());
         }
       }
@@ -81,15 +81,15 @@ public final class PreferredLeaderElection {
     long nowMs = context.nowMs();
     long sinceMs = readySinceMs.computeIfAbsent(partition.id(), _ -> nowMs);
     Attempt attempt = attempts.get(partition.id());
-    return nowMs - sinceMs >= context.settings().returnAfterMs()
-        && (attempt == null || nowMs >= attempt.againMs);
+    return nowMs - sinceMs >= context.settings().preferredLeaderDelayMs()
+        && (attempt == null || nowMs >= attempt.retryAtMs);
   }
 
-  /** The broker that should lead instead of the current leader; empty if none should. */
+  /** Returns the broker that should replace the current leader, if any. */
   private Optional<NodeId> wanted(PartitionImage partition) {
     Optional<NodeId> wanted =
         interim.isNeeded()
-            ? interim.better(partition.id())
+            ? interim.betterLeader(partition.id())
             : Optional.of(partition.preferredLeader());
     return wanted.filter(node -> !partition.leader().equals(Optional.of(node)));
   }
@@ -102,13 +102,13 @@ public final class PreferredLeaderElection {
         && !partitionElections.isOpen(partition.id());
   }
 
-  private void note(PartitionId partition) {
+  private void recordAttempt(PartitionId partition) {
     readySinceMs.remove(partition);
     attempts.merge(
         partition,
-        new Attempt(context.nowMs() + FIRST_BACKOFF_MS, FIRST_BACKOFF_MS),
+        new Attempt(context.nowMs() + INITIAL_BACKOFF_MS, INITIAL_BACKOFF_MS),
         (old, _) -> {
-          long backoffMs = Math.min(LAST_BACKOFF_MS, 2 * old.backoffMs);
+          long backoffMs = Math.min(MAX_BACKOFF_MS, 2 * old.backoffMs);
           return new Attempt(context.nowMs() + backoffMs, backoffMs);
         });
   }

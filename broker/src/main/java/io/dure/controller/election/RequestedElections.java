@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Elections that a client requests: of the preferred replica, or an unclean one, with which the
- * remaining replicas of a partition go on without the lost ones. The controller never makes a
- * replica the leader by itself that may lack committed records, as only an operator can know that
- * the others will not return.
+ * Elections requested by a client: preferred leader elections, and unclean elections, in which the
+ * remaining replicas of a partition continue without the lost replicas. The controller never
+ * automatically elects a replica that may lack committed records, because only an operator can know
+ * that the other replicas will not return.
  */
 public final class RequestedElections {
   private final ControllerContext context;
@@ -27,8 +27,8 @@ public final class RequestedElections {
   }
 
   /**
-   * Runs the requested elections. If no partitions are named, the result contains only those that
-   * needed an election.
+   * Runs the requested elections. If no partitions are specified, the result contains only the
+   * partitions that needed an election.
    */
   public CommandResult.PartitionsDecided elect(Command.ElectLeaders command) {
     List<CommandResult.PartitionDecision> decided = new ArrayList<>();
@@ -55,12 +55,12 @@ public final class RequestedElections {
   private CommandResult.Result elect(Command.PartitionRef ref, boolean unclean) {
     Optional<TopicImage> topic = context.image().topic(ref.topic());
     if (topic.isEmpty()) {
-      return CommandResult.Result.refused(
+      return CommandResult.Result.rejected(
           WireError.UNKNOWN_TOPIC_OR_PARTITION, "No such topic as " + ref.topic());
     }
     List<PartitionImage> partitions = topic.get().partitions();
     if (ref.partition() < 0 || ref.partition() >= partitions.size()) {
-      return CommandResult.Result.refused(
+      return CommandResult.Result.rejected(
           WireError.UNKNOWN_TOPIC_OR_PARTITION,
           "No such partition as " + ref.topic() + "-" + ref.partition());
     }
@@ -70,7 +70,7 @@ public final class RequestedElections {
   private CommandResult.Result elect(PartitionImage partition, boolean unclean) {
     boolean led = partition.leader().filter(context.image()::isLive).isPresent();
     if (unclean) {
-      return led ? notNeeded("The partition has a leader.") : recover(partition);
+      return led ? notNeeded("The partition already has a leader.") : recover(partition);
     }
     if (partition.leader().filter(partition.preferredLeader()::equals).isPresent() && led) {
       return notNeeded("Leader election not needed for topic partition.");
@@ -84,7 +84,9 @@ public final class RequestedElections {
     }
     if (context.image().isDrained(preferred)) {
       return notAvailable(
-          "The preferred leader, broker " + preferred.value() + ", is drained or leaves.");
+          "The preferred leader, broker "
+              + preferred.value()
+              + ", is drained or is being decommissioned.");
     }
     if (!partitionElections.isOpen(partition.id())) {
       partitionElections.startPlanned(partition);
@@ -95,15 +97,15 @@ public final class RequestedElections {
   private CommandResult.Result recover(PartitionImage partition) {
     return partitionElections
         .recover(partition)
-        .map(why -> CommandResult.Result.refused(WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE, why))
+        .map(why -> CommandResult.Result.rejected(WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE, why))
         .orElse(CommandResult.Result.DONE);
   }
 
   private static CommandResult.Result notAvailable(String why) {
-    return CommandResult.Result.refused(WireError.PREFERRED_LEADER_NOT_AVAILABLE, why);
+    return CommandResult.Result.rejected(WireError.PREFERRED_LEADER_NOT_AVAILABLE, why);
   }
 
   private static CommandResult.Result notNeeded(String why) {
-    return CommandResult.Result.refused(WireError.ELECTION_NOT_NEEDED, why);
+    return CommandResult.Result.rejected(WireError.ELECTION_NOT_NEEDED, why);
   }
 }

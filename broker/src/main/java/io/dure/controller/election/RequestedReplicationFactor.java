@@ -6,29 +6,29 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 
 /**
- * Stores the replication factor that was requested for a partition which now has fewer replicas, so
- * that the balancer adds the others once there are brokers for them.
+ * Stores the requested replication factor of a partition that now has fewer replicas, so that the
+ * balancer adds the missing replicas once brokers are available.
  */
 public final class RequestedReplicationFactor {
   private RequestedReplicationFactor() {}
 
   /**
-   * Notes that a partition is left with {@code copies} replicas without a request for that.
+   * Records that a partition was involuntarily reduced to {@code replicaCount} replicas.
    *
    * @param before the number of replicas that it should have had
    */
-  public static void note(
-      ControllerContext context, PartitionImage partition, int before, int copies) {
+  public static void recordIfReduced(
+      ControllerContext context, PartitionImage partition, int before, int replicaCount) {
     boolean byDefault =
         context
             .image()
             .topic(partition.id().topic())
-            .filter(TopicImage::copiesByDefault)
+            .filter(TopicImage::usesDefaultReplicationFactor)
             .isPresent();
-    // The balancer restores the default anyway, except where an operator placed the replicas.
-    boolean remembered = byDefault && !partition.placedByHand();
-    if (!remembered && copies < before && before > partition.askedCopies()) {
-      context.note(new MetadataRecord.ReplicationFactorRequested(partition.id(), before));
+    // The balancer restores the default anyway, except for manually assigned replicas.
+    boolean remembered = byDefault && !partition.manuallyAssigned();
+    if (!remembered && replicaCount < before && before > partition.requestedReplicationFactor()) {
+      context.enqueue(new MetadataRecord.ReplicationFactorRequested(partition.id(), before));
     }
   }
 }

@@ -13,29 +13,30 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds replicas that were fenced for an election which its controller did not finish. In the image
- * their partition has a leader, but they refuse it, and would do so until the next election.
+ * Finds replicas that were fenced for an election that a controller did not finish. In the image
+ * their partition has a leader, but they reject it, and would do so until the next election.
  *
- * <p>A fence of the epoch that the image contains changes nothing at a replica, and a replica that
- * knows a higher epoch answers with that. A new controller asks every replica, and a replica is
- * asked again when its broker becomes live. The question is repeated until it is answered.
+ * <p>A fence with the epoch in the image has no effect on a replica, and a replica that knows a
+ * higher epoch responds with that epoch. A new controller probes every replica, and a replica is
+ * probed again when its broker becomes live. A probe is retried until a response arrives.
  */
 final class StaleFenceProbes {
   private final ControllerContext context;
 
   /**
-   * Per node the partitions it has not answered for, with the time of the first question, in ms.
+   * For each node, the partitions with a pending probe and the time of the first request, in
+   * milliseconds.
    */
   private final Map<NodeId, Map<PartitionId, Long>> waiting = new LinkedHashMap<>();
 
-  private long askedMs;
+  private long requestedMs;
 
   StaleFenceProbes(ControllerContext context) {
     this.context = context;
-    askedMs = context.nowMs();
+    requestedMs = context.nowMs();
   }
 
-  /** Asks the replicas on those of {@code nodes} that are live. */
+  /** Probes the replicas on the live nodes among {@code nodes}. */
   void requestFences(PartitionImage partition, Collection<NodeId> nodes) {
     if (partition.epoch() < 0) {
       return;
@@ -43,14 +44,14 @@ final class StaleFenceProbes {
     for (NodeId node : nodes) {
       if (context.image().isLive(node)) {
         await(partition, List.of(node));
-        context.fence(node, new ControllerEffect.FenceOf(partition.id(), partition.epoch()));
+        context.fence(node, new ControllerEffect.PartitionFence(partition.id(), partition.epoch()));
       }
     }
   }
 
   /**
-   * An election asks the replicas on those of {@code nodes} that are live. Should it end without
-   * the answers of some, these are asked afterwards.
+   * Records that an election is querying the replicas on the live nodes among {@code nodes}. If it
+   * ends before some of them respond, they are probed afterward.
    */
   void await(PartitionImage partition, Collection<NodeId> nodes) {
     for (NodeId node : nodes) {
@@ -63,9 +64,10 @@ final class StaleFenceProbes {
   }
 
   /**
-   * Since when the node has not answered for this partition, in ms; empty: no answer is awaited.
+   * Returns the time in milliseconds since which a probe of the node for this partition has been
+   * pending; empty if no probe is pending.
    */
-  Optional<Long> unansweredSinceMs(NodeId node, PartitionId partition) {
+  Optional<Long> pendingSinceMs(NodeId node, PartitionId partition) {
     return Optional.ofNullable(waiting.getOrDefault(node, Map.of()).get(partition));
   }
 
@@ -81,15 +83,15 @@ final class StaleFenceProbes {
   }
 
   /**
-   * Repeats unanswered questions to nodes that still have a replica. Partitions that are {@code
-   * beingElected} are left out, as the election asks their replicas, but their questions stay open:
-   * an election may end before all have answered.
+   * Resends pending probes to nodes that still have a replica. Partitions that are {@code
+   * beingElected} are skipped, because the election queries their replicas, but their probes remain
+   * pending: an election may end before all replicas have responded.
    */
   void tick(Set<PartitionId> beingElected) {
-    if (waiting.isEmpty() || context.nowMs() - askedMs < context.settings().fenceResendMs()) {
+    if (waiting.isEmpty() || context.nowMs() - requestedMs < context.settings().fenceResendMs()) {
       return;
     }
-    askedMs = context.nowMs();
+    requestedMs = context.nowMs();
     waiting.forEach((node, partitions) ->
         partitions
             .keySet()
@@ -97,7 +99,8 @@ final class StaleFenceProbes {
               Optional<PartitionImage> partition =
                   context.image().partition(id).filter(each -> each.hasMember(node));
               if (partition.isPresent() && !beingElected.contains(id)) {
-                context.fence(node, new ControllerEffect.FenceOf(id, partition.get().epoch()));
+                context.fence(
+                    node, new ControllerEffect.PartitionFence(id, partition.get().epoch()));
               }
               return partition.isEmpty();
             }));

@@ -16,43 +16,45 @@ import java.util.Optional;
 /**
  * Replaces leaders that have reported that they cannot lead.
  *
- * <p>There are two kinds, and their reports are the same. One leader works but cannot commit,
- * because it does not reach enough followers: another is elected if that may help, and ever less
- * often while the next leaders report the same. Until then it stays the leader, since it can still
- * be read. The other is a replica whose disk has failed. It answers no fence, and an election loses
- * nothing.
+ * <p>Two conditions produce the same report. In the first, the leader works but cannot commit,
+ * because it cannot reach enough followers. Another leader is elected if that may help, with
+ * exponential backoff while its successors report the same condition. Until then it remains the
+ * leader, since it can still serve reads. In the second, the replica's disk has failed. It does not
+ * respond to fences, and an election has no downside.
  */
 public final class StuckLeaders {
-  private static final long FIRST_BACKOFF_MS = 4_000;
-  private static final long LAST_BACKOFF_MS = 60_000;
+  private static final long INITIAL_BACKOFF_MS = 4_000;
+  private static final long MAX_BACKOFF_MS = 60_000;
 
   /**
-   * How long a partition must be without reports before its backoff starts anew. Checked once in
-   * this time, so it may take twice as long.
+   * How long a partition must go without reports before its backoff is reset. Checked once per
+   * interval, so the reset may take twice as long.
    */
-  private static final long FORGET_MS = 60_000;
+  private static final long REPORT_EXPIRY_MS = 60_000;
 
   /**
-   * A leader that has not answered a fence for this long, but still sends reports, has a failed
+   * A leader that has not responded to a fence for this long, but still sends reports, has a failed
    * disk.
    */
-  private static final long NO_ANSWER_MS = 1_000;
+  private static final long PROBE_TIMEOUT_MS = 1_000;
 
-  /** A replica that could not lead is not preferred for so long: it would stop writes again. */
-  private static final long NOT_AGAIN_MS = 30_000;
+  /**
+   * How long a replica that could not lead is not preferred, because it would stall writes again.
+   */
+  private static final long EXCLUSION_MS = 30_000;
 
   private final ControllerContext context;
   private final BrokerLiveness liveness;
   private final PartitionElections partitionElections;
   private final Map<PartitionId, Reports> reports = new HashMap<>();
-  private long forgottenMs;
+  private long lastExpiryCheckMs;
 
   /** The reports about one partition. */
   private static final class Reports {
     private final List<NodeId> leaders = new ArrayList<>();
     private long lastMs;
-    private long againMs;
-    private long backoffMs = FIRST_BACKOFF_MS;
+    private long retryAtMs;
+    private long backoffMs = INITIAL_BACKOFF_MS;
   }
 
   public StuckLeaders(
@@ -60,35 +62,38 @@ public final class StuckLeaders {
     this.context = context;
     this.liveness = liveness;
     this.partitionElections = partitionElections;
-    forgottenMs = context.nowMs();
+    lastExpiryCheckMs = context.nowMs();
   }
 
-  public void reported(ControllerEvent.CannotLeadReported event) {
+  public void onReported(ControllerEvent.CannotLeadReported event) {
     context
         .image()
         .partition(event.partition())
         .filter(partition -> partition.epoch() == event.epoch())
         .filter(partition -> partition.leader().equals(Optional.of(event.from())))
         .filter(partition -> !partitionElections.isOpen(partition.id()))
-        .ifPresent(partition -> reported(partition, event.from()));
+        .ifPresent(partition -> onReported(partition, event.from()));
   }
 
-  /** Whether the replica has reported lately that it cannot lead, and another leads since. */
+  /**
+   * Returns whether the replica has recently reported that it cannot lead and has since been
+   * replaced.
+   */
   boolean couldNotLead(PartitionId partition, NodeId replica) {
     Reports all = reports.get(partition);
     return all != null
         && all.leaders.contains(replica)
-        && context.nowMs() - all.lastMs < NOT_AGAIN_MS;
+        && context.nowMs() - all.lastMs < EXCLUSION_MS;
   }
 
-  private void reported(PartitionImage partition, NodeId leader) {
-    forgetOld();
+  private void onReported(PartitionImage partition, NodeId leader) {
+    expireReports();
     long nowMs = context.nowMs();
     Reports all = reports.computeIfAbsent(partition.id(), _ -> new Reports());
     all.lastMs = nowMs;
-    if ((nowMs >= all.againMs && mayHelp(partition)) || hasFailed(partition, leader)) {
-      all.againMs = nowMs + all.backoffMs;
-      all.backoffMs = Math.min(LAST_BACKOFF_MS, 2 * all.backoffMs);
+    if ((nowMs >= all.retryAtMs && mayHelp(partition)) || probeForDiskFailure(partition, leader)) {
+      all.retryAtMs = nowMs + all.backoffMs;
+      all.backoffMs = Math.min(MAX_BACKOFF_MS, 2 * all.backoffMs);
       all.leaders.remove(leader);
       all.leaders.add(leader);
       partitionElections.startWithout(partition, all.leaders);
@@ -96,37 +101,38 @@ public final class StuckLeaders {
   }
 
   /**
-   * Whether enough replicas were heard lately for the election to end and for the next leader to
-   * commit.
+   * Returns whether enough replicas were seen recently for the election to complete and for the
+   * next leader to commit.
    */
   private boolean mayHelp(PartitionImage partition) {
     return partition.replicas().size() > 1
-        && heard(partition.votingSet()) >= partition.votingSet().commitQuorum()
-        && partition.votingSets().stream().allMatch(set -> heard(set) >= set.answersNeeded());
+        && recentlySeenCount(partition.votingSet()) >= partition.votingSet().commitQuorum()
+        && partition.votingSets().stream()
+            .allMatch(set -> recentlySeenCount(set) >= set.requiredResponses());
   }
 
-  private long heard(VotingSet set) {
-    return set.replicas().stream().filter(liveness::isHeardLately).count();
+  private long recentlySeenCount(VotingSet set) {
+    return set.replicas().stream().filter(liveness::wasSeenRecently).count();
   }
 
   /**
-   * Whether the replica's disk has failed. Asks the replica for the fence of its own epoch, which
-   * changes nothing there, and waits for the answer; a probe that was sent for another reason
-   * counts as well.
+   * Returns whether the replica's disk has failed. Sends the replica a fence with its own epoch,
+   * which has no effect on it, and waits for the response; a probe that was sent for another reason
+   * also counts.
    */
-  private boolean hasFailed(PartitionImage partition, NodeId leader) {
-    Optional<Long> sinceMs = partitionElections.unansweredSinceMs(leader, partition.id());
+  private boolean probeForDiskFailure(PartitionImage partition, NodeId leader) {
+    Optional<Long> sinceMs = partitionElections.pendingSinceMs(leader, partition.id());
     if (sinceMs.isEmpty()) {
       partitionElections.probe(partition, leader);
     }
-    return sinceMs.filter(ms -> context.nowMs() - ms >= NO_ANSWER_MS).isPresent();
+    return sinceMs.filter(ms -> context.nowMs() - ms >= PROBE_TIMEOUT_MS).isPresent();
   }
 
-  private void forgetOld() {
+  private void expireReports() {
     long nowMs = context.nowMs();
-    if (nowMs - forgottenMs >= FORGET_MS) {
-      forgottenMs = nowMs;
-      reports.values().removeIf(each -> nowMs - each.lastMs >= FORGET_MS);
+    if (nowMs - lastExpiryCheckMs >= REPORT_EXPIRY_MS) {
+      lastExpiryCheckMs = nowMs;
+      reports.values().removeIf(each -> nowMs - each.lastMs >= REPORT_EXPIRY_MS);
     }
   }
 }

@@ -11,59 +11,62 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Changes the voting sets of partitions: to the replicas of a reassignment, once each of them is in
- * sync, and to the commit quorum that the settings ask for. A voting set never changes within an
- * epoch, so each change is a planned election.
+ * Changes the voting sets of partitions: to the replicas of a reassignment, once all of them are in
+ * sync, and to the configured commit quorum. A voting set never changes within an epoch, so each
+ * change is a planned election.
  *
- * <p>A change begins only when the previous one is complete, that is when the current epoch is
- * known to be open. So at most two voting sets have to answer an election, unless leaders die
- * during a change.
+ * <p>A change starts only when the previous change is complete, that is, when the current epoch is
+ * known to be open. At most two voting sets therefore have to respond in an election, unless
+ * leaders fail during a change.
  *
- * <p>While a partition changes its epoch, writes to it wait, and so do writes to other partitions
- * that a producer sent in the same request. The changes that the balancer wants are therefore
- * gathered and made together, for a small part of the cluster at a time, with pauses in between;
- * also, a broker that has just started is slow at first. Changes that an operator requests do not
- * wait.
+ * <p>While a partition changes its epoch, writes to it are delayed, as are writes to other
+ * partitions in the same produce request. The balancer's changes are therefore batched, for a small
+ * part of the cluster at a time and with pauses in between; in addition, a broker that has just
+ * started is initially slow. Changes requested by an operator are not delayed.
  */
 public final class VotingSetChanges {
-  private static final long FIRST_BACKOFF_MS = 500;
-  private static final long LAST_BACKOFF_MS = 30_000;
-
-  /** Shortest interval between two checks, as each reads all partitions while some change. */
-  private static final long LOOK_EVERY_MS = 250;
+  private static final long INITIAL_BACKOFF_MS = 500;
+  private static final long MAX_BACKOFF_MS = 30_000;
 
   /**
-   * Smallest limit of partitions that change together. The limit is one in {@link #ONE_IN} of all
-   * partitions, but at most {@link #MOST_TOGETHER}, as producers notice larger batches.
+   * The minimum interval between checks, because each check reads all partitions while any are
+   * changing.
    */
-  private static final int FEW_TOGETHER = 10;
+  private static final long CHECK_INTERVAL_MS = 250;
 
-  private static final int MOST_TOGETHER = 100;
-  private static final int ONE_IN = 64;
+  /**
+   * The lower bound on the batch size. The batch size is the number of partitions divided by {@link
+   * #BATCH_DIVISOR}, but at most {@link #MAX_BATCH_SIZE}, because larger batches are noticeable to
+   * producers.
+   */
+  private static final int MIN_BATCH_SIZE = 10;
 
-  private static final long NOTHING_GATHERED = Long.MAX_VALUE;
+  private static final int MAX_BATCH_SIZE = 100;
+  private static final int BATCH_DIVISOR = 64;
+
+  private static final long NO_BATCH = Long.MAX_VALUE;
 
   private static final long NEVER = -1;
 
   private final ControllerContext context;
   private final PartitionElections partitionElections;
   private final Map<PartitionId, Attempt> attempts = new HashMap<>();
-  private long lookedMs;
-  private long gatheringSinceMs = NOTHING_GATHERED;
+  private long lastCheckMs;
+  private long batchStartMs = NO_BATCH;
 
-  /** The context's revision in which every partition has the voting set that it should have. */
+  /** The context revision at which every partition had its target voting set. */
   private long settledRevision = NEVER;
 
-  /** A failed or running attempt, which is not repeated before {@code againMs}. */
-  private record Attempt(long againMs, long backoffMs) {}
+  /** A failed or running attempt, which is not retried before {@code retryAtMs}. */
+  private record Attempt(long retryAtMs, long backoffMs) {}
 
   public VotingSetChanges(ControllerContext context, PartitionElections partitionElections) {
     this.context = context;
     this.partitionElections = partitionElections;
-    lookedMs = context.nowMs();
+    lastCheckMs = context.nowMs();
   }
 
-  /** The voting set that the next planned epoch of the partition should have. */
+  /** Returns the voting set that the next planned epoch of the partition should have. */
   static VotingSet wanted(ControllerContext context, PartitionImage partition) {
     return context
         .image()
@@ -80,7 +83,7 @@ public final class VotingSetChanges {
   }
 
   /**
-   * Whether all replicas of the target are live and in sync, so that the next epoch opens without
+   * Returns whether all target replicas are live and in sync, so that the next epoch opens without
    * delay.
    */
   private static boolean targetIsReady(ControllerContext context, PartitionImage partition) {
@@ -92,10 +95,11 @@ public final class VotingSetChanges {
   public void tick() {
     long nowMs = context.nowMs();
     if (settledRevision == context.revision()
-        || nowMs - lookedMs < Math.min(LOOK_EVERY_MS, context.settings().gatherChangesMs())) {
+        || nowMs - lastCheckMs
+            < Math.min(CHECK_INTERVAL_MS, context.settings().changeBatchDelayMs())) {
       return;
     }
-    lookedMs = nowMs;
+    lastCheckMs = nowMs;
     long revision = context.revision();
     boolean settled = true;
     attempts.keySet().removeIf(id -> context.image().partition(id).isEmpty());
@@ -120,33 +124,34 @@ public final class VotingSetChanges {
     }
     settledRevision = settled ? revision : NEVER;
     if (gathered.isEmpty()) {
-      gatheringSinceMs = NOTHING_GATHERED;
-    } else if (gatheringSinceMs == NOTHING_GATHERED) {
-      gatheringSinceMs = nowMs;
-    } else if (nowMs - gatheringSinceMs >= context.settings().gatherChangesMs()) {
-      gatheringSinceMs = NOTHING_GATHERED;
-      gathered.stream().limit(together()).forEach(this::begin);
+      batchStartMs = NO_BATCH;
+    } else if (batchStartMs == NO_BATCH) {
+      batchStartMs = nowMs;
+    } else if (nowMs - batchStartMs >= context.settings().changeBatchDelayMs()) {
+      batchStartMs = NO_BATCH;
+      gathered.stream().limit(batchSize()).forEach(this::begin);
     }
   }
 
-  private long together() {
-    return Math.clamp(context.image().partitionCount() / ONE_IN, FEW_TOGETHER, MOST_TOGETHER);
+  private long batchSize() {
+    return Math.clamp(
+        context.image().partitionCount() / BATCH_DIVISOR, MIN_BATCH_SIZE, MAX_BATCH_SIZE);
   }
 
   /**
-   * Whether an operator requested the change: these replicas, or another commit quorum of the same
-   * ones.
+   * Returns whether an operator requested the change, either of the replicas or of the commit
+   * quorum.
    */
   private static boolean isUrgent(PartitionImage partition) {
-    return partition.placedByHand() || partition.target().isEmpty();
+    return partition.manuallyAssigned() || partition.target().isEmpty();
   }
 
   private void begin(PartitionImage partition) {
-    note(partition.id());
+    recordAttempt(partition.id());
     partitionElections.startPlanned(partition);
   }
 
-  /** Whether the partition has nothing to change before the image changes. */
+  /** Returns whether the partition needs no change until the image changes. */
   private boolean isSettled(int minInSync, PartitionImage partition) {
     return partition.epoch() < 0
         || !partition.earlier().isEmpty()
@@ -157,15 +162,15 @@ public final class VotingSetChanges {
     Attempt attempt = attempts.get(partition.id());
     return partition.leader().filter(context.image()::isLive).isPresent()
         && !partitionElections.isOpen(partition.id())
-        && (attempt == null || context.nowMs() >= attempt.againMs);
+        && (attempt == null || context.nowMs() >= attempt.retryAtMs);
   }
 
-  private void note(PartitionId partition) {
+  private void recordAttempt(PartitionId partition) {
     attempts.merge(
         partition,
-        new Attempt(context.nowMs() + FIRST_BACKOFF_MS, FIRST_BACKOFF_MS),
+        new Attempt(context.nowMs() + INITIAL_BACKOFF_MS, INITIAL_BACKOFF_MS),
         (old, _) -> {
-          long backoffMs = Math.min(LAST_BACKOFF_MS, 2 * old.backoffMs);
+          long backoffMs = Math.min(MAX_BACKOFF_MS, 2 * old.backoffMs);
           return new Attempt(context.nowMs() + backoffMs, backoffMs);
         });
   }

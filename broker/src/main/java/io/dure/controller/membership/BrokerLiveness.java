@@ -14,114 +14,117 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Decides which brokers are live, by the time of the last message from each. A broker is fenced in
- * the metadata when it was silent for too long or is known to have ended, and unfenced when the
- * same process is heard again. The timeout of a broker that is fenced by mistake again and again
- * grows.
+ * Decides which brokers are live, based on the time of the last message from each. A broker is
+ * fenced in the metadata when it times out or is known to have exited, and unfenced when a message
+ * from the same process arrives again. The timeout grows for a broker that is repeatedly fenced by
+ * mistake.
  */
 public final class BrokerLiveness {
   private final ControllerContext context;
-  private final Map<NodeId, Long> heardMs = new HashMap<>();
-  private final Map<NodeId, AdaptiveTimeout> patience = new HashMap<>();
+  private final Map<NodeId, Long> lastSeenMs = new HashMap<>();
+  private final Map<NodeId, AdaptiveTimeout> timeouts = new HashMap<>();
   private long tickMs;
 
-  /** Gives all brokers the full timeout, as a new controller has heard none of them yet. */
+  /**
+   * Gives all brokers the full timeout, because a new controller has not received any messages from
+   * them yet.
+   */
   public BrokerLiveness(ControllerContext context) {
     this.context = context;
     tickMs = context.nowMs();
-    context.image().brokers().forEach(broker -> heardMs.put(broker.node(), tickMs));
+    context.image().brokers().forEach(broker -> lastSeenMs.put(broker.node(), tickMs));
   }
 
-  /** Records that a process was heard, and returns its broker if that made it live again. */
-  public Optional<NodeId> onHeard(NodeId node, UUID process) {
+  /** Records a message from a process, and returns its broker if the message made it live again. */
+  public Optional<NodeId> onContact(NodeId node, UUID process) {
     Optional<BrokerImage> broker =
         context.image().broker(node).filter(known -> known.process().equals(process));
     if (broker.isEmpty()) {
       return Optional.empty();
     }
-    Long beforeMs = heardMs.put(node, context.nowMs());
+    Long beforeMs = lastSeenMs.put(node, context.nowMs());
     if (broker.get().live()) {
       if (beforeMs != null) {
-        patienceWith(node).outlasted(context.nowMs() - beforeMs - pauseMs(), context.nowMs());
+        timeoutOf(node).recordNearMiss(context.nowMs() - beforeMs - pauseMs(), context.nowMs());
       }
       return Optional.empty();
     }
     context.append(List.of(new MetadataRecord.BrokerUnfenced(node, broker.get().incarnation())));
-    patienceWith(node).tried(context.nowMs());
+    timeoutOf(node).recordTimeout(context.nowMs());
     return Optional.of(node);
   }
 
-  void registered(NodeId node) {
-    heardMs.put(node, context.nowMs());
+  void onRegistered(NodeId node) {
+    lastSeenMs.put(node, context.nowMs());
   }
 
-  /** Whether the broker is live and has been heard within its timeout. */
-  boolean isHeard(NodeId node) {
-    return context.image().isLive(node) && !isSilent(node);
+  /** Returns whether the broker is live and was seen within its timeout. */
+  boolean isResponsive(NodeId node) {
+    return context.image().isLive(node) && !isTimedOut(node);
   }
 
   /**
-   * Whether the broker has been heard within the usual timeout, even if its own timeout is longer
-   * now.
+   * Returns whether the broker was seen within the base timeout, even if its own timeout is
+   * currently longer.
    */
-  public boolean isHeardLately(NodeId node) {
-    Long atMs = heardMs.get(node);
+  public boolean wasSeenRecently(NodeId node) {
+    Long atMs = lastSeenMs.get(node);
     return context.image().isLive(node)
         && (node.equals(context.self())
-            || (atMs != null && context.nowMs() - atMs < context.settings().brokerSilenceMs()));
+            || (atMs != null && context.nowMs() - atMs < context.settings().brokerTimeoutMs()));
   }
 
   /**
-   * Fences a broker whose process has ended, and returns it if it was live. This node itself is
-   * never fenced, whatever others report.
+   * Fences a broker whose process has exited, and returns it if it was live. The local node is
+   * never fenced, regardless of what other nodes report.
    */
   public List<NodeId> onGone(NodeId node) {
     if (node.equals(context.self())) {
       return List.of();
     }
-    heardMs.remove(node);
+    lastSeenMs.remove(node);
     return context.image().isLive(node) ? fence(List.of(node)) : List.of();
   }
 
-  /** Fences the brokers that were silent for too long, and returns them. */
+  /** Fences and returns the brokers that have timed out. */
   public List<NodeId> tick() {
-    forgivePause();
+    discountPause();
     List<NodeId> silent = new ArrayList<>();
     for (BrokerImage broker : context.image().brokers()) {
-      if (broker.live() && !broker.node().equals(context.self()) && isSilent(broker.node())) {
+      if (broker.live() && !broker.node().equals(context.self()) && isTimedOut(broker.node())) {
         silent.add(broker.node());
       }
     }
     return fence(silent);
   }
 
-  private void forgivePause() {
+  private void discountPause() {
     long pauseMs = pauseMs();
     tickMs = context.nowMs();
     if (pauseMs > 0) {
-      heardMs.replaceAll((_, atMs) -> Math.min(tickMs, atMs + pauseMs));
+      lastSeenMs.replaceAll((_, atMs) -> Math.min(tickMs, atMs + pauseMs));
     }
   }
 
   /**
-   * How long this process was paused since the last tick; 0 if for less than half the timeout.
-   * Messages that the brokers sent meanwhile are read late, so the pause does not count as their
-   * silence: it neither fences them nor makes their timeouts longer.
+   * Returns how long this process was paused since the last tick, or 0 if the pause was shorter
+   * than half the timeout. Messages that the brokers sent during the pause are read late, so the
+   * pause does not count against the brokers: it neither fences them nor extends their timeouts.
    */
   private long pauseMs() {
     long sinceTickMs = context.nowMs() - tickMs;
-    return sinceTickMs >= context.settings().brokerSilenceMs() / 2 ? sinceTickMs : 0;
+    return sinceTickMs >= context.settings().brokerTimeoutMs() / 2 ? sinceTickMs : 0;
   }
 
-  private boolean isSilent(NodeId node) {
-    Long atMs = heardMs.get(node);
-    return atMs == null || context.nowMs() - atMs >= patienceWith(node).waitMs(context.nowMs());
+  private boolean isTimedOut(NodeId node) {
+    Long atMs = lastSeenMs.get(node);
+    return atMs == null || context.nowMs() - atMs >= timeoutOf(node).timeoutMs(context.nowMs());
   }
 
-  private AdaptiveTimeout patienceWith(NodeId node) {
+  private AdaptiveTimeout timeoutOf(NodeId node) {
     ControllerSettings settings = context.settings();
-    return patience.computeIfAbsent(
-        node, _ -> new AdaptiveTimeout(settings.brokerSilenceMs(), settings.silenceDoublings()));
+    return timeouts.computeIfAbsent(
+        node, _ -> new AdaptiveTimeout(settings.brokerTimeoutMs(), settings.maxTimeoutDoublings()));
   }
 
   private List<NodeId> fence(List<NodeId> nodes) {

@@ -13,23 +13,23 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Registers broker processes: each gets an incarnation of its own, and a node id belongs to one
- * live process.
+ * Registers broker processes. Each process gets a unique incarnation, and a node ID belongs to only
+ * one live process.
  */
 public final class BrokerRegistrations {
-  private static final int MAX_OVER = 1_000;
+  private static final int MAX_REPLACED = 1_000;
 
   private final ControllerContext context;
   private final BrokerLiveness liveness;
 
-  private static final long NOT_ASKED = -1;
+  private static final long NO_REQUEST = -1;
 
   /**
-   * Replaced processes, with the time of their first registration request since. A late request may
-   * itself have caused the replacement, so a process that keeps asking while no other is heard
-   * under its id is registered again.
+   * Replaced processes, with the time of their first registration request after the replacement.
+   * The replacement may itself have been caused by a delayed request, so a process that keeps
+   * retrying while no other process is seen under its ID is registered again.
    */
-  private final LinkedHashMap<UUID, Long> over = new LinkedHashMap<>();
+  private final LinkedHashMap<UUID, Long> replaced = new LinkedHashMap<>();
 
   public BrokerRegistrations(ControllerContext context, BrokerLiveness liveness) {
     this.context = context;
@@ -43,44 +43,44 @@ public final class BrokerRegistrations {
     NodeId node = request.node();
     Optional<BrokerImage> known = context.image().broker(node);
     if (known.isPresent() && known.get().process().equals(request.process())) {
-      // A repeated request. It may be late, so it does not show that the process is alive.
+      // A duplicate request. It may be delayed, so it does not prove that the process is alive.
       return Optional.empty();
     }
-    Optional<FeatureMismatch> misfit =
+    Optional<FeatureMismatch> mismatch =
         FeatureMismatch.between(context.image().features(), request.features());
-    if (misfit.isPresent()) {
-      context.refuseRegistration(
-          node, request.process(), misfit.get().told(node, request.endpoint()));
+    if (mismatch.isPresent()) {
+      context.rejectRegistration(
+          node, request.process(), mismatch.get().message(node, request.endpoint()));
       return Optional.empty();
     }
-    // This process is the only one with the id of this node, so any other registered under it has
-    // ended.
-    boolean taken = !node.equals(context.self()) && liveness.isHeard(node);
-    if (isOver(request.process(), taken)) {
-      context.refuseRegistration(
+    // This process is the only one with the local node ID, so any other process registered under it
+    // has exited.
+    boolean taken = !node.equals(context.self()) && liveness.isResponsive(node);
+    if (checkReplaced(request.process(), taken)) {
+      context.rejectRegistration(
           node,
           request.process(),
-          "another process has taken the place of this one as node "
+          "another process has replaced this one as broker "
               + node.value()
-              + "; restart it");
+              + "; restart this process");
       return Optional.empty();
     }
-    over.remove(request.process());
+    replaced.remove(request.process());
     if (known.isPresent() && taken) {
-      context.refuseRegistration(
+      context.rejectRegistration(
           node,
           request.process(),
-          "node id "
+          "broker ID "
               + node.value()
-              + " belongs to a live process at "
+              + " is in use by a live process at "
               + known.get().endpoint()
-              + "; stop that one or start this one with another --node id");
+              + "; stop that process or start this one with a different --node ID");
       return Optional.empty();
     }
-    known.map(BrokerImage::process).ifPresent(this::endLifeOf);
+    known.map(BrokerImage::process).ifPresent(this::markReplaced);
     context.flush();
-    // A node that holds replicas remains a broker, because clients must be able to reach it.
-    boolean controllerOnly = request.controllerOnly() && context.loads().copies(node) == 0;
+    // A node that hosts replicas remains a broker, because clients must be able to reach it.
+    boolean controllerOnly = request.controllerOnly() && context.loads().replicaCount(node) == 0;
     context.append(
         List.of(
             new MetadataRecord.BrokerRegistered(
@@ -93,35 +93,38 @@ public final class BrokerRegistrations {
                 controllerOnly,
                 request.recordedInDirectory())));
     raiseLevelOfDefaults();
-    liveness.registered(node);
+    liveness.onRegistered(node);
     return Optional.of(node);
   }
 
-  /** Reaches the level that the brokers' own default for topics asks for, once all support it. */
+  /**
+   * Raises the feature level that the brokers' static topic defaults require, once all brokers
+   * support it.
+   */
   private void raiseLevelOfDefaults() {
-    FeatureLevel level = FeatureLevel.ofSettings(context.settings().started());
+    FeatureLevel level = FeatureLevel.ofSettings(context.settings().staticDefaults());
     if (!level.isReached(context.image()) && level.rejection(context.image()).isEmpty()) {
       context.append(List.of(level.record()));
     }
   }
 
-  private boolean isOver(UUID process, boolean taken) {
-    Long askedMs = over.get(process);
-    if (askedMs == null) {
+  private boolean checkReplaced(UUID process, boolean taken) {
+    Long requestedMs = replaced.get(process);
+    if (requestedMs == null) {
       return false;
     }
-    if (askedMs == NOT_ASKED) {
-      over.put(process, context.nowMs());
+    if (requestedMs == NO_REQUEST) {
+      replaced.put(process, context.nowMs());
     }
     return taken
-        || askedMs == NOT_ASKED
-        || context.nowMs() - askedMs < context.settings().brokerSilenceMs();
+        || requestedMs == NO_REQUEST
+        || context.nowMs() - requestedMs < context.settings().brokerTimeoutMs();
   }
 
-  private void endLifeOf(UUID process) {
-    over.put(process, NOT_ASKED);
-    if (over.size() > MAX_OVER) {
-      over.pollFirstEntry();
+  private void markReplaced(UUID process) {
+    replaced.put(process, NO_REQUEST);
+    if (replaced.size() > MAX_REPLACED) {
+      replaced.pollFirstEntry();
     }
   }
 }

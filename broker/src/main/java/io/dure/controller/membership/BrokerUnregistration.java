@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Unregisters brokers that will not return. Kafka unregisters any broker; this controller only one
- * that is dead, has no replicas and is no voter, because its replicas would stay missing without
- * notice.
+ * Unregisters brokers that will not return. Kafka unregisters any broker; this controller requires
+ * that the broker is offline, has no replicas and is not a voter, because its replicas would
+ * otherwise go missing unnoticed.
  */
 public final class BrokerUnregistration {
   private final ControllerContext context;
@@ -36,25 +36,27 @@ public final class BrokerUnregistration {
   private CommandResult.Result result(NodeId node) {
     Optional<BrokerImage> broker = context.image().broker(node);
     if (broker.isEmpty()) {
-      return CommandResult.Result.refused(
+      return CommandResult.Result.rejected(
           WireError.BROKER_ID_NOT_REGISTERED,
           "Broker ID " + node.value() + " is not currently registered");
     }
     if (broker.get().live()) {
-      return refused("Broker " + node.value() + " is alive: stop it first.");
+      return rejected("Broker " + node.value() + " is still running. Stop it first.");
     }
     if (context.isVoter(node)) {
-      return refused(
-          "Broker " + node.value() + " votes for the controller and cannot be forgotten.");
-    }
-    int copies = context.loads().copies(node);
-    if (copies > 0) {
-      return refused(
+      return rejected(
           "Broker "
               + node.value()
-              + " keeps copies of "
-              + copies
-              + " partitions: decommission it first ("
+              + " is a voter of the metadata quorum and cannot be unregistered.");
+    }
+    int replicaCount = context.loads().replicaCount(node);
+    if (replicaCount > 0) {
+      return rejected(
+          "Broker "
+              + node.value()
+              + " hosts replicas of "
+              + replicaCount
+              + " partitions. Decommission it first ("
               + DURE
               + " broker decommission).");
     }
@@ -62,7 +64,10 @@ public final class BrokerUnregistration {
     return CommandResult.Result.DONE;
   }
 
-  /** The records that remove the broker and its settings, as another broker may get its id. */
+  /**
+   * Returns the records that remove the broker and its settings, since another broker may reuse its
+   * ID.
+   */
   public static List<MetadataRecord> records(ClusterImage image, NodeId node) {
     List<MetadataRecord> records = new ArrayList<>();
     ConfigResource resource = ConfigResource.broker(node);
@@ -83,7 +88,7 @@ public final class BrokerUnregistration {
     return records;
   }
 
-  private static CommandResult.Result refused(String why) {
-    return CommandResult.Result.refused(WireError.POLICY_VIOLATION, why);
+  private static CommandResult.Result rejected(String why) {
+    return CommandResult.Result.rejected(WireError.POLICY_VIOLATION, why);
   }
 }

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Chooses the voters of the metadata quorum: one of one or two brokers, three of three or four,
- * five of five and more, in different racks where possible. Makes one change at a time, adds a
- * voter before it removes one, and never leaves the new voters without a majority in sync. A dead
- * voter is replaced after a while if another broker can take its place; the number of voters falls
- * only with the number of brokers.
+ * Chooses the voters of the metadata quorum: one voter for one or two brokers, three for three or
+ * four, and five for five or more, in different racks where possible. Makes one change at a time,
+ * adds a voter before it removes one, and never leaves the new voter set without an in-sync
+ * majority. An offline voter is replaced after a grace period if another broker is available; the
+ * number of voters decreases only with the number of brokers.
  */
 public final class QuorumVoterPlanner {
   private static final long VOTER_GRACE_MS = 60_000;
@@ -26,8 +26,8 @@ public final class QuorumVoterPlanner {
   private final ControllerContext context;
 
   /**
-   * Since when each dead voter has been dead. A new controller does not know that, so the wait
-   * begins anew.
+   * The time at which each offline voter went offline. A new controller does not know these times,
+   * so the grace period restarts.
    */
   private final Map<NodeId, Long> deadSinceMs = new HashMap<>();
 
@@ -36,18 +36,20 @@ public final class QuorumVoterPlanner {
   }
 
   /** Changes one voter if necessary. Called when the previous change is committed. */
-  public void settled(Set<NodeId> inSync) {
+  public void onQuorumSettled(Set<NodeId> inSync) {
     List<NodeId> voters = context.image().voters();
-    watch(voters);
+    trackOfflineVoters(voters);
     Optional<List<NodeId>> next =
-        voters.size() > target() ? oneFewer(voters, inSync) : oneMore(voters, inSync);
+        voters.size() > target()
+            ? withVoterRemoved(voters, inSync)
+            : withVoterAdded(voters, inSync);
     next.filter(wanted -> hasMajority(wanted, inSync))
         .ifPresent(wanted ->
             context.append(
                 List.of(new MetadataRecord.VotersChanged(wanted.stream().sorted().toList()))));
   }
 
-  private void watch(List<NodeId> voters) {
+  private void trackOfflineVoters(List<NodeId> voters) {
     deadSinceMs.keySet().retainAll(voters);
     for (NodeId voter : voters) {
       if (context.image().isLive(voter)) {
@@ -65,27 +67,27 @@ public final class QuorumVoterPlanner {
     return members.size() >= 5 ? 5 : members.size() >= 3 ? 3 : 1;
   }
 
-  private boolean stays(BrokerImage broker) {
+  private boolean isStaying(BrokerImage broker) {
     return !context.image().isLeaving(broker.node());
   }
 
   /**
-   * Whether the node belongs to the cluster. A voter that is not registered is a founder that has
-   * not started yet, as voters cannot be unregistered.
+   * Returns whether the node belongs to the cluster. An unregistered voter is an initial voter that
+   * has not started yet, because voters cannot be unregistered.
    */
   private boolean isMember(NodeId node) {
-    return context.image().broker(node).map(this::stays).orElse(true);
+    return context.image().broker(node).map(this::isStaying).orElse(true);
   }
 
-  /** Whether the voter is a member that is live or has not been dead for long. */
-  private boolean isGood(NodeId voter) {
+  /** Returns whether the voter is a member that is live or still within its grace period. */
+  private boolean isHealthy(NodeId voter) {
     Long since = deadSinceMs.get(voter);
     return isMember(voter) && (since == null || context.nowMs() - since < graceMs());
   }
 
   /**
-   * How long a dead voter keeps its vote. Another voter costs nothing, so this is shorter than the
-   * grace period for replicas.
+   * Returns how long an offline voter remains a voter. Adding a voter is cheap, so this is shorter
+   * than the grace period for replicas.
    */
   private long graceMs() {
     return Math.min(VOTER_GRACE_MS, context.settings().balance().graceMs());
@@ -97,16 +99,16 @@ public final class QuorumVoterPlanner {
 
   // ---- adding a voter ----
 
-  private Optional<List<NodeId>> oneMore(List<NodeId> voters, Set<NodeId> inSync) {
-    if (voters.stream().filter(this::isGood).count() >= target()) {
+  private Optional<List<NodeId>> withVoterAdded(List<NodeId> voters, Set<NodeId> inSync) {
+    if (voters.stream().filter(this::isHealthy).count() >= target()) {
       return Optional.empty();
     }
     return context.image().brokers().stream()
-        .filter(broker -> broker.live() && stays(broker))
+        .filter(broker -> broker.live() && isStaying(broker))
         .map(BrokerImage::node)
         .filter(node -> inSync.contains(node) && !voters.contains(node))
         .min(
-            Comparator.comparingLong((NodeId node) -> sharers(node, voters))
+            Comparator.comparingLong((NodeId node) -> votersInSameRack(node, voters))
                 .thenComparing(Comparator.naturalOrder()))
         .map(added -> {
           List<NodeId> next = new ArrayList<>(voters);
@@ -115,13 +117,13 @@ public final class QuorumVoterPlanner {
         });
   }
 
-  /** Number of other good voters in the node's rack; 0 for a node without a rack. */
-  private long sharers(NodeId node, List<NodeId> voters) {
+  /** Returns the number of other healthy voters in the node's rack; 0 for a node without a rack. */
+  private long votersInSameRack(NodeId node, List<NodeId> voters) {
     Optional<String> rack = rack(node);
     return rack.isEmpty()
         ? 0
         : voters.stream()
-            .filter(other -> !other.equals(node) && isGood(other) && rack.equals(rack(other)))
+            .filter(other -> !other.equals(node) && isHealthy(other) && rack.equals(rack(other)))
             .count();
   }
 
@@ -132,16 +134,17 @@ public final class QuorumVoterPlanner {
   // ---- removing a voter ----
 
   /**
-   * Removes the least useful voter. This leader itself is removed only if it leaves the cluster.
+   * Removes the least useful voter. The current leader is removed only if it is leaving the
+   * cluster.
    */
-  private Optional<List<NodeId>> oneFewer(List<NodeId> voters, Set<NodeId> inSync) {
+  private Optional<List<NodeId>> withVoterRemoved(List<NodeId> voters, Set<NodeId> inSync) {
     return voters.stream()
         .filter(voter -> !voter.equals(context.self()) || !isMember(voter))
         .min(
             Comparator.comparing(this::isMember)
-                .thenComparing(this::isGood)
+                .thenComparing(this::isHealthy)
                 .thenComparing(inSync::contains)
-                .thenComparing(voter -> -sharers(voter, voters))
+                .thenComparing(voter -> -votersInSameRack(voter, voters))
                 .thenComparing(Comparator.reverseOrder()))
         .map(removed -> voters.stream().filter(voter -> !voter.equals(removed)).toList());
   }

@@ -15,13 +15,15 @@ import java.util.Set;
 
 /** Creates and deletes ACLs. */
 public final class AclChanges {
-  /** Bound of the ACLs in one response, as several filters may select the same. */
+  /** The maximum number of ACLs in one response, since several filters may match the same ACL. */
   private static final int MAX_SELECTED = 10 * SecurityRecords.MAX_RECORDS;
 
-  /** Bound of the filters in one request that look at all ACLs of a principal, or at all. */
+  /**
+   * The maximum number of filters in one request that scan all ACLs of a principal, or all ACLs.
+   */
   private static final int MAX_WITHOUT_NAME = 100;
 
-  /** Bound of those that look at all; each may take some 20 ms. */
+  /** The maximum number of filters that scan all ACLs; each may take about 20 ms. */
   private static final int MAX_WITHOUT_NAME_AND_PRINCIPAL = 10;
 
   private final ControllerContext context;
@@ -39,7 +41,7 @@ public final class AclChanges {
       }
     }
     return new SecurityRecords(context)
-        .appendOrRefuse(records, new CommandResult.SecurityChanged());
+        .appendOrReject(records, new CommandResult.SecurityChanged());
   }
 
   public CommandResult delete(Command.DeleteAcls command) {
@@ -49,8 +51,10 @@ public final class AclChanges {
         || wide.size() > MAX_WITHOUT_NAME
         || wide.stream().filter(each -> each.principal().isEmpty()).count()
             > MAX_WITHOUT_NAME_AND_PRINCIPAL) {
-      return tooMuch(
-          "Too many filters in a single delete operation: at most %d, %d without a resource name, and %d without that and a principal."
+      return limitExceeded(
+          ("Too many filters in a single delete operation: the limit is %d in total, %d"
+                  + " without a resource name, and %d with neither a resource name nor a"
+                  + " principal.")
               .formatted(
                   SecurityRecords.MAX_RECORDS, MAX_WITHOUT_NAME, MAX_WITHOUT_NAME_AND_PRINCIPAL));
     }
@@ -64,18 +68,19 @@ public final class AclChanges {
       all.addAll(matching);
       selected += matching.size();
       if (all.size() > SecurityRecords.MAX_RECORDS || selected > MAX_SELECTED) {
-        return tooMuch(
+        return limitExceeded(
             "Cannot remove more than %d acls in a single delete operation."
                 .formatted(SecurityRecords.MAX_RECORDS));
       }
     }
     return new SecurityRecords(context)
-        .appendOrRefuse(
+        .appendOrReject(
             all.stream().<MetadataRecord>map(MetadataRecord.AclDeleted::new).toList(),
             new CommandResult.AclsDeleted(byFilter));
   }
 
-  private static CommandResult tooMuch(String text) {
-    return new CommandResult.Refused(CommandResult.Result.refused(WireError.INVALID_REQUEST, text));
+  private static CommandResult limitExceeded(String text) {
+    return new CommandResult.Rejected(
+        CommandResult.Result.rejected(WireError.INVALID_REQUEST, text));
   }
 }

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Changes SCRAM credentials, with the checks and the error messages of Apache Kafka's controller. A
- * request may change one credential of a user.
+ * Changes SCRAM credentials, with the validation and the error messages of Apache Kafka's
+ * controller. A request may change only one credential per user.
  */
 public final class CredentialChanges {
-  /** Fewer would make it too easy to try passwords. */
+  /** Fewer iterations would make brute-force attacks too cheap. */
   private static final int MIN_ITERATIONS = 4_096;
 
-  /** More would make each login too expensive for the broker. */
+  /** More iterations would make each authentication too expensive for the broker. */
   private static final int MAX_ITERATIONS = 16_384;
 
   private final ControllerContext context;
@@ -36,9 +36,9 @@ public final class CredentialChanges {
       String user = change.user();
       CommandResult.Result before = results.get(user);
       if (before == null) {
-        Optional<CommandResult.Result> refusal = refusal(change);
-        results.put(user, refusal.orElse(CommandResult.Result.DONE));
-        if (refusal.isEmpty()) {
+        Optional<CommandResult.Result> rejection = rejection(change);
+        results.put(user, rejection.orElse(CommandResult.Result.DONE));
+        if (rejection.isEmpty()) {
           records.put(
               user,
               new MetadataRecord.ScramCredentialChanged(
@@ -48,51 +48,51 @@ public final class CredentialChanges {
         records.remove(user);
         results.put(
             user,
-            CommandResult.Result.refused(
+            CommandResult.Result.rejected(
                 WireError.DUPLICATE_RESOURCE,
                 "A user credential cannot be altered twice in the same request"));
       }
     }
     return new SecurityRecords(context)
-        .appendOrRefuse(
+        .appendOrReject(
             new ArrayList<>(records.values()), new CommandResult.CredentialsAltered(results));
   }
 
-  private Optional<CommandResult.Result> refusal(Command.CredentialChange change) {
+  private Optional<CommandResult.Result> rejection(Command.CredentialChange change) {
     if (change.user().isEmpty()) {
-      return refused(WireError.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
+      return rejected(WireError.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
     }
     if (change.mechanism().isEmpty()) {
-      return refused(WireError.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
+      return rejected(WireError.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
     }
     return change.credential().isPresent()
-        ? refusal(change.credential().get())
-        : refusalOfRemoval(change.user(), change.mechanism().get());
+        ? rejection(change.credential().get())
+        : rejectionOfRemoval(change.user(), change.mechanism().get());
   }
 
-  private static Optional<CommandResult.Result> refusal(ScramCredential credential) {
+  private static Optional<CommandResult.Result> rejection(ScramCredential credential) {
     if (credential.iterations() < MIN_ITERATIONS) {
-      return refused(WireError.UNACCEPTABLE_CREDENTIAL, "Too few iterations");
+      return rejected(WireError.UNACCEPTABLE_CREDENTIAL, "Too few iterations");
     }
     if (credential.iterations() > MAX_ITERATIONS) {
-      return refused(WireError.UNACCEPTABLE_CREDENTIAL, "Too many iterations");
+      return rejected(WireError.UNACCEPTABLE_CREDENTIAL, "Too many iterations");
     }
     if (credential.salt().isEmpty() || credential.storedKey().isEmpty()) {
-      return refused(
+      return rejected(
           WireError.UNACCEPTABLE_CREDENTIAL, "Salt and salted password must not be empty");
     }
     return Optional.empty();
   }
 
-  private Optional<CommandResult.Result> refusalOfRemoval(String user, ScramMechanism mechanism) {
+  private Optional<CommandResult.Result> rejectionOfRemoval(String user, ScramMechanism mechanism) {
     return context.image().credentials().of(mechanism, user).isPresent()
         ? Optional.empty()
-        : refused(
+        : rejected(
             WireError.RESOURCE_NOT_FOUND,
             "Attempt to delete a user credential that does not exist");
   }
 
-  private static Optional<CommandResult.Result> refused(WireError error, String text) {
-    return Optional.of(CommandResult.Result.refused(error, text));
+  private static Optional<CommandResult.Result> rejected(WireError error, String text) {
+    return Optional.of(CommandResult.Result.rejected(error, text));
   }
 }

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records the creation, the uses and the revocation of join tokens. The controller decides every
- * use, so a limit holds however many brokers receive the token at once.
+ * Records the creation, use and revocation of join tokens. The controller decides every use, so a
+ * usage limit is enforced even if several brokers receive the token concurrently.
  */
 public final class JoinTokenChanges {
-  /** Limit of the recorded tokens. */
+  /** The maximum number of recorded tokens. */
   static final int MAX_TOKENS = 5_000;
 
   /** Revocations may exceed {@link #MAX_TOKENS} by this many. */
@@ -39,10 +39,10 @@ public final class JoinTokenChanges {
     JoinTokenImage token = known.orElse(command.token());
     boolean isUse = command.event() == JoinTokenEvent.USE;
     if (isUse && token.revoked()) {
-      return refused("was revoked");
+      return rejected("was revoked");
     }
     if (isUse && token.uses() >= token.maxUses()) {
-      return refused("has reached its limit of %d uses".formatted(token.maxUses()));
+      return rejected("has reached its limit of %d uses".formatted(token.maxUses()));
     }
     JoinTokenImage next =
         switch (command.event()) {
@@ -56,7 +56,10 @@ public final class JoinTokenChanges {
         : store(next, known.isEmpty(), command.wallMs());
   }
 
-  /** A token without limit or revocation is valid without a record, so it is never rejected. */
+  /**
+   * Stores the token. A token that is neither limited nor revoked is valid without a record, so it
+   * is never rejected.
+   */
   private CommandResult store(JoinTokenImage token, boolean isNew, long wallMs) {
     ClusterImage image = context.image();
     List<MetadataRecord> records = new ArrayList<>();
@@ -72,24 +75,27 @@ public final class JoinTokenChanges {
       return new CommandResult.SecurityChanged();
     }
     if (isFull) {
-      return refused(
+      return rejected(
           "cannot be recorded, because the cluster already has %d tokens; they are removed a day after they expire"
               .formatted(remaining));
     }
     records.add(new MetadataRecord.JoinTokenChanged(token));
     return new SecurityRecords(context)
-        .appendOrRefuse(records, new CommandResult.SecurityChanged());
+        .appendOrReject(records, new CommandResult.SecurityChanged());
   }
 
-  /** An ordinary token must not raise the level while a downgrade is still possible. */
+  /**
+   * Returns whether ordinary tokens are recorded too. They must not raise the feature level while a
+   * downgrade is still possible.
+   */
   private static boolean recordsAllTokens(ClusterImage image) {
     return FeatureLevel.EXTENDED_SECURITY.isReached(image)
         || (image.level(Feature.STORAGE_VERSION) >= 1
             && FeatureLevel.EXTENDED_SECURITY.rejection(image).isEmpty());
   }
 
-  private static CommandResult refused(String reason) {
-    return new CommandResult.Refused(
-        CommandResult.Result.refused(WireError.POLICY_VIOLATION, "The token " + reason + "."));
+  private static CommandResult rejected(String reason) {
+    return new CommandResult.Rejected(
+        CommandResult.Result.rejected(WireError.POLICY_VIOLATION, "The token " + reason + "."));
   }
 }

@@ -32,7 +32,7 @@ public final class QuotaChanges {
           });
     }
     return new SecurityRecords(context)
-        .appendOrRefuse(
+        .appendOrReject(
             command.validateOnly() ? List.of() : records, new CommandResult.SecurityChanged());
   }
 }

@@ -11,10 +11,13 @@ import java.util.Optional;
 
 /** Appends the ACLs, credentials, quotas or join tokens of one command as one atomic batch. */
 final class SecurityRecords {
-  /** As in Kafka. */
+  /** The same limit as in Kafka. */
   static final int MAX_RECORDS = 10_000;
 
-  /** So that a batch fits easily into a message between brokers, whatever the names in it. */
+  /**
+   * Ensures that a batch fits into an inter-broker message, regardless of the length of the names
+   * in it.
+   */
   private static final int MAX_BYTES = 4 << 20;
 
   private final ControllerContext context;
@@ -23,14 +26,14 @@ final class SecurityRecords {
     this.context = context;
   }
 
-  /** Why the records cannot be appended; empty if they can. */
-  private Optional<CommandResult.Result> refusal(List<MetadataRecord> records) {
+  /** Returns why the records cannot be appended; empty if they can. */
+  private Optional<CommandResult.Result> rejection(List<MetadataRecord> records) {
     if (records.isEmpty()) {
       return Optional.empty();
     }
     if (records.size() > MAX_RECORDS || bytes(records) > MAX_BYTES) {
       return Optional.of(
-          CommandResult.Result.refused(
+          CommandResult.Result.rejected(
               WireError.POLICY_VIOLATION,
               "Unable to perform excessively large batch operation: more than %d changes or %d bytes. Send several requests."
                   .formatted(MAX_RECORDS, MAX_BYTES)));
@@ -42,11 +45,11 @@ final class SecurityRecords {
     return records.stream().mapToLong(record -> MetadataCodec.encode(record).length).sum();
   }
 
-  /** Appends the records, or refuses all of them. */
-  CommandResult appendOrRefuse(List<MetadataRecord> records, CommandResult done) {
-    Optional<CommandResult.Result> refusal = refusal(records);
-    if (refusal.isPresent()) {
-      return new CommandResult.Refused(refusal.get());
+  /** Appends the records, or rejects all of them. */
+  CommandResult appendOrReject(List<MetadataRecord> records, CommandResult done) {
+    Optional<CommandResult.Result> rejection = rejection(records);
+    if (rejection.isPresent()) {
+      return new CommandResult.Rejected(rejection.get());
     }
     context.append(records);
     return done;

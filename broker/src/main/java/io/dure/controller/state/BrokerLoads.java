@@ -6,19 +6,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Number of partitions of which each broker is the preferred leader, and number of replicas that it
- * holds, over all topics.
- */
+/** The number of preferred leaderships and of replicas of each broker, across all topics. */
 public final class BrokerLoads {
   private final Map<NodeId, Integer> leaders = new HashMap<>();
-  private final Map<NodeId, Integer> copies = new HashMap<>();
+  private final Map<NodeId, Integer> replicaCount = new HashMap<>();
 
   public BrokerLoads() {}
 
   public BrokerLoads(BrokerLoads other) {
     leaders.putAll(other.leaders);
-    copies.putAll(other.copies);
+    replicaCount.putAll(other.replicaCount);
   }
 
   public void add(PartitionImage partition) {
@@ -27,19 +24,19 @@ public final class BrokerLoads {
 
   public void add(List<NodeId> replicas) {
     leaders.merge(replicas.getFirst(), 1, Integer::sum);
-    replicas.forEach(node -> copies.merge(node, 1, Integer::sum));
+    replicas.forEach(node -> replicaCount.merge(node, 1, Integer::sum));
   }
 
   void remove(PartitionImage partition) {
     leaders.merge(partition.members().getFirst(), -1, Integer::sum);
-    partition.members().forEach(node -> copies.merge(node, -1, Integer::sum));
+    partition.members().forEach(node -> replicaCount.merge(node, -1, Integer::sum));
   }
 
   public int leaders(NodeId node) {
     return leaders.getOrDefault(node, 0);
   }
 
-  public int copies(NodeId node) {
-    return copies.getOrDefault(node, 0);
+  public int replicaCount(NodeId node) {
+    return replicaCount.getOrDefault(node, 0);
   }
 }

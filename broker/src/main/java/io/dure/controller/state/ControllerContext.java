@@ -35,7 +35,9 @@ import java.util.stream.Stream;
  * records.
  */
 public final class ControllerContext {
-  /** Limit of partitions in one fence message; each takes about 30 bytes on the wire. */
+  /**
+   * The maximum number of partitions in one fence message; each takes about 30 bytes on the wire.
+   */
   private static final int MAX_FENCES_PER_MESSAGE = 10_000;
 
   private final NodeId self;
@@ -52,8 +54,8 @@ public final class ControllerContext {
   private long nowMs;
 
   private List<ControllerEffect> effects = new ArrayList<>();
-  private List<MetadataRecord> noted = new ArrayList<>();
-  private final Map<NodeId, List<ControllerEffect.FenceOf>> fences = new LinkedHashMap<>();
+  private List<MetadataRecord> pending = new ArrayList<>();
+  private final Map<NodeId, List<ControllerEffect.PartitionFence>> fences = new LinkedHashMap<>();
 
   public ControllerContext(
       NodeId self,
@@ -104,35 +106,35 @@ public final class ControllerContext {
   }
 
   /**
-   * The incarnation of a registration that is appended next, as the first record of its batch: the
-   * offset of that record.
+   * Returns the incarnation of a registration that is appended next, as the first record of its
+   * batch. The incarnation is the offset of that record.
    */
   public Incarnation nextIncarnation() {
     Check.that(
-        noted.isEmpty(),
-        "a registration behind %d records that are not appended yet",
-        noted.size(),
+        pending.isEmpty(),
+        "cannot register a broker while %d records are waiting to be appended",
+        pending.size(),
         0);
     return new Incarnation(image.endOffset());
   }
 
-  /** Whether the node is a voter of the metadata quorum. */
+  /** Returns whether the node is a voter of the metadata quorum. */
   public boolean isVoter(NodeId node) {
     return image.voters().contains(node);
   }
 
   /**
    * Marks a process as shutting down, so that it is no longer chosen as a leader. A later process
-   * of the same node has another incarnation.
+   * of the same node has a different incarnation.
    */
-  public void stops(NodeId node, Incarnation life) {
-    stopping.put(node, life);
+  public void markStopping(NodeId node, Incarnation incarnation) {
+    stopping.put(node, incarnation);
     revision++;
   }
 
   /**
-   * Changes with the image, and when a broker begins to shut down. While it stays the same, a
-   * search through all partitions that found nothing to do would find nothing again.
+   * Returns a counter that changes with the image and when a broker starts to shut down. While it
+   * is unchanged, a scan of all partitions that found no work need not be repeated.
    */
   public long revision() {
     return revision;
@@ -140,26 +142,27 @@ public final class ControllerContext {
 
   public boolean isStopping(NodeId node) {
     return Optional.ofNullable(stopping.get(node))
-        .flatMap(life -> image.broker(node).filter(broker -> broker.incarnation().equals(life)))
+        .flatMap(incarnation ->
+            image.broker(node).filter(broker -> broker.incarnation().equals(incarnation)))
         .isPresent();
   }
 
   /**
-   * Whether the broker may be preferred as a leader: it is neither drained nor shutting down. Where
-   * no other replica can lead, it leads all the same.
+   * Returns whether the broker may be preferred as a leader: it is neither drained nor shutting
+   * down. If no other replica can lead, the broker is elected regardless.
    */
   public boolean mayLead(NodeId node) {
     return !image.isDrained(node) && !isStopping(node) && !NodeRoles.isControllerOnly(image, node);
   }
 
-  /** Whether the broker is live and {@link #mayLead}. */
+  /** Returns whether the broker is live and {@link #mayLead}. */
   public boolean canLead(NodeId node) {
     return image.isLive(node) && mayLead(node);
   }
 
   /**
-   * Sorts the brokers: first those that {@link #canLead}, then by the number of partitions that
-   * they lead, fewest first. Equal brokers keep their order.
+   * Sorts the brokers: those that {@link #canLead} first, then by ascending number of partitions
+   * led. The sort is stable.
    */
   public List<NodeId> byLeadership(Collection<NodeId> nodes) {
     return nodes.stream()
@@ -167,19 +170,19 @@ public final class ControllerContext {
         .toList();
   }
 
-  /** The balancer's settings, with the changes made while the cluster runs. */
+  /** Returns the balancer's settings, including dynamic overrides. */
   public BalanceSettings balanceSettings() {
     return settings.balance().with(image.configs().ofAllBrokers());
   }
 
-  /** Every broker on which replicas may be placed, dead or alive, sorted by id. */
+  /** Returns every broker on which replicas may be placed, live or offline, sorted by ID. */
   public List<NodeId> knownBrokers() {
     return NodeRoles.replicaHosts(image);
   }
 
   /**
-   * The voting set of these replicas in a topic with these settings of its own. The commit quorum
-   * is a majority, or {@code min.insync.replicas} where that is larger, but never more than all
+   * Returns the voting set of these replicas in a topic with these overrides. The commit quorum is
+   * a majority, or {@code min.insync.replicas} if that is larger, but never more than the number of
    * replicas.
    */
   public VotingSet votingSet(Map<String, String> topicConfigs, List<NodeId> replicas) {
@@ -192,37 +195,37 @@ public final class ControllerContext {
   }
 
   public int minInSync(Map<String, String> topicConfigs) {
-    return inForce(topicConfigs).get(TopicKeys.MIN_INSYNC_REPLICAS);
+    return effectiveSettings(topicConfigs).get(TopicKeys.MIN_INSYNC_REPLICAS);
   }
 
-  /** The settings in force for a topic with these settings of its own. */
-  public TopicSettings inForce(Map<String, String> topicConfigs) {
-    return TopicSettings.inForce(topicConfigs, image, self, settings.started());
+  /** Returns the effective settings of a topic with these overrides. */
+  public TopicSettings effectiveSettings(Map<String, String> topicConfigs) {
+    return TopicSettings.effective(topicConfigs, image, self, settings.staticDefaults());
   }
 
-  /** Returns why there is no memory for the records of a client's request; empty if there is. */
+  /** Returns the rejection if there is not enough memory for the records of a client's request. */
   public Optional<CommandResult.Result> memoryRejection(
       MemoryAllowance.Growth growth, List<MetadataRecord> records) {
     return admission.rejection(image, loads, growth, records);
   }
 
   /**
-   * Returns why {@link #append} would reject the records; empty if it would not. A command needs it
-   * only to validate, or to reject one of several resources.
+   * Returns why {@link #append} would reject the records; empty if it would accept them. A command
+   * needs this only to validate, or to reject one of several resources.
    */
   public Optional<CommandResult.Result> levelRejection(List<MetadataRecord> records) {
     return FeatureLevel.missing(image, records).stream()
         .flatMap(level ->
             level
                 .rejection(image)
-                .map(text -> CommandResult.Result.refused(level.error(), text))
+                .map(text -> CommandResult.Result.rejected(level.error(), text))
                 .stream())
         .findFirst();
   }
 
   /**
-   * Appends the records as one atomic batch and applies them to the image. The batch begins by
-   * raising the feature levels that they require.
+   * Appends the records as one atomic batch and applies them to the image. The batch first raises
+   * the feature levels that the records require.
    *
    * @throws UnsupportedLevelException if a broker does not support such a level
    */
@@ -235,23 +238,23 @@ public final class ControllerContext {
    * Adds a record to the next batch, which {@link #flush} appends, at the latest when the step
    * ends. Until then the image does not contain it.
    */
-  public void note(MetadataRecord record) {
-    noted.add(record);
+  public void enqueue(MetadataRecord record) {
+    pending.add(record);
     leaders.on(record);
-    if (noted.size() >= settings.maxRecordsPerBatch()) {
+    if (pending.size() >= settings.maxRecordsPerBatch()) {
       flush();
     }
   }
 
   public void flush() {
-    if (!noted.isEmpty()) {
-      List<MetadataRecord> batch = noted;
-      noted = new ArrayList<>();
+    if (!pending.isEmpty()) {
+      List<MetadataRecord> batch = pending;
+      pending = new ArrayList<>();
       write(batch);
     }
   }
 
-  /** The feature gate, which every record passes. */
+  /** Applies the feature gate, through which every record passes. */
   private List<MetadataRecord> withLevels(List<MetadataRecord> records) {
     Optional<CommandResult.Result> rejection = levelRejection(records);
     if (rejection.isPresent()) {
@@ -281,8 +284,8 @@ public final class ControllerContext {
   }
 
   /**
-   * The offset (exclusive) up to which {@code node} must have seen the metadata for its answers
-   * about the partition to count.
+   * Returns the offset (exclusive) up to which {@code node} must have seen the metadata for its
+   * responses about the partition to be valid.
    */
   public long memberSince(PartitionId partition, NodeId node) {
     return removedReplicas.since(partition, node);
@@ -305,7 +308,7 @@ public final class ControllerContext {
     }
   }
 
-  /** The topic, if there is one, whose name differs from {@code name} at most in '.' and '_'. */
+  /** Returns the topic, if any, whose name differs from {@code name} at most in '.' and '_'. */
   Optional<String> similarTopic(String name) {
     return Optional.ofNullable(namesByCanonical.get(TopicNames.canonical(name)));
   }
@@ -319,18 +322,19 @@ public final class ControllerContext {
     effects.add(effect);
   }
 
-  public void refuseRegistration(NodeId node, UUID process, String reason) {
-    effects.add(new ControllerEffect.RegistrationRefused(node, process, reason));
+  public void rejectRegistration(NodeId node, UUID process, String reason) {
+    effects.add(new ControllerEffect.RegistrationRejected(node, process, reason));
   }
 
   /**
-   * Asks a broker to fence a partition. All fences of one step for the same broker share a message.
+   * Requests that a broker fence a partition. All fences of one step for the same broker share a
+   * message.
    */
-  public void fence(NodeId broker, ControllerEffect.FenceOf fence) {
+  public void fence(NodeId broker, ControllerEffect.PartitionFence fence) {
     fences.computeIfAbsent(broker, _ -> new ArrayList<>()).add(fence);
   }
 
-  /** Ends the step: appends what was noted, and returns the effects. */
+  /** Ends the step: appends the pending records and returns the effects. */
   public List<ControllerEffect> finish() {
     flush();
     fences.forEach((broker, all) -> {

@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Number of partitions that each broker leads. Includes appointments of the current step that are
- * not appended yet, so that elections which end together distribute their leaders.
+ * The number of partitions that each broker leads. Includes appointments of the current step that
+ * are not appended yet, so that elections that complete together spread their leaders.
  */
 final class LeaderCounts {
   private final Map<PartitionId, NodeId> leaders = new HashMap<>();
@@ -19,7 +19,7 @@ final class LeaderCounts {
     partition.leader().ifPresent(leader -> put(partition.id(), leader));
   }
 
-  /** Counts a record. It may be passed twice, when it is noted and when it is appended. */
+  /** Counts a record. It may be passed twice: when it is enqueued and when it is appended. */
   void on(MetadataRecord record) {
     if (record instanceof MetadataRecord.LeaderAppointed appointed) {
       put(appointed.partition(), appointed.leader());

@@ -15,11 +15,14 @@ import java.util.TreeMap;
 
 /**
  * Rejects requests that would make the metadata larger than its share of the heap, or give a broker
- * more replicas than its heap holds. All brokers are assumed to have the controller's heap. The
- * controller's own records, deletions and broker settings are not subject to it.
+ * more replicas than fit into its heap. All brokers are assumed to have the controller's heap size.
+ * The controller's own records, deletions and broker settings are exempt.
  */
 public final class MetadataAdmission {
-  /** An idle replica takes about 2 KiB; the rest is for those in use and for the other shares. */
+  /**
+   * An idle replica uses about 2 KiB; the rest is for active replicas and for the other memory
+   * shares.
+   */
   private static final long HEAP_PER_REPLICA = 12 << 10;
 
   private final long maxReplicas;
@@ -44,7 +47,7 @@ public final class MetadataAdmission {
     measuredEnd = image.endOffset();
   }
 
-  /** Counts records that are appended. Deletions are noticed when the image is measured again. */
+  /** Counts appended records. Deletions are accounted for when the image is next measured. */
   void onAppend(ClusterImage before, List<MetadataRecord> records) {
     memory.add(Math.max(MetadataSize.growth(before, records), 0));
   }
@@ -61,9 +64,9 @@ public final class MetadataAdmission {
     }
     if (!memory.admit(growth, bytes)) {
       return rejected(
-          ("The metadata takes %d KiB of the %d KiB that a broker's heap has for it, which leaves"
-                  + " no room for this request. Delete unused topics, ACLs, users, quotas or"
-                  + " configurations, or give all brokers a larger heap.")
+          ("The metadata uses %d KiB of the %d KiB of broker heap reserved for it, which"
+                  + " leaves no room for this request. Delete unused topics, ACLs, users, quotas or"
+                  + " configurations, or increase the heap size of all brokers.")
               .formatted(memory.usedBytes() >> 10, memory.limitBytes() >> 10));
     }
     Map<NodeId, Integer> added = new TreeMap<>();
@@ -73,12 +76,12 @@ public final class MetadataAdmission {
       }
     }
     for (Map.Entry<NodeId, Integer> each : added.entrySet()) {
-      long replicas = (long) loads.copies(each.getKey()) + each.getValue();
+      long replicas = (long) loads.replicaCount(each.getKey()) + each.getValue();
       if (replicas > maxReplicas) {
         memory.countRejection();
         return rejected(
-            ("Broker %d would have %d replicas, and its heap holds at most %d. Delete unused"
-                    + " topics, add brokers, or give all brokers a larger heap.")
+            ("Broker %d would have %d replicas, but its heap size allows at most %d. Delete"
+                    + " unused topics, add brokers, or increase the heap size of all brokers.")
                 .formatted(each.getKey().value(), replicas, maxReplicas));
       }
     }
@@ -86,7 +89,7 @@ public final class MetadataAdmission {
   }
 
   private static Optional<CommandResult.Result> rejected(String message) {
-    return Optional.of(CommandResult.Result.refused(WireError.POLICY_VIOLATION, message));
+    return Optional.of(CommandResult.Result.rejected(WireError.POLICY_VIOLATION, message));
   }
 
   public long takeRejections() {

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Estimates the heap that the metadata takes on the controller, which has two images and the
- * buffers of a snapshot. Any broker may become the controller.
+ * Estimates the heap usage of the metadata on the controller, which has two images and the snapshot
+ * buffers. Any broker may become the controller.
  */
 public final class MetadataSize {
   private static final int TOPIC_BYTES = 600;
@@ -22,12 +22,15 @@ public final class MetadataSize {
   private static final int ACL_BYTES = 800;
   private static final int ENTRY_BYTES = 400;
 
-  /** A text is in two images, and up to four times in the buffers of a snapshot. */
+  /** A string is stored in two images, and up to four times in the snapshot buffers. */
   private static final int TEXT_COPIES = 6;
 
   private MetadataSize() {}
 
-  /** The size of an image. Takes time in proportion to its topics, ACLs and other entries. */
+  /**
+   * Returns the size of an image. The running time is linear in the number of topics, ACLs and
+   * other entries.
+   */
   public static long of(ClusterImage image) {
     long bytes = (long) image.partitionCount() * PARTITION_BYTES;
     for (TopicImage topic : image.topics()) {
@@ -51,7 +54,10 @@ public final class MetadataSize {
     return bytes + aclBytes[0];
   }
 
-  /** The most by which these records increase the size of the image; negative if it shrinks. */
+  /**
+   * Returns an upper bound on how much these records increase the size of the image; negative if it
+   * shrinks.
+   */
   static long growth(ClusterImage image, List<MetadataRecord> records) {
     return records.stream().mapToLong(record -> growth(image, record)).sum();
   }

@@ -13,35 +13,36 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The replicas that were removed from nodes since this controller began. A node that is removed
- * deletes its replica and forgets its promises once it sees the record. If it becomes a member
- * again, an answer from before, perhaps still in flight, says nothing about its new replica. This
- * is not stored in the log: what earlier controllers removed is known to every node that has seen
- * everything they wrote.
+ * The replicas that were removed from nodes since this controller became active. A removed node
+ * deletes its replica and discards its promises once it sees the record. If it becomes a member
+ * again, an earlier response, possibly still in flight, implies nothing about its new replica. This
+ * state is not stored in the log: removals by earlier controllers are known to every node that has
+ * seen all of their records.
  */
 final class RemovedReplicas {
   private record Member(PartitionId partition, NodeId node) {}
 
   private final BrokerLoads loads;
-  private final long begunAt;
+  private final long activationOffset;
   private final Map<Member, Long> droppedAt = new HashMap<>();
 
   /**
-   * @param begunAt end (exclusive) of the metadata log when this controller began
+   * @param activationOffset the end offset (exclusive) of the metadata log when this controller
+   *     became active
    */
-  RemovedReplicas(BrokerLoads loads, long begunAt) {
+  RemovedReplicas(BrokerLoads loads, long activationOffset) {
     this.loads = loads;
-    this.begunAt = begunAt;
+    this.activationOffset = activationOffset;
   }
 
   /**
-   * The offset (exclusive) up to which {@code node} must have seen the metadata, so that its
-   * replica of the partition is the current one.
+   * Returns the offset (exclusive) up to which {@code node} must have seen the metadata for its
+   * replica of the partition to be the current one.
    */
   long since(PartitionId partition, NodeId node) {
     return droppedAt.isEmpty()
-        ? begunAt
-        : droppedAt.getOrDefault(new Member(partition, node), begunAt);
+        ? activationOffset
+        : droppedAt.getOrDefault(new Member(partition, node), activationOffset);
   }
 
   void changed(List<MetadataRecord> records, ClusterImage before, ClusterImage after) {

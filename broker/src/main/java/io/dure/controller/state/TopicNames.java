@@ -10,7 +10,9 @@ import java.util.Set;
 public final class TopicNames {
   private static final int MAX_LENGTH = 249;
 
-  /** Name of the metadata log, whose folder is named as that of a topic's first partition. */
+  /**
+   * The name of the metadata log, whose directory is named like that of a topic's first partition.
+   */
   private static final String METADATA = "__cluster_metadata";
 
   private static final Set<String> INTERNAL =
@@ -22,35 +24,35 @@ public final class TopicNames {
     return INTERNAL.contains(name);
   }
 
-  /** The reason why a topic with that name cannot be created; empty if it can. */
-  public static Optional<CommandResult.Result> refusal(String name, ControllerContext context) {
+  /** Returns why a topic with this name cannot be created; empty if it can. */
+  public static Optional<CommandResult.Result> rejection(String name, ControllerContext context) {
     if (name.equals(METADATA)) {
       return Optional.of(
-          CommandResult.Result.refused(
+          CommandResult.Result.rejected(
               WireError.INVALID_REQUEST, "Creation of internal topic " + name + " is prohibited."));
     }
-    Optional<String> illegal = illegality(name);
+    Optional<String> illegal = validationError(name);
     if (illegal.isPresent()) {
       return Optional.of(
-          CommandResult.Result.refused(
+          CommandResult.Result.rejected(
               WireError.INVALID_TOPIC_EXCEPTION, "Topic name is invalid: " + illegal.get()));
     }
     if (context.image().topic(name).isPresent()) {
       return Optional.of(
-          CommandResult.Result.refused(
+          CommandResult.Result.rejected(
               WireError.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists."));
     }
     // Topics whose names differ only in '.' and '_' would have the same names in metrics.
     return context
         .similarTopic(name)
         .map(other ->
-            CommandResult.Result.refused(
+            CommandResult.Result.rejected(
                 WireError.INVALID_TOPIC_EXCEPTION,
                 "Topic '" + name + "' collides with existing topic: " + other));
   }
 
-  /** The reason why the name is invalid; empty if it is valid. */
-  public static Optional<String> illegality(String name) {
+  /** Returns why the name is invalid; empty if it is valid. */
+  public static Optional<String> validationError(String name) {
     if (name.isEmpty()) {
       return Optional.of("the empty string is not allowed");
     }
@@ -84,15 +86,15 @@ public final class TopicNames {
     return name.replace('.', '_');
   }
 
-  /** The names that occur more than once. */
-  public static Set<String> repeated(Iterable<String> names) {
+  /** Returns the names that occur more than once. */
+  public static Set<String> duplicates(Iterable<String> names) {
     Set<String> seen = new HashSet<>();
-    Set<String> repeated = new HashSet<>();
+    Set<String> duplicates = new HashSet<>();
     for (String name : names) {
       if (!seen.add(name)) {
-        repeated.add(name);
+        duplicates.add(name);
       }
     }
-    return repeated;
+    return duplicates;
   }
 }

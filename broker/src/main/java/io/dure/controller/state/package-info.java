@@ -1,7 +1,7 @@
 /**
  * The state that the parts of an active controller share. {@link
  * io.dure.controller.state.ControllerContext} is the only place that appends metadata records, and
- * holds the feature gate.
+ * contains the feature gate.
  */
 @NullMarked
 package io.dure.controller.state;

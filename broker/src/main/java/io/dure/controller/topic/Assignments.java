@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Assigns the replicas of new partitions: places them, or checks those that a client assigned. */
+/**
+ * Assigns the replicas of new partitions, either by placing them or by validating a client's manual
+ * assignment.
+ */
 public final class Assignments {
   private final ControllerContext context;
 
@@ -23,7 +26,7 @@ public final class Assignments {
     this.context = context;
   }
 
-  /** The replicas by partition, or the reason for the refusal. */
+  /** The replicas by partition, or the reason for the rejection. */
   sealed interface Outcome {
     record Placed(List<List<NodeId>> replicas) implements Outcome {
       public Placed {
@@ -31,45 +34,48 @@ public final class Assignments {
       }
     }
 
-    record Refused(CommandResult.Result result) implements Outcome {}
+    record Rejected(CommandResult.Result result) implements Outcome {}
   }
 
-  private static Outcome refused(WireError error, String message) {
-    return new Outcome.Refused(CommandResult.Result.refused(error, message));
+  private static Outcome rejected(WireError error, String message) {
+    return new Outcome.Rejected(CommandResult.Result.rejected(error, message));
   }
 
   /**
    * Places the replicas of {@code partitions} new partitions of a topic that has the {@code
    * existing} ones.
    */
-  Outcome place(int partitions, int copies, List<PartitionImage> existing) {
+  Outcome place(int partitions, int replicationFactor, List<PartitionImage> existing) {
     List<NodeId> known = context.knownBrokers();
     ClusterImage image = context.image();
     List<NodeId> live = known.stream().filter(image::isLive).toList();
     List<NodeId> open = live.stream().filter(context::mayLead).toList();
     if (live.isEmpty()) {
-      return refused(
+      return rejected(
           WireError.INVALID_REPLICATION_FACTOR,
           "Unable to replicate the partition "
-              + copies
+              + replicationFactor
               + " time(s): All brokers are currently fenced.");
     }
-    if (copies > known.size()) {
-      return refused(
+    if (replicationFactor > known.size()) {
+      return rejected(
           WireError.INVALID_REPLICATION_FACTOR,
           "Unable to replicate the partition "
-              + copies
+              + replicationFactor
               + " time(s): The target replication factor of "
-              + copies
+              + replicationFactor
               + " cannot be reached because only "
               + known.size()
               + " broker(s) are registered.");
     }
-    // A drained, stopping or dead broker gets a replica only if there are not enough others.
-    List<NodeId> ring = open.size() >= copies ? open : live.size() >= copies ? live : known;
+    // A drained, stopping or offline broker gets a replica only if there are not enough other
+    // brokers.
+    List<NodeId> ring =
+        open.size() >= replicationFactor ? open : live.size() >= replicationFactor ? live : known;
     List<List<NodeId>> replicas = existing.stream().map(PartitionImage::replicas).toList();
     return new Outcome.Placed(
-        new Placement(ring, context.loads(), replicas, racks()).place(partitions, copies));
+        new Placement(ring, context.loads(), replicas, racks())
+            .place(partitions, replicationFactor));
   }
 
   private Map<NodeId, String> racks() {
@@ -81,24 +87,24 @@ public final class Assignments {
   }
 
   /**
-   * Checks the replicas that a client assigned.
+   * Validates the replicas that a client assigned.
    *
-   * @param copies number of replicas that each partition must have; 0 stands for as many as the
-   *     first has
+   * @param replicationFactor the number of replicas that each partition must have; 0 means as many
+   *     as the first partition has
    */
-  Outcome check(List<List<NodeId>> assigned, int copies) {
-    int expected = copies;
+  Outcome check(List<List<NodeId>> assigned, int replicationFactor) {
+    int expected = replicationFactor;
     Set<NodeId> known = new HashSet<>(context.knownBrokers());
     for (List<NodeId> replicas : assigned) {
-      Optional<String> wrong = fault(replicas, expected, known);
+      Optional<String> wrong = validationError(replicas, expected, known);
       if (wrong.isPresent()) {
-        return refused(WireError.INVALID_REPLICA_ASSIGNMENT, wrong.get());
+        return rejected(WireError.INVALID_REPLICA_ASSIGNMENT, wrong.get());
       }
       expected = replicas.size();
     }
     for (int i = 0; i < assigned.size(); i++) {
       if (assigned.get(i).stream().noneMatch(context.image()::isLive)) {
-        return refused(
+        return rejected(
             WireError.INVALID_REPLICA_ASSIGNMENT,
             "All brokers specified in the manual partition assignment for partition "
                 + i
@@ -108,7 +114,8 @@ public final class Assignments {
     return new Outcome.Placed(assigned);
   }
 
-  private static Optional<String> fault(List<NodeId> replicas, int expected, Set<NodeId> known) {
+  private static Optional<String> validationError(
+      List<NodeId> replicas, int expected, Set<NodeId> known) {
     if (replicas.isEmpty()) {
       return Optional.of("The manual partition assignment includes an empty replica list.");
     }
@@ -137,23 +144,23 @@ public final class Assignments {
         : Optional.empty();
   }
 
-  /** The reason why the cluster cannot have that many more partitions; empty if it can. */
-  Optional<CommandResult.Result> refusalOfMore(int partitions) {
+  /** Returns why the cluster cannot have that many more partitions; empty if it can. */
+  Optional<CommandResult.Result> checkPartitionLimit(int partitions) {
     int bound = context.settings().maxPartitions();
     return (long) context.image().partitionCount() + partitions > bound
         ? Optional.of(
-            CommandResult.Result.refused(
+            CommandResult.Result.rejected(
                 WireError.POLICY_VIOLATION,
                 "The cluster has "
                     + context.image().partitionCount()
-                    + " partitions and takes no more than "
+                    + " partitions, and the request would exceed the limit of "
                     + bound
                     + "."))
         : Optional.empty();
   }
 
-  /** The replication factor of the topic, taken from its first partition. */
-  static int copiesOf(TopicImage topic) {
+  /** Returns the replication factor of the topic, taken from its first partition. */
+  static int replicationFactorOf(TopicImage topic) {
     return topic.partitions().getFirst().replicas().size();
   }
 }

@@ -31,24 +31,24 @@ public final class PartitionCreations {
 
   public CommandResult.PartitionsCreated create(Command.CreatePartitions command) {
     Set<String> repeated =
-        TopicNames.repeated(command.topics().stream().map(Command.Growth::topic).toList());
+        TopicNames.duplicates(command.topics().stream().map(Command.Growth::topic).toList());
     List<CommandResult.TopicGrowth> results = new ArrayList<>();
     long added = 0;
     for (Command.Growth growth : command.topics()) {
       Optional<TopicImage> topic = context.image().topic(growth.topic());
       CommandResult.Result result;
       if (repeated.contains(growth.topic())) {
-        result = CommandResult.Result.refused(WireError.INVALID_REQUEST, "Duplicate topic name.");
+        result = CommandResult.Result.rejected(WireError.INVALID_REQUEST, "Duplicate topic name.");
       } else if (topic.isEmpty()) {
         result =
-            CommandResult.Result.refused(
+            CommandResult.Result.rejected(
                 WireError.UNKNOWN_TOPIC_OR_PARTITION,
                 "The topic '" + growth.topic() + "' does not exist.");
       } else {
         added += Math.max(0, growth.totalPartitions() - topic.get().partitions().size());
         result =
             added > context.settings().maxPartitionsPerRequest()
-                ? CommandResult.Result.refused(
+                ? CommandResult.Result.rejected(
                     WireError.POLICY_VIOLATION,
                     "Excessively large number of partitions per request.")
                 : grow(topic.get(), growth, command.validateOnly());
@@ -62,11 +62,11 @@ public final class PartitionCreations {
     int has = topic.partitions().size();
     int more = growth.totalPartitions() - has;
     if (more == 0) {
-      return CommandResult.Result.refused(
+      return CommandResult.Result.rejected(
           WireError.INVALID_PARTITIONS, "Topic already has " + has + " partition(s).");
     }
     if (more < 0) {
-      return CommandResult.Result.refused(
+      return CommandResult.Result.rejected(
           WireError.INVALID_PARTITIONS,
           "The topic "
               + topic.name()
@@ -76,12 +76,12 @@ public final class PartitionCreations {
               + growth.totalPartitions()
               + " would not be an increase.");
     }
-    Optional<CommandResult.Result> tooMany = assignments.refusalOfMore(more);
+    Optional<CommandResult.Result> tooMany = assignments.checkPartitionLimit(more);
     if (tooMany.isPresent()) {
       return tooMany.get();
     }
     return switch (replicasOf(topic, growth, more)) {
-      case Assignments.Outcome.Refused(CommandResult.Result result) -> result;
+      case Assignments.Outcome.Rejected(CommandResult.Result result) -> result;
       case Assignments.Outcome.Placed(List<List<NodeId>> replicas) -> {
         List<MetadataRecord> records = records(topic, replicas, growth.assignments().isPresent());
         Optional<CommandResult.Result> noMemory =
@@ -95,14 +95,14 @@ public final class PartitionCreations {
   }
 
   private Assignments.Outcome replicasOf(TopicImage topic, Command.Growth growth, int more) {
-    int copies = Assignments.copiesOf(topic);
+    int replicationFactor = Assignments.replicationFactorOf(topic);
     Optional<List<List<NodeId>>> assigned = growth.assignments();
     if (assigned.isEmpty()) {
-      return assignments.place(more, copies, topic.partitions());
+      return assignments.place(more, replicationFactor, topic.partitions());
     }
     if (assigned.get().size() != more) {
-      return new Assignments.Outcome.Refused(
-          CommandResult.Result.refused(
+      return new Assignments.Outcome.Rejected(
+          CommandResult.Result.rejected(
               WireError.INVALID_REPLICA_ASSIGNMENT,
               "Attempted to add "
                   + more
@@ -110,20 +110,20 @@ public final class PartitionCreations {
                   + assigned.get().size()
                   + " assignment(s) were specified."));
     }
-    return assignments.check(assigned.get(), copies);
+    return assignments.check(assigned.get(), replicationFactor);
   }
 
   private List<MetadataRecord> records(
-      TopicImage topic, List<List<NodeId>> replicas, boolean byHand) {
+      TopicImage topic, List<List<NodeId>> replicas, boolean manual) {
     List<MetadataRecord> records = new ArrayList<>();
-    int asked = topic.partitions().getFirst().askedCopies();
+    int requested = topic.partitions().getFirst().requestedReplicationFactor();
     for (int i = 0; i < replicas.size(); i++) {
       PartitionId id = new PartitionId(topic.id(), topic.partitions().size() + i);
       records.add(new MetadataRecord.PartitionCreated(id, replicas.get(i)));
-      if (byHand) {
-        records.add(new MetadataRecord.PlacedByHand(id, true));
-      } else if (asked > replicas.get(i).size()) {
-        records.add(new MetadataRecord.ReplicationFactorRequested(id, asked));
+      if (manual) {
+        records.add(new MetadataRecord.ManuallyAssigned(id, true));
+      } else if (requested > replicas.get(i).size()) {
+        records.add(new MetadataRecord.ReplicationFactorRequested(id, requested));
       }
       VotingSet votingSet = context.votingSet(topic.configs(), replicas.get(i));
       records.addAll(PartitionElections.firstLeader(context.image(), id, votingSet));

@@ -11,11 +11,11 @@ import java.util.Map;
 /**
  * Distributes the replicas of a topic's new partitions over the brokers.
  *
- * <p>The brokers form a ring by id. On an evenly loaded cluster the result is a rotation: P0 on B1
- * (B2, B3), P1 on B2 (B3, B1), P2 on B3 (B1, B2), P3 on B1 again. Preferred leaders are distributed
- * evenly within the topic first and over all topics second. A follower goes to a rack without a
- * replica if there is one; then to the broker with the fewest replicas, of the topic first and of
- * the cluster second; then to the next broker on the ring.
+ * <p>The brokers form a ring ordered by ID. On an evenly loaded cluster the result is a rotation:
+ * P0 on B1 (B2, B3), P1 on B2 (B3, B1), P2 on B3 (B1, B2), P3 on B1 again. Preferred leaders are
+ * distributed evenly within the topic first and across all topics second. A follower is placed in a
+ * rack without a replica if possible; then on the broker with the fewest replicas, of the topic
+ * first and of the cluster second; then on the next broker in the ring.
  */
 final class Placement {
   private final List<NodeId> ring;
@@ -25,15 +25,15 @@ final class Placement {
   private int lastLeader = -1;
 
   /**
-   * @param ring the brokers to place on, sorted by id
-   * @param cluster their current loads; not changed
-   * @param existing the replicas of the partitions that the topic already has
+   * @param ring the candidate brokers, sorted by ID
+   * @param cluster their current loads; not modified
+   * @param existing the replicas of the topic's existing partitions
    */
   Placement(List<NodeId> ring, BrokerLoads cluster, List<List<NodeId>> existing) {
     this(ring, cluster, existing, Map.of());
   }
 
-  /** As above, with the racks of those brokers that have one. */
+  /** Creates a rack-aware placement; {@code racks} contains only the brokers that have a rack. */
   Placement(
       List<NodeId> ring,
       BrokerLoads cluster,
@@ -49,16 +49,22 @@ final class Placement {
   }
 
   /**
-   * The replicas of {@code partitions} more partitions, preferred leader first. {@code copies} must
-   * not exceed the number of brokers.
+   * Returns the replicas of {@code partitions} more partitions, preferred leader first. {@code
+   * copies} must not exceed the number of brokers.
    */
-  List<List<NodeId>> place(int partitions, int copies) {
-    Check.that(copies > 0 && copies <= ring.size(), "%d copies on %d brokers", copies, ring.size());
-    long total = ring.stream().mapToLong(cluster::copies).sum() + (long) partitions * copies;
+  List<List<NodeId>> place(int partitions, int replicationFactor) {
+    Check.that(
+        replicationFactor > 0 && replicationFactor <= ring.size(),
+        "cannot place %d replicas on %d brokers",
+        replicationFactor,
+        ring.size());
+    long total =
+        ring.stream().mapToLong(cluster::replicaCount).sum()
+            + (long) partitions * replicationFactor;
     int clusterShare = roundUp(total, ring.size());
     List<List<NodeId>> placed = new ArrayList<>(partitions);
     for (int i = 0; i < partitions; i++) {
-      List<NodeId> replicas = next(copies, clusterShare);
+      List<NodeId> replicas = next(replicationFactor, clusterShare);
       cluster.add(replicas);
       topic.add(replicas);
       placed.add(replicas);
@@ -66,25 +72,25 @@ final class Placement {
     return placed;
   }
 
-  private List<NodeId> next(int copies, int clusterShare) {
+  private List<NodeId> next(int replicationFactor, int clusterShare) {
     NodeId leader =
         ringAfter(lastLeader).stream()
             .min(
                 Comparator.<NodeId>comparingInt(topic::leaders)
                     .thenComparingInt(cluster::leaders)
-                    .thenComparing(node -> cluster.copies(node) >= clusterShare))
+                    .thenComparing(node -> cluster.replicaCount(node) >= clusterShare))
             .orElseThrow();
     lastLeader = ring.indexOf(leader);
-    List<NodeId> replicas = new ArrayList<>(copies);
+    List<NodeId> replicas = new ArrayList<>(replicationFactor);
     replicas.add(leader);
-    while (replicas.size() < copies) {
-      // Of equal brokers, min takes the first on the ring.
+    while (replicas.size() < replicationFactor) {
+      // On a tie, min returns the first broker in the ring.
       ringAfter(lastLeader).stream()
           .filter(node -> !replicas.contains(node))
           .min(
               Comparator.<NodeId, Boolean>comparing(node -> sharesRack(node, replicas))
-                  .thenComparingInt(topic::copies)
-                  .thenComparingInt(cluster::copies))
+                  .thenComparingInt(topic::replicaCount)
+                  .thenComparingInt(cluster::replicaCount))
           .ifPresent(replicas::add);
     }
     return inRingOrder(replicas, lastLeader);
@@ -95,9 +101,7 @@ final class Placement {
     return rack != null && replicas.stream().anyMatch(each -> rack.equals(racks.get(each)));
   }
 
-  /**
-   * Sorts the followers in the order of the ring, beginning after the leader, which stays first.
-   */
+  /** Sorts the followers in ring order, starting after the leader, which stays first. */
   private List<NodeId> inRingOrder(List<NodeId> replicas, int leader) {
     int size = ring.size();
     return replicas.stream()
@@ -105,7 +109,7 @@ final class Placement {
         .toList();
   }
 
-  /** The ring, beginning after {@code index}. */
+  /** Returns the ring, starting after {@code index}. */
   private List<NodeId> ringAfter(int index) {
     int start = (index + 1) % ring.size();
     List<NodeId> turned = new ArrayList<>(ring.subList(start, ring.size()));

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Begins and cancels reassignments. {@code VotingSetChanges} completes them once the new replicas
+ * Starts and cancels reassignments. {@code VotingSetChanges} completes them once the new replicas
  * are in sync.
  */
 public final class Reassignments {
@@ -37,79 +37,81 @@ public final class Reassignments {
             .toList());
   }
 
-  private CommandResult.Result alter(Command.Reassignment wish, boolean mayChangeCopies) {
-    Optional<TopicImage> topic = context.image().topic(wish.topic());
+  private CommandResult.Result alter(
+      Command.Reassignment request, boolean allowReplicationFactorChange) {
+    Optional<TopicImage> topic = context.image().topic(request.topic());
     if (topic.isEmpty()) {
-      return CommandResult.Result.refused(
+      return CommandResult.Result.rejected(
           WireError.UNKNOWN_TOPIC_OR_PARTITION,
-          "Unable to find a topic named " + wish.topic() + ".");
+          "Unable to find a topic named " + request.topic() + ".");
     }
     List<PartitionImage> partitions = topic.get().partitions();
-    if (wish.partition() < 0 || wish.partition() >= partitions.size()) {
-      return CommandResult.Result.refused(
+    if (request.partition() < 0 || request.partition() >= partitions.size()) {
+      return CommandResult.Result.rejected(
           WireError.UNKNOWN_TOPIC_OR_PARTITION,
-          "Unable to find partition " + wish.topic() + ":" + wish.partition() + ".");
+          "Unable to find partition " + request.topic() + ":" + request.partition() + ".");
     }
-    PartitionImage partition = partitions.get(wish.partition());
-    return wish.replicas()
-        .map(replicas -> move(partition, replicas, mayChangeCopies))
+    PartitionImage partition = partitions.get(request.partition());
+    return request
+        .replicas()
+        .map(replicas -> move(partition, replicas, allowReplicationFactorChange))
         .orElseGet(() -> cancel(partition));
   }
 
   private CommandResult.Result move(
-      PartitionImage partition, List<NodeId> replicas, boolean mayChangeCopies) {
+      PartitionImage partition, List<NodeId> replicas, boolean allowReplicationFactorChange) {
     switch (new Assignments(context).check(List.of(replicas), 0)) {
-      case Assignments.Outcome.Refused(CommandResult.Result result) -> {
+      case Assignments.Outcome.Rejected(CommandResult.Result result) -> {
         return result;
       }
       case Assignments.Outcome.Placed _ -> {}
     }
-    int copies = partition.replicas().size();
-    if (!mayChangeCopies && replicas.size() != copies) {
-      return CommandResult.Result.refused(
+    int replicationFactor = partition.replicas().size();
+    if (!allowReplicationFactorChange && replicas.size() != replicationFactor) {
+      return CommandResult.Result.rejected(
           WireError.INVALID_REPLICATION_FACTOR,
-          "The replication factor is changed from " + copies + " to " + replicas.size());
+          "The replication factor is changed from " + replicationFactor + " to " + replicas.size());
     }
-    noteByHand(partition, replicas);
+    markManuallyAssigned(partition, replicas);
     setTarget(partition, replicas.equals(partition.replicas()) ? List.of() : replicas);
     return CommandResult.Result.DONE;
   }
 
   /**
-   * Cancels a reassignment and removes its learners. Once the new replicas vote it cannot be
-   * cancelled, as they may have committed records that the old ones do not hold.
+   * Cancels a reassignment and removes its learners. Once the new replicas are voters it cannot be
+   * canceled, because they may have committed records that the old replicas do not have.
    */
   private CommandResult.Result cancel(PartitionImage partition) {
     if (partition.target().isEmpty()) {
-      return CommandResult.Result.refused(
+      return CommandResult.Result.rejected(
           WireError.NO_REASSIGNMENT_IN_PROGRESS, "No partition reassignment is in progress.");
     }
     setTarget(partition, List.of());
     return CommandResult.Result.DONE;
   }
 
-  /** Marks the replicas as placed by an operator, so that the balancer does not move them. */
-  private void noteByHand(PartitionImage partition, List<NodeId> replicas) {
+  /** Marks the replicas as manually assigned, so that the balancer does not move them. */
+  private void markManuallyAssigned(PartitionImage partition, List<NodeId> replicas) {
     List<MetadataRecord> records = new ArrayList<>();
-    if (!partition.placedByHand()) {
-      records.add(new MetadataRecord.PlacedByHand(partition.id(), true));
+    if (!partition.manuallyAssigned()) {
+      records.add(new MetadataRecord.ManuallyAssigned(partition.id(), true));
     }
-    if (partition.askedCopies() > 0) {
+    if (partition.requestedReplicationFactor() > 0) {
       records.add(new MetadataRecord.ReplicationFactorRequested(partition.id(), 0));
     }
     boolean byDefault =
         context
             .image()
             .topic(partition.id().topic())
-            .filter(TopicImage::copiesByDefault)
+            .filter(TopicImage::usesDefaultReplicationFactor)
             .isPresent();
     if (byDefault && replicas.size() != partition.replicas().size()) {
-      records.add(new MetadataRecord.CopiesByDefault(partition.id().topic(), false));
+      records.add(new MetadataRecord.DefaultReplicationFactorSet(partition.id().topic(), false));
     }
     context.append(records);
   }
 
-  /** Sets the wanted replicas, in preference order; an empty list stands for the current ones. */
+  /** Sets the target replicas, in preference order; an empty list means the current replicas. */
   public void setTarget(PartitionImage partition, List<NodeId> replicas) {
     if (replicas.equals(partition.target())) {
       return;

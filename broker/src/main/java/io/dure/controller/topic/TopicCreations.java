@@ -35,7 +35,7 @@ public final class TopicCreations {
 
   public CommandResult.TopicsCreated create(Command.CreateTopics command) {
     Set<String> repeated =
-        TopicNames.repeated(command.topics().stream().map(Command.NewTopic::name).toList());
+        TopicNames.duplicates(command.topics().stream().map(Command.NewTopic::name).toList());
     long wanted =
         command.topics().stream()
             .mapToLong(
@@ -44,10 +44,10 @@ public final class TopicCreations {
     List<CommandResult.TopicCreation> results = new ArrayList<>();
     for (Command.NewTopic topic : command.topics()) {
       if (repeated.contains(topic.name())) {
-        results.add(refused(topic, WireError.INVALID_REQUEST, "Duplicate topic name."));
+        results.add(rejected(topic, WireError.INVALID_REQUEST, "Duplicate topic name."));
       } else if (wanted > context.settings().maxPartitionsPerRequest()) {
         results.add(
-            refused(
+            rejected(
                 topic,
                 WireError.POLICY_VIOLATION,
                 "Excessively large number of partitions per request."));
@@ -58,24 +58,26 @@ public final class TopicCreations {
     return new CommandResult.TopicsCreated(results);
   }
 
-  private static CommandResult.TopicCreation refused(
+  private static CommandResult.TopicCreation rejected(
       Command.NewTopic topic, WireError error, String message) {
-    return CommandResult.TopicCreation.refused(
-        topic.name(), CommandResult.Result.refused(error, message));
+    return CommandResult.TopicCreation.rejected(
+        topic.name(), CommandResult.Result.rejected(error, message));
   }
 
   private CommandResult.TopicCreation create(Command.NewTopic topic, boolean validateOnly) {
-    Optional<CommandResult.Result> refusal = TopicNames.refusal(topic.name(), context);
-    if (refusal.isPresent()) {
-      return CommandResult.TopicCreation.refused(topic.name(), refusal.get());
+    Optional<CommandResult.Result> rejection = TopicNames.rejection(topic.name(), context);
+    if (rejection.isPresent()) {
+      return CommandResult.TopicCreation.rejected(topic.name(), rejection.get());
     }
     if (context.image().topic(topic.id()).isPresent()) {
-      return refused(
-          topic, WireError.INVALID_REQUEST, "Topic id " + topic.id().value() + " is taken.");
+      return rejected(
+          topic,
+          WireError.INVALID_REQUEST,
+          "Topic ID " + topic.id().value() + " is already in use.");
     }
     return switch (replicasOf(topic)) {
-      case Assignments.Outcome.Refused(CommandResult.Result result) ->
-          CommandResult.TopicCreation.refused(topic.name(), result);
+      case Assignments.Outcome.Rejected(CommandResult.Result result) ->
+          CommandResult.TopicCreation.rejected(topic.name(), result);
       case Assignments.Outcome.Placed(List<List<NodeId>> replicas) ->
           create(topic, replicas, validateOnly);
     };
@@ -83,16 +85,16 @@ public final class TopicCreations {
 
   private CommandResult.TopicCreation create(
       Command.NewTopic topic, List<List<NodeId>> replicas, boolean validateOnly) {
-    int copies = replicas.getFirst().size();
+    int replicationFactor = replicas.getFirst().size();
     Optional<CommandResult.Result> refusal =
-        TopicSettings.refusal(topic.configs(), copies)
-            .map(reason -> CommandResult.Result.refused(WireError.INVALID_CONFIG, reason))
-            .or(() -> assignments.refusalOfMore(replicas.size()));
+        TopicSettings.rejection(topic.configs(), replicationFactor)
+            .map(reason -> CommandResult.Result.rejected(WireError.INVALID_CONFIG, reason))
+            .or(() -> assignments.checkPartitionLimit(replicas.size()));
     if (refusal.isPresent()) {
-      return CommandResult.TopicCreation.refused(topic.name(), refusal.get());
+      return CommandResult.TopicCreation.rejected(topic.name(), refusal.get());
     }
     List<MetadataRecord> records = records(topic, replicas);
-    // Groups and transactions need their internal topics, however large the metadata is.
+    // Groups and transactions need their internal topics, regardless of the size of the metadata.
     Optional<CommandResult.Result> rejection =
         context
             .levelRejection(records)
@@ -101,7 +103,7 @@ public final class TopicCreations {
                     ? Optional.empty()
                     : context.memoryRejection(Growth.NEW, records));
     if (rejection.isPresent()) {
-      return CommandResult.TopicCreation.refused(topic.name(), rejection.get());
+      return CommandResult.TopicCreation.rejected(topic.name(), rejection.get());
     }
     if (!validateOnly) {
       context.append(records);
@@ -111,8 +113,8 @@ public final class TopicCreations {
         CommandResult.Result.DONE,
         topic.id(),
         replicas.size(),
-        copies,
-        context.inForce(own(topic)));
+        replicationFactor,
+        context.effectiveSettings(overrides(topic)));
   }
 
   private Assignments.Outcome replicasOf(Command.NewTopic topic) {
@@ -120,24 +122,27 @@ public final class TopicCreations {
       return manualReplicasOf(topic);
     }
     if (topic.replicationFactor() < -1 || topic.replicationFactor() == 0) {
-      return new Assignments.Outcome.Refused(
-          CommandResult.Result.refused(
+      return new Assignments.Outcome.Rejected(
+          CommandResult.Result.rejected(
               WireError.INVALID_REPLICATION_FACTOR,
               "Replication factor must be larger than 0, or -1 to use the default value."));
     }
     if (topic.partitions() < -1 || topic.partitions() == 0) {
-      return new Assignments.Outcome.Refused(
-          CommandResult.Result.refused(
+      return new Assignments.Outcome.Rejected(
+          CommandResult.Result.rejected(
               WireError.INVALID_PARTITIONS,
               "Number of partitions must be larger than 0, or -1 to use the default value."));
     }
     int partitions =
         topic.partitions() == -1 ? context.settings().defaultPartitions() : topic.partitions();
-    int copies = topic.replicationFactor() == -1 ? defaultCopies(topic) : topic.replicationFactor();
-    return assignments.place(partitions, copies, List.of());
+    int replicationFactor =
+        topic.replicationFactor() == -1
+            ? defaultReplicationFactor(topic)
+            : topic.replicationFactor();
+    return assignments.place(partitions, replicationFactor, List.of());
   }
 
-  private int defaultCopies(Command.NewTopic topic) {
+  private int defaultReplicationFactor(Command.NewTopic topic) {
     int known = context.knownBrokers().size();
     int wanted = Layout.wanted(isInternal(topic), context.settings().defaultReplicationFactor());
     return Math.max(1, Math.min(wanted, known));
@@ -149,51 +154,51 @@ public final class TopicCreations {
 
   private Assignments.Outcome manualReplicasOf(Command.NewTopic topic) {
     if (topic.replicationFactor() != -1) {
-      return new Assignments.Outcome.Refused(
-          CommandResult.Result.refused(
+      return new Assignments.Outcome.Rejected(
+          CommandResult.Result.rejected(
               WireError.INVALID_REQUEST,
               "A manual partition assignment was specified, but replication factor was not set to"
                   + " -1."));
     }
     if (topic.partitions() != -1) {
-      return new Assignments.Outcome.Refused(
-          CommandResult.Result.refused(
+      return new Assignments.Outcome.Rejected(
+          CommandResult.Result.rejected(
               WireError.INVALID_REQUEST,
               "A manual partition assignment was specified, but numPartitions was not set to -1."));
     }
     TreeMap<Integer, List<NodeId>> byPartition = new TreeMap<>();
     for (Command.Assignment assignment : topic.assignments()) {
       if (byPartition.put(assignment.partition(), assignment.replicas()) != null) {
-        return new Assignments.Outcome.Refused(
-            CommandResult.Result.refused(
+        return new Assignments.Outcome.Rejected(
+            CommandResult.Result.rejected(
                 WireError.INVALID_REPLICA_ASSIGNMENT,
                 "Found multiple manual partition assignments for partition "
                     + assignment.partition()));
       }
     }
     if (byPartition.firstKey() != 0 || byPartition.lastKey() != byPartition.size() - 1) {
-      return new Assignments.Outcome.Refused(
-          CommandResult.Result.refused(
+      return new Assignments.Outcome.Rejected(
+          CommandResult.Result.rejected(
               WireError.INVALID_REPLICA_ASSIGNMENT,
               "partitions should be a consecutive 0-based integer sequence"));
     }
     return assignments.check(List.copyOf(byPartition.values()), 0);
   }
 
-  private static Map<String, String> own(Command.NewTopic topic) {
-    Map<String, String> own = new HashMap<>();
-    topic.configs().forEach((key, value) -> value.ifPresent(text -> own.put(key, text)));
-    return own;
+  private static Map<String, String> overrides(Command.NewTopic topic) {
+    Map<String, String> overrides = new HashMap<>();
+    topic.configs().forEach((key, value) -> value.ifPresent(text -> overrides.put(key, text)));
+    return overrides;
   }
 
   private List<MetadataRecord> records(Command.NewTopic topic, List<List<NodeId>> replicas) {
     List<MetadataRecord> records = new ArrayList<>();
-    Map<String, String> own = own(topic);
+    Map<String, String> overrides = overrides(topic);
     boolean internal = isInternal(topic);
     records.add(new MetadataRecord.TopicCreated(topic.id(), topic.name(), internal));
-    boolean byHand = !topic.assignments().isEmpty();
-    if (!byHand && (internal || topic.replicationFactor() == -1)) {
-      records.add(new MetadataRecord.CopiesByDefault(topic.id(), true));
+    boolean manual = !topic.assignments().isEmpty();
+    if (!manual && (internal || topic.replicationFactor() == -1)) {
+      records.add(new MetadataRecord.DefaultReplicationFactorSet(topic.id(), true));
     }
     new TreeMap<>(topic.configs())
         .forEach((key, value) ->
@@ -201,12 +206,12 @@ public final class TopicCreations {
     for (int i = 0; i < replicas.size(); i++) {
       PartitionId id = new PartitionId(topic.id(), i);
       records.add(new MetadataRecord.PartitionCreated(id, replicas.get(i)));
-      if (byHand) {
-        records.add(new MetadataRecord.PlacedByHand(id, true));
+      if (manual) {
+        records.add(new MetadataRecord.ManuallyAssigned(id, true));
       }
       records.addAll(
           PartitionElections.firstLeader(
-              context.image(), id, context.votingSet(own, replicas.get(i))));
+              context.image(), id, context.votingSet(overrides, replicas.get(i))));
     }
     return records;
   }

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Deletes topics by name or id. A topic that one request names in both ways is not deleted, as the
- * client may mean two topics.
+ * Deletes topics by name or ID. A topic that one request specifies in both ways is not deleted,
+ * because the client may mean two different topics.
  */
 public final class TopicDeletions {
   private final ControllerContext context;
@@ -24,18 +24,18 @@ public final class TopicDeletions {
   }
 
   public CommandResult.TopicsDeleted delete(Command.DeleteTopics command) {
-    Set<TopicId> ambiguous = namedInTwoWays(command);
+    Set<TopicId> ambiguous = specifiedByNameAndId(command);
     return new CommandResult.TopicsDeleted(
         command.topics().stream()
             .map(ref ->
                 topic(ref)
                     .filter(topic -> ambiguous.contains(topic.id()))
-                    .map(TopicDeletions::refuse)
+                    .map(TopicDeletions::reject)
                     .orElseGet(() -> delete(ref)))
             .toList());
   }
 
-  private Set<TopicId> namedInTwoWays(Command.DeleteTopics command) {
+  private Set<TopicId> specifiedByNameAndId(Command.DeleteTopics command) {
     Set<TopicId> byName = new HashSet<>();
     Set<TopicId> byId = new HashSet<>();
     for (Command.TopicRef ref : command.topics()) {
@@ -53,33 +53,33 @@ public final class TopicDeletions {
     };
   }
 
-  private static CommandResult.TopicDeletion refuse(TopicImage topic) {
+  private static CommandResult.TopicDeletion reject(TopicImage topic) {
     return new CommandResult.TopicDeletion(
         Optional.of(topic.name()),
         topic.id(),
-        CommandResult.Result.refused(
+        CommandResult.Result.rejected(
             WireError.INVALID_REQUEST,
             "The provided topic name maps to an ID that was already supplied."));
   }
 
   private CommandResult.TopicDeletion delete(Command.TopicRef ref) {
-    return topic(ref).map(this::delete).orElseGet(() -> absent(ref));
+    return topic(ref).map(this::delete).orElseGet(() -> notFound(ref));
   }
 
-  private static CommandResult.TopicDeletion absent(Command.TopicRef ref) {
+  private static CommandResult.TopicDeletion notFound(Command.TopicRef ref) {
     return switch (ref) {
       case Command.TopicRef.ByName(String name) ->
           new CommandResult.TopicDeletion(
               Optional.of(name),
               TopicId.ZERO,
-              CommandResult.Result.refused(
+              CommandResult.Result.rejected(
                   WireError.UNKNOWN_TOPIC_OR_PARTITION,
                   "This server does not host this topic-partition."));
       case Command.TopicRef.ById(TopicId id) ->
           new CommandResult.TopicDeletion(
               Optional.empty(),
               id,
-              CommandResult.Result.refused(
+              CommandResult.Result.rejected(
                   WireError.UNKNOWN_TOPIC_ID, "This server does not host this topic ID."));
     };
   }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The partitions that a group's target assignment may have: all of the subscribed topics, or only
- * those of the current target if there is no memory for the others.
+ * The partitions that a group's target assignment may include: all partitions of the subscribed
+ * topics, or only those in the current target if there is not enough memory for the rest.
  *
- * @param topics sorted by name, each with the partitions to assign
- * @param complete false if partitions were left out
+ * @param topics the topics sorted by name, each with the partitions to assign
+ * @param complete false if any partitions were omitted
  */
 record AssignableTopics(List<TopicImage> topics, boolean complete) {
   static AssignableTopics of(ConsumerGroup group, GroupEnvironment environment) {
@@ -45,7 +45,7 @@ record AssignableTopics(List<TopicImage> topics, boolean complete) {
         topic.internal(),
         topic.partitions().subList(0, Math.min(partitions, topic.partitions().size())),
         topic.configs(),
-        topic.copiesByDefault());
+        topic.usesDefaultReplicationFactor());
   }
 
   int partitions() {

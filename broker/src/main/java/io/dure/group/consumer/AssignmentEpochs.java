@@ -8,12 +8,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The epoch from which a member has held each of its partitions without a break (KIP-1251).
+ * The epoch since which a member has continuously owned each of its partitions (KIP-1251).
  * Immutable.
  *
- * <p>A partition that the member lost and got again counts from the later epoch. So a commit sent
- * before the loss can be recognized by its older epoch: another member may have held the partition
- * in between.
+ * <p>A partition that the member lost and later regained has the later epoch. A commit sent before
+ * the loss can therefore be detected by its older epoch; another member may have owned the
+ * partition in between.
  */
 public final class AssignmentEpochs {
   private static final Comparator<TopicId> ORDER = Comparator.comparing(TopicId::value);
@@ -27,37 +27,37 @@ public final class AssignmentEpochs {
     this.epochs = epochs;
   }
 
-  /** Returns the same epoch for all these partitions. */
+  /** Returns an instance in which all given partitions have the same epoch. */
   public static AssignmentEpochs since(int epoch, PartitionSet partitions) {
     return NONE.over(partitions, epoch);
   }
 
   /** A builder of {@link AssignmentEpochs}. */
-  static final class Draft {
+  static final class Builder {
     private final TreeMap<TopicId, Map<Integer, Integer>> epochs = new TreeMap<>(ORDER);
 
-    Draft add(TopicId topic, int partition, int epoch) {
+    Builder add(TopicId topic, int partition, int epoch) {
       epochs.computeIfAbsent(topic, _ -> new TreeMap<>()).put(partition, epoch);
       return this;
     }
 
-    AssignmentEpochs done() {
+    AssignmentEpochs build() {
       return epochs.isEmpty() ? NONE : new AssignmentEpochs(epochs);
     }
   }
 
   /**
-   * Returns the epochs of the partitions in {@code held} only; a partition that was not held yet
-   * gets {@code epoch}.
+   * Returns the epochs of only the partitions in {@code held}. A newly assigned partition gets
+   * {@code epoch}.
    */
   AssignmentEpochs over(PartitionSet held, int epoch) {
-    var draft = new Draft();
+    var draft = new Builder();
     held.forEach(
         (topic, partition) -> draft.add(topic, partition, of(topic, partition).orElse(epoch)));
-    return draft.done();
+    return draft.build();
   }
 
-  /** Returns the epoch of the partition; empty if it is not held. */
+  /** Returns the partition's assignment epoch, or empty if the member does not own it. */
   public OptionalInt of(TopicId topic, int partition) {
     Integer epoch = epochs.getOrDefault(topic, Map.of()).get(partition);
     return epoch == null ? OptionalInt.empty() : OptionalInt.of(epoch);

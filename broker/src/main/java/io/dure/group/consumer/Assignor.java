@@ -9,32 +9,34 @@ import java.util.Set;
 /** Assigns the partitions of the subscribed topics to the members of a group. */
 interface Assignor {
   /**
-   * Returns the partitions of each member. Each partition of a subscribed topic goes to exactly one
-   * of its subscribers.
+   * Returns the partitions of each member. Each partition of a subscribed topic is assigned to
+   * exactly one of its subscribers.
    */
-  Map<String, PartitionSet> assign(List<Reader> readers, Map<TopicId, Topic> topics);
+  Map<String, PartitionSet> assign(List<MemberSpec> members, Map<TopicId, Topic> topics);
 
   /**
    * A member of the group.
    *
-   * @param topics the topics to which it subscribes; members with the same topics share one set
-   * @param before its last target
+   * @param topics the subscribed topics; members with the same subscription share one set
+   * @param before the member's previous target assignment
    */
-  record Reader(
+  record MemberSpec(
       String memberId,
       Optional<String> instanceId,
       Optional<String> rack,
       Set<TopicId> topics,
       PartitionSet before) {}
 
-  /** A topic. {@code racks} has the racks of each partition's replicas, by partition. */
+  /**
+   * A topic. {@code racks} contains the racks of each partition's replicas, indexed by partition.
+   */
   record Topic(TopicId id, String name, List<Set<String>> racks) {
     int partitions() {
       return racks.size();
     }
   }
 
-  /** Returns the assignor with this name in the protocol; empty if there is none. */
+  /** Returns the assignor with the given protocol name, or empty if the name is unknown. */
   static Optional<Assignor> named(String name) {
     return switch (name) {
       case "uniform" -> Optional.of(new UniformAssignor());

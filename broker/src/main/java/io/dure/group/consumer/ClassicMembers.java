@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rules for members that use the classic protocol in a group of the new one. JoinGroup tells
- * which partitions they own, Heartbeat asks them to join again, and SyncGroup gives them their
- * assignment.
+ * The rules for classic members of a KIP-848 group. They report their owned partitions in
+ * JoinGroup, are instructed to rejoin by Heartbeat, and receive their assignment from SyncGroup.
  */
 public final class ClassicMembers {
   private ClassicMembers() {}
@@ -27,12 +26,12 @@ public final class ClassicMembers {
   }
 
   private static List<ClassicMemberMetadata.Supported> protocols(ConsumerMember member) {
-    return member.terms().classic().map(ClassicMemberMetadata::protocols).orElse(List.of());
+    return member.subscription().classic().map(ClassicMemberMetadata::protocols).orElse(List.of());
   }
 
   /**
-   * Returns the member's preferred protocol. Only the coordinator has to understand it, so other
-   * members do not matter.
+   * Returns the member's preferred protocol. Only the coordinator has to understand it, so the
+   * protocols of other members are irrelevant.
    */
   public static String protocol(ConsumerMember member) {
     return protocols(member).stream()
@@ -42,8 +41,8 @@ public final class ClassicMembers {
   }
 
   /**
-   * Handles the JoinGroup of a new member, of one that joins again, or of a static one that
-   * replaces its predecessor.
+   * Handles a JoinGroup from a new member, a rejoining member, or a static member that replaces its
+   * predecessor.
    */
   public static ConsumerMember join(
       ConsumerGroup group,
@@ -57,16 +56,16 @@ public final class ClassicMembers {
       Heartbeats.replace(group, former.get(), memberId, recordSink);
     }
     MemberSubscription before =
-        group.member(memberId).map(ConsumerMember::terms).orElse(MemberSubscription.UNKNOWN);
+        group.member(memberId).map(ConsumerMember::subscription).orElse(MemberSubscription.UNKNOWN);
     if (!before.equals(terms)) {
       recordSink.store(new ConsumerRecord.MemberStored(group.id(), memberId, terms));
-      TargetAssignments.onTerms(group, before, terms, environment, recordSink);
+      TargetAssignments.onSubscriptionChange(group, before, terms, environment, recordSink);
     }
     TargetAssignments.assignIfDue(group, environment, recordSink);
     PartitionSet owned = subscription.ownedIn(environment.topics());
     ConsumerMember current = group.member(memberId).orElseThrow();
-    // A member joins again only when it has taken its last assignment, or never received it. So all
-    // of it counts as taken.
+    // A member rejoins only after it has applied its last assignment, or if it never received it,
+    // so the whole assignment counts as acknowledged.
     ConsumerMember member =
         Heartbeats.reconcile(
             group,
@@ -80,15 +79,16 @@ public final class ClassicMembers {
   }
 
   /**
-   * Returns whether the group has a newer target, for which the member has not joined again yet.
+   * Returns whether the group has a newer target assignment for which the member has not rejoined
+   * yet.
    */
-  public static boolean isLeftBehind(ConsumerGroup group, ConsumerMember member) {
+  public static boolean hasStaleAssignment(ConsumerGroup group, ConsumerMember member) {
     return group.targetEpoch() > member.epoch()
         && member.memberAssignment().stage() != MemberAssignment.Stage.UNREVOKED;
   }
 
-  /** Returns whether the member would get a new assignment if it joined again. */
-  public static boolean shouldJoinAgain(ConsumerGroup group, ConsumerMember member) {
+  /** Returns whether the member would receive a new assignment if it rejoined. */
+  public static boolean shouldRejoin(ConsumerGroup group, ConsumerMember member) {
     return switch (member.memberAssignment().stage()) {
       case STABLE -> group.epoch() > member.epoch();
       case UNREVOKED -> true;
@@ -101,24 +101,24 @@ public final class ClassicMembers {
   }
 
   /**
-   * Starts the member's rebalance timeout when it is told to join again. Telling it once more does
-   * not prolong the timeout.
+   * Starts the member's rebalance timeout when it is instructed to rejoin. Repeating the
+   * instruction does not extend the timeout.
    */
   public static void expectJoin(ConsumerGroup group, ConsumerMember member, RecordSink recordSink) {
-    long untilMs = recordSink.nowMs() + Math.max(member.terms().rebalanceTimeoutMs(), 0);
+    long untilMs = recordSink.nowMs() + Math.max(member.subscription().rebalanceTimeoutMs(), 0);
     group.deadlines().expectStep(member, untilMs);
     recordSink.scheduleCheck(group, group.deadlines().nextMs());
   }
 
-  /** Starts the member's session anew. */
-  public static void heard(
+  /** Resets the member's session timeout. */
+  public static void renewSession(
       ConsumerGroup group,
       ConsumerMember member,
       GroupEnvironment environment,
       RecordSink recordSink) {
     int sessionMs =
         member
-            .terms()
+            .subscription()
             .classic()
             .map(ClassicMemberMetadata::sessionTimeoutMs)
             .orElse(environment.settings().sessionMs());

@@ -32,7 +32,7 @@ public final class ConsumerCodec {
   private static final int MEMBER = 5;
   private static final int TARGET_EPOCH = 6;
   private static final int TARGET = 7;
-  private static final int HOLDING = 8;
+  private static final int CURRENT_ASSIGNMENT = 8;
   private static final int REGEX = 16;
 
   private ConsumerCodec() {}
@@ -49,10 +49,10 @@ public final class ConsumerCodec {
       case ConsumerRecord.TargetStored r -> key(TARGET, r.groupId()).string(r.memberId()).toArray();
       case ConsumerRecord.TargetForgotten r ->
           key(TARGET, r.groupId()).string(r.memberId()).toArray();
-      case ConsumerRecord.HoldingStored r ->
-          key(HOLDING, r.groupId()).string(r.memberId()).toArray();
-      case ConsumerRecord.HoldingForgotten r ->
-          key(HOLDING, r.groupId()).string(r.memberId()).toArray();
+      case ConsumerRecord.AssignmentStored r ->
+          key(CURRENT_ASSIGNMENT, r.groupId()).string(r.memberId()).toArray();
+      case ConsumerRecord.AssignmentForgotten r ->
+          key(CURRENT_ASSIGNMENT, r.groupId()).string(r.memberId()).toArray();
       case ConsumerRecord.RegexStored r -> key(REGEX, r.groupId()).string(r.regex()).toArray();
       case ConsumerRecord.RegexForgotten r -> key(REGEX, r.groupId()).string(r.regex()).toArray();
     };
@@ -62,11 +62,11 @@ public final class ConsumerCodec {
     return new FieldWriter().int16(kind).string(groupId);
   }
 
-  /** The record's value; empty for a tombstone. */
+  /** Returns the record's value, or empty for a tombstone. */
   public static Optional<byte[]> value(ConsumerRecord record) {
     return switch (record) {
       case ConsumerRecord.EpochStored r -> Optional.of(epochValue(r));
-      case ConsumerRecord.MemberStored r -> Optional.of(memberValue(r.terms()));
+      case ConsumerRecord.MemberStored r -> Optional.of(memberValue(r.subscription()));
       case ConsumerRecord.TargetEpochStored r ->
           Optional.of(
               new FieldWriter()
@@ -75,14 +75,14 @@ public final class ConsumerCodec {
                   .varint(1)
                   .varint(0)
                   .varint(Long.BYTES)
-                  .int64(r.dealtMs())
+                  .int64(r.assignedMs())
                   .toArray());
       case ConsumerRecord.TargetStored r -> {
         var out = new FieldWriter().int16(0);
         write(out, r.partitions());
         yield Optional.of(out.varint(0).toArray());
       }
-      case ConsumerRecord.HoldingStored r -> {
+      case ConsumerRecord.AssignmentStored r -> {
         MemberAssignment h = r.memberAssignment();
         var out =
             new FieldWriter()
@@ -103,7 +103,7 @@ public final class ConsumerCodec {
           ConsumerRecord.MemberForgotten _,
           ConsumerRecord.TargetEpochForgotten _,
           ConsumerRecord.TargetForgotten _,
-          ConsumerRecord.HoldingForgotten _,
+          ConsumerRecord.AssignmentForgotten _,
           ConsumerRecord.RegexForgotten _ ->
           Optional.empty();
     };
@@ -138,12 +138,12 @@ public final class ConsumerCodec {
     if (t.classic().isEmpty()) {
       return out.varint(0).toArray();
     }
-    byte[] classic = classicTerms(t.classic().get());
+    byte[] classic = classicMetadata(t.classic().get());
     return out.varint(1).varint(0).varint(classic.length).raw(classic).toArray();
   }
 
   /** A nullable structure in a tagged field starts with 1 if it is present. */
-  private static byte[] classicTerms(ClassicMemberMetadata classic) {
+  private static byte[] classicMetadata(ClassicMemberMetadata classic) {
     var out =
         new FieldWriter()
             .varint(1)
@@ -172,7 +172,7 @@ public final class ConsumerCodec {
 
   /**
    * Writes partitions with their assignment epochs. The epochs are in a tagged field, which readers
-   * from before KIP-1251 skip.
+   * that predate KIP-1251 skip.
    */
   private static void write(
       FieldWriter out, PartitionSet partitions, AssignmentEpochs assignmentEpochs) {
@@ -190,12 +190,12 @@ public final class ConsumerCodec {
 
   // ---- reading
 
-  /** Decodes a record; empty if it is of another type. */
+  /** Decodes a record. Returns empty for other record types. */
   public static Optional<ConsumerRecord> decode(byte[] key, Optional<byte[]> value) {
     var in = new FieldReader(key);
     int kind = in.int16();
     return switch (kind) {
-      case EPOCH, MEMBER, TARGET_EPOCH, TARGET, HOLDING, REGEX ->
+      case EPOCH, MEMBER, TARGET_EPOCH, TARGET, CURRENT_ASSIGNMENT, REGEX ->
           Optional.of(
               value.isPresent() ? stored(kind, in, opened(value.get())) : forgotten(kind, in));
       default -> Optional.empty();
@@ -206,7 +206,7 @@ public final class ConsumerCodec {
     var in = new FieldReader(value);
     int version = in.int16();
     if (version != 0) {
-      throw new MalformedData("value version " + version + " is not 0");
+      throw new MalformedData("value version " + version + " is not supported; expected version 0");
     }
     return in;
   }
@@ -218,7 +218,7 @@ public final class ConsumerCodec {
       case MEMBER -> new ConsumerRecord.MemberForgotten(group, key.string());
       case TARGET_EPOCH -> new ConsumerRecord.TargetEpochForgotten(group);
       case TARGET -> new ConsumerRecord.TargetForgotten(group, key.string());
-      case HOLDING -> new ConsumerRecord.HoldingForgotten(group, key.string());
+      case CURRENT_ASSIGNMENT -> new ConsumerRecord.AssignmentForgotten(group, key.string());
       default -> new ConsumerRecord.RegexForgotten(group, key.string());
     };
   }
@@ -230,7 +230,8 @@ public final class ConsumerCodec {
       case MEMBER -> new ConsumerRecord.MemberStored(group, key.string(), terms(in));
       case TARGET_EPOCH -> targetEpochStored(group, in);
       case TARGET -> new ConsumerRecord.TargetStored(group, key.string(), partitions(in));
-      case HOLDING -> new ConsumerRecord.HoldingStored(group, key.string(), holding(in));
+      case CURRENT_ASSIGNMENT ->
+          new ConsumerRecord.AssignmentStored(group, key.string(), readAssignment(in));
       default ->
           new ConsumerRecord.RegexStored(group, key.string(), texts(in), in.int64(), in.int64());
     };
@@ -283,7 +284,7 @@ public final class ConsumerCodec {
       int tag = in.varint();
       int size = in.varint();
       if (tag == 0) {
-        classic = classicTerms(in);
+        classic = classicMetadata(in);
       } else {
         in.skip(size);
       }
@@ -300,7 +301,7 @@ public final class ConsumerCodec {
         classic);
   }
 
-  private static Optional<ClassicMemberMetadata> classicTerms(FieldReader in) {
+  private static Optional<ClassicMemberMetadata> classicMetadata(FieldReader in) {
     if (in.int8() < 0) {
       return Optional.empty();
     }
@@ -324,25 +325,26 @@ public final class ConsumerCodec {
     return texts;
   }
 
-  private static MemberAssignment holding(FieldReader in) {
+  private static MemberAssignment readAssignment(FieldReader in) {
     int epoch = in.int32();
     int previousEpoch = in.int32();
     MemberAssignment.Stage stage = MemberAssignment.Stage.of(in.int8());
-    var known = new AssignmentEpochs.Draft();
+    var known = new AssignmentEpochs.Builder();
     PartitionSet assigned = partitions(in, known);
     PartitionSet revoking = partitions(in, known);
-    // A record without assignment epochs comes from a coordinator that accepts commits with the
-    // member's current epoch only.
-    AssignmentEpochs assignmentEpochs = known.done().over(assigned.plus(revoking), epoch);
+    // A record without assignment epochs was written by a coordinator that accepts commits only
+    // with the member's current epoch.
+    AssignmentEpochs assignmentEpochs = known.build().over(assigned.plus(revoking), epoch);
     return new MemberAssignment(epoch, previousEpoch, stage, assigned, revoking, assignmentEpochs);
   }
 
   private static PartitionSet partitions(FieldReader in) {
-    return partitions(in, new AssignmentEpochs.Draft());
+    return partitions(in, new AssignmentEpochs.Builder());
   }
 
-  private static PartitionSet partitions(FieldReader in, AssignmentEpochs.Draft tenures) {
-    var draft = new PartitionSet.Draft();
+  private static PartitionSet partitions(
+      FieldReader in, AssignmentEpochs.Builder assignmentEpochs) {
+    var draft = new PartitionSet.Builder();
     for (int left = in.varint() - 1; left > 0; left--) {
       var topic = new TopicId(in.uuid());
       var its = new ArrayList<Integer>();
@@ -354,23 +356,27 @@ public final class ConsumerCodec {
         int tag = in.varint();
         int size = in.varint();
         if (tag == 0) {
-          epochs(in, topic, its, tenures);
+          epochs(in, topic, its, assignmentEpochs);
         } else {
           in.skip(size);
         }
       }
     }
-    return draft.done();
+    return draft.build();
   }
 
   /** Reads one epoch for each partition, in the same order. */
   private static void epochs(
-      FieldReader in, TopicId topic, List<Integer> partitions, AssignmentEpochs.Draft tenures) {
+      FieldReader in,
+      TopicId topic,
+      List<Integer> partitions,
+      AssignmentEpochs.Builder assignmentEpochs) {
     int count = in.varint() - 1;
     if (count != partitions.size()) {
-      throw new MalformedData(count + " epochs of " + partitions.size() + " partitions");
+      throw new MalformedData(
+          count + " assignment epochs for " + partitions.size() + " partitions");
     }
-    partitions.forEach(partition -> tenures.add(topic, partition, in.int32()));
+    partitions.forEach(partition -> assignmentEpochs.add(topic, partition, in.int32()));
   }
 
   private static void skipTags(FieldReader in) {

@@ -16,12 +16,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of the new protocol (KIP-848). Confined to its shard. Records change it through {@link
- * #apply}; only deadlines, reported ownership and the members' rights are not durable, and a new
- * coordinator starts them anew.
+ * A consumer group (KIP-848). Confined to its shard. Its state changes through records passed to
+ * {@link #apply}. Only deadlines, reported ownership and the members' permissions are not durable;
+ * they are reset when a new coordinator takes over.
  *
- * <p>Invariants: at most one member holds a partition; no epoch decreases; the target's epoch is
- * never above the group's, nor a member's above the target's.
+ * <p>Invariants: a partition is owned by at most one member; epochs never decrease; the target
+ * assignment epoch never exceeds the group epoch, and a member epoch never exceeds the target
+ * assignment epoch.
  */
 public final class ConsumerGroup {
   private final String id;
@@ -32,7 +33,7 @@ public final class ConsumerGroup {
   private final Map<TopicId, Map<Integer, String>> holders = new HashMap<>();
   private final Deadlines deadlines = new Deadlines();
   private final ReportedOwnership reportedOwnership = new ReportedOwnership();
-  private final PatternRights patternRights = new PatternRights();
+  private final PatternPermissions patternPermissions = new PatternPermissions();
   private final Map<String, PatternScan> scans = new TreeMap<>();
   private Map<TopicId, Integer> targetPartitions = Map.of();
   private long subscriptionBytes;
@@ -42,8 +43,8 @@ public final class ConsumerGroup {
   private int targetEpoch;
   private long metadataHash;
   private long createdMs = -1;
-  private long nextDealMs;
-  private long restlessUntilMs = Long.MIN_VALUE;
+  private long nextAssignmentMs;
+  private long unstableUntilMs = Long.MIN_VALUE;
 
   public ConsumerGroup(String id) {
     this.id = id;
@@ -52,18 +53,23 @@ public final class ConsumerGroup {
   // ---- durable state
 
   /**
-   * Applies a record. Durable state changes only here: when a record is decided, and again in every
-   * replay.
+   * Applies a record. Durable state changes only here: once when the record is produced, and again
+   * on every replay.
    */
   public void apply(ConsumerRecord record) {
     switch (record) {
       case ConsumerRecord.EpochStored r -> {
-        Check.that(r.epoch() >= epoch, "group %s: epoch %d after %d", id, r.epoch(), epoch);
+        Check.that(
+            r.epoch() >= epoch,
+            "group %s: new epoch %d is lower than current epoch %d",
+            id,
+            r.epoch(),
+            epoch);
         epoch = r.epoch();
         metadataHash = r.metadataHash();
         createdMs = r.createdMs();
       }
-      case ConsumerRecord.MemberStored r -> put(memberOrNew(r.memberId()).with(r.terms()));
+      case ConsumerRecord.MemberStored r -> put(memberOrNew(r.memberId()).with(r.subscription()));
       case ConsumerRecord.MemberForgotten r -> remove(r.memberId());
       case ConsumerRecord.TargetEpochStored r -> {
         targetEpoch = r.epoch();
@@ -73,10 +79,10 @@ public final class ConsumerGroup {
           targetBytes +=
               bytesOf(r.partitions()) - bytesOf(target.put(r.memberId(), r.partitions()));
       case ConsumerRecord.TargetForgotten r -> targetBytes -= bytesOf(target.remove(r.memberId()));
-      // In a compacted log a member's assignment may come before its subscription.
-      case ConsumerRecord.HoldingStored r ->
+      // In a compacted log, a member's assignment may precede its subscription.
+      case ConsumerRecord.AssignmentStored r ->
           put(memberOrNew(r.memberId()).with(r.memberAssignment()));
-      case ConsumerRecord.HoldingForgotten r ->
+      case ConsumerRecord.AssignmentForgotten r ->
           member(r.memberId()).ifPresent(m -> put(m.with(MemberAssignment.NEW)));
       case ConsumerRecord.RegexStored r ->
           subscriptionBytes +=
@@ -112,7 +118,7 @@ public final class ConsumerGroup {
               holders.computeIfAbsent(topic, _ -> new HashMap<>()).put(partition, member.id());
           Check.that(
               other == null || other.equals(member.id()),
-              "group %s: partition %d of %s is handed to %s while %s holds it",
+              "group %s: partition %d of %s was assigned to %s while still owned by %s",
               id,
               partition,
               topic,
@@ -123,7 +129,7 @@ public final class ConsumerGroup {
 
   private void count(@Nullable ConsumerMember member, int sign) {
     if (member != null) {
-      subscriptionBytes += sign * ConsumerSize.ofMember(id, member.id(), member.terms());
+      subscriptionBytes += sign * ConsumerSize.ofMember(id, member.id(), member.subscription());
       heldBytes += sign * bytesOf(member.memberAssignment().held());
     }
   }
@@ -136,7 +142,10 @@ public final class ConsumerGroup {
     return topics == null ? 0 : ConsumerSize.ofPattern(regex, topics);
   }
 
-  /** The estimated heap of the group. Partitions count from the moment they are in the target. */
+  /**
+   * Returns the estimated heap usage of the group. Partitions are counted as soon as they are in
+   * the target assignment.
+   */
   public long sizeBytes() {
     return ConsumerSize.GROUP_BYTES + subscriptionBytes + Math.max(targetBytes, heldBytes);
   }
@@ -161,13 +170,13 @@ public final class ConsumerGroup {
       member.instanceId().ifPresent(name -> staticIds.remove(name, memberId));
       deadlines.forget(memberId);
       reportedOwnership.forget(memberId);
-      patternRights.forget(memberId);
+      patternPermissions.forget(memberId);
     }
   }
 
   /**
-   * Returns the tombstones that delete the group. The epoch's comes first, so that a replay can
-   * recognize a deletion that was cut off.
+   * Returns the tombstones that delete the group. The epoch tombstone is first, so that a replay
+   * can detect an interrupted deletion.
    */
   public List<ConsumerRecord> tombstones() {
     var all = new ArrayList<ConsumerRecord>();
@@ -175,7 +184,7 @@ public final class ConsumerGroup {
     members
         .keySet()
         .forEach(m -> {
-          all.add(new ConsumerRecord.HoldingForgotten(id, m));
+          all.add(new ConsumerRecord.AssignmentForgotten(id, m));
           all.add(new ConsumerRecord.TargetForgotten(id, m));
           all.add(new ConsumerRecord.MemberForgotten(id, m));
         });
@@ -225,16 +234,16 @@ public final class ConsumerGroup {
 
   // ---- partitions
 
-  /** Returns those of the partitions that no other member holds. */
+  /** Returns the subset of the partitions that no other member owns. */
   PartitionSet freeFor(String memberId, PartitionSet wanted) {
-    var free = new PartitionSet.Draft();
+    var free = new PartitionSet.Builder();
     wanted.forEach((topic, partition) -> {
       String holder = holders.getOrDefault(topic, Map.of()).get(partition);
       if (holder == null || holder.equals(memberId)) {
         free.add(topic, partition);
       }
     });
-    return free.done();
+    return free.build();
   }
 
   public PartitionSet targetOf(String memberId) {
@@ -250,8 +259,8 @@ public final class ConsumerGroup {
   }
 
   /**
-   * The number of partitions of each topic in the last target assignment, including those of
-   * members that have left since.
+   * Returns the number of partitions of each topic in the last target assignment, including the
+   * partitions of members that have since left.
    */
   Map<TopicId, Integer> targetPartitions() {
     return targetPartitions;
@@ -275,7 +284,7 @@ public final class ConsumerGroup {
 
   public Set<String> subscribedTopics() {
     var all = new TreeSet<String>();
-    members.values().forEach(m -> all.addAll(topicsOf(m.terms())));
+    members.values().forEach(m -> all.addAll(topicsOf(m.subscription())));
     return all;
   }
 
@@ -285,22 +294,24 @@ public final class ConsumerGroup {
 
   Set<String> patternsInUse() {
     var used = new TreeSet<String>();
-    members.values().forEach(m -> m.terms().regex().filter(r -> !r.isEmpty()).ifPresent(used::add));
+    members
+        .values()
+        .forEach(m -> m.subscription().regex().filter(r -> !r.isEmpty()).ifPresent(used::add));
     return used;
   }
 
   // ---- offsets
 
   /**
-   * Returns why the client may not commit offsets of these partitions; NONE if it may. A member
-   * that does not know its newest epoch yet may use an older one (KIP-1251) if it has held all the
-   * partitions since that epoch. So it cannot overwrite the commits of another member.
+   * Validates an offset commit for the given partitions. Returns the error, or NONE. A member that
+   * has not received its latest epoch yet may use an older epoch (KIP-1251) if it has owned all the
+   * partitions since that epoch, so it cannot overwrite another member's commits.
    *
-   * @param claimedEpoch -1 from a client that is not a member
-   * @param knowsEpochs whether the request's version has member epochs
+   * @param claimedEpoch -1 if the client is not a member
+   * @param supportsMemberEpochs whether the request version supports member epochs
    */
-  public WireError commitRefusal(
-      String memberId, int claimedEpoch, boolean knowsEpochs, PartitionSet partitions) {
+  public WireError commitRejection(
+      String memberId, int claimedEpoch, boolean supportsMemberEpochs, PartitionSet partitions) {
     if (claimedEpoch < 0 && isEmpty()) {
       return WireError.NONE;
     }
@@ -308,36 +319,36 @@ public final class ConsumerGroup {
     if (member.isEmpty()) {
       return WireError.UNKNOWN_MEMBER_ID;
     }
-    if (!member.get().isClassic() && !knowsEpochs) {
+    if (!member.get().isClassic() && !supportsMemberEpochs) {
       return WireError.UNSUPPORTED_VERSION;
     }
     if (member.get().isClassic() && !freeFor(memberId, partitions).equals(partitions)) {
-      // It gave some of them up in the generation that it still uses.
+      // The member has revoked some of these partitions in the generation that it is still using.
       return WireError.ILLEGAL_GENERATION;
     }
     boolean older = claimedEpoch >= 0 && claimedEpoch < member.get().epoch();
-    return older && member.get().memberAssignment().hasHadSince(claimedEpoch, partitions)
+    return older && member.get().memberAssignment().hasOwnedSince(claimedEpoch, partitions)
         ? WireError.NONE
-        : wrongEpoch(member.get(), claimedEpoch);
+        : validateEpoch(member.get(), claimedEpoch);
   }
 
   /**
-   * Returns why the client may not fetch offsets; NONE if it may. A client that names no member
-   * always may.
+   * Validates an offset fetch. Returns the error, or NONE. A client that specifies no member is
+   * always allowed.
    */
-  public WireError fetchRefusal(Optional<String> memberId, int claimedEpoch) {
+  public WireError fetchRejection(Optional<String> memberId, int claimedEpoch) {
     return memberId.isEmpty() && claimedEpoch < 0
         ? WireError.NONE
-        : refusalOf(memberId.orElse(""), claimedEpoch);
+        : rejectionOf(memberId.orElse(""), claimedEpoch);
   }
 
-  private WireError refusalOf(String memberId, int claimedEpoch) {
+  private WireError rejectionOf(String memberId, int claimedEpoch) {
     return member(memberId)
-        .map(member -> wrongEpoch(member, claimedEpoch))
+        .map(member -> validateEpoch(member, claimedEpoch))
         .orElse(WireError.UNKNOWN_MEMBER_ID);
   }
 
-  private static WireError wrongEpoch(ConsumerMember member, int claimedEpoch) {
+  private static WireError validateEpoch(ConsumerMember member, int claimedEpoch) {
     if (member.epoch() == claimedEpoch) {
       return WireError.NONE;
     }
@@ -366,7 +377,7 @@ public final class ConsumerGroup {
     return createdMs;
   }
 
-  /** Kafka's name for the group's state. */
+  /** Returns Kafka's name for the group's state. */
   public String stateName() {
     if (isEmpty()) {
       return "Empty";
@@ -379,8 +390,8 @@ public final class ConsumerGroup {
   }
 
   /**
-   * Returns whether the member keeps the assignment of an older target because it has not reported
-   * yet that it took all of it. It has to take a partition before it can revoke it.
+   * Returns whether the member still has the assignment from an older target because it has not yet
+   * acknowledged all of it. A member must acknowledge a partition before it can revoke it.
    */
   boolean isBehind(ConsumerMember member) {
     return !member.isClassic()
@@ -394,7 +405,7 @@ public final class ConsumerGroup {
         && member.memberAssignment().stage() == MemberAssignment.Stage.STABLE;
   }
 
-  // ---- state that is not durable
+  // ---- transient state
 
   Deadlines deadlines() {
     return deadlines;
@@ -404,30 +415,33 @@ public final class ConsumerGroup {
     return reportedOwnership;
   }
 
-  /** How far each pattern in use has been matched. */
+  /** Returns the matching progress of each pattern in use. */
   Map<String, PatternScan> scans() {
     return scans;
   }
 
-  PatternRights patternRights() {
-    return patternRights;
+  PatternPermissions patternPermissions() {
+    return patternPermissions;
   }
 
-  /** The time before which no new target is computed, in ms of the monotonic clock. */
-  long nextDealMs() {
-    return nextDealMs;
+  /**
+   * Returns the earliest time at which a new target assignment may be computed, in milliseconds on
+   * the monotonic clock.
+   */
+  long nextAssignmentMs() {
+    return nextAssignmentMs;
   }
 
-  /** The time until which further changes are likely, as the group changed lately. */
-  long restlessUntilMs() {
-    return restlessUntilMs;
+  /** Returns the time until which further changes are likely because the group changed recently. */
+  long unstableUntilMs() {
+    return unstableUntilMs;
   }
 
-  void restlessUntil(long ms) {
-    restlessUntilMs = ms;
+  void setUnstableUntil(long ms) {
+    unstableUntilMs = ms;
   }
 
-  void dealAgainFrom(long atMs) {
-    nextDealMs = atMs;
+  void setNextAssignmentMs(long atMs) {
+    nextAssignmentMs = atMs;
   }
 }

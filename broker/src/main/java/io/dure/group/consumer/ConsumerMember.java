@@ -4,24 +4,24 @@ import java.util.Optional;
 
 /** A member of a group: its subscription and its current assignment. */
 public record ConsumerMember(
-    String id, MemberSubscription terms, MemberAssignment memberAssignment) {
+    String id, MemberSubscription subscription, MemberAssignment memberAssignment) {
   public boolean isClassic() {
-    return terms.classic().isPresent();
+    return subscription.classic().isPresent();
   }
 
   Optional<String> instanceId() {
-    return terms.instanceId();
+    return subscription.instanceId();
   }
 
   public int epoch() {
     return memberAssignment.epoch();
   }
 
-  ConsumerMember with(MemberSubscription newTerms) {
-    return new ConsumerMember(id, newTerms, memberAssignment);
+  ConsumerMember with(MemberSubscription newSubscription) {
+    return new ConsumerMember(id, newSubscription, memberAssignment);
   }
 
-  ConsumerMember with(MemberAssignment newHolding) {
-    return new ConsumerMember(id, terms, newHolding);
+  ConsumerMember with(MemberAssignment newAssignment) {
+    return new ConsumerMember(id, subscription, newAssignment);
   }
 }

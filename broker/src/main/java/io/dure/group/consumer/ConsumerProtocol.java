@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Encodes and decodes what classic consumers tell each other through the coordinator. In a group of
- * the new protocol the coordinator reads the subscriptions and writes the assignments itself.
+ * Encodes and decodes the data that classic consumers exchange through the coordinator. In a
+ * KIP-848 group, the coordinator itself reads the subscriptions and writes the assignments.
  *
  * <pre>
- *   subscription: version, topics, user data; from 1 owned partitions; from 2 generation; from 3 rack
+ *   subscription: version, topics, user data; owned partitions (v1+); generation (v2+); rack (v3+)
  *   assignment:   version, partitions, user data
  * </pre>
  */
@@ -37,10 +37,10 @@ public final class ConsumerProtocol {
     }
   }
 
-  /** Partitions of a topic, which is given by name. */
+  /** Partitions of a topic that is identified by name. */
   public record Owned(String topic, List<Integer> partitions) {}
 
-  /** Decodes a subscription; empty if the bytes are something else. */
+  /** Decodes a subscription. Returns empty if the bytes are not a valid subscription. */
   public static Optional<Subscription> subscription(Blob metadata) {
     try {
       var in = new FieldReader(metadata.raw());
@@ -64,7 +64,10 @@ public final class ConsumerProtocol {
     }
   }
 
-  /** Decodes an assignment; empty if the bytes are something else. No bytes mean no partitions. */
+  /**
+   * Decodes an assignment. Returns empty if the bytes are not a valid assignment. Zero bytes mean
+   * no partitions.
+   */
   public static Optional<PartitionSet> assignment(Blob assignment, Topics topics) {
     if (assignment.sizeBytes() == 0) {
       return Optional.of(PartitionSet.NONE);
@@ -78,7 +81,7 @@ public final class ConsumerProtocol {
     }
   }
 
-  /** Returns whether the assignment has this partition. */
+  /** Returns whether the assignment contains the given partition. */
   public static boolean assigns(Blob assignment, String topic, int partition) {
     try {
       var in = new FieldReader(assignment.raw());
@@ -91,10 +94,10 @@ public final class ConsumerProtocol {
   }
 
   /**
-   * Returns whether the assignment has user data, which only the assignor that wrote it
-   * understands.
+   * Returns whether the assignment contains user data, which only the assignor that wrote it can
+   * interpret.
    */
-  public static boolean saysMore(Blob assignment) {
+  public static boolean hasUserData(Blob assignment) {
     if (assignment.sizeBytes() == 0) {
       return false;
     }
@@ -131,7 +134,7 @@ public final class ConsumerProtocol {
   }
 
   private static PartitionSet known(List<Owned> owned, Topics topics) {
-    var draft = new PartitionSet.Draft();
+    var draft = new PartitionSet.Builder();
     for (Owned topic : owned) {
       Optional<TopicImage> image = topics.named(topic.topic());
       for (int partition : topic.partitions()) {
@@ -140,12 +143,12 @@ public final class ConsumerProtocol {
         }
       }
     }
-    return draft.done();
+    return draft.build();
   }
 
   /**
-   * Encodes an assignment for a member with this version of the subscription. Deleted topics are
-   * left out.
+   * Encodes an assignment for a member with the given subscription version. Deleted topics are
+   * omitted.
    */
   public static Blob assignment(int version, PartitionSet assigned, Topics topics) {
     List<TopicId> known =

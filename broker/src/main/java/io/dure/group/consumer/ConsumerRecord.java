@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** One change of a KIP-848 group's durable state, as stored in {@code __consumer_offsets}. */
+/** A change to the durable state of a KIP-848 group, as stored in {@code __consumer_offsets}. */
 public sealed interface ConsumerRecord {
   String groupId();
 
@@ -16,12 +16,12 @@ public sealed interface ConsumerRecord {
 
   record EpochForgotten(String groupId) implements ConsumerRecord {}
 
-  record MemberStored(String groupId, String memberId, MemberSubscription terms)
+  record MemberStored(String groupId, String memberId, MemberSubscription subscription)
       implements ConsumerRecord {}
 
   record MemberForgotten(String groupId, String memberId) implements ConsumerRecord {}
 
-  record TargetEpochStored(String groupId, int epoch, long dealtMs) implements ConsumerRecord {}
+  record TargetEpochStored(String groupId, int epoch, long assignedMs) implements ConsumerRecord {}
 
   record TargetEpochForgotten(String groupId) implements ConsumerRecord {}
 
@@ -30,15 +30,15 @@ public sealed interface ConsumerRecord {
 
   record TargetForgotten(String groupId, String memberId) implements ConsumerRecord {}
 
-  record HoldingStored(String groupId, String memberId, MemberAssignment memberAssignment)
+  record AssignmentStored(String groupId, String memberId, MemberAssignment memberAssignment)
       implements ConsumerRecord {}
 
-  record HoldingForgotten(String groupId, String memberId) implements ConsumerRecord {}
+  record AssignmentForgotten(String groupId, String memberId) implements ConsumerRecord {}
 
   /**
    * The topics that match a pattern.
    *
-   * @param imageEnd end offset of the metadata image that was searched
+   * @param imageEnd the end offset of the metadata image that was searched
    */
   record RegexStored(
       String groupId, String regex, Set<String> topics, long imageEnd, long matchedMs)

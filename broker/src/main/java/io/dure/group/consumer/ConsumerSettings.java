@@ -4,18 +4,18 @@ import io.dure.base.Check;
 import java.util.List;
 
 /**
- * The settings and limits of groups of the new protocol. Times are in milliseconds.
+ * The settings and limits of KIP-848 groups. Times are in milliseconds.
  *
- * @param sessionMs a member that sends no heartbeat for this long is removed
- * @param heartbeatMs heartbeat interval in a stable group. It bounds how long the others wait until
- *     a member learns that it has to revoke partitions. Kafka's default is 5 s
- * @param settlingHeartbeatMs heartbeat interval while the group is changing
- * @param maxMembers members of one group
- * @param assignors names of the supported assignors; the first one is the default
- * @param maxRegexChars longest pattern of topic names
- * @param assignmentIntervalMs shortest time between two target assignments
- * @param migration whether a group with members may change its protocol
- * @param bounds limits for a group's own settings
+ * @param sessionMs the time without a heartbeat after which a member is removed
+ * @param heartbeatMs the heartbeat interval in a stable group. It bounds how long other members
+ *     wait for a member to learn that it must revoke partitions. Kafka's default is 5 s
+ * @param settlingHeartbeatMs the heartbeat interval while the group is changing
+ * @param maxMembers the maximum number of members per group
+ * @param assignors the names of the supported assignors; the first is the default
+ * @param maxRegexChars the maximum length of a topic pattern
+ * @param assignmentIntervalMs the minimum time between two target assignments
+ * @param migration whether a non-empty group may change its protocol
+ * @param bounds the limits for per-group overrides
  */
 public record ConsumerSettings(
     int sessionMs,
@@ -28,15 +28,19 @@ public record ConsumerSettings(
     MigrationPolicy migration,
     Bounds bounds) {
 
-  /** Limits, all inclusive. A value outside is replaced by the nearest limit. */
+  /** Inclusive limits. A value outside the limits is clamped to the nearest one. */
   public record Bounds(int minSessionMs, int maxSessionMs, int minHeartbeatMs, int maxHeartbeatMs) {
     static final Bounds NONE = new Bounds(0, Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
 
     public Bounds {
-      Check.that(minSessionMs <= maxSessionMs, "sessions of %d to %d", minSessionMs, maxSessionMs);
+      Check.that(
+          minSessionMs <= maxSessionMs,
+          "minimum session timeout %d exceeds the maximum %d",
+          minSessionMs,
+          maxSessionMs);
       Check.that(
           minHeartbeatMs <= maxHeartbeatMs,
-          "heartbeats every %d to %d",
+          "minimum heartbeat interval %d exceeds the maximum %d",
           minHeartbeatMs,
           maxHeartbeatMs);
     }
@@ -56,7 +60,7 @@ public record ConsumerSettings(
 
   public ConsumerSettings {
     assignors = List.copyOf(assignors);
-    Check.that(!assignors.isEmpty(), "no assignor is on offer");
+    Check.that(!assignors.isEmpty(), "at least one assignor is required");
     settlingHeartbeatMs =
         Math.min(Math.max(settlingHeartbeatMs, bounds.minHeartbeatMs()), heartbeatMs);
   }
@@ -88,7 +92,8 @@ public record ConsumerSettings(
   }
 
   /**
-   * Returns the settings of a group with its own timeouts, which are limited to {@link #bounds}.
+   * Returns the settings of a group that overrides its timeouts. The timeouts are clamped to {@link
+   * #bounds}.
    */
   public ConsumerSettings withTimes(int sessionTimeoutMs, int heartbeatIntervalMs) {
     return new ConsumerSettings(

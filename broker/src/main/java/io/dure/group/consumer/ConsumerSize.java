@@ -6,39 +6,42 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 
-/** Estimates the heap that a group of the new protocol takes, and admits its members. */
+/** Estimates the heap usage of a KIP-848 group and performs admission checks for its members. */
 public final class ConsumerSize {
-  /** The tables of a group. */
+  /** The size of a group's tables. */
   static final int GROUP_BYTES = 800;
 
-  /** A member with its deadlines and its empty assignments. */
+  /** The size of a member with its deadlines and empty assignments. */
   private static final int MEMBER_BYTES = 700;
 
   private static final int PROTOCOL_BYTES = 56;
   private static final int NAME_BYTES = 32;
   private static final int PATTERN_BYTES = 400;
 
-  /** One topic of a member: in its target, its assignment with the epochs, and its report. */
+  /**
+   * The size of one topic in a member's target assignment, current assignment (with epochs) and
+   * reported ownership.
+   */
   private static final int ASSIGNED_TOPIC_BYTES = 480;
 
-  /** The owner and the assignment epoch of a partition. */
+  /** The size of a partition's owner and assignment epoch entries. */
   private static final int ASSIGNED_PARTITION_BYTES = 96;
 
-  /** The length of a group id that the other estimates cover. */
+  /** The group ID length that the other estimates already include. */
   private static final int USUAL_ID_CHARS = 128;
 
   private ConsumerSize() {}
 
   /**
-   * What a long group id adds to each record of the group. The records are in memory together when
-   * the group is deleted or rebalanced.
+   * Returns the size that a long group ID adds to each of the group's records. These records are
+   * all in memory at the same time when the group is deleted or rebalanced.
    */
   public static long ofKey(String groupId) {
     return 3L * Math.max(groupId.length() - USUAL_ID_CHARS, 0);
   }
 
   static long ofMember(String groupId, String memberId, MemberSubscription terms) {
-    // Several tables have the member id as their key, each from another request or record.
+    // Several tables are keyed by member ID, and each key comes from a different request or record.
     long bytes = MEMBER_BYTES + 3 * (ofKey(groupId) + HeapSize.of(memberId));
     bytes += HeapSize.of(terms.clientId()) + HeapSize.of(terms.clientHost());
     bytes += of(terms.instanceId()) + of(terms.rackId()) + of(terms.regex());
@@ -63,23 +66,26 @@ public final class ConsumerSize {
     return bytes;
   }
 
-  /** A pattern with the topics that it matches. */
+  /** Returns the size of a pattern and the topics that it matches. */
   static long ofPattern(String regex, Set<String> topics) {
     return PATTERN_BYTES + 2 * HeapSize.of(regex) + ofNames(topics);
   }
 
-  /** The partitions of one member. */
+  /** Returns the size of one member's partitions. */
   static long ofAssignment(PartitionSet partitions) {
     return ofAssignment(partitions.topics().size(), partitions.size())
         + 3 * partitions.bitmapBytes();
   }
 
-  /** Partitions that make up {@code topics} entries in the assignments of members. */
+  /** Returns the size of partitions that make up {@code topics} entries in member assignments. */
   static long ofAssignment(int topics, int partitions) {
     return (long) topics * ASSIGNED_TOPIC_BYTES + (long) partitions * ASSIGNED_PARTITION_BYTES;
   }
 
-  /** A new group with the member that creates it, and the partitions of the topics it names. */
+  /**
+   * Returns the size of a new group, including its first member and the partitions of the topics
+   * that the member specifies.
+   */
   public static long ofFirstMember(HeartbeatRequest request, Topics topics) {
     MemberSubscription terms = request.applyTo(MemberSubscription.UNKNOWN);
     long bytes = GROUP_BYTES + ofMember(request.groupId(), request.idOfMember(), terms);
@@ -89,19 +95,20 @@ public final class ConsumerSize {
     return bytes;
   }
 
-  /** Returns whether there is memory for a heartbeat, and counts a rejection if not. */
+  /** Returns whether there is enough memory for a heartbeat, and counts a rejection if not. */
   public static boolean admit(
       ConsumerGroup group, HeartbeatRequest request, MemoryAllowance memory) {
     Optional<ConsumerMember> known = group.member(request.memberId());
     if (request.leaves() || (known.isEmpty() && !request.joins())) {
       return true;
     }
-    MemberSubscription before = known.map(ConsumerMember::terms).orElse(MemberSubscription.UNKNOWN);
+    MemberSubscription before =
+        known.map(ConsumerMember::subscription).orElse(MemberSubscription.UNKNOWN);
     MemberSubscription terms = request.applyTo(before);
     return terms.equals(before) || admit(group, request.idOfMember(), terms, memory);
   }
 
-  /** Returns whether there is memory for a member with this subscription. */
+  /** Returns whether there is enough memory for a member with the given subscription. */
   public static boolean admit(
       ConsumerGroup group, String memberId, MemberSubscription terms, MemoryAllowance memory) {
     long bytes = ofMember(group.id(), memberId, terms);
@@ -110,7 +117,7 @@ public final class ConsumerSize {
     return known.isPresent()
         ? memory.admit(
             MemoryAllowance.Growth.OPERATION,
-            bytes - ofMember(group.id(), known.get().id(), known.get().terms()))
+            bytes - ofMember(group.id(), known.get().id(), known.get().subscription()))
         : memory.admit(memory.stepOf(group.sizeBytes()), bytes);
   }
 }

@@ -5,15 +5,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The deadlines of a group's members: for the next heartbeat, and for the current step of their
- * reconciliation.
+ * The deadlines of a group's members: one for the next heartbeat, and one for the current
+ * reconciliation step.
  */
 final class Deadlines {
   private final Map<String, Session> sessions = new HashMap<>();
-  private final Map<String, String> lastBeats = new HashMap<>();
+  private final Map<String, String> lastHeartbeatIds = new HashMap<>();
 
   /**
-   * Members that lost their connection, with the earlier deadline for a heartbeat over another one.
+   * Members that have lost their connection, each with the shortened deadline for a heartbeat on a
+   * new connection.
    */
   private final Map<String, Long> suspects = new HashMap<>();
 
@@ -25,8 +26,8 @@ final class Deadlines {
   }
 
   /**
-   * The deadline for a member to revoke partitions, or to take those that it was assigned before
-   * that.
+   * The deadline for a member to revoke partitions, or first to acknowledge the partitions that it
+   * was previously assigned.
    */
   private record Step(int epoch, MemberAssignment.Stage stage, long untilMs) {
     boolean isSame(ConsumerMember member) {
@@ -39,23 +40,24 @@ final class Deadlines {
     suspects.remove(memberId);
   }
 
-  void heard(String memberId, String beat) {
-    lastBeats.put(memberId, beat);
+  void recordHeartbeat(String memberId, String beat) {
+    lastHeartbeatIds.put(memberId, beat);
   }
 
   /**
-   * Moves a member's deadline forward after its connection was closed, unless it has sent a
-   * heartbeat over another one. This has no effect while all members have lost their connections:
-   * no other member could take the partitions.
+   * Shortens a member's deadline after its connection was closed, unless the member has sent a
+   * heartbeat on another connection. This has no effect while all members are disconnected, because
+   * no other member could take over the partitions.
    *
    * @param intervalMs the heartbeat interval
-   * @param reconnectMs time for reconnecting, after the heartbeat is due or from now, whichever is
-   *     later
-   * @return whether the deadline is earlier now
+   * @param reconnectMs the time allowed for reconnecting, measured from when the heartbeat is due
+   *     or from now, whichever is later
+   * @return whether the deadline was shortened
    */
-  boolean suspect(String memberId, String lastBeat, long nowMs, long intervalMs, long reconnectMs) {
+  boolean suspect(
+      String memberId, String lastHeartbeatId, long nowMs, long intervalMs, long reconnectMs) {
     Session session = sessions.get(memberId);
-    if (session == null || !lastBeat.equals(lastBeats.get(memberId))) {
+    if (session == null || !lastHeartbeatId.equals(lastHeartbeatIds.get(memberId))) {
       return false;
     }
     long untilMs = Math.max(nowMs, session.fromMs + intervalMs) + reconnectMs;
@@ -67,23 +69,23 @@ final class Deadlines {
   }
 
   private long endOf(String memberId, Session session) {
-    boolean somebodyElseIsThere = suspects.size() < sessions.size();
-    return somebodyElseIsThere
+    boolean hasConnectedMember = suspects.size() < sessions.size();
+    return hasConnectedMember
         ? Math.min(session.untilMs, suspects.getOrDefault(memberId, Long.MAX_VALUE))
         : session.untilMs;
   }
 
   /**
-   * Returns whether a member has lost its connection. It may be dead, and then the others soon get
-   * its partitions.
+   * Returns whether any member has lost its connection. That member may have died, in which case
+   * its partitions will soon be reassigned.
    */
-  boolean suspectsSomebody() {
+  boolean hasSuspects() {
     return !suspects.isEmpty();
   }
 
   /**
    * Sets the deadline of the member's current step. Further heartbeats in the same step do not
-   * prolong it.
+   * extend it.
    */
   void expectStep(ConsumerMember member, long untilMs) {
     Step running = steps.get(member.id());
@@ -92,13 +94,13 @@ final class Deadlines {
     }
   }
 
-  void tookStep(String memberId) {
+  void completeStep(String memberId) {
     steps.remove(memberId);
   }
 
   void forget(String memberId) {
     sessions.remove(memberId);
-    lastBeats.remove(memberId);
+    lastHeartbeatIds.remove(memberId);
     suspects.remove(memberId);
     steps.remove(memberId);
   }
@@ -108,7 +110,7 @@ final class Deadlines {
         || Optional.ofNullable(steps.get(memberId)).filter(s -> s.untilMs() <= nowMs).isPresent();
   }
 
-  /** The next deadline; {@link Long#MAX_VALUE} if there is none. */
+  /** Returns the next deadline, or {@link Long#MAX_VALUE} if no deadline is set. */
   long nextMs() {
     long next = Long.MAX_VALUE;
     for (Map.Entry<String, Session> session : sessions.entrySet()) {

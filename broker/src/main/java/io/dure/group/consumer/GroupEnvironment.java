@@ -3,8 +3,8 @@ package io.dure.group.consumer;
 import io.dure.base.MemoryAllowance;
 
 /**
- * The inputs of a decision beside the group's state: the group's effective settings, the cluster's
- * topics, and the limits that all groups of the shard share.
+ * The inputs to a decision other than the group's state: the group's effective settings, the
+ * cluster's topics, and the limits shared by all groups in the shard.
  */
 public record GroupEnvironment(
     ConsumerSettings settings, Topics topics, TopicRefresh refresh, MemoryAllowance memory) {}

@@ -4,10 +4,10 @@ import io.dure.wire.WireError;
 import java.util.Optional;
 
 /**
- * The answer to a heartbeat.
+ * The response to a heartbeat.
  *
- * @param reason why the request was refused, for people; empty text if it was not
- * @param assignment all partitions that the member may read; empty if nothing changed
+ * @param reason a human-readable error message, or an empty string if the request was accepted
+ * @param assignment all partitions that the member may consume, or empty if unchanged
  */
 public record HeartbeatResponse(
     WireError error,
@@ -17,7 +17,7 @@ public record HeartbeatResponse(
     int heartbeatIntervalMs,
     Optional<PartitionSet> assignment) {
 
-  public static HeartbeatResponse refused(WireError error, String reason) {
+  public static HeartbeatResponse rejected(WireError error, String reason) {
     return new HeartbeatResponse(error, reason, "", 0, 0, Optional.empty());
   }
 }

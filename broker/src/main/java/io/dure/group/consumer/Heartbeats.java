@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Handles ConsumerGroupHeartbeat, by which members join, keep their session, report the partitions
- * that they own, get their assignment, and leave.
+ * Handles ConsumerGroupHeartbeat requests, which members use to join, keep their session alive,
+ * report their owned partitions, receive their assignment and leave.
  */
 public final class Heartbeats {
   /**
@@ -24,33 +24,36 @@ public final class Heartbeats {
   private Heartbeats() {}
 
   /**
-   * Returns the refusal of a request that is invalid for any group; empty if it is valid.
+   * Returns the error response for a request that is invalid regardless of the group, or empty if
+   * it is valid.
    *
-   * @param maxSubscriptionBytes size of all topic names together, as they become one record
+   * @param maxSubscriptionBytes the maximum total size of the topic names, which are stored in a
+   *     single record
    */
   public static Optional<HeartbeatResponse> malformed(
       HeartbeatRequest heartbeatRequest, ConsumerSettings settings, int maxSubscriptionBytes) {
-    Optional<String> complaint = complaint(heartbeatRequest);
-    if (complaint.isPresent()) {
-      return Optional.of(HeartbeatResponse.refused(WireError.INVALID_REQUEST, complaint.get()));
+    Optional<String> validationError = validationError(heartbeatRequest);
+    if (validationError.isPresent()) {
+      return Optional.of(
+          HeartbeatResponse.rejected(WireError.INVALID_REQUEST, validationError.get()));
     }
     if (texts(heartbeatRequest).anyMatch(text -> !FieldWriter.fits(text))) {
       return Optional.of(
-          HeartbeatResponse.refused(
+          HeartbeatResponse.rejected(
               WireError.INVALID_REQUEST,
-              "No text may be longer than " + Short.MAX_VALUE + " bytes."));
+              "String fields can't be longer than " + Short.MAX_VALUE + " bytes."));
     }
     if (subscriptionBytes(heartbeatRequest) > maxSubscriptionBytes) {
       return Optional.of(
-          HeartbeatResponse.refused(
+          HeartbeatResponse.rejected(
               WireError.INVALID_REQUEST,
-              "The names of the subscribed topics may have "
+              "The total size of the subscribed topic names can't exceed "
                   + maxSubscriptionBytes
-                  + " bytes together."));
+                  + " bytes."));
     }
     if (heartbeatRequest.assignor().filter(a -> !settings.assignors().contains(a)).isPresent()) {
       return Optional.of(
-          HeartbeatResponse.refused(
+          HeartbeatResponse.rejected(
               WireError.UNSUPPORTED_ASSIGNOR,
               "ServerAssignor "
                   + heartbeatRequest.assignor().get()
@@ -61,13 +64,13 @@ public final class Heartbeats {
     return heartbeatRequest
         .regex()
         .filter(regex -> !regex.isEmpty() && !heartbeatRequest.leaves())
-        .flatMap(regex -> TopicPattern.complaint(regex, settings.maxRegexChars()))
-        .map(reason -> HeartbeatResponse.refused(WireError.INVALID_REGULAR_EXPRESSION, reason));
+        .flatMap(regex -> TopicPattern.validationError(regex, settings.maxRegexChars()))
+        .map(reason -> HeartbeatResponse.rejected(WireError.INVALID_REGULAR_EXPRESSION, reason));
   }
 
-  private static Optional<String> complaint(HeartbeatRequest heartbeatRequest) {
+  private static Optional<String> validationError(HeartbeatRequest heartbeatRequest) {
     boolean needsId =
-        heartbeatRequest.makesItsOwnId()
+        heartbeatRequest.requiresClientGeneratedId()
             || heartbeatRequest.memberEpoch() > 0
             || heartbeatRequest.memberEpoch() == HeartbeatRequest.LEAVE;
     if (needsId && heartbeatRequest.memberId().isBlank()) {
@@ -94,10 +97,10 @@ public final class Heartbeats {
             "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when"
                 + " (re-)joining.");
       }
-    } else if (heartbeatRequest.memberEpoch() == MemberAssignment.LEFT_FOR_NOW
+    } else if (heartbeatRequest.memberEpoch() == MemberAssignment.LEAVE_STATIC_MEMBER_EPOCH
         && heartbeatRequest.instanceId().isEmpty()) {
       return Optional.of("InstanceId can't be null.");
-    } else if (heartbeatRequest.memberEpoch() < MemberAssignment.LEFT_FOR_NOW) {
+    } else if (heartbeatRequest.memberEpoch() < MemberAssignment.LEAVE_STATIC_MEMBER_EPOCH) {
       return Optional.of("MemberEpoch is invalid.");
     }
     return Optional.empty();
@@ -124,8 +127,8 @@ public final class Heartbeats {
     return Stream.concat(single, heartbeatRequest.topics().orElse(Set.of()).stream());
   }
 
-  /** Decides on a valid heartbeat. */
-  public static HeartbeatResponse beat(
+  /** Handles a validated heartbeat. */
+  public static HeartbeatResponse handle(
       ConsumerGroup group,
       HeartbeatRequest heartbeatRequest,
       GroupEnvironment environment,
@@ -133,15 +136,16 @@ public final class Heartbeats {
     if (heartbeatRequest.leaves()) {
       return MemberRemovals.leave(group, heartbeatRequest, environment, recordSink);
     }
-    Optional<HeartbeatResponse> refusal = refusal(group, heartbeatRequest, environment.settings());
-    if (refusal.isPresent()) {
-      return refusal.get();
+    Optional<HeartbeatResponse> rejection =
+        rejection(group, heartbeatRequest, environment.settings());
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     String memberId = heartbeatRequest.idOfMember();
-    takePlaceOfFormerSelf(group, heartbeatRequest, memberId, recordSink);
+    maybeReplaceStaticMember(group, heartbeatRequest, memberId, recordSink);
     MemberAssignment before =
         group.member(memberId).map(ConsumerMember::memberAssignment).orElse(MemberAssignment.NEW);
-    takeTerms(group, heartbeatRequest, memberId, environment, recordSink);
+    updateSubscription(group, heartbeatRequest, memberId, environment, recordSink);
     TargetAssignments.assignIfDue(group, environment, recordSink);
     ConsumerMember current = group.member(memberId).orElseThrow();
     ConsumerMember member =
@@ -152,18 +156,19 @@ public final class Heartbeats {
             heartbeatRequest.owned(),
             () -> taken(group, current, heartbeatRequest, environment.topics()),
             recordSink);
-    heartbeatRequest.owned().ifPresent(owned -> group.reports().heard(member, owned));
+    heartbeatRequest.owned().ifPresent(owned -> group.reports().update(member, owned));
     expect(group, member, environment, recordSink);
-    if (group.isBehind(member) && !group.reports().knows(memberId)) {
-      return HeartbeatResponse.refused(
+    if (group.isBehind(member) && !group.reports().hasReport(memberId)) {
+      return HeartbeatResponse.rejected(
           WireError.NOT_COORDINATOR,
-          "The coordinator is new and has to know what the member owns: say everything again.");
+          "The coordinator has changed and needs the member's owned partitions. Send a full"
+              + " heartbeat request.");
     }
     // Only a successful heartbeat ties the member to its connection.
-    group.deadlines().heard(memberId, heartbeatRequest.freshId());
-    boolean tell =
+    group.deadlines().recordHeartbeat(memberId, heartbeatRequest.freshId());
+    boolean includeAssignment =
         heartbeatRequest.joins()
-            || heartbeatRequest.saysEverything()
+            || heartbeatRequest.isFullRequest()
             || !member.memberAssignment().assigned().equals(before.assigned());
     return new HeartbeatResponse(
         WireError.NONE,
@@ -171,22 +176,22 @@ public final class Heartbeats {
         memberId,
         member.epoch(),
         intervalMs(group, member, environment.settings(), recordSink.nowMs()),
-        tell ? Optional.of(member.memberAssignment().assigned()) : Optional.empty());
+        includeAssignment ? Optional.of(member.memberAssignment().assigned()) : Optional.empty());
   }
 
-  private static Optional<HeartbeatResponse> refusal(
+  private static Optional<HeartbeatResponse> rejection(
       ConsumerGroup group, HeartbeatRequest heartbeatRequest, ConsumerSettings settings) {
     Optional<ConsumerMember> named = heartbeatRequest.instanceId().flatMap(group::staticMember);
     if (heartbeatRequest.joins()) {
       if (named.isPresent()) {
         boolean released =
             named.get().id().equals(heartbeatRequest.memberId())
-                || named.get().memberAssignment().isAway()
+                || named.get().memberAssignment().hasLeftTemporarily()
                 || named.get().isClassic();
         return released
             ? Optional.empty()
             : Optional.of(
-                HeartbeatResponse.refused(
+                HeartbeatResponse.rejected(
                     WireError.UNRELEASED_INSTANCE_ID,
                     "Static member "
                         + heartbeatRequest.memberId()
@@ -201,7 +206,7 @@ public final class Heartbeats {
               && group.member(heartbeatRequest.memberId()).isEmpty();
       return full
           ? Optional.of(
-              HeartbeatResponse.refused(
+              HeartbeatResponse.rejected(
                   WireError.GROUP_MAX_SIZE_REACHED,
                   "The consumer group has reached its maximum capacity of "
                       + settings.maxMembers()
@@ -210,7 +215,7 @@ public final class Heartbeats {
     }
     if (heartbeatRequest.instanceId().isPresent() && named.isEmpty()) {
       return Optional.of(
-          HeartbeatResponse.refused(
+          HeartbeatResponse.rejected(
               WireError.UNKNOWN_MEMBER_ID,
               "Instance id " + heartbeatRequest.instanceId().get() + " is unknown."));
     }
@@ -220,38 +225,39 @@ public final class Heartbeats {
     Optional<ConsumerMember> member = group.member(heartbeatRequest.memberId());
     return member.isEmpty()
         ? Optional.of(
-            HeartbeatResponse.refused(
+            HeartbeatResponse.rejected(
                 WireError.UNKNOWN_MEMBER_ID,
                 "Member "
                     + heartbeatRequest.memberId()
                     + " is not a member of group "
                     + group.id()
                     + "."))
-        : wrongEpoch(member.get(), heartbeatRequest);
+        : validateEpoch(member.get(), heartbeatRequest);
   }
 
   /**
-   * Returns the refusal of a request with a wrong member epoch; empty if it is acceptable. A member
-   * that lost an answer sends the previous epoch. It may go on if it reports what it owns and still
-   * holds all of it, as then no other member was assigned any of it.
+   * Returns the error response for a request with the wrong member epoch, or empty if the epoch is
+   * acceptable. A member that lost a response sends its previous epoch. It may continue if it
+   * reports its owned partitions and all of them are still assigned to it, because then none of
+   * them was assigned to another member.
    */
-  private static Optional<HeartbeatResponse> wrongEpoch(
+  private static Optional<HeartbeatResponse> validateEpoch(
       ConsumerMember member, HeartbeatRequest heartbeatRequest) {
     int known = member.epoch();
     if (heartbeatRequest.memberEpoch() == known) {
       return Optional.empty();
     }
-    boolean lostAnswer =
+    boolean lostResponse =
         heartbeatRequest.memberEpoch() == member.memberAssignment().previousEpoch()
             && heartbeatRequest
                 .owned()
                 .filter(o -> member.memberAssignment().held().containsAll(o))
                 .isPresent();
-    if (heartbeatRequest.memberEpoch() < known && lostAnswer) {
+    if (heartbeatRequest.memberEpoch() < known && lostResponse) {
       return Optional.empty();
     }
     return Optional.of(
-        HeartbeatResponse.refused(
+        HeartbeatResponse.rejected(
             WireError.FENCED_MEMBER_EPOCH,
             "The consumer group member has a "
                 + (heartbeatRequest.memberEpoch() > known ? "greater" : "smaller")
@@ -263,7 +269,7 @@ public final class Heartbeats {
   }
 
   static HeartbeatResponse fenced(HeartbeatRequest heartbeatRequest, ConsumerMember holder) {
-    return HeartbeatResponse.refused(
+    return HeartbeatResponse.rejected(
         WireError.FENCED_INSTANCE_ID,
         "Static member "
             + heartbeatRequest.memberId()
@@ -275,10 +281,10 @@ public final class Heartbeats {
   }
 
   /**
-   * If a static member joined again under another member id, gives it the assignment of its
-   * predecessor.
+   * Transfers the assignment of a static member to its successor if it rejoined with a different
+   * member ID.
    */
-  private static void takePlaceOfFormerSelf(
+  private static void maybeReplaceStaticMember(
       ConsumerGroup group,
       HeartbeatRequest heartbeatRequest,
       String memberId,
@@ -293,44 +299,46 @@ public final class Heartbeats {
       ConsumerGroup group, ConsumerMember former, String memberId, RecordSink recordSink) {
     PartitionSet target = group.targetOf(former.id());
     MemberRemovals.forget(group, former.id(), recordSink);
-    recordSink.store(new ConsumerRecord.MemberStored(group.id(), memberId, former.terms()));
+    recordSink.store(new ConsumerRecord.MemberStored(group.id(), memberId, former.subscription()));
     recordSink.store(new ConsumerRecord.TargetStored(group.id(), memberId, target));
     recordSink.store(
-        new ConsumerRecord.HoldingStored(
+        new ConsumerRecord.AssignmentStored(
             group.id(),
             memberId,
             new MemberAssignment(
                 0, 0, MemberAssignment.Stage.STABLE, former.memberAssignment().assigned())));
   }
 
-  private static void takeTerms(
+  private static void updateSubscription(
       ConsumerGroup group,
       HeartbeatRequest heartbeatRequest,
       String memberId,
       GroupEnvironment environment,
       RecordSink recordSink) {
     Optional<ConsumerMember> known = group.member(memberId);
-    MemberSubscription before = known.map(ConsumerMember::terms).orElse(MemberSubscription.UNKNOWN);
+    MemberSubscription before =
+        known.map(ConsumerMember::subscription).orElse(MemberSubscription.UNKNOWN);
     MemberSubscription terms = heartbeatRequest.applyTo(before);
     if (!terms.regex().equals(before.regex())) {
-      group.patternRights().forget(memberId);
+      group.patternPermissions().forget(memberId);
     }
-    Optional<String> matchedByOtherRights =
+    Optional<String> matchedByOtherPermissions =
         terms
             .regex()
-            .filter(r -> group.patternRights().hear(r, memberId, heartbeatRequest.rights()))
+            .filter(r ->
+                group.patternPermissions().register(r, memberId, heartbeatRequest.permissions()))
             .filter(r -> group.patterns().containsKey(r));
     if (known.isEmpty() || !terms.equals(before)) {
       recordSink.store(new ConsumerRecord.MemberStored(group.id(), memberId, terms));
-      TargetAssignments.onTerms(group, before, terms, environment, recordSink);
+      TargetAssignments.onSubscriptionChange(group, before, terms, environment, recordSink);
     }
-    matchedByOtherRights.ifPresent(
-        regex -> TargetAssignments.onRights(group, regex, environment, recordSink));
+    matchedByOtherPermissions.ifPresent(
+        regex -> TargetAssignments.onPermissions(group, regex, environment, recordSink));
   }
 
   /**
-   * Returns the assigned partitions that the member has certainly taken already, or will never
-   * take.
+   * Returns the assigned partitions that the member is known to have acknowledged, or will never
+   * acknowledge.
    */
   private static PartitionSet taken(
       ConsumerGroup group,
@@ -339,13 +347,13 @@ public final class Heartbeats {
       Topics topics) {
     PartitionSet assigned = member.memberAssignment().assigned();
     if (heartbeatRequest.joins()) {
-      return assigned; // it has given up everything, also what it was assigned and had not taken
+      return assigned; // A joining member has given up all partitions, even unacknowledged ones.
     }
     return group
         .reports()
         .of(member.id())
         .plus(heartbeatRequest.owned().orElse(PartitionSet.NONE))
-        .plus(topics.gone(assigned));
+        .plus(topics.deleted(assigned));
   }
 
   /** Moves the member closer to its target, and stores the change. */
@@ -366,10 +374,10 @@ public final class Heartbeats {
                 wanted -> group.freeFor(member.id(), wanted))
             .next(member.memberAssignment());
     if (claimedEpoch == 0) {
-      next = next.begunAnew();
+      next = next.withResetEpochs();
     }
     if (!next.equals(member.memberAssignment())) {
-      recordSink.store(new ConsumerRecord.HoldingStored(group.id(), member.id(), next));
+      recordSink.store(new ConsumerRecord.AssignmentStored(group.id(), member.id(), next));
     }
     return group.member(member.id()).orElseThrow();
   }
@@ -381,17 +389,17 @@ public final class Heartbeats {
       RecordSink recordSink) {
     int sessionMs =
         member
-            .terms()
+            .subscription()
             .classic()
             .map(ClassicMemberMetadata::sessionTimeoutMs)
             .orElse(environment.settings().sessionMs());
     group.deadlines().expect(member.id(), recordSink.nowMs(), recordSink.nowMs() + sessionMs);
     if (member.memberAssignment().stage() == MemberAssignment.Stage.UNREVOKED
         || group.isBehind(member)) {
-      long untilMs = recordSink.nowMs() + Math.max(member.terms().rebalanceTimeoutMs(), 0);
+      long untilMs = recordSink.nowMs() + Math.max(member.subscription().rebalanceTimeoutMs(), 0);
       group.deadlines().expectStep(member, untilMs);
     } else {
-      group.deadlines().tookStep(member.id());
+      group.deadlines().completeStep(member.id());
     }
     recordSink.scheduleCheck(group, group.deadlines().nextMs());
   }
@@ -406,18 +414,18 @@ public final class Heartbeats {
     boolean waits =
         member.memberAssignment().stage() == MemberAssignment.Stage.UNRELEASED
             || group.epoch() > group.targetEpoch()
-            || nowMs < group.restlessUntilMs()
-            || group.deadlines().suspectsSomebody();
+            || nowMs < group.unstableUntilMs()
+            || group.deadlines().hasSuspects();
     return waits
-        ? Math.max(settings.settlingHeartbeatMs(), leastIntervalMs(group))
+        ? Math.max(settings.settlingHeartbeatMs(), minIntervalMs(group))
         : settledIntervalMs(group, settings);
   }
 
   static int settledIntervalMs(ConsumerGroup group, ConsumerSettings settings) {
-    return Math.max(settings.heartbeatMs(), leastIntervalMs(group));
+    return Math.max(settings.heartbeatMs(), minIntervalMs(group));
   }
 
-  private static int leastIntervalMs(ConsumerGroup group) {
+  private static int minIntervalMs(ConsumerGroup group) {
     return Math.min(group.size() * MS_PER_MEMBER, MAX_INTERVAL_MS);
   }
 }

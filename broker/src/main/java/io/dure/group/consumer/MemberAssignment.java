@@ -8,13 +8,14 @@ package io.dure.group.consumer;
  *                └───────────────── nothing to revoke ──────────────────▲
  * </pre>
  *
- * @param epoch the epoch of the target that the member has reached; {@link #LEFT_FOR_NOW} for a
- *     static member that left for a while
- * @param previousEpoch the epoch before, which the member still sends if it did not receive our
- *     answer
- * @param assigned the partitions that it may read
- * @param revoking the partitions that it may no longer read and has not yet reported as revoked
- * @param assignmentEpochs the epoch since which it has held each partition
+ * @param epoch the target assignment epoch that the member has reached, or {@link
+ *     #LEAVE_STATIC_MEMBER_EPOCH} for a static member that has left temporarily
+ * @param previousEpoch the previous epoch, which the member keeps sending if it did not receive the
+ *     response
+ * @param assigned the partitions that the member may consume
+ * @param revoking the partitions that the member may no longer consume but has not yet reported as
+ *     revoked
+ * @param assignmentEpochs the epoch since which the member has owned each partition
  */
 public record MemberAssignment(
     int epoch,
@@ -23,11 +24,11 @@ public record MemberAssignment(
     PartitionSet assigned,
     PartitionSet revoking,
     AssignmentEpochs assignmentEpochs) {
-  public static final int LEFT_FOR_NOW = -2;
+  public static final int LEAVE_STATIC_MEMBER_EPOCH = -2;
 
   static final MemberAssignment NEW = new MemberAssignment(0, 0, Stage.STABLE, PartitionSet.NONE);
 
-  /** An assignment with nothing to revoke, held since {@code epoch}. */
+  /** Creates an assignment with nothing to revoke, owned since {@code epoch}. */
   public MemberAssignment(int epoch, int previousEpoch, Stage stage, PartitionSet assigned) {
     this(
         epoch,
@@ -38,7 +39,7 @@ public record MemberAssignment(
         AssignmentEpochs.since(epoch, assigned));
   }
 
-  /** The state of the reconciliation, with its number in Kafka's records. */
+  /** The reconciliation state, with its code in Kafka's records. */
   public enum Stage {
     STABLE(0),
     UNREVOKED(1),
@@ -55,7 +56,8 @@ public record MemberAssignment(
     }
 
     /**
-     * An unknown number is read as UNRELEASED, because the next heartbeat then checks everything.
+     * Returns the stage for a code. An unknown code maps to UNRELEASED, because the next heartbeat
+     * then checks everything.
      */
     static Stage of(int code) {
       return switch (code) {
@@ -67,33 +69,33 @@ public record MemberAssignment(
   }
 
   /**
-   * Returns whether the member has held all the partitions without a break since {@code epochThen}.
-   * Then no other member can have committed offsets of them since.
+   * Returns whether the member has continuously owned all the partitions since {@code sinceEpoch}.
+   * If so, no other member can have committed offsets for them since that epoch.
    */
-  boolean hasHadSince(int epochThen, PartitionSet partitions) {
+  boolean hasOwnedSince(int sinceEpoch, PartitionSet partitions) {
     boolean[] all = {true};
     partitions.forEach((topic, partition) -> {
       int since = assignmentEpochs.of(topic, partition).orElse(Integer.MAX_VALUE);
-      all[0] &= since <= epochThen;
+      all[0] &= since <= sinceEpoch;
     });
     return all[0];
   }
 
   /**
-   * Returns the assignment after the member has joined anew: all partitions count as held from the
-   * current epoch only.
+   * Returns the assignment after the member has rejoined: all partitions count as owned only since
+   * the current epoch.
    */
-  MemberAssignment begunAnew() {
+  MemberAssignment withResetEpochs() {
     return new MemberAssignment(
         epoch, previousEpoch, stage, assigned, revoking, AssignmentEpochs.since(epoch, held()));
   }
 
-  /** The partitions that no other member may get. */
+  /** Returns the partitions that must not be assigned to any other member. */
   public PartitionSet held() {
     return assigned.plus(revoking);
   }
 
-  boolean isAway() {
-    return epoch == LEFT_FOR_NOW;
+  boolean hasLeftTemporarily() {
+    return epoch == LEAVE_STATIC_MEMBER_EPOCH;
   }
 }

@@ -10,8 +10,9 @@ import java.util.Optional;
  */
 public final class MemberRemovals {
   /**
-   * Time for a living client to reconnect. A proxy restarts in a second or two, and clients then
-   * wait up to a second each before they connect, find the coordinator and send a heartbeat.
+   * The time allowed for a live client to reconnect. A proxy restarts in a second or two, and
+   * clients then back off for up to a second before each of connecting, finding the coordinator and
+   * sending a heartbeat.
    */
   private static final int RECONNECT_MS = 5_000;
 
@@ -27,7 +28,7 @@ public final class MemberRemovals {
             ? group.staticMember(heartbeatRequest.instanceId().get())
             : group.member(heartbeatRequest.memberId());
     if (found.isEmpty()) {
-      return HeartbeatResponse.refused(
+      return HeartbeatResponse.rejected(
           WireError.UNKNOWN_MEMBER_ID,
           heartbeatRequest.instanceId().isPresent()
               ? "Instance id " + heartbeatRequest.instanceId().get() + " is unknown."
@@ -41,22 +42,22 @@ public final class MemberRemovals {
     if (!member.id().equals(heartbeatRequest.memberId())) {
       return Heartbeats.fenced(heartbeatRequest, member);
     }
-    if (heartbeatRequest.memberEpoch() == MemberAssignment.LEFT_FOR_NOW) {
-      // The member keeps its partitions until it joins again with its instance id, or its session
+    if (heartbeatRequest.memberEpoch() == MemberAssignment.LEAVE_STATIC_MEMBER_EPOCH) {
+      // The member keeps its partitions until it rejoins with its instance ID or its session
       // expires.
       MemberAssignment kept = member.memberAssignment();
       recordSink.store(
-          new ConsumerRecord.HoldingStored(
+          new ConsumerRecord.AssignmentStored(
               group.id(),
               member.id(),
               new MemberAssignment(
-                  MemberAssignment.LEFT_FOR_NOW,
+                  MemberAssignment.LEAVE_STATIC_MEMBER_EPOCH,
                   kept.previousEpoch(),
                   MemberAssignment.Stage.STABLE,
                   kept.assigned(),
                   PartitionSet.NONE,
                   kept.assignmentEpochs().over(kept.assigned(), kept.epoch()))));
-      group.deadlines().tookStep(member.id());
+      group.deadlines().completeStep(member.id());
     } else {
       remove(group, List.of(member), environment, recordSink);
     }
@@ -69,7 +70,7 @@ public final class MemberRemovals {
         Optional.empty());
   }
 
-  /** Removes members, and assigns their partitions to the others. */
+  /** Removes members and reassigns their partitions to the remaining members. */
   public static void remove(
       ConsumerGroup group,
       Collection<ConsumerMember> gone,
@@ -80,23 +81,23 @@ public final class MemberRemovals {
   }
 
   static void forget(ConsumerGroup group, String memberId, RecordSink recordSink) {
-    recordSink.store(new ConsumerRecord.HoldingForgotten(group.id(), memberId));
+    recordSink.store(new ConsumerRecord.AssignmentForgotten(group.id(), memberId));
     recordSink.store(new ConsumerRecord.TargetForgotten(group.id(), memberId));
     recordSink.store(new ConsumerRecord.MemberForgotten(group.id(), memberId));
   }
 
   /**
-   * Shortens the session of a member whose connection was closed. If its process died, the others
-   * need not wait for the whole session; if it only lost the connection, its next heartbeat comes
-   * over another one. A static member may be restarting, so its session stays as it is.
+   * Shortens the session of a member whose connection was closed. If its process died, the other
+   * members need not wait for the full session timeout; if it only lost the connection, its next
+   * heartbeat arrives on a new one. A static member may be restarting, so its session is unchanged.
    *
-   * @param lastBeat the last heartbeat on that connection; if the member has sent a later one over
-   *     another, nothing changes
+   * @param lastHeartbeatId the last heartbeat on the closed connection; if the member has since
+   *     sent a heartbeat on another connection, this call has no effect
    */
   public static void connectionLost(
       ConsumerGroup group,
       String memberId,
-      String lastBeat,
+      String lastHeartbeatId,
       GroupEnvironment environment,
       RecordSink recordSink) {
     Optional<ConsumerMember> member = group.member(memberId).filter(m -> !m.isClassic());
@@ -106,7 +107,7 @@ public final class MemberRemovals {
     int intervalMs = Heartbeats.settledIntervalMs(group, environment.settings());
     if (group
         .deadlines()
-        .suspect(memberId, lastBeat, recordSink.nowMs(), intervalMs, RECONNECT_MS)) {
+        .suspect(memberId, lastHeartbeatId, recordSink.nowMs(), intervalMs, RECONNECT_MS)) {
       recordSink.scheduleCheck(group, group.deadlines().nextMs());
     }
   }
@@ -118,7 +119,7 @@ public final class MemberRemovals {
         .toList();
   }
 
-  /** Computes a target assignment that was put off, if it is due, and schedules the next check. */
+  /** Computes a deferred target assignment if it is due, and schedules the next check. */
   public static void onTime(
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
     TargetAssignments.assignIfDue(group, environment, recordSink);
@@ -126,7 +127,7 @@ public final class MemberRemovals {
   }
 
   /**
-   * Starts all sessions anew on a new coordinator, and takes up changes of the cluster's topics.
+   * Resets all session timeouts on a new coordinator, and applies changes to the cluster's topics.
    */
   public static void onResume(
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {

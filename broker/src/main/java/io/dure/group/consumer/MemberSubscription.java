@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The subscription of a member, and how it introduced itself.
+ * A member's subscription and client information.
  *
- * @param regex a pattern of topic names in RE2 syntax, in addition to {@code topics}
- * @param assignor the server-side assignor that it prefers
+ * @param regex a topic pattern in RE2 syntax, in addition to {@code topics}
+ * @param assignor the member's preferred server-side assignor
  * @param classic present if the member uses the classic protocol
  */
 public record MemberSubscription(

@@ -1,11 +1,13 @@
 package io.dure.group.consumer;
 
-/** Whether a group with members may change its protocol. An empty group always may. */
+/**
+ * Controls whether a non-empty group may change its protocol. An empty group can always change it.
+ */
 public enum MigrationPolicy {
   BIDIRECTIONAL(true, true),
-  /** From the classic protocol to the new one only. */
+  /** Allows only upgrades from the classic protocol to KIP-848. */
   UPGRADE(true, false),
-  /** From the new protocol to the classic one only. */
+  /** Allows only downgrades from KIP-848 to the classic protocol. */
   DOWNGRADE(false, true),
   DISABLED(false, false);
 
@@ -17,11 +19,11 @@ public enum MigrationPolicy {
     this.down = down;
   }
 
-  public boolean allowsUp() {
+  public boolean allowsUpgrade() {
     return up;
   }
 
-  public boolean allowsDown() {
+  public boolean allowsDowngrade() {
     return down;
   }
 }

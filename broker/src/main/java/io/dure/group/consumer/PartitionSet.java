@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** An immutable set of partitions, with topics in the order of their ids. */
+/** An immutable set of partitions, ordered by topic ID. */
 public final class PartitionSet {
   private static final Comparator<TopicId> ORDER = Comparator.comparing(TopicId::value);
 
@@ -24,37 +24,37 @@ public final class PartitionSet {
   }
 
   public static PartitionSet of(TopicId topic, int... partitions) {
-    var draft = new Draft();
+    var draft = new Builder();
     for (int partition : partitions) {
       draft.add(topic, partition);
     }
-    return draft.done();
+    return draft.build();
   }
 
   /** A builder of {@link PartitionSet}. */
-  public static final class Draft {
+  public static final class Builder {
     private final TreeMap<TopicId, BitSet> topics = new TreeMap<>(ORDER);
 
-    public Draft add(TopicId topic, int partition) {
+    public Builder add(TopicId topic, int partition) {
       topics.computeIfAbsent(topic, _ -> new BitSet()).set(partition);
       return this;
     }
 
     /** Adds the partitions from {@code from} to {@code end} (exclusive). */
-    Draft addRange(TopicId topic, int from, int end) {
+    Builder addRange(TopicId topic, int from, int end) {
       if (from < end) {
         topics.computeIfAbsent(topic, _ -> new BitSet()).set(from, end);
       }
       return this;
     }
 
-    Draft addAll(PartitionSet all) {
+    Builder addAll(PartitionSet all) {
       all.topics.forEach(
           (topic, bits) -> topics.computeIfAbsent(topic, _ -> new BitSet()).or(bits));
       return this;
     }
 
-    public PartitionSet done() {
+    public PartitionSet build() {
       return topics.isEmpty() ? NONE : new PartitionSet(new TreeMap<>(topics));
     }
   }
@@ -72,7 +72,7 @@ public final class PartitionSet {
     return topics.keySet();
   }
 
-  /** In ascending order. */
+  /** Returns the topic's partitions in ascending order. */
   public List<Integer> partitionsOf(TopicId topic) {
     BitSet bits = topics.get(topic);
     return bits == null ? List.of() : new ArrayList<>(bits.stream().boxed().toList());
@@ -91,12 +91,17 @@ public final class PartitionSet {
     return topics.values().stream().mapToInt(BitSet::cardinality).sum();
   }
 
-  /** The size of the bitmaps, which grows with the highest partition of each topic. */
+  /**
+   * Returns the size of the bitmaps, which grows with the highest partition number of each topic.
+   */
   long bitmapBytes() {
     return topics.values().stream().mapToLong(bits -> bits.length() / Byte.SIZE).sum();
   }
 
-  /** The highest partition of the topic plus one; 0 if the set has none of the topic. */
+  /**
+   * Returns the topic's highest partition number plus one, or 0 if the set contains no partition of
+   * the topic.
+   */
   int endOf(TopicId topic) {
     BitSet bits = topics.get(topic);
     return bits == null ? 0 : bits.length();
@@ -133,7 +138,7 @@ public final class PartitionSet {
     if (other.isEmpty()) {
       return this;
     }
-    return isEmpty() ? other : new Draft().addAll(this).addAll(other).done();
+    return isEmpty() ? other : new Builder().addAll(this).addAll(other).build();
   }
 
   public PartitionSet minus(PartitionSet other) {

@@ -6,20 +6,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Keeps the stored topics of a group's patterns up to date. */
+/** Keeps the stored matches of a group's patterns up to date. */
 final class PatternMatches {
   private PatternMatches() {}
 
   /**
-   * Finds the topics that match a pattern, of those that its members may describe. While their
-   * permissions are unknown, the topics stay as they are. If the shard's credit of work does not
-   * suffice, the group is queued to continue later.
+   * Finds the topics that match a pattern and that its members are authorized to describe. The
+   * matches are unchanged while the members' permissions are unknown. If the shard's work credit
+   * runs out, the group is queued to continue later.
    */
   static void update(
       ConsumerGroup group, String regex, GroupEnvironment environment, RecordSink recordSink) {
     ClusterImage image = environment.topics().image();
-    Optional<TopicRights> rights = group.patternRights().of(regex);
-    if (rights.isEmpty() && image.acls().size() > 0) {
+    Optional<TopicPermissions> permissions = group.patternPermissions().of(regex);
+    if (permissions.isEmpty() && image.acls().size() > 0) {
       group.scans().remove(regex);
       return;
     }
@@ -27,7 +27,8 @@ final class PatternMatches {
     PatternScan scan =
         group
             .scans()
-            .computeIfAbsent(regex, _ -> new PatternScan(regex, rights.orElse(TopicRights.ALL)));
+            .computeIfAbsent(
+                regex, _ -> new PatternScan(regex, permissions.orElse(TopicPermissions.ALL)));
     while (!scan.isUpToDate(image)) {
       Set<String> before = group.patterns().getOrDefault(regex, Set.of());
       Optional<Set<String>> found =

@@ -13,40 +13,40 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Matches one pattern of a group against the cluster's topics, in pieces. After the first pass it
- * matches only new topics, unless the ACLs have changed. Not durable; confined to the group's
- * shard.
+ * Incrementally matches one of a group's patterns against the cluster's topics. After the first
+ * pass, only new topics are matched unless the ACLs have changed. Not durable; confined to the
+ * group's shard.
  */
 final class PatternScan {
-  /** The work to look up or authorize one name. */
+  /** The cost of looking up or authorizing one name. */
   private static final long NAME_WORK = 50;
 
   /**
-   * A pass over topics of one image.
+   * A pass over the topics of one image.
    *
-   * @param complete whether it covers all topics, or only those that are new
+   * @param complete whether the pass covers all topics rather than only new topics
    */
   private record Pass(
       ClusterImage image, boolean complete, Iterator<TopicImage> remaining, List<String> found) {}
 
   private final String regex;
-  private final TopicRights rights;
+  private final TopicPermissions permissions;
   private Optional<ClusterImage> matched = Optional.empty();
   private Optional<Pass> current = Optional.empty();
 
-  PatternScan(String regex, TopicRights rights) {
+  PatternScan(String regex, TopicPermissions permissions) {
     this.regex = regex;
-    this.rights = rights;
+    this.permissions = permissions;
   }
 
-  /** Returns whether the last result is that of this image. */
+  /** Returns whether the last result was computed from the given image. */
   boolean isUpToDate(ClusterImage image) {
     return matched.filter(last -> Identity.same(last, image)).isPresent();
   }
 
   /**
-   * Continues the current pass, or begins one. Returns the matching topics if the pass is finished;
-   * they are those of the image with which it began.
+   * Continues the current pass or starts a new one. If the pass is finished, returns the matching
+   * topics of the image with which it started.
    *
    * @param before the result of the previous pass
    */
@@ -58,8 +58,8 @@ final class PatternScan {
     current = Optional.of(pass);
     if (pass.remaining().hasNext() && refresh.hasCredit()) {
       LinearPattern pattern = refresh.compile(regex);
-      Predicate<String> visible = rights.in(pass.image());
-      // Compiling is not repeated for less than its own cost in matching.
+      Predicate<String> visible = permissions.in(pass.image());
+      // Do at least as much matching as the compilation cost, to amortize recompiling the pattern.
       long owed = pattern.sizeBytes();
       do {
         String name = pass.remaining().next().name();

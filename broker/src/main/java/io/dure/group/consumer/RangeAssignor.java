@@ -9,25 +9,25 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Gives each subscriber of a topic one range of its partitions. Members have the same order for all
- * topics. So topics with the same number of partitions and the same subscribers are divided alike,
- * and a join finds both of its partitions at one member.
+ * Assigns each subscriber of a topic a contiguous range of its partitions. Members are ordered the
+ * same way for all topics, so topics with the same partition count and subscribers are
+ * co-partitioned, and both partitions of a join are assigned to the same member.
  */
 final class RangeAssignor implements Assignor {
-  /** Static members come first, so that they keep their ranges over restarts. */
-  private static final Comparator<Reader> ORDER =
-      Comparator.<Reader>comparingInt(r -> r.instanceId().isPresent() ? 0 : 1)
+  /** Static members are ordered first, so that they keep their ranges across restarts. */
+  private static final Comparator<MemberSpec> ORDER =
+      Comparator.<MemberSpec>comparingInt(r -> r.instanceId().isPresent() ? 0 : 1)
           .thenComparing(r -> r.instanceId().orElse(""))
-          .thenComparing(Reader::memberId);
+          .thenComparing(MemberSpec::memberId);
 
   @Override
-  public Map<String, PartitionSet> assign(List<Reader> readers, Map<TopicId, Topic> topics) {
-    var ordered = new ArrayList<>(readers);
+  public Map<String, PartitionSet> assign(List<MemberSpec> members, Map<TopicId, Topic> topics) {
+    var ordered = new ArrayList<>(members);
     ordered.sort(ORDER);
-    var drafts = new HashMap<String, PartitionSet.Draft>();
-    ordered.forEach(r -> drafts.put(r.memberId(), new PartitionSet.Draft()));
+    var drafts = new HashMap<String, PartitionSet.Builder>();
+    ordered.forEach(r -> drafts.put(r.memberId(), new PartitionSet.Builder()));
     for (Topic topic : topics.values()) {
-      List<Reader> its = ordered.stream().filter(r -> r.topics().contains(topic.id())).toList();
+      List<MemberSpec> its = ordered.stream().filter(r -> r.topics().contains(topic.id())).toList();
       int from = 0;
       for (int i = 0; i < its.size(); i++) {
         int more = i < topic.partitions() % its.size() ? 1 : 0;
@@ -37,7 +37,7 @@ final class RangeAssignor implements Assignor {
       }
     }
     var result = new HashMap<String, PartitionSet>();
-    drafts.forEach((member, draft) -> result.put(member, draft.done()));
+    drafts.forEach((member, draft) -> result.put(member, draft.build()));
     return result;
   }
 }

@@ -6,51 +6,52 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Moves one member a step closer to its target: it first revokes partitions, then gets new ones. A
- * partition that was assigned and that the member has not reported yet is not revoked: nobody could
- * tell whether the member has given it up or is about to take it.
+ * Moves a member one step closer to its target assignment: the member first revokes partitions and
+ * then receives new ones. A partition that was assigned but not yet reported as owned is not
+ * revoked, because the coordinator could not determine whether the member has released it or is
+ * about to start consuming it.
  *
- * @param claimedEpoch the epoch that the member sent. While our answers get lost it stays the same,
- *     even if the coordinator moves the member on
- * @param owned the partitions that the member reports to own; empty if it did not report any
- * @param taken the assigned partitions that the member is known to have taken; it may have given
- *     them up since
- * @param free returns those of the partitions that no other member holds
+ * @param claimedEpoch the epoch that the member sent. It stays the same while responses are being
+ *     lost, even if the coordinator advances the member
+ * @param owned the partitions that the member reports as owned, or empty if it sent no report
+ * @param acknowledged the assigned partitions that the member is known to have acknowledged; it may
+ *     have released them since
+ * @param free returns the subset of the given partitions that no other member owns
  */
 record Reconciliation(
     int claimedEpoch,
     int targetEpoch,
     PartitionSet target,
     Optional<PartitionSet> owned,
-    Supplier<PartitionSet> taken,
+    Supplier<PartitionSet> acknowledged,
     UnaryOperator<PartitionSet> free) {
 
   MemberAssignment next(MemberAssignment now) {
     return switch (now.stage()) {
       case STABLE -> now.epoch() == targetEpoch ? now : step(now);
-      case UNREVOKED -> gaveUp(now.revoking()) ? step(now) : now;
+      case UNREVOKED -> hasRevoked(now.revoking()) ? step(now) : now;
       case UNRELEASED -> step(now);
     };
   }
 
-  private boolean gaveUp(PartitionSet revoking) {
+  private boolean hasRevoked(PartitionSet revoking) {
     return owned.isPresent() && !owned.get().overlaps(revoking);
   }
 
   private MemberAssignment step(MemberAssignment now) {
     PartitionSet kept = now.assigned().and(target);
     PartitionSet revoking = now.assigned().minus(target);
-    if (!revoking.isEmpty() && !taken.get().containsAll(revoking)) {
+    if (!revoking.isEmpty() && !acknowledged.get().containsAll(revoking)) {
       return now;
     }
-    if (!revoking.isEmpty() && !gaveUp(revoking)) {
-      return hasToGiveUp(now, kept, revoking);
+    if (!revoking.isEmpty() && !hasRevoked(revoking)) {
+      return startRevoking(now, kept, revoking);
     }
     PartitionSet wanted = target.minus(kept);
     PartitionSet obtained = free.apply(wanted);
     Stage stage = obtained.equals(wanted) ? Stage.STABLE : Stage.UNRELEASED;
     int previous = now.epoch() == targetEpoch ? now.previousEpoch() : claimedEpoch;
-    // A partition that it has just given up and gets again counts from the new epoch.
+    // A partition that the member has just revoked and is assigned again gets the new epoch.
     AssignmentEpochs assignmentEpochs =
         now.assignmentEpochs().over(kept, now.epoch()).over(kept.plus(obtained), targetEpoch);
     return new MemberAssignment(
@@ -58,10 +59,11 @@ record Reconciliation(
   }
 
   /**
-   * Makes the member revoke partitions. If it has just revoked others, its epoch increases: a
-   * commit for those, sent with the old epoch, may still be on its way and must be refused.
+   * Requires the member to revoke partitions. If it has just revoked other partitions, its epoch is
+   * bumped, because a commit for those partitions with the old epoch may still be in flight and
+   * must be rejected.
    */
-  private MemberAssignment hasToGiveUp(
+  private MemberAssignment startRevoking(
       MemberAssignment now, PartitionSet kept, PartitionSet revoking) {
     boolean gaveUpMore = now.stage() == Stage.UNREVOKED;
     return new MemberAssignment(

@@ -4,23 +4,27 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The partitions that each member last reported as owned, as far as this coordinator received it. A
- * new coordinator starts without any.
+ * The partitions that each member last reported as owned to this coordinator. A new coordinator
+ * starts with no reports.
  *
- * <p>A member works on one assignment at a time while it keeps sending heartbeats, and it reports
- * the last one that it has completed. So it may still be about to take a partition that was
- * assigned and is not reported. A reported partition is owned until a report lacks it.
+ * <p>A member processes one assignment at a time while it keeps sending heartbeats, and reports the
+ * last assignment that it has completed. It may therefore still be about to start consuming a
+ * partition that is assigned but not reported. A reported partition is owned until a later report
+ * omits it.
  */
 final class ReportedOwnership {
   private final Map<String, PartitionSet> last = new HashMap<>();
 
-  /** Stores the report without partitions that the member does not hold, which bounds its size. */
-  void heard(ConsumerMember member, PartitionSet owned) {
+  /**
+   * Stores the report, omitting partitions that are not assigned to the member in order to bound
+   * its size.
+   */
+  void update(ConsumerMember member, PartitionSet owned) {
     PartitionSet held = member.memberAssignment().held();
     last.put(member.id(), held.containsAll(owned) ? owned : owned.and(held));
   }
 
-  boolean knows(String memberId) {
+  boolean hasReport(String memberId) {
     return last.containsKey(memberId);
   }
 

@@ -14,15 +14,15 @@ import java.util.Set;
 /** Keeps a group's epoch and its target assignment up to date with its members and topics. */
 public final class TargetAssignments {
   /**
-   * The pause after a target assignment is one millisecond for this many members and partitions.
+   * The delay after a target assignment is one millisecond per this many members and partitions.
    */
-  private static final int DEALT_PER_MS = 10;
+  private static final int ASSIGNED_PER_MS = 10;
 
   /**
-   * How long after a change further ones are likely, as consumers that start together join within
+   * How long after a change further changes are likely. Consumers that start together join within
    * this time.
    */
-  private static final int RESTLESS_MS = 3_000;
+  private static final int UNSTABLE_PERIOD_MS = 3_000;
 
   /**
    * The first epoch of a group, as in Kafka. The first member with a subscription starts the next
@@ -30,13 +30,13 @@ public final class TargetAssignments {
    */
   private static final int FIRST_EPOCH = 1;
 
-  /** The work to check one member or partition for changes; see {@link TopicRefresh}. */
+  /** The cost of checking one member or partition for changes; see {@link TopicRefresh}. */
   private static final long HASH_WORK = 30;
 
   private TargetAssignments() {}
 
   /** Starts a new epoch if a new or changed subscription affects the assignment. */
-  static void onTerms(
+  static void onSubscriptionChange(
       ConsumerGroup group,
       MemberSubscription before,
       MemberSubscription now,
@@ -46,11 +46,11 @@ public final class TargetAssignments {
       group.scans().remove(now.regex().get());
       PatternMatches.update(group, now.regex().get(), environment, recordSink);
     }
-    boolean dealtOtherwise =
+    boolean affectsAssignment =
         !group.topicsOf(now).equals(group.topicsOf(before))
             || !now.assignor().equals(before.assignor())
             || !now.rackId().equals(before.rackId());
-    if (dealtOtherwise) {
+    if (affectsAssignment) {
       startEpoch(group, environment, recordSink);
     } else if (group.epoch() < FIRST_EPOCH) {
       startEpoch(group, FIRST_EPOCH, environment, recordSink);
@@ -61,18 +61,18 @@ public final class TargetAssignments {
 
   /**
    * Starts a new epoch and computes its target assignment. Does nothing for a group that is about
-   * to be converted to a classic one: its members would not know the new epoch, and would lose
-   * their partitions instead of being told to join again.
+   * to be downgraded, because its members would not learn the new epoch and would lose their
+   * partitions instead of being instructed to rejoin.
    */
   static void startEpoch(ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
-    if (!becomesClassic(group, environment.settings())) {
+    if (!shouldDowngrade(group, environment.settings())) {
       startEpoch(group, Math.max(group.epoch(), FIRST_EPOCH) + 1, environment, recordSink);
     }
   }
 
-  /** Returns whether only classic members are left and the group may become a classic one. */
-  public static boolean becomesClassic(ConsumerGroup group, ConsumerSettings settings) {
-    return group.hasClassicMembersOnly() && settings.migration().allowsDown();
+  /** Returns whether only classic members remain and the group may be downgraded. */
+  public static boolean shouldDowngrade(ConsumerGroup group, ConsumerSettings settings) {
+    return group.hasClassicMembersOnly() && settings.migration().allowsDowngrade();
   }
 
   private static void startEpoch(
@@ -81,12 +81,12 @@ public final class TargetAssignments {
     long hash = environment.topics().hash(AssignableTopics.of(group, environment).topics());
     long createdMs = group.createdMs() >= 0 ? group.createdMs() : recordSink.wallMs();
     recordSink.store(new ConsumerRecord.EpochStored(group.id(), epoch, hash, createdMs));
-    group.restlessUntil(recordSink.nowMs() + RESTLESS_MS);
+    group.setUnstableUntil(recordSink.nowMs() + UNSTABLE_PERIOD_MS);
     assignIfDue(group, environment, recordSink);
   }
 
   /**
-   * Continues to match the patterns, and starts a new epoch if the subscribed topics have changed.
+   * Continues matching the patterns, and starts a new epoch if the subscribed topics have changed.
    */
   public static void onTopics(
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
@@ -96,8 +96,8 @@ public final class TargetAssignments {
     startEpochIfTopicsChanged(group, environment, recordSink);
   }
 
-  /** Matches a pattern by the rights of another member than before. */
-  static void onRights(
+  /** Matches a pattern again using the permissions of a different member. */
+  static void onPermissions(
       ConsumerGroup group, String regex, GroupEnvironment environment, RecordSink recordSink) {
     group.scans().remove(regex);
     PatternMatches.update(group, regex, environment, recordSink);
@@ -127,19 +127,19 @@ public final class TargetAssignments {
   }
 
   /**
-   * Computes the target assignment, unless the last one is too recent. If many members join a large
-   * group one by one, one assignment serves many of them, so that assigning takes a small share of
-   * the event loop's time.
+   * Computes the target assignment unless the last one is too recent. When many members join a
+   * large group one after another, a single assignment covers many of them, so assignment uses only
+   * a small share of the event loop's time.
    */
   static void assignIfDue(
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
     if (group.epoch() == group.targetEpoch()) {
       return;
     }
-    if (recordSink.nowMs() >= group.nextDealMs()) {
+    if (recordSink.nowMs() >= group.nextAssignmentMs()) {
       assign(group, environment, recordSink);
     } else {
-      recordSink.scheduleCheck(group, group.nextDealMs());
+      recordSink.scheduleCheck(group, group.nextAssignmentMs());
     }
   }
 
@@ -147,7 +147,8 @@ public final class TargetAssignments {
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
     AssignableTopics assignable = AssignableTopics.of(group, environment);
     if (!assignable.complete()) {
-      // The hash says what is assigned, so that a new epoch begins when there is memory again.
+      // The hash covers only what is assigned, so that a new epoch starts when memory becomes
+      // available.
       long hash = environment.topics().hash(assignable.topics());
       recordSink.store(
           new ConsumerRecord.EpochStored(group.id(), group.epoch(), hash, group.createdMs()));
@@ -155,7 +156,7 @@ public final class TargetAssignments {
     Map<TopicId, Assignor.Topic> topics = topics(assignable, environment.topics());
     Map<String, PartitionSet> dealt =
         assignor(group, environment.settings())
-            .assign(readers(group, environment.topics(), topics.keySet()), topics);
+            .assign(memberSpecs(group, environment.topics(), topics.keySet()), topics);
     for (ConsumerMember member : group.members()) {
       PartitionSet now = dealt.getOrDefault(member.id(), PartitionSet.NONE);
       if (!group.targets().containsKey(member.id()) || !now.equals(group.targetOf(member.id()))) {
@@ -165,9 +166,9 @@ public final class TargetAssignments {
     recordSink.store(
         new ConsumerRecord.TargetEpochStored(group.id(), group.epoch(), recordSink.wallMs()));
     int partitions = topics.values().stream().mapToInt(Assignor.Topic::partitions).sum();
-    int restMs = (group.size() + partitions) / DEALT_PER_MS;
-    group.dealAgainFrom(
-        recordSink.nowMs() + Math.max(restMs, environment.settings().assignmentIntervalMs()));
+    int delayMs = (group.size() + partitions) / ASSIGNED_PER_MS;
+    group.setNextAssignmentMs(
+        recordSink.nowMs() + Math.max(delayMs, environment.settings().assignmentIntervalMs()));
   }
 
   private static Map<TopicId, Assignor.Topic> topics(AssignableTopics assignable, Topics topics) {
@@ -182,29 +183,29 @@ public final class TargetAssignments {
     return all;
   }
 
-  private static List<Assignor.Reader> readers(
+  private static List<Assignor.MemberSpec> memberSpecs(
       ConsumerGroup group, Topics topics, Set<TopicId> assignable) {
     var shared = new HashMap<Set<String>, Set<TopicId>>();
-    var readers = new ArrayList<Assignor.Reader>();
+    var memberSpecs = new ArrayList<Assignor.MemberSpec>();
     for (ConsumerMember member : group.members()) {
       Set<TopicId> ids =
           shared.computeIfAbsent(
-              group.topicsOf(member.terms()),
+              group.topicsOf(member.subscription()),
               names -> {
                 var found = new LinkedHashSet<TopicId>();
                 names.forEach(name -> topics.named(name).ifPresent(t -> found.add(t.id())));
                 found.retainAll(assignable);
                 return found;
               });
-      readers.add(
-          new Assignor.Reader(
+      memberSpecs.add(
+          new Assignor.MemberSpec(
               member.id(),
               member.instanceId(),
-              member.terms().rackId(),
+              member.subscription().rackId(),
               ids,
               group.targetOf(member.id())));
     }
-    return readers;
+    return memberSpecs;
   }
 
   private static Assignor assignor(ConsumerGroup group, ConsumerSettings settings) {
@@ -212,13 +213,13 @@ public final class TargetAssignments {
   }
 
   /**
-   * Returns the assignor that most members ask for; of equals, the one that comes first in the
-   * settings.
+   * Returns the assignor that most members request. A tie goes to the assignor that is listed first
+   * in the settings.
    */
   public static String assignorName(ConsumerGroup group, ConsumerSettings settings) {
     var votes = new HashMap<String, Integer>();
     for (ConsumerMember member : group.members()) {
-      member.terms().assignor().ifPresent(name -> votes.merge(name, 1, Integer::sum));
+      member.subscription().assignor().ifPresent(name -> votes.merge(name, 1, Integer::sum));
     }
     String chosen = settings.assignors().getFirst();
     for (String name : settings.assignors()) {

@@ -11,23 +11,29 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The groups of a shard that have yet to take up a change of the cluster's topics, and the work
- * that they may spend on it. Work is counted in steps of a pattern times characters of a name; a
- * unit takes about 5 ns. Confined to its shard.
+ * The groups in a shard that still have to process a change to the cluster's topics, and their work
+ * budget. Work is measured in pattern steps times name characters; one unit takes about 5 ns.
+ * Confined to its shard.
  */
 public final class TopicRefresh {
   /** About 5 % of the event loop's time. */
   private static final long WORK_PER_MS = 10_000;
 
-  /** The work that can be saved up, so that a joining member's pattern is matched at once. */
+  /**
+   * The maximum credit that can accumulate, so that a joining member's pattern is matched
+   * immediately.
+   */
   private static final long MAX_CREDIT = 4_000_000;
 
   private static final long WORK_PER_TURN = 500_000;
 
-  /** A turn is divided among this many groups, so that a costly pattern does not stall the rest. */
-  private static final int GROUPS_AT_ONCE = 8;
+  /**
+   * A turn is divided among this many groups, so that an expensive pattern does not stall the other
+   * groups.
+   */
+  private static final int GROUPS_PER_TURN = 8;
 
-  /** The work to visit a group, whatever it subscribes to. */
+  /** The cost of visiting a group, regardless of its subscriptions. */
   private static final long VISIT_WORK = 200;
 
   private static final long RETRY_MS = 10_000;
@@ -41,15 +47,18 @@ public final class TopicRefresh {
   private long creditedMs = Long.MIN_VALUE;
   private long retryMs = Long.MIN_VALUE;
 
-  /** The credit that the current group has to leave. */
+  /** The credit that the current group must leave unspent. */
   private long floor;
 
-  /** Queues a group, unless it is queued already. */
+  /** Queues a group unless it is already queued. */
   public void add(String groupId) {
     queue.add(groupId);
   }
 
-  /** Queues the group again after a pause, as there was no memory for all of its topics. */
+  /**
+   * Queues the group again after a delay, because there was not enough memory for all of its
+   * topics.
+   */
   void retryLater(String groupId) {
     lackingMemory.add(groupId);
   }
@@ -74,14 +83,15 @@ public final class TopicRefresh {
       List<String> unfinished = new ArrayList<>();
       while (credit > turnFloor && !queue.isEmpty()) {
         String groupId = queue.removeFirst();
-        floor = Math.max(turnFloor, credit - WORK_PER_TURN / GROUPS_AT_ONCE);
+        floor = Math.max(turnFloor, credit - WORK_PER_TURN / GROUPS_PER_TURN);
         refresh.accept(groupId);
         spend(VISIT_WORK);
         if (queue.remove(groupId)) {
           unfinished.add(groupId);
         }
       }
-      // They stay at the head, which bounds the number of partial results.
+      // Unfinished groups stay at the head of the queue, which bounds the number of partial
+      // results.
       unfinished.forEach(queue::addFirst);
     }
     floor = 0;
@@ -95,7 +105,7 @@ public final class TopicRefresh {
     credit -= work;
   }
 
-  /** Returns the compiled pattern. A bounded number of them is kept. */
+  /** Returns the compiled pattern, using a bounded cache. */
   LinearPattern compile(String regex) {
     LinearPattern pattern = compiled.get(regex);
     if (pattern == null) {

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 public final class Topics {
   private final ClusterImage image;
 
-  /** The last result of {@link #createdSince}, for which most groups ask. */
+  /** The cached result of {@link #createdSince}, which most groups request. */
   private Optional<Created> created = Optional.empty();
 
   private record Created(ClusterImage since, List<TopicImage> topics) {}
@@ -38,22 +38,22 @@ public final class Topics {
     return image.topic(id).map(TopicImage::name);
   }
 
-  /** Returns those of the partitions whose topic was deleted. No member reads them any more. */
-  PartitionSet gone(PartitionSet partitions) {
-    var gone = new PartitionSet.Draft();
+  /** Returns the partitions whose topic was deleted and that are therefore no longer consumed. */
+  PartitionSet deleted(PartitionSet partitions) {
+    var deleted = new PartitionSet.Builder();
     partitions.forEach((topic, partition) -> {
       if (of(topic).isEmpty()) {
-        gone.add(topic, partition);
+        deleted.add(topic, partition);
       }
     });
-    return gone.done();
+    return deleted.build();
   }
 
   Collection<TopicImage> all() {
     return image.topics();
   }
 
-  /** Returns the topics that an earlier image does not have. */
+  /** Returns the topics that are not in the earlier image. */
   List<TopicImage> createdSince(ClusterImage earlier) {
     if (created.isEmpty() || !Identity.same(created.get().since(), earlier)) {
       List<TopicImage> topics =
@@ -73,7 +73,7 @@ public final class Topics {
     return image;
   }
 
-  /** Returns the racks of the brokers that have a replica. */
+  /** Returns the racks of the brokers that host a replica of the partition. */
   Set<String> racks(PartitionImage partition) {
     Set<String> racks = new TreeSet<>();
     for (NodeId node : partition.replicas()) {
@@ -83,8 +83,8 @@ public final class Topics {
   }
 
   /**
-   * Returns a hash of these topics. It changes when one is created, deleted, created again, gets
-   * more partitions, or is moved to other racks.
+   * Returns a hash of the given topics. It changes when a topic is created, deleted, recreated,
+   * gains partitions or moves to other racks.
    */
   public long hash(Set<String> names) {
     return hash(names.stream().flatMap(name -> named(name).stream()).toList());

@@ -13,38 +13,39 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Gives all members equally many partitions, and moves as few as it can. Among equally good
- * members, one in a rack of the partition gets it; no partition moves because of racks.
+ * Assigns the same number of partitions to every member while moving as few as possible. Among
+ * equally suitable members, a member in one of the partition's racks is preferred, but no partition
+ * is moved because of racks.
  *
- * <p>If all members subscribe to the same topics, they differ by at most one partition, and only
- * the moves that this needs are made. Otherwise no subscriber of a topic has two partitions fewer
- * than another one that holds a partition of it.
+ * <p>If all members subscribe to the same topics, their assignments differ by at most one
+ * partition, and only the necessary moves are made. Otherwise, no subscriber of a topic has two
+ * partitions fewer than another subscriber that owns a partition of that topic.
  */
 final class UniformAssignor implements Assignor {
 
-  /** One member with the partitions that it has so far. */
-  private static final class Hand {
-    final Reader reader;
-    final TreeMap<TopicId, List<Integer>> cards =
+  /** A member and the partitions assigned to it so far. */
+  private static final class MemberState {
+    final MemberSpec member;
+    final TreeMap<TopicId, List<Integer>> partitionsByTopic =
         new TreeMap<>(Comparator.comparing(TopicId::value));
     int size;
     int quota;
 
-    Hand(Reader reader) {
-      this.reader = reader;
+    MemberState(MemberSpec member) {
+      this.member = member;
     }
 
     void take(TopicId topic, int partition) {
-      cards.computeIfAbsent(topic, _ -> new ArrayList<>()).add(partition);
+      partitionsByTopic.computeIfAbsent(topic, _ -> new ArrayList<>()).add(partition);
       size++;
     }
 
     int give(TopicId topic) {
       size--;
-      List<Integer> ofTopic = Objects.requireNonNull(cards.get(topic));
+      List<Integer> ofTopic = Objects.requireNonNull(partitionsByTopic.get(topic));
       int given = ofTopic.removeLast();
       if (ofTopic.isEmpty()) {
-        cards.remove(topic);
+        partitionsByTopic.remove(topic);
       }
       return given;
     }
@@ -53,118 +54,124 @@ final class UniformAssignor implements Assignor {
       return size < quota;
     }
 
-    boolean isNear(Set<String> racks) {
-      return reader.rack().isPresent() && racks.contains(reader.rack().get());
+    boolean isInRack(Set<String> racks) {
+      return member.rack().isPresent() && racks.contains(member.rack().get());
     }
 
     PartitionSet done() {
-      var draft = new PartitionSet.Draft();
-      cards.forEach((topic, partitions) -> partitions.forEach(p -> draft.add(topic, p)));
-      return draft.done();
+      var draft = new PartitionSet.Builder();
+      partitionsByTopic.forEach(
+          (topic, partitions) -> partitions.forEach(p -> draft.add(topic, p)));
+      return draft.build();
     }
   }
 
-  private record Card(Topic topic, int partition) {
+  private record Unassigned(Topic topic, int partition) {
     Set<String> racks() {
       return topic.racks().get(partition);
     }
   }
 
   @Override
-  public Map<String, PartitionSet> assign(List<Reader> readers, Map<TopicId, Topic> topics) {
-    var hands = new ArrayList<Hand>();
-    readers.stream()
-        .sorted(Comparator.comparing(Reader::memberId))
-        .forEach(r -> hands.add(new Hand(r)));
-    boolean alike = readers.stream().allMatch(r -> r.topics().equals(readers.getFirst().topics()));
+  public Map<String, PartitionSet> assign(
+      List<MemberSpec> subscribers, Map<TopicId, Topic> topics) {
+    var states = new ArrayList<MemberState>();
+    subscribers.stream()
+        .sorted(Comparator.comparing(MemberSpec::memberId))
+        .forEach(r -> states.add(new MemberState(r)));
+    boolean alike =
+        subscribers.stream().allMatch(r -> r.topics().equals(subscribers.getFirst().topics()));
     if (alike) {
-      dealAlike(hands, topics);
+      assignHomogeneous(states, topics);
     } else {
-      dealByTopic(hands, topics);
+      assignHeterogeneous(states, topics);
     }
     var result = new HashMap<String, PartitionSet>();
-    hands.forEach(h -> result.put(h.reader.memberId(), h.done()));
+    states.forEach(h -> result.put(h.member.memberId(), h.done()));
     return result;
   }
 
   // ---- all members subscribe to the same topics
 
-  private static void dealAlike(List<Hand> hands, Map<TopicId, Topic> topics) {
-    if (hands.isEmpty()) {
+  private static void assignHomogeneous(List<MemberState> states, Map<TopicId, Topic> topics) {
+    if (states.isEmpty()) {
       return;
     }
     int all = 0;
-    var dealt = new HashMap<TopicId, boolean[]>();
-    for (TopicId id : hands.getFirst().reader.topics()) {
+    var assigned = new HashMap<TopicId, boolean[]>();
+    for (TopicId id : states.getFirst().member.topics()) {
       Topic topic = topics.get(id);
       if (topic != null) {
         all += topic.partitions();
-        dealt.put(id, new boolean[topic.partitions()]);
+        assigned.put(id, new boolean[topic.partitions()]);
       }
     }
-    setQuotas(hands, all, dealt);
-    hands.forEach(hand -> keepUpToQuota(hand, topics, dealt));
-    dealRest(hands, rest(topics, dealt));
+    setQuotas(states, all, assigned);
+    states.forEach(state -> keepUpToQuota(state, topics, assigned));
+    assignRemaining(states, rest(topics, assigned));
   }
 
   /**
-   * Sets how many partitions each member gets. What an even share leaves over goes to the members
-   * that had most.
+   * Sets the number of partitions for each member. The remainder of an even split goes to the
+   * members that previously had the most partitions.
    */
-  private static void setQuotas(List<Hand> hands, int all, Map<TopicId, boolean[]> dealt) {
-    int floor = all / hands.size();
-    int more = all % hands.size();
-    var had = new HashMap<Hand, Integer>();
-    for (Hand hand : hands) {
+  private static void setQuotas(
+      List<MemberState> states, int all, Map<TopicId, boolean[]> assigned) {
+    int floor = all / states.size();
+    int more = all % states.size();
+    var had = new HashMap<MemberState, Integer>();
+    for (MemberState state : states) {
       int[] count = {0};
-      hand.reader.before().forEach((topic, p) -> count[0] += exists(dealt, topic, p) ? 1 : 0);
-      had.put(hand, count[0]);
+      state.member.before().forEach((topic, p) -> count[0] += exists(assigned, topic, p) ? 1 : 0);
+      had.put(state, count[0]);
     }
-    var byHad = new ArrayList<>(hands);
-    byHad.sort(Comparator.comparingInt((Hand h) -> had.getOrDefault(h, 0)).reversed());
+    var byHad = new ArrayList<>(states);
+    byHad.sort(Comparator.comparingInt((MemberState h) -> had.getOrDefault(h, 0)).reversed());
     for (int i = 0; i < byHad.size(); i++) {
       byHad.get(i).quota = floor + (i < more ? 1 : 0);
     }
   }
 
-  /** The value of a topic that is known to have one. */
+  /** Returns the value for a topic that is known to be in the map. */
   private static <T> T of(Map<TopicId, T> all, TopicId topic) {
     return Objects.requireNonNull(all.get(topic));
   }
 
-  private static boolean exists(Map<TopicId, boolean[]> dealt, TopicId topic, int partition) {
-    boolean[] ofTopic = dealt.get(topic);
+  private static boolean exists(Map<TopicId, boolean[]> assigned, TopicId topic, int partition) {
+    boolean[] ofTopic = assigned.get(topic);
     return ofTopic != null && partition < ofTopic.length;
   }
 
-  /** Keeps the member's previous partitions up to its quota, those in its rack first. */
+  /** Keeps the member's previous partitions up to its quota, preferring those in its rack. */
   private static void keepUpToQuota(
-      Hand hand, Map<TopicId, Topic> topics, Map<TopicId, boolean[]> dealt) {
+      MemberState state, Map<TopicId, Topic> topics, Map<TopicId, boolean[]> assigned) {
     for (boolean near : new boolean[] {true, false}) {
-      hand.reader
+      state
+          .member
           .before()
           .forEach((topic, p) -> {
-            if (hand.hasRoom()
-                && exists(dealt, topic, p)
-                && !of(dealt, topic)[p]
-                && hand.isNear(of(topics, topic).racks().get(p)) == near) {
-              of(dealt, topic)[p] = true;
-              hand.take(topic, p);
+            if (state.hasRoom()
+                && exists(assigned, topic, p)
+                && !of(assigned, topic)[p]
+                && state.isInRack(of(topics, topic).racks().get(p)) == near) {
+              of(assigned, topic)[p] = true;
+              state.take(topic, p);
             }
           });
     }
   }
 
-  private static List<Card> rest(Map<TopicId, Topic> topics, Map<TopicId, boolean[]> dealt) {
-    var rest = new ArrayList<Card>();
+  private static List<Unassigned> rest(
+      Map<TopicId, Topic> topics, Map<TopicId, boolean[]> assigned) {
+    var rest = new ArrayList<Unassigned>();
     topics.values().stream()
         .sorted(Comparator.comparing(Topic::name))
-        .filter(t -> dealt.containsKey(t.id()))
+        .filter(t -> assigned.containsKey(t.id()))
         .forEach(t -> {
-          boolean[] done = of(dealt, t.id());
+          boolean[] done = of(assigned, t.id());
           for (int p = 0; p < done.length; p++) {
             if (!done[p]) {
-              rest.add(new Card(t, p));
+              rest.add(new Unassigned(t, p));
             }
           }
         });
@@ -172,38 +179,39 @@ final class UniformAssignor implements Assignor {
   }
 
   /**
-   * Assigns the remaining partitions: first to members in a rack of the partition, then to any
-   * member below its quota, each in turn.
+   * Assigns the remaining partitions round-robin: first to members in one of the partition's racks,
+   * then to any member below its quota.
    */
-  private static void dealRest(List<Hand> hands, List<Card> rest) {
-    var nearBy = new HashMap<String, ArrayDeque<Hand>>();
-    for (Hand hand : hands) {
-      if (hand.hasRoom()) {
-        hand.reader
+  private static void assignRemaining(List<MemberState> states, List<Unassigned> rest) {
+    var nearBy = new HashMap<String, ArrayDeque<MemberState>>();
+    for (MemberState state : states) {
+      if (state.hasRoom()) {
+        state
+            .member
             .rack()
-            .ifPresent(r -> nearBy.computeIfAbsent(r, _ -> new ArrayDeque<>()).add(hand));
+            .ifPresent(r -> nearBy.computeIfAbsent(r, _ -> new ArrayDeque<>()).add(state));
       }
     }
-    var far = new ArrayList<Card>();
-    for (Card card : rest) {
+    var far = new ArrayList<Unassigned>();
+    for (Unassigned unassigned : rest) {
       boolean given = false;
-      for (String rack : card.racks()) {
-        given = given || giveToNext(nearBy.getOrDefault(rack, new ArrayDeque<>()), card);
+      for (String rack : unassigned.racks()) {
+        given = given || giveToNext(nearBy.getOrDefault(rack, new ArrayDeque<>()), unassigned);
       }
       if (!given) {
-        far.add(card);
+        far.add(unassigned);
       }
     }
-    var anybody = new ArrayDeque<>(hands);
-    far.forEach(card -> giveToNext(anybody, card));
+    var candidates = new ArrayDeque<>(states);
+    far.forEach(unassigned -> giveToNext(candidates, unassigned));
   }
 
-  private static boolean giveToNext(ArrayDeque<Hand> queue, Card card) {
+  private static boolean giveToNext(ArrayDeque<MemberState> queue, Unassigned unassigned) {
     while (!queue.isEmpty()) {
-      Hand hand = queue.poll();
-      if (hand.hasRoom()) {
-        hand.take(card.topic().id(), card.partition());
-        queue.add(hand);
+      MemberState state = queue.poll();
+      if (state.hasRoom()) {
+        state.take(unassigned.topic().id(), unassigned.partition());
+        queue.add(state);
         return true;
       }
     }
@@ -212,91 +220,95 @@ final class UniformAssignor implements Assignor {
 
   // ---- members subscribe to different topics
 
-  private static void dealByTopic(List<Hand> hands, Map<TopicId, Topic> topics) {
-    var readersOf = new HashMap<TopicId, List<Hand>>();
-    var dealt = new HashMap<TopicId, boolean[]>();
-    for (Hand hand : hands) {
-      for (TopicId id : hand.reader.topics()) {
+  private static void assignHeterogeneous(List<MemberState> states, Map<TopicId, Topic> topics) {
+    var subscribersOf = new HashMap<TopicId, List<MemberState>>();
+    var assigned = new HashMap<TopicId, boolean[]>();
+    for (MemberState state : states) {
+      for (TopicId id : state.member.topics()) {
         if (topics.containsKey(id)) {
-          readersOf.computeIfAbsent(id, _ -> new ArrayList<>()).add(hand);
-          dealt.computeIfAbsent(id, _ -> new boolean[topics.get(id).partitions()]);
+          subscribersOf.computeIfAbsent(id, _ -> new ArrayList<>()).add(state);
+          assigned.computeIfAbsent(id, _ -> new boolean[topics.get(id).partitions()]);
         }
       }
-      hand.quota = Integer.MAX_VALUE;
+      state.quota = Integer.MAX_VALUE;
     }
-    for (Hand hand : hands) {
-      hand.reader
+    for (MemberState state : states) {
+      state
+          .member
           .before()
           .forEach((topic, p) -> {
-            if (hand.reader.topics().contains(topic)
-                && exists(dealt, topic, p)
-                && !of(dealt, topic)[p]) {
-              of(dealt, topic)[p] = true;
-              hand.take(topic, p);
+            if (state.member.topics().contains(topic)
+                && exists(assigned, topic, p)
+                && !of(assigned, topic)[p]) {
+              of(assigned, topic)[p] = true;
+              state.take(topic, p);
             }
           });
     }
-    // Topics with few subscribers come first: subscribers of other topics can be balanced with
-    // those later.
+    // Topics with few subscribers are assigned first, because the subscribers of other topics can
+    // be balanced against them later.
     List<Topic> order =
         topics.values().stream()
-            .filter(t -> readersOf.containsKey(t.id()))
+            .filter(t -> subscribersOf.containsKey(t.id()))
             .sorted(
-                Comparator.comparingInt((Topic t) -> of(readersOf, t.id()).size())
+                Comparator.comparingInt((Topic t) -> of(subscribersOf, t.id()).size())
                     .thenComparing(Topic::name))
             .toList();
     for (Topic topic : order) {
-      giveToPoorest(topic, of(dealt, topic.id()), of(readersOf, topic.id()));
+      assignToLeastLoaded(topic, of(assigned, topic.id()), of(subscribersOf, topic.id()));
     }
     boolean moved = true;
     while (moved) {
       moved = false;
       for (Topic topic : order) {
-        moved |= level(topic.id(), of(readersOf, topic.id()));
+        moved |= balance(topic.id(), of(subscribersOf, topic.id()));
       }
     }
   }
 
-  private static void giveToPoorest(Topic topic, boolean[] dealt, List<Hand> readers) {
-    var poorest = new PriorityQueue<Hand>(BY_SIZE);
-    poorest.addAll(readers);
-    for (int p = 0; p < dealt.length; p++) {
-      if (!dealt[p]) {
-        Hand hand = poorest.poll();
-        hand.take(topic.id(), p);
-        poorest.add(hand);
+  private static void assignToLeastLoaded(
+      Topic topic, boolean[] assigned, List<MemberState> subscribers) {
+    var leastLoaded = new PriorityQueue<MemberState>(BY_SIZE);
+    leastLoaded.addAll(subscribers);
+    for (int p = 0; p < assigned.length; p++) {
+      if (!assigned[p]) {
+        MemberState state = leastLoaded.poll();
+        state.take(topic.id(), p);
+        leastLoaded.add(state);
       }
     }
   }
 
-  private static final Comparator<Hand> BY_SIZE =
-      Comparator.comparingInt((Hand h) -> h.size).thenComparing(h -> h.reader.memberId());
+  private static final Comparator<MemberState> BY_SIZE =
+      Comparator.comparingInt((MemberState h) -> h.size).thenComparing(h -> h.member.memberId());
 
   /**
-   * Moves partitions of one topic from members with many to members with few. Each move reduces the
-   * sum of the squares of all counts, so the moves come to an end.
+   * Moves partitions of one topic from the most loaded to the least loaded members. Each move
+   * reduces the sum of the squared partition counts, so the loop terminates.
    */
-  private static boolean level(TopicId topic, List<Hand> readers) {
-    var poorest = new PriorityQueue<Hand>(BY_SIZE);
-    var richest = new PriorityQueue<Hand>(BY_SIZE.reversed());
-    poorest.addAll(readers);
-    readers.stream().filter(h -> h.cards.containsKey(topic)).forEach(richest::add);
+  private static boolean balance(TopicId topic, List<MemberState> subscribers) {
+    var leastLoaded = new PriorityQueue<MemberState>(BY_SIZE);
+    var mostLoaded = new PriorityQueue<MemberState>(BY_SIZE.reversed());
+    leastLoaded.addAll(subscribers);
+    subscribers.stream()
+        .filter(h -> h.partitionsByTopic.containsKey(topic))
+        .forEach(mostLoaded::add);
     boolean moved = false;
-    while (!richest.isEmpty()) {
-      Hand rich = richest.poll();
-      Hand poor = poorest.peek();
-      if (!rich.cards.containsKey(topic) || rich.size - poor.size < 2) {
+    while (!mostLoaded.isEmpty()) {
+      MemberState source = mostLoaded.poll();
+      MemberState destination = leastLoaded.peek();
+      if (!source.partitionsByTopic.containsKey(topic) || source.size - destination.size < 2) {
         continue;
       }
-      poorest.remove(rich);
-      poorest.remove(poor);
-      richest.remove(poor);
-      poor.take(topic, rich.give(topic));
+      leastLoaded.remove(source);
+      leastLoaded.remove(destination);
+      mostLoaded.remove(destination);
+      destination.take(topic, source.give(topic));
       moved = true;
-      poorest.add(rich);
-      poorest.add(poor);
-      richest.add(rich);
-      richest.add(poor);
+      leastLoaded.add(source);
+      leastLoaded.add(destination);
+      mostLoaded.add(source);
+      mostLoaded.add(destination);
     }
     return moved;
   }

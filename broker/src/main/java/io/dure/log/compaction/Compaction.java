@@ -23,41 +23,41 @@ import java.util.Optional;
 import org.apache.kafka.common.record.internal.Record;
 
 /**
- * One compaction of one log. It finds the last offset of each key in the segments that were never
- * cleaned, and then rewrites all segments from the log's start up to there, merging small ones.
- * Created by {@link PartitionLog#beginCompaction}. {@link #work} blocks for a moment at a time and
- * may run on any thread, one at a time. When a segment is ready, the log's event loop installs it
- * with {@link PartitionLog#swap}.
+ * A single compaction of a log. It finds the last offset of each key in the segments that were
+ * never cleaned, and then rewrites all segments from the log's start up to there, merging small
+ * ones. Created by {@link PartitionLog#beginCompaction}. {@link #work} blocks briefly on each call
+ * and may run on any thread, but not concurrently. When a segment is ready, the log's event loop
+ * installs it with {@link PartitionLog#swap}.
  *
  * <pre>
  *   Finding keys ─▶ Writing a group ─▶ Ready ── swap ─▶ Writing the next … ─▶ Done
  * </pre>
  *
- * <p>All source segments are closed, flushed and committed, so none of them is ever cut.
+ * <p>All source segments are closed, flushed and committed, so they are never truncated.
  */
 public final class Compaction {
-  /** How many bytes one call of {@link #work} reads. */
-  private static final int TURN_BYTES = 1 << 20;
+  /** The number of bytes read by one call to {@link #work}. */
+  private static final int STEP_BYTES = 1 << 20;
 
   /**
-   * The most keys remembered at a time. With more, the compaction ends early and the next one goes
-   * on.
+   * The maximum number of keys tracked at a time. If there are more, the compaction stops early and
+   * the next compaction continues.
    */
-  public static final int MOST_KEYS = 700_000;
+  public static final int MAX_KEYS = 700_000;
 
-  /** The number of keys whose table takes at most about 5 % of the heap. */
+  /** Returns the number of keys whose table uses at most about 5% of the heap. */
   public static int maxKeys(long heapBytes) {
-    return Math.clamp(heapBytes / 1_400, 1, MOST_KEYS);
+    return Math.clamp(heapBytes / 1_400, 1, MAX_KEYS);
   }
 
-  /** A segment to be read, as it was when the compaction began. */
+  /** A source segment as of the start of the compaction. */
   public record Source(Segment segment, DiskFile file, long end, int sizeBytes) {
     public long base() {
       return segment.base();
     }
   }
 
-  /** Neighbouring segments that are merged into one. */
+  /** Adjacent segments that are merged into one. */
   public record Group(List<Source> sources) {
     long base() {
       return sources.getFirst().base();
@@ -69,13 +69,13 @@ public final class Compaction {
   }
 
   /**
-   * The state of the log when the compaction began.
+   * The state of the log at the start of the compaction.
    *
    * @param purgeLimit tombstones and markers are removed only below this offset (exclusive)
    */
   public record Start(
       Disk disk,
-      String folder,
+      String directory,
       LogSettings settings,
       List<Source> sources,
       long cleanedEnd,
@@ -83,12 +83,12 @@ public final class Compaction {
       List<AbortedTxn> aborted,
       Map<Long, RememberedBatches> producers,
       long wallMs,
-      int mostKeys,
+      int maxKeys,
       long purgeLimit) {}
 
   /**
-   * A source batch cannot be read. This ends only the compaction, while a failed write or flush
-   * puts the log out of use.
+   * Indicates that a source batch cannot be read. This fails only the compaction, whereas a failed
+   * write or flush takes the log offline.
    */
   private static final class Unreadable extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -120,12 +120,14 @@ public final class Compaction {
 
   private Optional<UnreadableBatch> unreadable = Optional.empty();
 
-  /** Of the batch that is being read. None count if some of its records cannot be unpacked. */
+  /**
+   * The keys of the current batch. They are all ignored if any of its records cannot be decoded.
+   */
   private final List<KeyOffsets.Entry> notedKeys = new ArrayList<>();
 
   public Compaction(Start start) {
     this.start = start;
-    this.keys = new KeyOffsets(start.mostKeys());
+    this.keys = new KeyOffsets(start.maxKeys());
     this.seenForKeys = new TransactionScan(start.aborted());
     for (Source source : start.sources()) {
       if (source.end() > start.cleanedEnd()) {
@@ -136,8 +138,8 @@ public final class Compaction {
   }
 
   /**
-   * Does a bounded part of the work; blocks for the disk. Must not be called while {@link
-   * #isReady}.
+   * Performs a bounded amount of work, blocking on disk I/O. Must not be called while {@link
+   * #isReady} is true.
    */
   public void work() {
     try {
@@ -152,7 +154,7 @@ public final class Compaction {
     }
   }
 
-  /** Whether a segment waits to be installed by the log. */
+  /** Returns whether a segment is waiting to be installed by the log. */
   public boolean isReady() {
     return ready;
   }
@@ -162,39 +164,39 @@ public final class Compaction {
   }
 
   /**
-   * Why a source could not be read, if the compaction failed. Segments not yet replaced stay as
-   * they are.
+   * Returns the reason a source segment could not be read, if the compaction failed. Segments that
+   * have not been replaced yet are unchanged.
    */
   public Optional<String> failure() {
     return failure;
   }
 
-  /** The base offset of the segment that could not be read, if the compaction failed. */
-  public long failedIn() {
+  /** Returns the base offset of the segment that could not be read, if the compaction failed. */
+  public long failedSegment() {
     return reading;
   }
 
   /**
-   * The first batch not cleaned before whose records cannot be unpacked. Such batches are kept as
-   * they are.
+   * Returns the first dirty batch whose records cannot be decoded. Such batches are retained
+   * unchanged.
    */
   public Optional<UnreadableBatch> unreadable() {
     return unreadable;
   }
 
-  /** Whether all groups have been processed. */
+  /** Returns whether all groups have been processed. */
   public boolean isComplete() {
     return keysFound && groupAt == groups.size();
   }
 
-  /** The log is clean below this offset (exclusive) once the compaction is complete. */
+  /** Returns the offset (exclusive) up to which the log is clean once the compaction completes. */
   public long end() {
     return keysEnd;
   }
 
   /**
-   * The segments written so far may lack tombstones and markers below this offset (exclusive); 0 if
-   * none was removed.
+   * Returns the offset (exclusive) below which tombstones and markers may have been removed from
+   * the segments written so far, or 0 if none were removed.
    */
   public long purgedEnd() {
     return filter.filter(CompactionFilter::hasPurged).isPresent() ? start.purgeLimit() : 0;
@@ -203,7 +205,7 @@ public final class Compaction {
   // ---- keys ----
 
   private void findKeys() {
-    int budget = TURN_BYTES;
+    int budget = STEP_BYTES;
     while (budget > 0 && sourceAt < dirty.size()) {
       Source source = dirty.get(sourceAt);
       BatchReader batches = readerOf(source);
@@ -247,8 +249,8 @@ public final class Compaction {
     long lastOffset = BatchFormat.endOffset(batch, 0) - 1;
     long producer = BatchFormat.producerId(batch, 0);
     if (BatchFormat.isControl(batch, 0)) {
-      seenForKeys.endsNothing(lastOffset, producer);
-    } else if (!seenForKeys.isAborted(
+      seenForKeys.onMarkerRead(lastOffset, producer);
+    } else if (!seenForKeys.onBatchRead(
         lastOffset, producer, BatchFormat.isTransactional(batch, 0))) {
       notedKeys.clear();
       Optional<String> flaw =
@@ -287,7 +289,7 @@ public final class Compaction {
     return reader.get();
   }
 
-  /** Groups neighbouring segments that fit into one. */
+  /** Groups adjacent segments that fit into a single segment. */
   private List<Group> grouped() {
     List<Group> found = new ArrayList<>();
     List<Source> group = new ArrayList<>();
@@ -319,11 +321,11 @@ public final class Compaction {
     Group group = groups.get(groupAt);
     if (writer.isEmpty()) {
       writer =
-          Optional.of(new SegmentWriter(start.disk(), start.folder(), group, start.settings()));
+          Optional.of(new SegmentWriter(start.disk(), start.directory(), group, start.settings()));
       changed = group.sources().size() > 1;
     }
     SegmentWriter to = writer.get();
-    int budget = TURN_BYTES;
+    int budget = STEP_BYTES;
     while (budget > 0 && sourceAt < group.sources().size()) {
       BatchReader batches = readerOf(group.sources().get(sourceAt));
       while (budget > 0 && batches.hasMore()) {
@@ -331,7 +333,7 @@ public final class Compaction {
         budget -= batch.remaining();
         ByteBuffer left = filter.orElseThrow().apply(batch);
         changed |= !left.equals(batch) && !EmptyBatch.is(batch, 0);
-        to.take(batch, left);
+        to.append(batch, left);
       }
       if (!batches.hasMore()) {
         sourceAt++;
@@ -353,18 +355,18 @@ public final class Compaction {
     return groups.get(groupAt);
   }
 
-  /** The segment that replaces {@link #group}. */
+  /** Returns the segment that replaces {@link #group}. */
   public SegmentWriter written() {
     return writer.orElseThrow();
   }
 
-  /** The log has installed the segment that was ready. */
+  /** Called after the log has installed the compacted segment. */
   public void swapped() {
     ready = false;
     nextGroup();
   }
 
-  /** Gives up, because the log no longer holds the sources or is being closed. */
+  /** Aborts the compaction because the log no longer contains the source segments or is closing. */
   public void abandon() {
     writer.ifPresent(SegmentWriter::abandon);
     ready = false;

@@ -18,10 +18,10 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Decides what compaction keeps of a batch: the last record of each key; tombstones and transaction
- * markers for a limited time, which begins with their first cleaning and is stored in the batch
- * (KIP-534); nothing of aborted transactions; and an empty batch where a producer is recognized by
- * it.
+ * Decides which records of a batch compaction retains. The last record of each key is retained.
+ * Tombstones and transaction markers are retained for a limited time, which starts when they are
+ * first cleaned and is stored in the batch (KIP-534). Records of aborted transactions are removed.
+ * An empty batch is retained if it is needed to restore producer state.
  */
 final class CompactionFilter {
   private final KeyOffsets keys;
@@ -36,9 +36,10 @@ final class CompactionFilter {
   private long unpackedBytes;
 
   /**
-   * @param keys the last offset of each key, of all records below {@code keysEnd} (exclusive) that
-   *     were never cleaned
-   * @param purgeLimit tombstones and markers from this offset on are kept, however old they are
+   * @param keys the last offset of each key among the dirty records below {@code keysEnd}
+   *     (exclusive)
+   * @param purgeLimit tombstones and markers at or after this offset are retained regardless of
+   *     their age
    */
   CompactionFilter(
       KeyOffsets keys,
@@ -57,9 +58,9 @@ final class CompactionFilter {
   }
 
   /**
-   * Returns the batch without the dropped records; an empty buffer if nothing is left of it. A
-   * batch whose records cannot be unpacked stays as it is, or loses them all if their transaction
-   * was aborted.
+   * Returns the batch without the removed records, or an empty buffer if nothing remains. A batch
+   * whose records cannot be decoded is retained unchanged, unless its transaction was aborted, in
+   * which case all records are removed.
    */
   ByteBuffer apply(ByteBuffer batch) {
     if (EmptyBatch.is(batch, 0)) {
@@ -79,12 +80,12 @@ final class CompactionFilter {
     }
   }
 
-  /** Whether a tombstone or a marker was removed because it had expired. */
+  /** Returns whether an expired tombstone or marker was removed. */
   boolean hasPurged() {
     return purged;
   }
 
-  /** The batch without records, by which its producer is recognized. */
+  /** Returns the batch without its records, to preserve its producer's state. */
   private static ByteBuffer emptied(RecordBatch batch) {
     ByteBuffer header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
     DefaultRecordBatch.writeEmptyHeader(
@@ -119,8 +120,8 @@ final class CompactionFilter {
     protected BatchRetentionResult checkBatchRetention(RecordBatch batch) {
       boolean discardable =
           batch.isControlBatch()
-              ? transactions.endsNothing(batch.lastOffset(), batch.producerId())
-              : transactions.isAborted(
+              ? transactions.onMarkerRead(batch.lastOffset(), batch.producerId())
+              : transactions.onBatchRead(
                   batch.lastOffset(), batch.producerId(), batch.isTransactional());
       discarding = batch.isControlBatch() ? discardable && purge(batch) : discardable;
       BatchRetention retention =
@@ -128,7 +129,7 @@ final class CompactionFilter {
               ? BatchRetention.RETAIN_EMPTY
               : discarding ? BatchRetention.DELETE : BatchRetention.DELETE_EMPTY;
       if (flawed && retention != BatchRetention.DELETE) {
-        throw new InvalidRecordException("cannot be unpacked");
+        throw new InvalidRecordException("cannot be decoded");
       }
       return new BatchRetentionResult(retention, discardable && batch.isControlBatch());
     }
@@ -137,7 +138,7 @@ final class CompactionFilter {
     protected boolean shouldRetainRecord(RecordBatch batch, Record record) {
       unpackedBytes += record.sizeInBytes();
       if (batch.isCompressed() && unpackedBytes > BatchRecords.MAX_BATCH_BYTES) {
-        throw new InvalidRecordException("too large when unpacked");
+        throw new InvalidRecordException("too large after decompression");
       }
       if (discarding) {
         return false;

@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Maps keys to their last offsets, in bounded memory. Keeps only 128 bits of the SHA-256 of each
- * key: the chance that two keys collide is negligible. Confined to one thread at a time.
+ * Maps keys to their last offsets in bounded memory. Stores only 128 bits of each key's SHA-256
+ * hash; the probability of a collision is negligible. Confined to one thread at a time.
  */
 final class KeyOffsets {
   static final long ABSENT = -1;
@@ -14,27 +14,27 @@ final class KeyOffsets {
   /** Three longs per slot; at most three quarters of the slots are in use. */
   private static final int WORDS = 3;
 
-  private static final int LEAST_SLOTS = 1 << 10;
+  private static final int MIN_SLOTS = 1 << 10;
 
-  private final int most;
+  private final int maxKeys;
   private final MessageDigest digest;
-  private long[] slots = new long[LEAST_SLOTS * WORDS];
+  private long[] slots = new long[MIN_SLOTS * WORDS];
   private int size;
 
-  KeyOffsets(int most) {
-    this.most = most;
+  KeyOffsets(int maxKeys) {
+    this.maxKeys = maxKeys;
     try {
       this.digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 
   boolean isFull() {
-    return size >= most;
+    return size >= maxKeys;
   }
 
-  /** A key, as its hash, and the offset of a record that has it. */
+  /** The hash of a key and the offset of a record with that key. */
   record Entry(long high, long low, long offset) {}
 
   Entry entry(ByteBuffer key, long offset) {
@@ -42,7 +42,7 @@ final class KeyOffsets {
     return new Entry(longAt(hash, 0), longAt(hash, 8), offset);
   }
 
-  /** Offsets must grow from call to call. */
+  /** Adds an entry. Offsets must increase from call to call. */
   void put(Entry entry) {
     long high = entry.high();
     long low = entry.low();
@@ -56,10 +56,10 @@ final class KeyOffsets {
     }
     slots[at] = high;
     slots[at + 1] = low;
-    slots[at + 2] = entry.offset() + 1; // 0 is a free slot
+    slots[at + 2] = entry.offset() + 1; // 0 marks a free slot
   }
 
-  /** The last offset of the key, or {@link #ABSENT}. */
+  /** Returns the last offset of the key, or {@link #ABSENT}. */
   long get(ByteBuffer key) {
     byte[] hash = hashOf(key);
     return slots[slotOf(longAt(hash, 0), longAt(hash, 8)) + 2] - 1;

@@ -9,10 +9,10 @@ import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
 
 /**
- * Writes the compacted segment that will replace a group of segments. The file is named {@code
- * .cleaned} while it is written, and {@code .swap} once it is durable. The name has the segment's
- * version, by which recovery finds out whether a recovery point lists it. Runs of offsets without
- * records become {@link EmptyBatch}es.
+ * Writes the compacted segment that will replace a group of segments. The file has the suffix
+ * {@code .cleaned} while it is being written and {@code .swap} once it is durable. The name
+ * includes the segment's version, which recovery uses to determine whether a recovery point lists
+ * it. Ranges of offsets without records become {@link EmptyBatch}es.
  */
 public final class SegmentWriter {
   public static final String CLEANED = ".cleaned";
@@ -21,7 +21,7 @@ public final class SegmentWriter {
   private static final int BUFFER_BYTES = 256 << 10;
 
   private final Disk disk;
-  private final String folder;
+  private final String directory;
   private final LogSettings settings;
   private final Segment segment;
   private final DiskFile file;
@@ -32,22 +32,22 @@ public final class SegmentWriter {
   private int emptyEpoch;
   private String name;
 
-  public SegmentWriter(Disk disk, String folder, Compaction.Group group, LogSettings settings) {
+  public SegmentWriter(Disk disk, String directory, Compaction.Group group, LogSettings settings) {
     this.disk = disk;
-    this.folder = folder;
+    this.directory = directory;
     this.settings = settings;
     int version = 1;
     for (Compaction.Source source : group.sources()) {
       version = Math.max(version, source.segment().version() + 1);
     }
-    this.segment = Segment.compacted(disk, folder, group.base(), version);
-    this.name = folder + "/" + Segment.name(group.base()) + "." + version + CLEANED;
+    this.segment = Segment.compacted(disk, directory, group.base(), version);
+    this.name = directory + "/" + Segment.name(group.base()) + "." + version + CLEANED;
     disk.delete(name);
     this.file = disk.open(name);
   }
 
-  /** Takes the next batch of the sources, and what is left of it. */
-  public void take(ByteBuffer batch, ByteBuffer left) {
+  /** Appends the retained part of the next source batch. */
+  public void append(ByteBuffer batch, ByteBuffer left) {
     if (left.hasRemaining()) {
       endRun();
       put(left);
@@ -56,7 +56,7 @@ public final class SegmentWriter {
     int epoch = BatchFormat.leaderEpoch(batch, 0);
     long from = BatchFormat.baseOffset(batch, 0);
     long end = BatchFormat.endOffset(batch, 0);
-    if (emptyFrom >= 0 && (epoch != emptyEpoch || end - emptyFrom > EmptyBatch.MOST_OFFSETS)) {
+    if (emptyFrom >= 0 && (epoch != emptyEpoch || end - emptyFrom > EmptyBatch.MAX_OFFSETS)) {
       endRun();
     }
     if (emptyFrom < 0) {
@@ -103,20 +103,20 @@ public final class SegmentWriter {
     String swap = name.substring(0, name.length() - CLEANED.length()) + SWAP;
     disk.rename(name, swap);
     name = swap;
-    disk.flushFolder(folder);
+    disk.flushDirectory(directory);
   }
 
-  /** The new segment, for the log to install. */
+  /** Returns the new segment for the log to install. */
   public Segment segment() {
     return segment;
   }
 
   /**
-   * Gives the file the segment's own name, after a durable recovery point has listed it. If a crash
-   * interrupts this, recovery finishes it.
+   * Renames the file to the segment's final name, after a durable recovery point has listed it. If
+   * a crash interrupts the rename, recovery completes it.
    */
   public void rename() {
-    segment.takeOver(name, file);
+    segment.swapIn(name, file);
   }
 
   public void abandon() {

@@ -1,4 +1,4 @@
-/** Keeps the last record of each key. */
+/** Log compaction, which retains the last record of each key. */
 @NullMarked
 package io.dure.log.compaction;
 

@@ -7,14 +7,15 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Builds one uncompressed batch (magic 2) for partitions that this broker itself writes. Add
- * records, then {@link #build}; {@link PartitionLog#appendAsLeader} sets the batch's offsets and
- * epoch.
+ * Builds an uncompressed batch (magic 2) for partitions that the broker itself writes to. Add
+ * records, then call {@link #build}; {@link PartitionLog#appendAsLeader} assigns the batch's
+ * offsets and epoch.
  */
 public final class BatchBuilder {
-  private static final int LEAST_ROOM = 256;
+  private static final int INITIAL_CAPACITY = 256;
 
-  private ByteBuffer bytes = ByteBuffer.allocate(LEAST_ROOM).position(BatchFormat.HEADER_BYTES);
+  private ByteBuffer bytes =
+      ByteBuffer.allocate(INITIAL_CAPACITY).position(BatchFormat.HEADER_BYTES);
   private int count;
   private long baseTimestamp;
   private long maxTimestamp = -1;
@@ -33,7 +34,7 @@ public final class BatchBuilder {
             + sizeOf(key)
             + sizeOf(value)
             + varintSize(0);
-    ensureRoom(varintSize(body) + body);
+    ensureCapacity(varintSize(body) + body);
     putVarint(body);
     bytes.put((byte) 0);
     putVarint(timestampDelta);
@@ -55,7 +56,7 @@ public final class BatchBuilder {
     return build(0, BatchFormat.NO_PRODUCER, (short) -1, -1);
   }
 
-  /** Builds a batch of a producer's transaction. */
+  /** Builds a transactional batch. */
   public ByteBuffer buildTransactional(long producerId, short producerEpoch, int baseSequence) {
     return build(BatchFormat.TRANSACTIONAL, producerId, producerEpoch, baseSequence);
   }
@@ -66,13 +67,13 @@ public final class BatchBuilder {
         BatchFormat.TRANSACTIONAL | BatchFormat.CONTROL, producerId, producerEpoch, baseSequence);
   }
 
-  /** Builds a batch of an idempotent producer. */
+  /** Builds a batch for an idempotent producer. */
   public ByteBuffer buildIdempotent(long producerId, short producerEpoch, int baseSequence) {
     return build(0, producerId, producerEpoch, baseSequence);
   }
 
   private ByteBuffer build(int attributes, long producerId, short producerEpoch, int baseSequence) {
-    Check.that(count > 0, "a batch needs a record");
+    Check.that(count > 0, "a batch must contain at least one record");
     ByteBuffer batch = bytes.flip();
     batch.putLong(0, 0);
     batch.putInt(8, batch.limit() - 12);
@@ -117,7 +118,7 @@ public final class BatchBuilder {
     return Math.max(1, (70 - Long.numberOfLeadingZeros(zigzag)) / 7);
   }
 
-  private void ensureRoom(int more) {
+  private void ensureCapacity(int more) {
     if (bytes.remaining() < more) {
       int used = bytes.position();
       int room = Math.max(bytes.capacity() * 2, used + more);

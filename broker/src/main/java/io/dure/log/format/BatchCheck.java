@@ -3,22 +3,24 @@ package io.dure.log.format;
 import java.nio.ByteBuffer;
 
 /**
- * Verifies that a stored batch is as it was written. The checksum covers neither the offset nor the
- * epoch, so these are compared with the batch's place in the log. Each method describes what is
- * wrong with the batch at {@code at}, and returns an empty string if nothing is.
+ * Verifies that a stored batch is unchanged since it was written. The checksum covers neither the
+ * offset nor the epoch, so these are compared with the batch's position in the log. Each method
+ * returns a description of the problem with the batch at {@code at}, or an empty string if the
+ * batch is valid.
  */
 public final class BatchCheck {
   private BatchCheck() {}
 
   /**
-   * Checks the whole batch. A batch that the buffer does not hold completely is cut off.
+   * Checks the entire batch. A batch that is not completely in the buffer is reported as
+   * incomplete.
    *
-   * @param room how many bytes the batch may have at most
-   * @param offset the base offset that the batch must have
+   * @param room the maximum size of the batch in bytes
+   * @param offset the expected base offset
    */
   public static String flaw(ByteBuffer b, int at, long room, long offset, EpochHistory history) {
     if (b.limit() - at < BatchFormat.HEADER_BYTES) {
-      return "a batch is cut off";
+      return "incomplete batch";
     }
     String header = headerFlaw(b, at, room, offset);
     if (!header.isEmpty()) {
@@ -26,7 +28,7 @@ public final class BatchCheck {
     }
     int size = (int) BatchFormat.sizeBytes(b, at);
     if (b.limit() - at < size) {
-      return "a batch is cut off";
+      return "incomplete batch";
     }
     if (!BatchFormat.crcMatches(b, at, size)) {
       return "the checksum of the batch at offset " + offset + " does not match";
@@ -35,20 +37,22 @@ public final class BatchCheck {
   }
 
   /**
-   * Checks the form of the header and its base offset; the parameters are those of {@link #flaw}.
+   * Checks the header's format and base offset. The parameters are the same as for {@link #flaw}.
    */
   public static String headerFlaw(ByteBuffer b, int at, long room, long offset) {
     String shape = BatchFormat.flaw(b, at, room);
     long base = BatchFormat.baseOffset(b, at);
     return shape.isEmpty() && base != offset
-        ? "offset " + base + " where " + offset + " belongs"
+        ? "base offset is " + base + " but " + offset + " was expected"
         : shape;
   }
 
-  /** Checks the leader epoch, unless the batch lies outside of the history. */
+  /** Checks the leader epoch, unless the batch is outside the epoch history. */
   public static String epochFlaw(ByteBuffer b, int at, EpochHistory history) {
     int epoch = BatchFormat.leaderEpoch(b, at);
     int known = history.epochAt(BatchFormat.endOffset(b, at) - 1);
-    return known >= 0 && epoch != known ? "epoch " + epoch + " where " + known + " belongs" : "";
+    return known >= 0 && epoch != known
+        ? "leader epoch is " + epoch + " but " + known + " was expected"
+        : "";
   }
 }

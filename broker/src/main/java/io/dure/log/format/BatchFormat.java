@@ -5,7 +5,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The layout of a record batch (magic 2). All reads are absolute: {@code at} is the index of the
- * batch's first byte in a big-endian buffer. Only {@link #flaw} checks anything.
+ * batch's first byte in a big-endian buffer. Only {@link #flaw} performs validation.
  */
 public final class BatchFormat {
   public static final int HEADER_BYTES = 61;
@@ -21,7 +21,7 @@ public final class BatchFormat {
   private static final int CRC = 17;
   private static final int ATTRIBUTES = 21;
 
-  /** The checksum covers the batch from here to its end. */
+  /** The position from which the checksum covers the rest of the batch. */
   public static final int COVERED_FROM = ATTRIBUTES;
 
   private static final int LAST_OFFSET_DELTA = 23;
@@ -38,14 +38,14 @@ public final class BatchFormat {
     return b.getLong(at);
   }
 
-  /** Offset after the last record (exclusive). */
+  /** Returns the offset after the last record (exclusive). */
   public static long endOffset(ByteBuffer b, int at) {
     return b.getLong(at) + b.getInt(at + LAST_OFFSET_DELTA) + 1;
   }
 
   /**
-   * The size of the whole batch with its header. A corrupt length gives a negative or too large
-   * result.
+   * Returns the size of the batch, including its header. If the length is corrupt, the result may
+   * be negative or too large.
    */
   public static long sizeBytes(ByteBuffer b, int at) {
     return (long) b.getInt(at + LENGTH) + LENGTH_STARTS_AT;
@@ -99,7 +99,10 @@ public final class BatchFormat {
     return (attributes(b, at) & TRANSACTIONAL) != 0;
   }
 
-  /** 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd; more is unknown. */
+  /**
+   * Returns the compression codec: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd. Higher values are
+   * unknown.
+   */
   public static int codec(ByteBuffer b, int at) {
     return attributes(b, at) & 0x07;
   }
@@ -144,9 +147,9 @@ public final class BatchFormat {
   }
 
   /**
-   * Describes what is wrong with the header; empty if nothing is.
+   * Returns a description of the problem with the header, or an empty string if it is valid.
    *
-   * @param room how many bytes the batch may have at most
+   * @param room the maximum size of the batch in bytes
    */
   public static String flaw(ByteBuffer b, int at, long room) {
     long size = sizeBytes(b, at);
@@ -154,7 +157,7 @@ public final class BatchFormat {
       return "batch length " + (size - LENGTH_STARTS_AT) + " is too small";
     }
     if (size > room) {
-      return "batch of " + size + " bytes in " + room + " bytes";
+      return "batch size of " + size + " bytes exceeds the available " + room + " bytes";
     }
     if (magic(b, at) != 2) {
       return "batch magic " + magic(b, at) + " is not 2";

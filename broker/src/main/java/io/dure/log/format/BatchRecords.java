@@ -9,15 +9,16 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /**
- * Unpacks the records of one batch, one by one. Leaders do not unpack what producers send, so
- * anything may stand behind a valid checksum: data that cannot be decompressed, or a few KiB that
- * become GiBs. This costs neither the node nor more than a bounded part of its memory and time.
+ * Decodes the records of a batch one at a time. Leaders do not decompress produced batches, so a
+ * batch with a valid checksum may contain anything: data that cannot be decompressed, or a few KiB
+ * that expand to several GiB. Such a batch cannot crash the broker and consumes only bounded memory
+ * and time.
  */
 public final class BatchRecords {
-  /** The largest size of one unpacked record. */
+  /** The maximum size of a decompressed record. */
   public static final int MAX_RECORD_BYTES = 32 << 20;
 
-  /** The largest size of all records of a compressed batch together, once unpacked. */
+  /** The maximum total size of the records of a compressed batch after decompression. */
   public static final int MAX_BATCH_BYTES = 64 << 20;
 
   private static final int SNAPPY = 2;
@@ -28,12 +29,12 @@ public final class BatchRecords {
   }
 
   /**
-   * What to unpack.
+   * The scope and limits of decoding.
    *
-   * @param withContent whether the reader needs keys, values and headers; records of compressed
-   *     batches lack them otherwise
-   * @param recordBytes the largest size of one unpacked record
-   * @param batchBytes the largest size of all records of a compressed batch together
+   * @param withContent whether the reader needs keys, values and headers; if false, they are
+   *     omitted from records of compressed batches
+   * @param recordBytes the maximum size of a decompressed record
+   * @param batchBytes the maximum total size of the records of a compressed batch
    */
   public record Extent(boolean withContent, int recordBytes, long batchBytes) {
     public static final Extent WHOLE_RECORDS = new Extent(true, MAX_RECORD_BYTES, MAX_BATCH_BYTES);
@@ -41,7 +42,7 @@ public final class BatchRecords {
     public static final Extent TIMES = new Extent(false, MAX_RECORD_BYTES, MAX_BATCH_BYTES);
   }
 
-  /** The library reports malformed data with various exceptions. */
+  /** Wraps the various exceptions that the library throws for malformed data. */
   private static final class Unreadable extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -53,8 +54,8 @@ public final class BatchRecords {
   private BatchRecords() {}
 
   /**
-   * Passes the records of the batch at {@code at} to {@code reader}, until it has enough. Returns
-   * why the rest cannot be unpacked; empty if nothing is wrong with what was read.
+   * Passes the records of the batch at {@code at} to {@code reader} until it returns false. Returns
+   * the reason the remaining records cannot be decoded, or empty if all records read were valid.
    */
   public static Optional<String> read(ByteBuffer batches, int at, Extent extent, Reader reader) {
     Optional<String> flaw = flaw(batches, at);
@@ -68,7 +69,7 @@ public final class BatchRecords {
       while (next.isPresent()) {
         bytes += next.get().sizeInBytes();
         if (compressed && bytes > extent.batchBytes()) {
-          return Optional.of("they have more than " + extent.batchBytes() + " bytes");
+          return Optional.of("the decompressed size exceeds " + extent.batchBytes() + " bytes");
         }
         if (!reader.record(next.get())) {
           return Optional.empty();
@@ -82,14 +83,14 @@ public final class BatchRecords {
   }
 
   /**
-   * Why the batch at {@code at} must not be given to a decompressor, whatever reads it; empty if it
-   * may be.
+   * Returns the reason the batch at {@code at} must not be passed to any decompressor, or empty if
+   * it is safe.
    */
   public static Optional<String> flaw(ByteBuffer batches, int at) {
     int end = at + (int) BatchFormat.sizeBytes(batches, at);
     return BatchFormat.codec(batches, at) == SNAPPY
             && !SnappySizes.arePossible(batches, at + BatchFormat.HEADER_BYTES, end)
-        ? Optional.of("they are no snappy data")
+        ? Optional.of("invalid snappy data")
         : Optional.empty();
   }
 

@@ -29,7 +29,7 @@ public final class ControlBatch {
   }
 
   /**
-   * Decodes the marker in the control batch at {@code at}; empty for other kinds of control
+   * Decodes the marker in the control batch at {@code at}. Returns empty for other types of control
    * batches.
    */
   public static Optional<TxnMarker> marker(ByteBuffer bytes, int at) {

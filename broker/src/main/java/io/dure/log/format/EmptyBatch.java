@@ -3,15 +3,18 @@ package io.dure.log.format;
 import java.nio.ByteBuffer;
 
 /**
- * A batch without records that stands for offsets whose records compaction has dropped. With it a
- * log has no gaps: every batch begins where the one before it ends, so reads, replication and
- * recovery need not know of compaction. Clients get it only where no record follows, see {@code
- * LogReader#readRecords}. It has no producer id, so within one epoch empty batches can be split and
- * merged.
+ * A batch without records that covers offsets whose records were removed by compaction. It ensures
+ * that a log has no gaps: every batch starts where the previous batch ends, so reads, replication
+ * and recovery need no special handling for compaction. Clients receive it only if no record
+ * follows; see {@code LogReader#readRecords}. It has no producer ID, so empty batches within an
+ * epoch can be split and merged.
  */
 public final class EmptyBatch {
-  /** The most offsets that one empty batch stands for; a longer run takes several. */
-  public static final int MOST_OFFSETS = 1 << 28;
+  /**
+   * The maximum number of offsets that an empty batch covers. A longer range requires several
+   * batches.
+   */
+  public static final int MAX_OFFSETS = 1 << 28;
 
   private static final long NO_TIMESTAMP = -1;
 
@@ -26,8 +29,8 @@ public final class EmptyBatch {
   }
 
   /**
-   * Returns an empty batch of {@code sizeBytes}, padded with zeros. Clients must never get it, so
-   * it may only stand below the log's start.
+   * Returns an empty batch of {@code sizeBytes}, padded with zeros. Clients must never receive it,
+   * so it may be used only below the log start offset.
    */
   public static ByteBuffer of(long from, long end, int epoch, int sizeBytes) {
     ByteBuffer batch = ByteBuffer.allocate(sizeBytes);
@@ -44,7 +47,7 @@ public final class EmptyBatch {
         && BatchFormat.producerId(b, at) == BatchFormat.NO_PRODUCER;
   }
 
-  /** Shortens the empty batch at {@code at}, so that it begins at {@code from} (inclusive). */
+  /** Shortens the empty batch at {@code at} so that it starts at {@code from} (inclusive). */
   public static void startAt(ByteBuffer b, int at, long from) {
     ByteBuffer rest = of(from, BatchFormat.endOffset(b, at), BatchFormat.leaderEpoch(b, at));
     b.put(at, rest, 0, BatchFormat.HEADER_BYTES);

@@ -5,14 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which leader epoch wrote which offsets of a log; Kafka's leader epoch cache. Immutable.
+ * Maps the offsets of a log to the leader epochs that wrote them; the equivalent of Kafka's leader
+ * epoch cache. Immutable.
  *
- * <p>One leader writes an epoch, and never writes an offset of it twice. So two logs that hold a
- * record of the same epoch at the same offset are equal up to there; {@link #commonEndWith} relies
- * on that.
+ * <p>Each epoch has a single leader, which never writes the same offset twice. Two logs that
+ * contain a record with the same epoch and offset are therefore identical up to that record; {@link
+ * #commonEndWith} relies on this.
  *
- * @param entries ascending in epoch and start; the first starts at or before {@code start}
- * @param start the first offset kept (inclusive)
+ * @param entries ascending by epoch and start offset; the first starts at or before {@code start}
+ * @param start the first retained offset (inclusive)
  * @param end the offset after the last record (exclusive)
  */
 public record EpochHistory(List<Entry> entries, long start, long end) {
@@ -23,18 +24,25 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
 
   public EpochHistory {
     entries = List.copyOf(entries);
-    Check.that(start <= end, "log start %d past its end %d", start, end);
+    Check.that(
+        start <= end, "log start offset %d is greater than the log end offset %d", start, end);
   }
 
-  /** Whether the entries ascend and fit the start and the end; for input from another node. */
+  /**
+   * Returns whether the entries are ascending and consistent with the start and end offsets. Used
+   * to validate input from another broker.
+   */
   public boolean isWellFormed() {
     return start >= 0
         && (entries.isEmpty() || entries.getFirst().start() <= start)
-        && ascend(entries, end);
+        && isAscending(entries, end);
   }
 
-  /** Whether epochs and starts ascend from 0, and all entries start before {@code end}. */
-  static boolean ascend(List<Entry> entries, long end) {
+  /**
+   * Returns whether epochs and start offsets are non-negative and ascending, and all entries start
+   * before {@code end}.
+   */
+  static boolean isAscending(List<Entry> entries, long end) {
     var previous = new Entry(-1, -1);
     for (Entry entry : entries) {
       if (entry.epoch() <= previous.epoch() || entry.start() <= previous.start()) {
@@ -45,12 +53,12 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
     return previous.start() < end;
   }
 
-  /** An empty log whose next record has offset {@code start}. */
+  /** Returns the history of an empty log whose next record has offset {@code start}. */
   public static EpochHistory emptyAt(long start) {
     return new EpochHistory(List.of(), start, start);
   }
 
-  /** The epoch of the last record, or -1 when there is none. */
+  /** Returns the epoch of the last record, or -1 if the log is empty. */
   public int lastEpoch() {
     return entries.isEmpty() ? -1 : entries.getLast().epoch();
   }
@@ -59,26 +67,34 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
     return new LogPosition(lastEpoch(), end);
   }
 
-  /** The history after records of {@code epoch} were appended up to {@code newEnd} (exclusive). */
+  /**
+   * Returns the history after appending records of {@code epoch} up to {@code newEnd} (exclusive).
+   */
   public EpochHistory append(int epoch, long newEnd) {
-    Check.that(newEnd > end, "append ends at %d, not past %d", newEnd, end);
+    Check.that(
+        newEnd > end, "new end offset %d is not greater than the log end offset %d", newEnd, end);
     if (epoch == lastEpoch()) {
       return new EpochHistory(entries, start, newEnd);
     }
-    Check.that(epoch > lastEpoch(), "epoch %d after epoch %d", epoch, lastEpoch());
+    Check.that(epoch > lastEpoch(), "epoch %d is lower than the last epoch %d", epoch, lastEpoch());
     var longer = new ArrayList<Entry>(entries);
     longer.add(new Entry(epoch, end));
     return new EpochHistory(longer, start, newEnd);
   }
 
   /**
-   * The history after the log was cut to {@code newEnd} (exclusive); unchanged if it ends before.
+   * Returns the history after truncating the log to {@code newEnd} (exclusive), or this history if
+   * the log is already shorter.
    */
   public EpochHistory truncateTo(long newEnd) {
     if (newEnd >= end) {
       return this;
     }
-    Check.that(newEnd >= start, "cut to %d before the start %d", newEnd, start);
+    Check.that(
+        newEnd >= start,
+        "cannot truncate to offset %d, which is below the log start offset %d",
+        newEnd,
+        start);
     if (newEnd == start) {
       return emptyAt(start);
     }
@@ -86,12 +102,13 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
         entries.stream().filter(e -> e.start() < newEnd).toList(), start, newEnd);
   }
 
-  /** The history after the records before {@code newStart} were deleted. */
+  /** Returns the history after deleting the records before {@code newStart}. */
   public EpochHistory startAt(long newStart) {
     if (newStart <= start) {
       return this;
     }
-    Check.that(newStart <= end, "start %d past the end %d", newStart, end);
+    Check.that(
+        newStart <= end, "start offset %d is greater than the log end offset %d", newStart, end);
     if (newStart == end) {
       return emptyAt(end);
     }
@@ -99,14 +116,15 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
     return new EpochHistory(entries.subList(first, entries.size()), newStart, end);
   }
 
-  /** The epoch of the record at {@code offset}, or -1 when that offset is not in the log. */
+  /** Returns the epoch of the record at {@code offset}, or -1 if the offset is not in the log. */
   public int epochAt(long offset) {
     return offset < start || offset >= end ? -1 : entries.get(indexAt(offset)).epoch();
   }
 
   /**
-   * The end (exclusive) of the last epoch at or below {@code epoch}, as OffsetForLeaderEpoch asks
-   * (KIP-320); epoch -1 and the log's start when all records are of later epochs.
+   * Returns the end offset (exclusive) of the largest epoch at or below {@code epoch}, as required
+   * by OffsetForLeaderEpoch (KIP-320). Returns epoch -1 and the log start offset if all records
+   * have later epochs.
    */
   public LogPosition endOf(int epoch) {
     if (epoch >= lastEpoch()) {
@@ -121,9 +139,9 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
   }
 
   /**
-   * The largest end (exclusive) up to which both logs hold the same records. Where they share no
-   * epoch, records from before either log's start are taken as equal (they were committed), so the
-   * answer is at least the larger start whenever both reach it.
+   * Returns the largest offset (exclusive) up to which both logs contain the same records. If they
+   * share no epoch, records below either log's start offset are assumed to be equal because they
+   * were committed, so the result is at least the larger start offset if both logs reach it.
    */
   public long commonEndWith(EpochHistory other) {
     for (int i = entries.size() - 1; i >= 0; i--) {
@@ -141,7 +159,10 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
     return i + 1 < entries.size() ? entries.get(i + 1).start() : end;
   }
 
-  /** The last entry that starts at or before {@code offset}, or the first one. */
+  /**
+   * Returns the index of the last entry that starts at or before {@code offset}, or 0 if no entry
+   * does.
+   */
   private int indexAt(long offset) {
     int low = 0;
     int high = entries.size() - 1;

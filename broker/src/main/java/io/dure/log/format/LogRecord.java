@@ -10,12 +10,13 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * One record, unpacked from its batch. The buffers are views and must not be written.
+ * A record decoded from its batch. The buffers are views and must not be modified.
  *
- * @param producerId -1 if no idempotent producer wrote the record
- * @param transactional whether the record counts only if its producer's next marker is a commit
- * @param marker present if the record is itself a transaction marker; key and value are no user
- *     data then
+ * @param producerId -1 if the record was not written by an idempotent producer
+ * @param transactional whether the record takes effect only if its producer's next marker is a
+ *     commit
+ * @param marker present if the record is a transaction marker, in which case the key and value are
+ *     not user data
  */
 public record LogRecord(
     long offset,
@@ -31,9 +32,9 @@ public record LogRecord(
   public record Header(String key, Optional<byte[]> value) {}
 
   /**
-   * Unpacks the records of whole batches, including transaction markers. Only for logs that no
-   * client writes to: it holds all records at once, and fails if they are malformed. {@link
-   * RecordWalk} is for the others.
+   * Decodes the records of complete batches, including transaction markers. Use only for logs that
+   * clients cannot write to, because it keeps all records in memory and fails if they are
+   * malformed. Use {@link RecordWalk} for other logs.
    */
   public static List<LogRecord> in(ByteBuffer batches) {
     List<LogRecord> records = new ArrayList<>();
@@ -51,7 +52,10 @@ public record LogRecord(
     return records;
   }
 
-  /** Replays read millions of records, and hardly any has headers. */
+  /**
+   * Avoids allocating for records without headers, because a replay reads millions of records and
+   * few have any.
+   */
   private static List<Header> headers(Record record) {
     return record.headers().length == 0
         ? List.of()
@@ -61,7 +65,7 @@ public record LogRecord(
   }
 
   /**
-   * @param at where the record's batch begins
+   * @param at the position of the record's batch
    */
   static LogRecord of(Record record, ByteBuffer batches, int at, Optional<TxnMarker> marker) {
     return new LogRecord(
@@ -77,8 +81,8 @@ public record LogRecord(
   }
 
   /**
-   * The end offset (exclusive) of the last of these whole batches. It may be past the last record,
-   * as compaction leaves batches without records. {@code batches} must not be empty.
+   * Returns the end offset (exclusive) of the last of the given batches. It may be past the last
+   * record, because compaction leaves empty batches. {@code batches} must not be empty.
    */
   public static long endOf(ByteBuffer batches) {
     long end = -1;

@@ -10,7 +10,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** Recompresses a producer's batch if its topic has another compression type. */
+/** Recompresses a produced batch if its topic has a different compression type. */
 public final class Recompression {
   private Recompression() {}
 
@@ -18,20 +18,20 @@ public final class Recompression {
    * The compression type of a topic.
    *
    * @param codec as in a batch's attributes: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd
-   * @param level the compression level for gzip, lz4 and zstd; the others have none
+   * @param level the compression level for gzip, lz4 and zstd; unused for other codecs
    */
   public record Target(int codec, int level) {}
 
-  /** Whether the batch has another compression type than {@code target}. */
+  /** Returns whether the batch's compression type differs from {@code target}. */
   public static boolean isNeeded(ByteBuffer batch, Target target) {
     return BatchFormat.codec(batch, batch.position()) != target.codec();
   }
 
   /**
-   * Returns the batch with the target's compression type; empty if it would be uncompressed and
+   * Returns the batch with the target compression type, or empty if it would be uncompressed and
    * larger than {@code maxBytes}.
    *
-   * @param batch one batch whose records are known to be well formed
+   * @param batch a single batch whose records are known to be well formed
    */
   public static Optional<ByteBuffer> of(ByteBuffer batch, Target target, int maxBytes) {
     RecordBatch from = MemoryRecords.readableRecords(batch.duplicate()).batches().iterator().next();

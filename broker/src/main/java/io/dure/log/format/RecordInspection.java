@@ -9,44 +9,45 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * The result of checking each record of a producer's batch, compressed or not, if the topic's
- * settings require it. Keys and values are skipped while unpacking, so memory use stays small.
+ * The result of validating each record of a produced batch, compressed or not, when the topic's
+ * settings require it. Keys and values are skipped during decoding to keep memory usage low.
  *
- * @param broken what is wrong with the batch as a whole; empty if nothing is
- * @param keyless indexes (from 0) of the first {@value #MAX_LISTED} records without a key
- * @param keylessCount the number of all records without a key
- * @param untimely the first {@value #MAX_LISTED} records whose timestamp is outside of the allowed
- *     range
- * @param newestMs the largest timestamp; -1 if no record has one
+ * @param broken the problem with the batch as a whole, if any
+ * @param keyless the zero-based indexes of the first {@value #MAX_LISTED} records without a key
+ * @param keylessCount the total number of records without a key
+ * @param invalidTimestamps the first {@value #MAX_LISTED} records whose timestamp is out of range
+ * @param newestMs the largest timestamp, or -1 if no record has a timestamp
  */
 public record RecordInspection(
     Optional<String> broken,
     List<Integer> keyless,
     int keylessCount,
-    List<Untimely> untimely,
+    List<InvalidTimestamp> invalidTimestamps,
     long newestMs) {
   /**
-   * The largest size of all records of a batch together, once unpacked: an event loop must not be
-   * held up for seconds by one request.
+   * The maximum total size of a batch's records after decompression, so that a single request
+   * cannot block an event loop for seconds.
    */
   static final long MAX_BATCH_BYTES = 256 << 20;
 
-  /** A small compressed batch can hold millions of invalid records. */
+  /**
+   * The maximum number of invalid records listed. A small compressed batch can contain millions.
+   */
   public static final int MAX_LISTED = 100;
 
-  /** The index (from 0) of a record, and its timestamp. */
-  public record Untimely(int index, long timestampMs) {}
+  /** The zero-based index of a record and its timestamp. */
+  public record InvalidTimestamp(int index, long timestampMs) {}
 
   /**
-   * @param batch one batch that {@link ProducedBatches#check} has passed
-   * @param earliestMs the smallest allowed timestamp (inclusive); -1, no timestamp, is always
+   * @param batch a single batch that has passed {@link ProducedBatches#check}
+   * @param earliestMs the smallest allowed timestamp (inclusive); -1 (no timestamp) is always
    *     allowed
    * @param latestMs the largest allowed timestamp (inclusive)
-   * @param maxBytes the largest allowed size of one unpacked record
+   * @param maxBytes the maximum size of a decompressed record
    */
   public static RecordInspection of(
       ByteBuffer batch, long earliestMs, long latestMs, int maxBytes) {
-    var seen = new Seen(BatchFormat.baseOffset(batch, batch.position()), earliestMs, latestMs);
+    var seen = new Findings(BatchFormat.baseOffset(batch, batch.position()), earliestMs, latestMs);
     Optional<String> flaw =
         BatchRecords.read(
             batch,
@@ -54,26 +55,26 @@ public record RecordInspection(
             new BatchRecords.Extent(false, maxBytes, MAX_BATCH_BYTES),
             seen::add);
     Optional<String> broken =
-        seen.misplaced.or(() -> flaw.map(why -> "the records cannot be unpacked: " + why));
+        seen.misplaced.or(() -> flaw.map(why -> "the records cannot be decoded: " + why));
     return broken.isPresent()
         ? new RecordInspection(broken, List.of(), 0, List.of(), RecordBatch.NO_TIMESTAMP)
         : new RecordInspection(
-            broken, seen.keyless, seen.keylessCount, seen.untimely, seen.newestMs);
+            broken, seen.keyless, seen.keylessCount, seen.invalidTimestamps, seen.newestMs);
   }
 
-  /** What was found in the records so far. */
-  private static final class Seen {
+  /** Accumulates the findings for the records read so far. */
+  private static final class Findings {
     private final long baseOffset;
     private final long earliestMs;
     private final long latestMs;
     private final List<Integer> keyless = new ArrayList<>(0);
-    private final List<Untimely> untimely = new ArrayList<>(0);
+    private final List<InvalidTimestamp> invalidTimestamps = new ArrayList<>(0);
     private Optional<String> misplaced = Optional.empty();
     private long newestMs = RecordBatch.NO_TIMESTAMP;
     private int keylessCount;
     private int index;
 
-    private Seen(long baseOffset, long earliestMs, long latestMs) {
+    private Findings(long baseOffset, long earliestMs, long latestMs) {
       this.baseOffset = baseOffset;
       this.earliestMs = earliestMs;
       this.latestMs = latestMs;
@@ -82,7 +83,8 @@ public record RecordInspection(
     private boolean add(Record record) {
       if (record.offset() != baseOffset + index) {
         misplaced =
-            Optional.of("record " + index + " of the batch has the offset " + record.offset());
+            Optional.of(
+                "record " + index + " of the batch has unexpected offset " + record.offset());
         return false;
       }
       if (!record.hasKey()) {
@@ -94,9 +96,9 @@ public record RecordInspection(
       long timestampMs = record.timestamp();
       newestMs = Math.max(newestMs, timestampMs);
       if (timestampMs != RecordBatch.NO_TIMESTAMP
-          && untimely.size() < MAX_LISTED
+          && invalidTimestamps.size() < MAX_LISTED
           && (timestampMs < earliestMs || timestampMs > latestMs)) {
-        untimely.add(new Untimely(index, timestampMs));
+        invalidTimestamps.add(new InvalidTimestamp(index, timestampMs));
       }
       index++;
       return true;

@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Passes the records of whole batches to a reader one by one, so that memory use stays small
- * however much they hold when unpacked.
+ * Passes the records of complete batches to a reader one at a time, so that memory usage stays low
+ * regardless of their decompressed size.
  */
 public final class RecordWalk {
-  /** For readers that stop by themselves when a batch takes too long. */
+  /** No batch size limit, for readers that enforce their own time limit. */
   private static final Extent ANY_BATCH =
       new Extent(true, BatchRecords.MAX_RECORD_BYTES, Long.MAX_VALUE);
 
@@ -19,7 +19,7 @@ public final class RecordWalk {
 
     /**
      * Called if the records from {@code from} (inclusive) to {@code to} (exclusive) cannot be
-     * unpacked.
+     * decoded.
      */
     boolean unreadable(long from, long to);
   }
@@ -27,15 +27,15 @@ public final class RecordWalk {
   private RecordWalk() {}
 
   /**
-   * Starts with the first record of the batch that holds {@code from}, not with {@code from}
-   * itself, so that the reader can stop while the records before it are unpacked. Skips transaction
-   * markers.
+   * Reads from the first record of the batch that contains {@code from}, rather than from {@code
+   * from} itself, so that the reader can stop while the preceding records are being decoded. Skips
+   * transaction markers.
    */
   public static void walk(ByteBuffer batches, long from, Reader reader) {
     walk(batches, from, ANY_BATCH, false, reader);
   }
 
-  /** As {@link #walk(ByteBuffer, long, Reader)}, but with transaction markers. */
+  /** Like {@link #walk(ByteBuffer, long, Reader)}, but includes transaction markers. */
   public static void replay(ByteBuffer batches, long from, Reader reader) {
     walk(batches, from, Extent.WHOLE_RECORDS, true, reader);
   }
@@ -43,13 +43,13 @@ public final class RecordWalk {
   private static void walk(
       ByteBuffer batches, long from, Extent extent, boolean markers, Reader reader) {
     int at = batches.position();
-    boolean goesOn = true;
-    while (goesOn && at < batches.limit()) {
+    boolean proceed = true;
+    while (proceed && at < batches.limit()) {
       boolean control = BatchFormat.isControl(batches, at);
       Optional<TxnMarker> marker =
           control && markers ? ControlBatch.marker(batches, at) : Optional.empty();
       if (BatchFormat.endOffset(batches, at) > from && (!control || marker.isPresent())) {
-        goesOn = walkBatch(batches, at, extent, marker, reader);
+        proceed = walkBatch(batches, at, extent, marker, reader);
       }
       at += (int) BatchFormat.sizeBytes(batches, at);
     }
@@ -60,7 +60,7 @@ public final class RecordWalk {
     var position =
         new Object() {
           long next = BatchFormat.baseOffset(batches, at);
-          boolean goesOn = true;
+          boolean proceed = true;
         };
     Optional<String> flaw =
         BatchRecords.read(
@@ -69,11 +69,11 @@ public final class RecordWalk {
             extent,
             record -> {
               position.next = record.offset() + 1;
-              position.goesOn = reader.record(LogRecord.of(record, batches, at, marker));
-              return position.goesOn;
+              position.proceed = reader.record(LogRecord.of(record, batches, at, marker));
+              return position.proceed;
             });
     return flaw.isEmpty()
-        ? position.goesOn
+        ? position.proceed
         : reader.unreadable(position.next, BatchFormat.endOffset(batches, at));
   }
 }

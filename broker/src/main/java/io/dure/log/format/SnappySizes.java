@@ -3,25 +3,31 @@ package io.dure.log.format;
 import java.nio.ByteBuffer;
 
 /**
- * Checks the sizes that snappy-compressed records declare. The snappy library allocates as much as
- * they say before it looks at the data.
+ * Validates the sizes declared in snappy-compressed records. The snappy library allocates the
+ * declared size before it examines the data.
  *
- * <p>Java clients write a stream: a header, and blocks with their sizes in front. Others write one
- * block.
+ * <p>Java clients write a stream that consists of a header and size-prefixed blocks. Other clients
+ * write a single block.
  */
 final class SnappySizes {
   private static final long MAGIC = 0x82534e4150505900L;
   private static final int STREAM_HEADER_BYTES = 16;
 
-  /** An element of a block has at least 2 bytes and stands for at most 64. */
-  private static final int MOST_GROWTH = 32;
+  /**
+   * The maximum expansion ratio: a block element is at least 2 bytes long and expands to at most
+   * 64.
+   */
+  private static final int MAX_GROWTH = 32;
 
   private static final int SIZE_BYTES = 4;
-  private static final int MOST_VARINT_BYTES = 5;
+  private static final int MAX_VARINT_BYTES = 5;
 
   private SnappySizes() {}
 
-  /** Whether no size from {@code from} (inclusive) to {@code end} (exclusive) is impossible. */
+  /**
+   * Returns whether all sizes declared between {@code from} (inclusive) and {@code end} (exclusive)
+   * are plausible.
+   */
   static boolean arePossible(ByteBuffer b, int from, int end) {
     if (!beginsStream(b, from, end)) {
       return isPossibleBlock(b, from, end);
@@ -46,14 +52,14 @@ final class SnappySizes {
     return end - at >= STREAM_HEADER_BYTES && b.getLong(at) == MAGIC;
   }
 
-  /** A block begins with its unpacked size, as an unsigned varint. */
+  /** A block starts with its decompressed size as an unsigned varint. */
   private static boolean isPossibleBlock(ByteBuffer b, int from, int end) {
     long unpacked = 0;
-    for (int i = 0; i < MOST_VARINT_BYTES && from + i < end; i++) {
+    for (int i = 0; i < MAX_VARINT_BYTES && from + i < end; i++) {
       byte part = b.get(from + i);
       unpacked |= (long) (part & 0x7f) << (7 * i);
       if (part >= 0) {
-        return unpacked <= (long) MOST_GROWTH * (end - from);
+        return unpacked <= (long) MAX_GROWTH * (end - from);
       }
     }
     return false;

@@ -1,15 +1,16 @@
 package io.dure.log.format;
 
 /**
- * A marker that ends a producer's transaction on one partition, as the transaction coordinator
- * requests it. In the log it is a control batch. That does not hold {@code transactionVersion},
- * which is 0 in a marker read from a log.
+ * A marker that ends a producer's transaction on a partition, as requested by the transaction
+ * coordinator. It is stored as a control batch, which does not contain {@code transactionVersion};
+ * that field is 0 in a marker read from a log.
  *
- * @param producerEpoch from transaction version 2 on, one more than that of the transaction's
- *     records (KIP-890)
+ * @param producerEpoch in transaction version 2 and later, one greater than the epoch of the
+ *     transaction's records (KIP-890)
  * @param coordinatorEpoch the leader epoch of the coordinator's partition; a marker with a lower
- *     epoch than the producer's last one comes from a replaced coordinator
- * @param transactionVersion 2 if every transaction has its own producer epoch; 0 or 1 before that
+ *     epoch than the producer's previous marker is from a fenced coordinator
+ * @param transactionVersion 2 if the producer epoch is bumped for every transaction; otherwise 0 or
+ *     1
  */
 public record TxnMarker(
     long producerId,

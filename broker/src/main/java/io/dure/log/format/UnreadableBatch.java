@@ -1,8 +1,9 @@
 package io.dure.log.format;
 
 /**
- * A batch whose records cannot be unpacked, though its checksum matches: a producer sent it so.
+ * A batch with a valid checksum whose records cannot be decoded, because the producer sent
+ * malformed data.
  *
- * @param offset of its first record
+ * @param offset the offset of its first record
  */
-public record UnreadableBatch(long offset, String why) {}
+public record UnreadableBatch(long offset, String reason) {}

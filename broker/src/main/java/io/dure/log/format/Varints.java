@@ -2,16 +2,16 @@ package io.dure.log.format;
 
 import java.nio.ByteBuffer;
 
-/** Decodes the variable-length numbers of records: zigzag, seven bits per byte, low bits first. */
+/** Decodes the varints in records: zigzag encoding, seven bits per byte, low bits first. */
 public final class Varints {
-  private static final int LONGEST = 10;
+  private static final int MAX_BYTES = 10;
 
   private Varints() {}
 
-  /** The number at {@code at}; -1, which is no valid length, if it is cut off. */
+  /** Returns the number at {@code at}, or -1, which is not a valid length, if it is incomplete. */
   public static long value(ByteBuffer bytes, int at, int end) {
     long value = 0;
-    for (int i = 0; i < LONGEST && at + i < end; i++) {
+    for (int i = 0; i < MAX_BYTES && at + i < end; i++) {
       byte part = bytes.get(at + i);
       value |= (part & 0x7FL) << (7 * i);
       if (part >= 0) {
@@ -21,7 +21,7 @@ public final class Varints {
     return -1;
   }
 
-  /** The index after the number at {@code at}; at most {@code end}. */
+  /** Returns the index after the number at {@code at}, at most {@code end}. */
   public static int after(ByteBuffer bytes, int at, int end) {
     int next = at;
     while (next < end && bytes.get(next) < 0) {

@@ -1,4 +1,4 @@
-/** The bytes of record batches, and the history of a log's epochs. */
+/** The binary format of record batches, and the leader epoch history of a log. */
 @NullMarked
 package io.dure.log.format;
 

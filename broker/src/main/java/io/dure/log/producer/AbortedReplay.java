@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Rebuilds a segment's index of aborted transactions from the batches, if its file did not survive
- * a power cut.
+ * Rebuilds a segment's aborted transaction index from its batches if the index file did not survive
+ * a power loss.
  */
 public final class AbortedReplay {
   private AbortedReplay() {}

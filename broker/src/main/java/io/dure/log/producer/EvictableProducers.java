@@ -1,25 +1,30 @@
 package io.dure.log.producer;
 
-/** The producer state of one log, as a broker-wide bound sees it. Confined to the log's loop. */
+/**
+ * The view of a log's producer state used to enforce the broker-wide limit. Confined to the log's
+ * event loop.
+ */
 public interface EvictableProducers {
-  /** The number of producers, including those whose first batch is only announced. */
+  /**
+   * Returns the number of producers, including producers whose first batch has only been announced.
+   */
   int entries();
 
   /**
-   * When the longest-idle entry that may be evicted was last used, by the tracker's time; {@code
-   * Long.MAX_VALUE} if there is none. May be later than the true time.
+   * Returns the tracker time at which the least recently used evictable entry was last used, or
+   * {@code Long.MAX_VALUE} if no entry is evictable. The result may be later than the actual time.
    */
   long idleSinceMs();
 
   /**
-   * Forgets the longest-idle entries, but no producer with an open transaction. Stops at the first
-   * entry that is too recent. Returns the number of evicted entries.
+   * Evicts the least recently used entries, except producers with an open transaction. Stops at the
+   * first entry that is too recent. Returns the number of evicted entries.
    *
-   * @param usedBeforeMs only entries last used before this time of the tracker
-   * @param timestampBeforeMs only producers whose last batch has a timestamp before this one
+   * @param usedBeforeMs evict only entries last used before this tracker time
+   * @param timestampBeforeMs evict only producers whose last batch has an earlier timestamp
    */
   int evict(int maxEntries, long usedBeforeMs, long timestampBeforeMs);
 
-  /** Moves the count of entries to another tracker. All entries count as used now. */
+  /** Transfers the entry count to another tracker and marks all entries as used now. */
   void track(ProducerTracker tracker);
 }

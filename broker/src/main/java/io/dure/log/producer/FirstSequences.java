@@ -5,21 +5,21 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * The lowest sequence announced for each producer's transaction before its first batch is appended.
- * If several batches wait for their verification, a later one must not be appended first because
- * its coordinator has answered sooner. Only a leader knows this, for one epoch; without it, only
- * this protection is lost.
+ * The lowest sequence number announced for each producer's transaction before its first batch is
+ * appended. If several batches are awaiting verification, a later batch must not be appended first
+ * just because the coordinator responded to it sooner. This state exists only on the leader and for
+ * one epoch; losing it disables only this check.
  *
- * <p>Bounded: beyond {@value #MOST} producers, the oldest is forgotten.
+ * <p>If there are more than {@value #MAX_PRODUCERS} producers, the oldest is evicted.
  */
 final class FirstSequences {
-  private static final int MOST = 10_000;
+  private static final int MAX_PRODUCERS = 10_000;
 
   private record First(short epoch, int sequence) {}
 
   private Map<Long, First> lowest = new LinkedHashMap<>(2);
 
-  /** When a sequence was last announced, by {@link ProducerTracker}. */
+  /** The {@link ProducerTracker} time at which a sequence was last announced. */
   long usedMs;
 
   void announced(long producerId, short epoch, int sequence) {
@@ -29,12 +29,15 @@ final class FirstSequences {
         || (epoch == known.epoch() && sequence < known.sequence())) {
       lowest.put(producerId, new First(epoch, sequence));
     }
-    if (lowest.size() > MOST) {
+    if (lowest.size() > MAX_PRODUCERS) {
       lowest.remove(lowest.keySet().iterator().next());
     }
   }
 
-  /** The sequence that has to come first; empty when none was announced in this epoch. */
+  /**
+   * Returns the sequence number that must be appended first, or empty if none was announced in this
+   * epoch.
+   */
   OptionalInt of(long producerId, short epoch) {
     First known = lowest.get(producerId);
     return known == null || known.epoch() != epoch

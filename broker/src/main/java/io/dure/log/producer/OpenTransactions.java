@@ -4,15 +4,16 @@ import java.util.ArrayDeque;
 import java.util.TreeMap;
 
 /**
- * The transactions of one log that limit its last stable offset: those without a marker, and those
- * whose marker is not known to be committed. Confined to the log's event loop.
+ * The transactions of a log that limit its last stable offset: transactions without a marker, and
+ * transactions whose marker is not known to be committed. Confined to the log's event loop.
  */
 final class OpenTransactions {
   private final TreeMap<Long, Long> undecided = new TreeMap<>(); // first offset to producer
 
   /**
-   * Ended transactions, without those that began after another one and ended before it: they never
-   * limit the last stable offset. So both offsets grow from head to tail.
+   * Completed transactions. A transaction that started after another and ended before it is
+   * omitted, because it never limits the last stable offset. Both offsets therefore increase from
+   * head to tail.
    */
   private final ArrayDeque<Decided> decided = new ArrayDeque<>(0);
 
@@ -23,8 +24,8 @@ final class OpenTransactions {
   }
 
   /**
-   * Returns the first offset of the oldest transaction still open, or else the offset after the
-   * marker.
+   * Completes a transaction. Returns the first offset of the oldest open transaction, or the offset
+   * after the marker if no transaction is open.
    */
   long ended(long firstOffset, long markerOffset) {
     undecided.remove(firstOffset);
@@ -39,7 +40,10 @@ final class OpenTransactions {
     decided.addLast(ended);
   }
 
-  /** Everything below {@code highWatermark} (exclusive) is committed, including its markers. */
+  /**
+   * Records that all offsets below {@code highWatermark} (exclusive) are committed, including
+   * markers.
+   */
   void committedTo(long highWatermark) {
     while (!decided.isEmpty() && decided.getFirst().markerOffset() < highWatermark) {
       decided.removeFirst();
@@ -47,8 +51,8 @@ final class OpenTransactions {
   }
 
   /**
-   * The first offset of a transaction whose outcome is not committed; {@code Long.MAX_VALUE} if
-   * there is none.
+   * Returns the first offset of the oldest transaction whose outcome is not committed, or {@code
+   * Long.MAX_VALUE} if there is no such transaction.
    */
   long firstUnstable() {
     long first = undecided.isEmpty() ? Long.MAX_VALUE : undecided.firstKey();

@@ -4,8 +4,8 @@ import io.dure.base.Check;
 import java.util.Optional;
 
 /**
- * Holds a log's {@link ProducerTable}, as the bytes of its snapshot while the log rests. These take
- * a fifth of the memory. Confined to the log's event loop.
+ * Holds a log's {@link ProducerTable}. While the log is idle, the table is stored as an encoded
+ * snapshot, which uses a fifth of the memory. Confined to the log's event loop.
  */
 public final class PackedProducers implements EvictableProducers {
   private static final byte[] NO_PRODUCERS = {};
@@ -14,21 +14,28 @@ public final class PackedProducers implements EvictableProducers {
   private byte[] packed = NO_PRODUCERS;
   private ProducerTracker tracker = ProducerTracker.NONE;
 
-  /** Packed entries stay counted, as any append unpacks them. */
+  /** The number of packed entries. They are still counted, because any append unpacks them. */
   private int packedEntries;
 
-  /** The time of the newest packed entry, which all get when they are unpacked. */
+  /**
+   * The last-used time of the newest packed entry, which is assigned to all entries when they are
+   * unpacked.
+   */
   private long packedUsedMs;
 
   public PackedProducers(ProducerTable table) {
     this.table = Optional.of(table);
   }
 
-  /** The table, unpacked if need be. It must not be used after the next {@link #pack}. */
+  /**
+   * Returns the table, unpacking it if necessary. It must not be used after the next call to {@link
+   * #pack}.
+   */
   public ProducerTable table() {
     if (table.isEmpty()) {
       var unpacked = new ProducerTable();
-      Check.that(packed.length == 0 || unpacked.decode(packed), "packed producers are unreadable");
+      Check.that(
+          packed.length == 0 || unpacked.decode(packed), "cannot decode the packed producer state");
       unpacked.track(tracker);
       unpacked.markUsed(packedUsedMs);
       tracker.onEntries(-packedEntries);
@@ -39,14 +46,14 @@ public final class PackedProducers implements EvictableProducers {
     return table.get();
   }
 
-  /** See {@link ProducerTable#firstUnstable}. Readers ask for it, which unpacks nothing. */
+  /** See {@link ProducerTable#firstUnstable}. Called for reads, so it does not unpack the table. */
   public long firstUnstable() {
     return table.isPresent() ? table.get().firstUnstable() : Long.MAX_VALUE;
   }
 
-  /** Packs the table, unless it knows of transactions: a snapshot does not have all of that. */
+  /** Packs the table unless it has transaction state, which a snapshot does not fully capture. */
   public void pack() {
-    if (table.isPresent() && !table.get().knowsTransactions()) {
+    if (table.isPresent() && !table.get().hasTransactionState()) {
       packed = table.get().isEmpty() ? NO_PRODUCERS : table.get().encode();
       packedEntries = table.get().entries();
       packedUsedMs = table.get().lastUsedMs();

@@ -7,22 +7,22 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Checks producers' batches before a leader appends them; the other replicas then append them
- * unchecked. Checks headers, checksums and the structure of uncompressed records. Compressed
- * records are not unpacked: that would cost more than everything else a broker does with them, and
- * only matters to the producer. Some clients set a wrong largest timestamp, by which records are
- * found and expire; it is corrected if the records are read. Stateless.
+ * Validates produced batches before the leader appends them; followers then append them without
+ * validation. Checks headers, checksums and the structure of uncompressed records. Compressed
+ * records are not decompressed, because that would cost more than all other processing combined and
+ * matters only to the producer. Some clients set an incorrect maximum timestamp, which is used for
+ * lookups and retention; it is corrected if the records are read. Stateless.
  */
 public final class ProducedBatches {
   private static final int KNOWN_CODECS = 4;
 
   private ProducedBatches() {}
 
-  /** Why batches are refused. */
+  /** The reason batches are rejected. */
   public record Flaw(Kind kind, String text) {}
 
   public enum Kind {
-    /** The bytes are not what was sent, or no batches at all. */
+    /** The data was corrupted in transit or does not consist of record batches. */
     CORRUPT,
     /** The checksum matches, but the content is not valid. */
     INVALID,
@@ -30,18 +30,18 @@ public final class ProducedBatches {
   }
 
   /**
-   * Returns the first flaw of the batches from position to limit; empty if they may be appended.
-   * Corrects the largest timestamp of uncompressed ones.
+   * Returns the first problem in the batches between position and limit, or empty if they may be
+   * appended. Corrects the maximum timestamp of uncompressed batches.
    */
   public static Optional<Flaw> check(ByteBuffer batches) {
     int at = batches.position();
     if (!batches.hasRemaining()) {
-      return flaw(Kind.INVALID, "no batch");
+      return flaw(Kind.INVALID, "the request contains no record batch");
     }
     while (at < batches.limit()) {
       int room = batches.limit() - at;
       if (room < BatchFormat.HEADER_BYTES) {
-        return flaw(Kind.CORRUPT, room + " bytes are less than a batch's header");
+        return flaw(Kind.CORRUPT, room + " bytes is less than the size of a batch header");
       }
       String shape = BatchFormat.flaw(batches, at, room);
       if (!shape.isEmpty()) {
@@ -49,7 +49,7 @@ public final class ProducedBatches {
       }
       int sizeBytes = (int) BatchFormat.sizeBytes(batches, at);
       if (!BatchFormat.crcMatches(batches, at, sizeBytes)) {
-        return flaw(Kind.CORRUPT, "the checksum does not fit the batch");
+        return flaw(Kind.CORRUPT, "the checksum of the batch does not match");
       }
       Optional<Flaw> content = content(batches, at);
       if (content.isPresent()) {
@@ -66,10 +66,12 @@ public final class ProducedBatches {
     if (count <= 0 || lastOffsetDelta != count - 1) {
       return flaw(
           Kind.INVALID,
-          "a batch of %d records whose last offset delta is %d".formatted(count, lastOffsetDelta));
+          "record count %d is inconsistent with last offset delta %d"
+              .formatted(count, lastOffsetDelta));
     }
     if (BatchFormat.codec(batches, at) > KNOWN_CODECS) {
-      return flaw(Kind.UNKNOWN_COMPRESSION, "compression " + BatchFormat.codec(batches, at));
+      return flaw(
+          Kind.UNKNOWN_COMPRESSION, "unknown compression type " + BatchFormat.codec(batches, at));
     }
     if (BatchFormat.baseOffset(batches, at) != 0) {
       return flaw(
@@ -79,7 +81,7 @@ public final class ProducedBatches {
     if (BatchFormat.codec(batches, at) == 0) {
       OptionalLong newestMs = newestMs(batches, at, count);
       if (newestMs.isEmpty()) {
-        return flaw(Kind.INVALID, "the records do not fill the batch as its header says");
+        return flaw(Kind.INVALID, "the records do not match the batch header");
       }
       BatchFormat.correctMaxTimestamp(batches, at, newestMs.getAsLong());
     }
@@ -89,7 +91,7 @@ public final class ProducedBatches {
             || BatchFormat.producerEpoch(batches, at) < 0)) {
       return flaw(
           Kind.INVALID,
-          "producer %d with epoch %d and sequence %d"
+          "producer %d sent an invalid epoch (%d) or sequence number (%d)"
               .formatted(
                   BatchFormat.producerId(batches, at),
                   BatchFormat.producerEpoch(batches, at),
@@ -99,10 +101,10 @@ public final class ProducedBatches {
   }
 
   /**
-   * Whether the largest timestamp in a checked batch's header is missing or impossible, so that the
-   * records must be read. In uncompressed batches it has been corrected.
+   * Returns whether the maximum timestamp in a validated batch's header is missing or inconsistent,
+   * so that the records must be read. It has already been corrected in uncompressed batches.
    */
-  public static boolean isTimeDoubtful(ByteBuffer batch) {
+  public static boolean hasSuspectMaxTimestamp(ByteBuffer batch) {
     int at = batch.position();
     long newestMs = BatchFormat.maxTimestamp(batch, at);
     return BatchFormat.codec(batch, at) != 0
@@ -110,13 +112,13 @@ public final class ProducedBatches {
   }
 
   /** Writes the largest timestamp of the records into the batch's header, if it differs. */
-  public static void correctTime(ByteBuffer batch, long newestMs) {
+  public static void correctMaxTimestamp(ByteBuffer batch, long newestMs) {
     BatchFormat.correctMaxTimestamp(batch, batch.position(), newestMs);
   }
 
   /**
-   * The largest timestamp of {@code count} records with offsets 0, 1, 2 and so on; empty if the
-   * batch holds anything else.
+   * Returns the largest timestamp of {@code count} records with consecutive offsets starting at 0,
+   * or empty if the batch contains anything else.
    */
   private static OptionalLong newestMs(ByteBuffer batches, int at, int count) {
     int end = at + (int) BatchFormat.sizeBytes(batches, at);

@@ -3,8 +3,8 @@ package io.dure.log.producer;
 import java.util.ArrayDeque;
 
 /**
- * The state of one producer in one log. Its batches are ordered by age, oldest first, and all of
- * {@code epoch}.
+ * The state of a producer in a log. Its batches are ordered oldest first and all belong to {@code
+ * epoch}.
  */
 final class Producer {
   static final int KEPT_BATCHES = 5;
@@ -12,8 +12,8 @@ final class Producer {
   static final int NO_COORDINATOR = -1;
 
   /**
-   * The limit of {@link #contiguousSequences}: half of all sequence numbers. Sequence numbers wrap
-   * around, so a batch in the other half counts as ahead of the last one.
+   * The upper bound of {@link #contiguousSequences}: half of the sequence number space. Sequence
+   * numbers wrap around, so a batch in the other half is considered to be ahead of the last batch.
    */
   static final int MAX_CONTIGUOUS_SEQUENCES = 1 << 30;
 
@@ -22,16 +22,19 @@ final class Producer {
   long txnFirstOffset = NO_OFFSET;
   long lastTimestampMs;
 
-  /** When the last batch or marker was applied, by {@link ProducerTracker}; not in snapshots. */
+  /**
+   * The {@link ProducerTracker} time at which the last batch or marker was applied; not part of
+   * snapshots.
+   */
   long usedMs;
 
   /** The offset of the last marker since the log was opened; not part of snapshots. */
   long lastMarkerOffset = NO_OFFSET;
 
   /**
-   * The number of consecutive sequence numbers of this epoch, ending with the last one, whose
-   * batches were applied to this table. It says nothing about earlier ones: an unknown producer may
-   * begin with any sequence number.
+   * The number of consecutive sequence numbers in this epoch, ending with the latest, whose batches
+   * were applied to this table. Earlier sequence numbers are unknown, because a new producer may
+   * start with any sequence number.
    */
   int contiguousSequences;
 
@@ -41,8 +44,8 @@ final class Producer {
     this.epoch = epoch;
   }
 
-  /** Sequence numbers start anew with an epoch. */
-  void enter(short newer) {
+  /** Switches to the given epoch. Sequence numbers restart in each epoch. */
+  void updateEpoch(short newer) {
     if (epoch != newer) {
       epoch = newer;
       batches.clear();
@@ -63,8 +66,8 @@ final class Producer {
   }
 
   /**
-   * Whether the log has received all sequence numbers from {@code first} to {@code last}
-   * (inclusive) of this epoch, before the batches that are kept.
+   * Returns whether the log has received all sequence numbers from {@code first} to {@code last}
+   * (inclusive) in this epoch, before the retained batches.
    */
   boolean hasOlderBatch(int first, int last) {
     if (batches.isEmpty()) {
@@ -75,12 +78,12 @@ final class Producer {
     return behind >= kept && behind + distance(first, last) < contiguousSequences;
   }
 
-  /** The number of steps from one sequence number to another, with wrap-around. */
+  /** Returns the distance from one sequence number to another, accounting for wraparound. */
   private static int distance(int from, int to) {
     return (to - from) & Integer.MAX_VALUE;
   }
 
-  void lastBatchAt(long timestampMs) {
+  void setLastBatchTimestamp(long timestampMs) {
     if (!batches.isEmpty()) {
       Batch last = batches.removeLast();
       batches.addLast(
@@ -92,7 +95,7 @@ final class Producer {
     return txnFirstOffset != NO_OFFSET;
   }
 
-  /** One batch; sequence numbers wrap around from 2^31-1 to 0. */
+  /** The metadata of a batch. Sequence numbers wrap around from 2^31-1 to 0. */
   record Batch(int lastSequence, long lastOffset, int offsetDelta, long timestampMs) {
     long records() {
       return offsetDelta + 1L;

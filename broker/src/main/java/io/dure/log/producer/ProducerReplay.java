@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Rebuilds the producer table as of an offset, from the newest snapshot before it and the batch
- * headers after that.
+ * Rebuilds the producer table as of an offset from the latest preceding snapshot and the subsequent
+ * batch headers.
  */
 public final class ProducerReplay {
   private final ProducerSnapshots snapshots;
@@ -26,30 +26,30 @@ public final class ProducerReplay {
     this.settings = settings;
   }
 
-  /** Leaves out damaged batches, where the table would otherwise not be restored at all. */
+  /** Skips corrupt batches, which would otherwise prevent the table from being restored. */
   public ProducerReplay skippingDamage() {
     skipsDamage = true;
     return this;
   }
 
-  /** The table as of {@code end} (exclusive), which does not lie within a batch. */
+  /** Returns the table as of {@code end} (exclusive), which must not be inside a batch. */
   public ProducerTable until(long end) {
     return until(end, end, _ -> {});
   }
 
   /**
-   * Rebuilds the table as of {@code end} from a snapshot at or before {@code snapshotUpTo}. Passes
-   * on the transactions that were aborted at or past {@code snapshotUpTo}. Snapshots from before
-   * the first segment are ignored, as some of the batches after them are gone. Without another one
-   * there was no producer at that segment's base.
+   * Rebuilds the table as of {@code end} from a snapshot at or before {@code snapshotUpTo}, and
+   * reports the transactions aborted at or after {@code snapshotUpTo}. Snapshots before the first
+   * segment are ignored, because some of the batches after them have been deleted. If no other
+   * snapshot exists, there were no producers at that segment's base offset.
    */
   ProducerTable until(long snapshotUpTo, long end, Consumer<AbortedTxn> onAborted) {
     long first = segments.getFirst().base();
     Optional<ProducerSnapshots.Snapshot> snapshot = snapshots.newestUpTo(snapshotUpTo, first);
     var table = new ProducerTable();
-    snapshot.ifPresent(s -> table.replaceBy(s.table()));
+    snapshot.ifPresent(s -> table.replaceWith(s.table()));
     long from = snapshot.map(ProducerSnapshots.Snapshot::end).orElse(first);
-    Consumer<AbortedTxn> told =
+    Consumer<AbortedTxn> listener =
         aborted -> {
           if (aborted.lastOffset() >= snapshotUpTo) {
             onAborted.accept(aborted);
@@ -58,7 +58,7 @@ public final class ProducerReplay {
     for (int i = 0; i < segments.size() && segments.get(i).base() < end; i++) {
       boolean before = i + 1 < segments.size() && segments.get(i + 1).base() <= from;
       if (!before) {
-        replay(segments.get(i), from, end, table, told);
+        replay(segments.get(i), from, end, table, listener);
       }
     }
     return table;
@@ -68,22 +68,22 @@ public final class ProducerReplay {
       Segment segment, long from, long end, ProducerTable table, Consumer<AbortedTxn> onAborted) {
     BatchCursor cursor = segment.cursorBefore(from, settings);
     while (cursor.next() && cursor.endOffset() <= end) {
-      if (cursor.baseOffset() >= from && isWhole(cursor)) {
+      if (cursor.baseOffset() >= from && isIntact(cursor)) {
         table.apply(cursor.header(), cursor.headerAt()).ifPresent(onAborted);
       }
     }
   }
 
   /**
-   * Whether the batch can be applied. The check reads the whole batch, so batches without a
-   * producer are spared it.
+   * Returns whether the batch can be applied. The check reads the entire batch, so it is skipped
+   * for batches without a producer ID.
    */
-  private boolean isWhole(BatchCursor cursor) {
+  private boolean isIntact(BatchCursor cursor) {
     if (BatchFormat.producerId(cursor.header(), cursor.headerAt()) == BatchFormat.NO_PRODUCER) {
       return true;
     }
     try {
-      cursor.verify(); // followers that begin here take the table over
+      cursor.verify(); // followers that start here adopt this table
       return true;
     } catch (DiskException e) {
       if (skipsDamage && e.isCorrupt()) {

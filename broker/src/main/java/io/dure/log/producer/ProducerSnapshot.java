@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes Kafka's producer snapshot (version 1), which has one batch per producer. Our extension
- * follows it, with the batches before that one, the transactions whose marker is not known to be
- * committed, and each producer's number of contiguous sequences. The checksum covers both, and
- * Kafka's tools can read the file.
+ * Encodes Kafka's producer snapshot format (version 1), which stores one batch per producer. An
+ * extension follows, containing the earlier batches, the transactions whose marker is not known to
+ * be committed, and each producer's number of contiguous sequences. The checksum covers both parts,
+ * and Kafka's tools can read the file.
  */
 final class ProducerSnapshot {
   private static final int VERSION = 1;
@@ -74,7 +74,8 @@ final class ProducerSnapshot {
   }
 
   /**
-   * Decodes into empty collections; false, leaving them empty, if the bytes are torn or corrupt.
+   * Decodes into empty collections. Returns false and leaves them empty if the bytes are torn or
+   * corrupt.
    */
   static boolean decode(byte[] bytes, Map<Long, Producer> producers, OpenTransactions open) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -109,13 +110,13 @@ final class ProducerSnapshot {
     for (int left = in.remaining() >= 4 ? in.getInt() : 0; left > 0; left--) {
       open.addDecided(new Decided(in.getLong(), in.getLong()));
     }
-    // Kafka's entry has one timestamp for the last batch and a later marker.
+    // Kafka's entry has a single timestamp for both the last batch and a later marker.
     for (Iterator<Producer> each = producers.values().iterator();
         each.hasNext() && in.remaining() >= 8; ) {
-      each.next().lastBatchAt(in.getLong());
+      each.next().setLastBatchTimestamp(in.getLong());
     }
-    // Earlier releases neither write nor read this section. Without it, only the kept batches
-    // count.
+    // Earlier releases neither write nor read this section. Without it, only the retained batches
+    // are counted.
     if (in.remaining() >= count * Integer.BYTES) {
       producers.values().forEach(producer -> producer.contiguousSequences = in.getInt());
     }

@@ -9,31 +9,33 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The snapshots of a log's producer table, each named by the offset (exclusive) up to which it
- * holds. A few of the newest are kept and, as in Kafka, the one at the base of every segment: the
- * producers from before the first segment are known only from there, so that one has a second copy.
- * A torn or unreadable snapshot counts as missing.
+ * The snapshots of a log's producer table, each named after the offset (exclusive) that it covers.
+ * The most recent few are retained and, as in Kafka, so is the snapshot at the base offset of every
+ * segment. The first segment's snapshot is the only record of earlier producers, so it has a backup
+ * copy. A torn or unreadable snapshot is treated as missing.
  */
 public final class ProducerSnapshots {
   private static final int KEPT = 3;
-  private static final String ENDING = ".snapshot";
-  private static final String COPY_ENDING = ".snapshot.copy";
+  private static final String SUFFIX = ".snapshot";
+  private static final String COPY_SUFFIX = ".snapshot.copy";
 
   private final Disk disk;
-  private final String folder;
+  private final String directory;
 
-  public ProducerSnapshots(Disk disk, String folder) {
+  public ProducerSnapshots(Disk disk, String directory) {
     this.disk = disk;
-    this.folder = folder;
+    this.directory = directory;
   }
 
-  /** A table and the offset it holds up to (exclusive). */
+  /** A table and the offset (exclusive) that it covers. */
   record Snapshot(long end, ProducerTable table) {}
 
-  /** The newest snapshot whose offset is at most {@code end} and at least {@code least}. */
-  public Optional<Snapshot> newestUpTo(long end, long least) {
-    return disk.list(folder).stream()
-        .filter(n -> isSnapshot(n) && endOf(n) <= end && endOf(n) >= least)
+  /**
+   * Returns the latest snapshot whose offset is at most {@code end} and at least {@code minOffset}.
+   */
+  public Optional<Snapshot> newestUpTo(long end, long minOffset) {
+    return disk.list(directory).stream()
+        .filter(n -> isSnapshot(n) && endOf(n) <= end && endOf(n) >= minOffset)
         .sorted(Comparator.comparingLong(ProducerSnapshots::endOf).reversed())
         .map(this::read)
         .flatMap(Optional::stream)
@@ -41,7 +43,7 @@ public final class ProducerSnapshots {
   }
 
   private Optional<Snapshot> read(String name) {
-    try (DiskFile file = disk.open(folder + "/" + name)) {
+    try (DiskFile file = disk.open(directory + "/" + name)) {
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
       file.read(0, bytes);
       var table = new ProducerTable();
@@ -57,18 +59,18 @@ public final class ProducerSnapshots {
   }
 
   /**
-   * Writes a snapshot without a flush, and deletes the oldest ones beyond a few, except those at
+   * Writes a snapshot without flushing it and deletes all but the most recent few, except those at
    * {@code bases}.
    */
   public void write(long end, byte[] encoded, Set<Long> bases) {
     writeOpen(end, encoded).close();
     var names =
-        disk.list(folder).stream()
-            .filter(n -> n.endsWith(ENDING) && !bases.contains(endOf(n)))
+        disk.list(directory).stream()
+            .filter(n -> n.endsWith(SUFFIX) && !bases.contains(endOf(n)))
             .toList();
     names.stream()
         .limit(Math.max(0, names.size() - KEPT))
-        .forEach(n -> disk.delete(folder + "/" + n));
+        .forEach(n -> disk.delete(directory + "/" + n));
   }
 
   /** Writes the snapshot at the base of a new segment, without a flush. */
@@ -77,38 +79,38 @@ public final class ProducerSnapshots {
   }
 
   public boolean isEmpty() {
-    return disk.list(folder).stream().noneMatch(ProducerSnapshots::isSnapshot);
+    return disk.list(directory).stream().noneMatch(ProducerSnapshots::isSnapshot);
   }
 
   /** Deletes the snapshots from before the first segment. */
   public void deleteBefore(long base) {
-    disk.list(folder).stream()
+    disk.list(directory).stream()
         .filter(n -> isSnapshot(n) && endOf(n) < base)
-        .forEach(n -> disk.delete(folder + "/" + n));
+        .forEach(n -> disk.delete(directory + "/" + n));
   }
 
   /** Writes a snapshot, and blocks until it is durable. */
-  public void writeThrough(long end, byte[] encoded) {
+  public void writeSync(long end, byte[] encoded) {
     flushAndClose(writeOpen(end, encoded));
-    disk.flushFolder(folder);
+    disk.flushDirectory(directory);
   }
 
   /**
-   * Writes the snapshot at the base of what becomes the first segment, twice: without it, a
-   * producer could repeat what it has written before. Blocks until both are durable.
+   * Writes two copies of the snapshot for the new first segment, because losing it could allow a
+   * producer to write duplicates. Blocks until both are durable.
    */
-  public void writeFirstThrough(long base, byte[] encoded) {
-    flushAndClose(writeOpen(name(base, COPY_ENDING), encoded));
-    writeThrough(base, encoded);
+  public void writeFirstSync(long base, byte[] encoded) {
+    flushAndClose(writeOpen(name(base, COPY_SUFFIX), encoded));
+    writeSync(base, encoded);
   }
 
   /**
-   * Writes the second copy of the snapshot at {@code base}, if there is such a snapshot. Returns
-   * the copy's file, which is to be flushed and closed.
+   * Writes the backup copy of the snapshot at {@code base}, if that snapshot exists. Returns the
+   * copy's file, which the caller must flush and close.
    */
   public Optional<DiskFile> copyFirst(long base) {
     return newestUpTo(base, base)
-        .map(there -> writeOpen(name(base, COPY_ENDING), there.table().encode()));
+        .map(there -> writeOpen(name(base, COPY_SUFFIX), there.table().encode()));
   }
 
   private static void flushAndClose(DiskFile file) {
@@ -117,9 +119,9 @@ public final class ProducerSnapshots {
     }
   }
 
-  /** Overwrites the snapshot's file. If the device refuses that, a new file takes its place. */
+  /** Overwrites the snapshot file. If the device rejects the write, the file is recreated. */
   private DiskFile writeOpen(long end, byte[] encoded) {
-    return writeOpen(name(end, ENDING), encoded);
+    return writeOpen(name(end, SUFFIX), encoded);
   }
 
   private DiskFile writeOpen(String name, byte[] encoded) {
@@ -128,7 +130,7 @@ public final class ProducerSnapshots {
       file.write(0, ByteBuffer.wrap(encoded));
     } catch (DiskException e) {
       file.close();
-      if (e.passes()) {
+      if (e.isTransient()) {
         throw e;
       }
       disk.delete(name);
@@ -140,21 +142,21 @@ public final class ProducerSnapshots {
   }
 
   public DiskFile open(long end) {
-    return disk.open(name(end, ENDING));
+    return disk.open(name(end, SUFFIX));
   }
 
   private String name(long end, String ending) {
-    return folder + "/" + String.format("%020d", end) + ending;
+    return directory + "/" + String.format("%020d", end) + ending;
   }
 
   private static boolean isSnapshot(String name) {
-    return name.endsWith(ENDING) || name.endsWith(COPY_ENDING);
+    return name.endsWith(SUFFIX) || name.endsWith(COPY_SUFFIX);
   }
 
   /** Deletes the snapshots past {@code end}; returns whether there were any. */
   public boolean deleteAfter(long end) {
-    var gone = disk.list(folder).stream().filter(n -> isSnapshot(n) && endOf(n) > end).toList();
-    gone.forEach(n -> disk.delete(folder + "/" + n));
+    var gone = disk.list(directory).stream().filter(n -> isSnapshot(n) && endOf(n) > end).toList();
+    gone.forEach(n -> disk.delete(directory + "/" + n));
     return !gone.isEmpty();
   }
 

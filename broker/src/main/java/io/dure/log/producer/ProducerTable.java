@@ -17,25 +17,25 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /**
- * The state of a log's idempotent and transactional producers: for each its epoch, its last five
- * batches, by which repeated and missing batches are noticed, and the start of its open
- * transaction. Every replica updates it with each append, so it survives a change of leaders. It
- * depends on the log's batches only, except for {@link #announce}. Confined to the log's event
+ * The state of a log's idempotent and transactional producers. For each producer, it stores the
+ * epoch, the last five batches (to detect duplicate and missing batches) and the first offset of
+ * the open transaction. Every replica updates it on each append, so it survives a leader change. It
+ * depends only on the log's batches, except for {@link #announce}. Confined to the log's event
  * loop.
  *
- * <p>Bounded: beyond {@value #MOST} producers, the one that was silent for longest is forgotten.
- * Producers with an open transaction are kept; the coordinators limit their number and end their
- * transactions. The broker also bounds all its tables together, by {@link #evict}.
+ * <p>If there are more than {@value #MAX_PRODUCERS} producers, the least recently used is evicted.
+ * Producers with an open transaction are retained; the coordinators limit their number and end
+ * their transactions. The broker also limits the total size of all its tables using {@link #evict}.
  */
 public final class ProducerTable implements EvictableProducers {
-  static final int MOST = 50_000;
+  static final int MAX_PRODUCERS = 50_000;
 
   private static final ProducerVerdict ACCEPTED = new ProducerVerdict.Accepted();
 
   private Map<Long, Producer> producers = new LinkedHashMap<>(2, 0.75f, true);
   private final OpenTransactions open = new OpenTransactions();
   private final FirstSequences announced = new FirstSequences();
-  private long forgottenMarker = Producer.NO_OFFSET;
+  private long lastEvictedMarker = Producer.NO_OFFSET;
   private ProducerTracker tracker = ProducerTracker.NONE;
   private int trackedEntries;
   private int peakSize;
@@ -48,12 +48,13 @@ public final class ProducerTable implements EvictableProducers {
     return producers.isEmpty() && open.decidedCount() == 0;
   }
 
-  // ---- before an append ----
+  // ---- validation ----
 
   /**
-   * Checks a client's batches by the first of them, as Kafka's leaders do; changes nothing.
+   * Validates a client's batches by checking the first batch, as Kafka's leaders do. Does not
+   * modify the table.
    *
-   * @param guard the coordinator's verification of the producer's transaction; {@link
+   * @param guard the coordinator's verification of the producer's transaction, or {@link
    *     VerificationGuard#NONE} if it is from another leader epoch
    */
   public ProducerVerdict check(ByteBuffer batches, VerificationGuard guard) {
@@ -78,63 +79,71 @@ public final class ProducerTable implements EvictableProducers {
       }
     }
     boolean transactional = BatchFormat.isTransactional(batches, at);
-    return refusal(id, epoch, transactional, known, guard)
+    return rejection(id, epoch, transactional, known, guard)
         .or(() -> outOfOrder(id, epoch, first, transactional, known))
         .orElse(ACCEPTED);
   }
 
-  /** Checks a client's batches without a verification by the coordinator. */
+  /** Validates a client's batches without verification by the coordinator. */
   public ProducerVerdict check(ByteBuffer batches) {
     return check(batches, VerificationGuard.NONE);
   }
 
-  /** Checks a batch that a coordinator itself writes for a producer; it has no sequence number. */
+  /**
+   * Validates a batch that a coordinator writes on behalf of a producer. Such a batch has no
+   * sequence number.
+   */
   public ProducerVerdict checkCoordinated(long id, short epoch, VerificationGuard guard) {
-    return refusal(id, epoch, true, Optional.ofNullable(producers.get(id)), guard).orElse(ACCEPTED);
+    return rejection(id, epoch, true, Optional.ofNullable(producers.get(id)), guard)
+        .orElse(ACCEPTED);
   }
 
-  private Optional<ProducerVerdict> refusal(
+  private Optional<ProducerVerdict> rejection(
       long id,
       short epoch,
       boolean transactional,
       Optional<Producer> known,
       VerificationGuard guard) {
-    // This comes first, as clients can recover from it: they abort, and continue with a new epoch.
-    Optional<ProducerVerdict.Refused> old = refusalOfOld(id, epoch);
+    // Check the epoch first, because clients can recover from this error by aborting and continuing
+    // with a new epoch.
+    Optional<ProducerVerdict.Rejected> old = rejectStaleEpoch(id, epoch);
     if (old.isPresent()) {
       return Optional.of(old.get());
     }
     boolean open = known.isPresent() && known.get().inTransaction();
     boolean ofThisEpoch = open && known.get().epoch == epoch;
-    if (transactional && !ofThisEpoch && !holds(guard, known)) {
-      return refuse(
+    if (transactional && !ofThisEpoch && !isGuardValid(guard, known)) {
+      return reject(
           Reason.INVALID_TXN_STATE,
-          "a batch of producer %d (epoch %d) that belongs to no open transaction"
+          "the batch from producer %d (epoch %d) is not part of an open transaction"
               .formatted(id, epoch));
     }
     if (open && (!transactional || !ofThisEpoch)) {
-      return refuse(
+      return reject(
           Reason.INVALID_TXN_STATE,
-          "producer %d has a transaction open (epoch %d), and this batch is not part of it"
+          "producer %d has an open transaction (epoch %d), but this batch is not part of it"
               .formatted(id, known.get().epoch));
     }
     return Optional.empty();
   }
 
-  /** Refuses an epoch that is older than the producer's last one, whatever its coordinator says. */
-  public Optional<ProducerVerdict.Refused> refusalOfOld(long id, short epoch) {
+  /**
+   * Rejects an epoch that is older than the producer's last epoch, regardless of the coordinator's
+   * response.
+   */
+  public Optional<ProducerVerdict.Rejected> rejectStaleEpoch(long id, short epoch) {
     return Optional.ofNullable(producers.get(id))
         .filter(known -> epoch < known.epoch)
         .map(known ->
-            new ProducerVerdict.Refused(
+            new ProducerVerdict.Rejected(
                 Reason.INVALID_PRODUCER_EPOCH,
                 "epoch %d of producer %d is older than its last epoch %d"
                     .formatted(epoch, id, known.epoch)));
   }
 
-  /** Whether no marker of the producer was appended since the guard was taken. */
-  private boolean holds(VerificationGuard guard, Optional<Producer> known) {
-    long marker = known.map(p -> p.lastMarkerOffset).orElse(forgottenMarker);
+  /** Returns whether no marker has been appended for the producer since the guard was created. */
+  private boolean isGuardValid(VerificationGuard guard, Optional<Producer> known) {
+    long marker = known.map(p -> p.lastMarkerOffset).orElse(lastEvictedMarker);
     return marker < guard.logEnd();
   }
 
@@ -156,9 +165,9 @@ public final class ProducerTable implements EvictableProducers {
 
   private static Optional<ProducerVerdict> outOfOrder(
       long id, int first, int expected, short epoch) {
-    return refuse(
+    return reject(
         Reason.OUT_OF_ORDER_SEQUENCE_NUMBER,
-        "sequence %d of producer %d (epoch %d) where %d is next"
+        "out of order sequence number %d for producer %d (epoch %d); expected %d"
             .formatted(first, id, epoch, expected));
   }
 
@@ -169,16 +178,16 @@ public final class ProducerTable implements EvictableProducers {
       return ACCEPTED;
     }
     boolean ownEpoch = marker.transactionVersion() >= 2;
-    // If the response to a marker was lost, the marker comes again, and ends nothing.
+    // A marker is retried if its response was lost; the retry does not end a transaction.
     boolean again = marker.producerEpoch() == producer.epoch && !producer.inTransaction();
     boolean old =
         ownEpoch
             ? marker.producerEpoch() <= producer.epoch && !again
             : marker.producerEpoch() < producer.epoch;
     if (old) {
-      return refuse(
+      return reject(
               Reason.INVALID_PRODUCER_EPOCH,
-              "a marker (transaction version %d) of epoch %d, where producer %d has epoch %d"
+              "the marker (transaction version %d) has stale epoch %d; producer %d has epoch %d"
                   .formatted(
                       marker.transactionVersion(),
                       marker.producerEpoch(),
@@ -187,22 +196,22 @@ public final class ProducerTable implements EvictableProducers {
           .orElseThrow();
     }
     return marker.coordinatorEpoch() < producer.coordinatorEpoch
-        ? refuse(
+        ? reject(
                 Reason.TRANSACTION_COORDINATOR_FENCED,
-                "a marker of the coordinator of epoch %d, where producer %d has one of epoch %d"
+                "the marker has stale coordinator epoch %d; producer %d has coordinator epoch %d"
                     .formatted(
                         marker.coordinatorEpoch(), marker.producerId(), producer.coordinatorEpoch))
             .orElseThrow()
         : ACCEPTED;
   }
 
-  private static Optional<ProducerVerdict> refuse(Reason reason, String text) {
-    return Optional.of(new ProducerVerdict.Refused(reason, text));
+  private static Optional<ProducerVerdict> reject(Reason reason, String text) {
+    return Optional.of(new ProducerVerdict.Rejected(reason, text));
   }
 
   /**
-   * Whether the producer has an open transaction of that epoch. Its batches need no verification by
-   * the coordinator.
+   * Returns whether the producer has an open transaction in that epoch, in which case its batches
+   * need no verification by the coordinator.
    */
   public boolean inTransaction(long id, short epoch) {
     Producer producer = producers.get(id);
@@ -210,8 +219,8 @@ public final class ProducerTable implements EvictableProducers {
   }
 
   /**
-   * Whether a transaction of an older epoch is still open, whose marker has yet to come. The marker
-   * would invalidate any verification for a newer epoch that is obtained before it.
+   * Returns whether a transaction from an older epoch is still awaiting its marker. The marker
+   * would invalidate any verification for a newer epoch that was obtained before it.
    */
   public boolean awaitsMarkerBefore(long id, short epoch) {
     Producer producer = producers.get(id);
@@ -219,11 +228,11 @@ public final class ProducerTable implements EvictableProducers {
   }
 
   /**
-   * Records the first sequence of a batch before its coordinator is asked to verify the
+   * Records the first sequence number of a batch before the coordinator is asked to verify the
    * transaction.
    *
-   * @param ownEpoch whether each of the producer's transactions has its own epoch, and so begins
-   *     with sequence 0
+   * @param ownEpoch whether the producer's epoch is bumped for every transaction, so that each
+   *     starts with sequence 0
    */
   public void announce(long id, short epoch, int sequence, boolean ownEpoch) {
     Producer producer = producers.get(id);
@@ -243,11 +252,11 @@ public final class ProducerTable implements EvictableProducers {
         : first + delta;
   }
 
-  // ---- with an append ----
+  // ---- appends ----
 
   /**
-   * Updates the producer of an appended batch, without any check. Returns the transaction that the
-   * batch aborts, if it is an abort marker and the log has records of the transaction.
+   * Updates the producer state for an appended batch, without validation. Returns the aborted
+   * transaction if the batch is an abort marker and the log contains records of that transaction.
    */
   public Optional<AbortedTxn> apply(ByteBuffer bytes, int at) {
     long id = BatchFormat.producerId(bytes, at);
@@ -263,7 +272,7 @@ public final class ProducerTable implements EvictableProducers {
     }
     short epoch = BatchFormat.producerEpoch(bytes, at);
     Producer producer = producers.computeIfAbsent(id, _ -> new Producer(epoch));
-    producer.enter(epoch);
+    producer.updateEpoch(epoch);
     producer.usedMs = tracker.nowMs();
     producer.lastTimestampMs = BatchFormat.maxTimestamp(bytes, at);
     Optional<AbortedTxn> aborted = Optional.empty();
@@ -272,8 +281,8 @@ public final class ProducerTable implements EvictableProducers {
     } else {
       add(producer, id, bytes, at);
     }
-    if (producers.size() > MOST) {
-      forgetOldest(1, Long.MAX_VALUE, Long.MAX_VALUE);
+    if (producers.size() > MAX_PRODUCERS) {
+      evictOldest(1, Long.MAX_VALUE, Long.MAX_VALUE);
     }
     onResized();
     return aborted;
@@ -309,7 +318,7 @@ public final class ProducerTable implements EvictableProducers {
         : Optional.of(new AbortedTxn(marker.producerId(), first, offset, lastStable));
   }
 
-  private void forgetOldest(int count, long usedBeforeMs, long timestampBeforeMs) {
+  private void evictOldest(int count, long usedBeforeMs, long timestampBeforeMs) {
     Iterator<Producer> eldestFirst = producers.values().iterator();
     for (int left = count; left > 0 && eldestFirst.hasNext(); ) {
       Producer producer = eldestFirst.next();
@@ -321,19 +330,19 @@ public final class ProducerTable implements EvictableProducers {
       if (producer.usedMs >= usedBeforeMs || tooNew) {
         return;
       }
-      forget(producer);
+      onEvicted(producer);
       eldestFirst.remove();
       left--;
     }
   }
 
-  private void forget(Producer producer) {
-    forgottenMarker = Math.max(forgottenMarker, producer.lastMarkerOffset);
+  private void onEvicted(Producer producer) {
+    lastEvictedMarker = Math.max(lastEvictedMarker, producer.lastMarkerOffset);
   }
 
   /**
-   * Forgets producers whose last batch is {@code expiryMs} or more older than {@code wallMs} and
-   * that have no transaction open.
+   * Removes producers that have no open transaction and whose last batch is at least {@code
+   * expiryMs} older than {@code wallMs}.
    */
   public void expire(long wallMs, long expiryMs) {
     producers
@@ -341,14 +350,14 @@ public final class ProducerTable implements EvictableProducers {
         .removeIf(p -> {
           boolean expired = !p.inTransaction() && wallMs - p.lastTimestampMs >= expiryMs;
           if (expired) {
-            forget(p);
+            onEvicted(p);
           }
           return expired;
         });
     onResized();
   }
 
-  // ---- the broker-wide bound ----
+  // ---- broker-wide limit ----
 
   /** Returns whether the table has an entry for the producer. */
   public boolean contains(long id) {
@@ -377,7 +386,7 @@ public final class ProducerTable implements EvictableProducers {
     if (announced.usedMs < usedBeforeMs) {
       announced.clear();
     }
-    forgetOldest(maxEntries - (before - entries()), usedBeforeMs, timestampBeforeMs);
+    evictOldest(maxEntries - (before - entries()), usedBeforeMs, timestampBeforeMs);
     onResized();
     return before - entries();
   }
@@ -391,13 +400,13 @@ public final class ProducerTable implements EvictableProducers {
     onResized();
   }
 
-  /** Sets the time of all entries. */
+  /** Sets the last-used time of all entries. */
   void markUsed(long usedMs) {
     announced.usedMs = usedMs;
     producers.values().forEach(each -> each.usedMs = usedMs);
   }
 
-  /** When an entry was last used. */
+  /** Returns the most recent time at which any entry was used. */
   long lastUsedMs() {
     return producers.values().stream().mapToLong(each -> each.usedMs).max().orElse(0);
   }
@@ -409,7 +418,7 @@ public final class ProducerTable implements EvictableProducers {
     }
     peakSize = Math.max(peakSize, producers.size());
     if (producers.size() < peakSize / 4) {
-      // A hash table never shrinks by itself.
+      // A hash table never shrinks automatically.
       var smaller = new LinkedHashMap<Long, Producer>(2, 0.75f, true);
       smaller.putAll(producers);
       producers = smaller;
@@ -417,16 +426,16 @@ public final class ProducerTable implements EvictableProducers {
     }
   }
 
-  // ---- what is stable ----
+  // ---- last stable offset ----
 
-  /** Everything below {@code highWatermark} (exclusive) is committed. */
+  /** Records that all offsets below {@code highWatermark} (exclusive) are committed. */
   public void committedTo(long highWatermark) {
     open.committedTo(highWatermark);
   }
 
   /**
-   * The first offset of the oldest transaction that has no marker, or one that is not known to be
-   * committed; {@code Long.MAX_VALUE} if there is none.
+   * Returns the first offset of the oldest transaction whose marker is missing or not known to be
+   * committed, or {@code Long.MAX_VALUE} if there is no such transaction.
    */
   public long firstUnstable() {
     return open.firstUnstable();
@@ -448,7 +457,7 @@ public final class ProducerTable implements EvictableProducers {
         .toList();
   }
 
-  /** The batches by which each producer is recognized, by producer id. */
+  /** Returns the retained batches of each producer, by producer ID. */
   public Map<Long, RememberedBatches> remembered() {
     Map<Long, RememberedBatches> remembered = new HashMap<>();
     producers.forEach((id, producer) ->
@@ -460,13 +469,13 @@ public final class ProducerTable implements EvictableProducers {
     return remembered;
   }
 
-  // ---- kept ----
+  // ---- snapshots ----
 
-  /** Whether a transaction is open or announced, or one has ended since the log was opened. */
-  boolean knowsTransactions() {
+  /** Returns whether a transaction is open or announced, or has ended since the log was opened. */
+  boolean hasTransactionState() {
     return firstUnstable() != Long.MAX_VALUE
         || !announced.isEmpty()
-        || forgottenMarker != Producer.NO_OFFSET
+        || lastEvictedMarker != Producer.NO_OFFSET
         || producers.values().stream()
             .anyMatch(each -> each.lastMarkerOffset != Producer.NO_OFFSET);
   }
@@ -475,10 +484,10 @@ public final class ProducerTable implements EvictableProducers {
     producers.clear();
     open.clear();
     announced.clear();
-    forgottenMarker = Producer.NO_OFFSET;
+    lastEvictedMarker = Producer.NO_OFFSET;
   }
 
-  public void replaceBy(ProducerTable other) {
+  public void replaceWith(ProducerTable other) {
     clear();
     producers.putAll(other.producers);
     open.replaceBy(other.open);
@@ -490,7 +499,10 @@ public final class ProducerTable implements EvictableProducers {
     return ProducerSnapshot.encode(producers, open);
   }
 
-  /** Fills an empty table; false, and still empty, when the bytes are torn or corrupt. */
+  /**
+   * Loads an empty table from a snapshot. Returns false and leaves the table empty if the bytes are
+   * torn or corrupt.
+   */
   public boolean decode(byte[] bytes) {
     return ProducerSnapshot.decode(bytes, producers, open);
   }

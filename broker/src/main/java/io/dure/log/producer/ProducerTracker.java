@@ -1,8 +1,10 @@
 package io.dure.log.producer;
 
-/** Counts the entries of producer tables, and gives them the time. Used on their event loop. */
+/**
+ * Counts the entries of producer tables and provides their clock. Used on the tables' event loop.
+ */
 public interface ProducerTracker {
-  /** For a table that is not the live state of a replica. */
+  /** A no-op tracker for tables that are not the live state of a replica. */
   ProducerTracker NONE =
       new ProducerTracker() {
         @Override
@@ -14,9 +16,11 @@ public interface ProducerTracker {
         public void onEntries(int added) {}
       };
 
-  /** The monotonic time. */
+  /** Returns the monotonic time in milliseconds. */
   long nowMs();
 
-  /** A table has more entries, or fewer if {@code added} is negative. */
+  /**
+   * Called when a table's entry count changes; {@code added} is negative if entries were removed.
+   */
   void onEntries(int added);
 }

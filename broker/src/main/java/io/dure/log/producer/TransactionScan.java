@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tells during a scan of a log, from its start, which batches belong to aborted transactions, and
- * whether a marker still has data before it. Must get every batch in order.
+ * Determines, during a scan from the start of a log, which batches belong to aborted transactions
+ * and whether a marker still has data before it. Every batch must be passed in order.
  */
 public final class TransactionScan {
-  private final ArrayDeque<AbortedTxn> comingAborted;
+  private final ArrayDeque<AbortedTxn> upcomingAborted;
 
   /** Producers in an aborted transaction, and whether any batch of it was seen. */
   private final Map<Long, Boolean> aborted = new HashMap<>();
@@ -24,11 +24,14 @@ public final class TransactionScan {
    * @param abortedTxns ordered by first offset
    */
   public TransactionScan(List<AbortedTxn> abortedTxns) {
-    comingAborted = new ArrayDeque<>(abortedTxns);
+    upcomingAborted = new ArrayDeque<>(abortedTxns);
   }
 
-  /** Whether a batch belongs to an aborted transaction. Not for control batches. */
-  public boolean isAborted(long lastOffset, long producerId, boolean transactional) {
+  /**
+   * Returns whether a batch belongs to an aborted transaction. Must not be called for control
+   * batches.
+   */
+  public boolean onBatchRead(long lastOffset, long producerId, boolean transactional) {
     if (!transactional) {
       return false;
     }
@@ -41,8 +44,8 @@ public final class TransactionScan {
     return false;
   }
 
-  /** For a marker: returns whether no batch of its transaction is left in the log. */
-  public boolean endsNothing(long lastOffset, long producerId) {
+  /** Processes a marker and returns whether no batch of its transaction remains in the log. */
+  public boolean onMarkerRead(long lastOffset, long producerId) {
     begin(lastOffset);
     if (aborted.containsKey(producerId)) {
       return !aborted.remove(producerId);
@@ -51,8 +54,8 @@ public final class TransactionScan {
   }
 
   private void begin(long lastOffset) {
-    while (!comingAborted.isEmpty() && comingAborted.peek().firstOffset() <= lastOffset) {
-      aborted.put(comingAborted.remove().producerId(), false);
+    while (!upcomingAborted.isEmpty() && upcomingAborted.peek().firstOffset() <= lastOffset) {
+      aborted.put(upcomingAborted.remove().producerId(), false);
     }
   }
 }

@@ -1,18 +1,19 @@
 package io.dure.log.producer;
 
 /**
- * Proof that the coordinator was asked about a producer's transaction; needed for the first batch
- * of the transaction on this partition (KIP-890). It is taken before the coordinator is asked. If a
- * marker of the producer is appended meanwhile, the guard is void, as the transaction that was
- * verified may be over. It is also void in another leader epoch.
+ * Proof that a producer's transaction was verified with the coordinator; required for the
+ * transaction's first batch on this partition (KIP-890). It is created before the verification
+ * request is sent. The guard becomes invalid if a marker for the producer is appended in the
+ * meantime, because the verified transaction may have ended. It is also invalid in any other leader
+ * epoch.
  *
- * @param leaderEpoch the leader epoch in which it was taken
- * @param logEnd the log's end (exclusive) when it was taken
+ * @param leaderEpoch the leader epoch in which it was created
+ * @param logEnd the log end offset (exclusive) when it was created
  */
 public record VerificationGuard(int leaderEpoch, long logEnd) {
   /**
-   * No verification. Sufficient for batches outside of transactions, or in one that is already open
-   * here.
+   * No verification. Sufficient for non-transactional batches and for transactions that are already
+   * open on this partition.
    */
   public static final VerificationGuard NONE = new VerificationGuard(-1, -1);
 }

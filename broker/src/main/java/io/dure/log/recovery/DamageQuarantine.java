@@ -7,27 +7,30 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The damage that a log's folder keeps a record of: a file that marks the log as incomplete, and
- * beside it the unreadable bytes, until other replicas have supplied the missing records. Confined
- * to the log's event loop.
+ * The record of damage in a log directory: a marker file that flags the log as incomplete, and
+ * copies of the unreadable bytes. Both are kept until other replicas have supplied the missing
+ * records. Confined to the log's event loop.
  */
 public final class DamageQuarantine {
   private static final String MARK = "incomplete";
-  private static final String ENDING = ".damaged";
+  private static final String SUFFIX = ".damaged";
   private static final int CHUNK_BYTES = 1 << 20;
   private static final int MAX_REASON_BYTES = 4096;
 
   private final Disk disk;
-  private final String folder;
+  private final String directory;
 
-  public DamageQuarantine(Disk disk, String folder) {
+  public DamageQuarantine(Disk disk, String directory) {
     this.disk = disk;
-    this.folder = folder;
+    this.directory = directory;
   }
 
-  /** Why the log is incomplete, as text for operators; empty if it is not known to be. */
+  /**
+   * Returns the reason, for operators, why the log is incomplete, or empty if it is not marked as
+   * incomplete.
+   */
   public Optional<String> reason() {
-    String name = folder + "/" + MARK;
+    String name = directory + "/" + MARK;
     if (!disk.exists(name)) {
       return Optional.empty();
     }
@@ -39,32 +42,32 @@ public final class DamageQuarantine {
   }
 
   /**
-   * Marks the log as incomplete, durably. This must come before anything else is changed, as the
-   * next start would find a log without damage.
+   * Durably marks the log as incomplete. Must be called before any other change, or the next
+   * startup could find a log that appears undamaged.
    */
-  public void markThrough(String reason) {
+  public void markSync(String reason) {
     if (reason().filter(known -> !known.isEmpty()).isPresent()) {
       return;
     }
-    try (DiskFile file = disk.open(folder + "/" + MARK)) {
+    try (DiskFile file = disk.open(directory + "/" + MARK)) {
       file.write(0, ByteBuffer.wrap((reason + "\n").getBytes(StandardCharsets.UTF_8)));
       file.flush();
     }
-    disk.flushFolder(folder);
-    disk.flushFolder(""); // the folder itself may be new
+    disk.flushDirectory(directory);
+    disk.flushDirectory(""); // the directory itself may be new
   }
 
   /** Renames a file, so that it is no longer part of the log. */
   void file(String name) {
-    if (disk.exists(folder + "/" + name)) {
-      disk.delete(folder + "/" + name + ENDING);
-      disk.rename(folder + "/" + name, folder + "/" + name + ENDING);
+    if (disk.exists(directory + "/" + name)) {
+      disk.delete(directory + "/" + name + SUFFIX);
+      disk.rename(directory + "/" + name, directory + "/" + name + SUFFIX);
     }
   }
 
-  /** Copies the bytes from {@code position} on, which are about to be cut off. */
-  void tail(String name, DiskFile from, long position) {
-    String copy = folder + "/" + name + "." + position + ENDING;
+  /** Copies the bytes starting at {@code position}, which are about to be truncated. */
+  void quarantineTail(String name, DiskFile from, long position) {
+    String copy = directory + "/" + name + "." + position + SUFFIX;
     disk.delete(copy);
     try (DiskFile to = disk.open(copy)) {
       ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
@@ -78,12 +81,12 @@ public final class DamageQuarantine {
     }
   }
 
-  /** Deletes the mark and the unreadable bytes, as the log holds everything again. */
+  /** Deletes the marker file and the quarantined bytes once the log is complete again. */
   public void clear() {
-    disk.list(folder).stream()
-        .filter(name -> name.endsWith(ENDING))
-        .forEach(name -> disk.delete(folder + "/" + name));
-    disk.delete(folder + "/" + MARK);
-    disk.flushFolder(folder);
+    disk.list(directory).stream()
+        .filter(name -> name.endsWith(SUFFIX))
+        .forEach(name -> disk.delete(directory + "/" + name));
+    disk.delete(directory + "/" + MARK);
+    disk.flushDirectory(directory);
   }
 }

@@ -7,9 +7,9 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /**
- * Decides whether recovery accepts the leader epoch of a batch past the recovery point, by the
- * log's {@link EpochFile}. Every flush of a batch of a new epoch includes that file, so the file
- * has the epoch of every batch that was flushed. It also has the epoch of every batch that was
+ * Determines whether recovery accepts the leader epoch of a batch past the recovery point, using
+ * the log's {@link EpochFile}. Every flush of a batch of a new epoch includes that file, so the
+ * file has the epoch of every batch that was flushed. It also has the epoch of every batch that was
  * written before the replica had durably adopted that epoch.
  *
  * <pre>
@@ -28,8 +28,8 @@ final class EpochCheck {
     VALID,
 
     /**
-     * The batch may have reached the disk before the file did, in a flush that never finished. It
-     * is removed like a torn write.
+     * The batch may have reached the disk before the epoch file, in a flush that never completed.
+     * It is removed like a torn write.
      */
     UNCONFIRMED,
 
@@ -37,9 +37,9 @@ final class EpochCheck {
   }
 
   /**
-   * A batch whose checksum and base offset are verified.
+   * A batch whose checksum and base offset have been verified.
    *
-   * @param previousEpoch the epoch of the batch before it, or -1 if that is not known
+   * @param previousEpoch the epoch of the previous batch, or -1 if unknown
    * @param nextEpoch reads the epoch of the next batch; empty if no well-formed header follows
    */
   record Batch(long offset, int epoch, int previousEpoch, Supplier<OptionalInt> nextEpoch) {}
@@ -48,10 +48,12 @@ final class EpochCheck {
   private final int adoptedEpoch;
   private final UnrecordedEpochs unrecorded;
 
-  /** Read for the first batch: after a clean shutdown there is none. */
+  /**
+   * Loaded when the first batch is checked; after a clean shutdown there are no batches to check.
+   */
   private Optional<List<EpochHistory.Entry>> entries = Optional.empty();
 
-  /** How many entries start at or before the last batch that was checked. */
+  /** The number of entries that start at or before the last batch checked. */
   private int passed;
 
   /**
@@ -63,7 +65,7 @@ final class EpochCheck {
     this.unrecorded = new UnrecordedEpochs(adoptedEpoch);
   }
 
-  /** Batches must be checked in the order of their offsets. */
+  /** Checks a batch. Batches must be checked in offset order. */
   Verdict check(Batch batch) {
     if (entries.isEmpty()) {
       entries = Optional.of(file.read().orElse(List.of()));

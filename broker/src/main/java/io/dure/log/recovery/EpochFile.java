@@ -14,26 +14,26 @@ import java.util.zip.CRC32C;
 /**
  * The file {@code leader-epochs} of a log: the offset at which each leader epoch starts, under a
  * checksum. Recovery verifies the epochs of the batches past the recovery point against it. The
- * text has the form of a recovery point:
+ * file uses the same text format as a recovery point:
  *
  * <pre>
  * version: 1
  * epochs: 0@0 3@91
- * crc: (the CRC-32C of the lines before)
+ * crc: (the CRC-32C of the preceding lines)
  * </pre>
  *
- * @param folder the log's directory
+ * @param directory the log's directory
  */
-public record EpochFile(Disk disk, String folder) {
+public record EpochFile(Disk disk, String directory) {
   public static final String NAME = "leader-epochs";
 
   private static final String HEAD = "version: 1\nepochs: ";
 
-  /** Far more than the epochs of any log take; a longer file is damaged. */
+  /** Far larger than the epochs of any log require; a longer file is corrupt. */
   private static final int MAX_BYTES = 16 << 20;
 
   public String path() {
-    return folder + "/" + NAME;
+    return directory + "/" + NAME;
   }
 
   public boolean exists() {
@@ -41,8 +41,9 @@ public record EpochFile(Disk disk, String folder) {
   }
 
   /**
-   * The entries, at least one; empty if the file is missing, torn or corrupt. A file that the
-   * device cannot read is deleted, so that its successor gets other blocks.
+   * Returns the entries, of which there is at least one, or empty if the file is missing, torn or
+   * corrupt. A file that the device cannot read is deleted, so that its replacement uses different
+   * blocks.
    */
   public Optional<List<EpochHistory.Entry>> read() {
     if (!exists()) {
@@ -61,7 +62,10 @@ public record EpochFile(Disk disk, String folder) {
     }
   }
 
-  /** Bytes after the checksum are ignored: a power cut may keep the size of a longer version. */
+  /**
+   * Ignores bytes after the checksum, because a power loss may preserve the size of a longer
+   * version.
+   */
   private static Optional<List<EpochHistory.Entry>> decode(String text) {
     int crcAt = text.indexOf("\ncrc: ") + 1;
     if (!text.startsWith(HEAD)

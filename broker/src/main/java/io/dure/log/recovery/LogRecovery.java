@@ -26,18 +26,18 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Restores a log from its folder after any kind of stop. Nothing below the recovery point is read.
- * Past it every batch is read and verified. The first one that is torn, corrupt or out of place
- * ends the log, and what follows is durably removed before anything can be appended there.
+ * Recovers a log from its directory after a clean or unclean shutdown. Data below the recovery
+ * point is not read. Every batch past it is read and verified. The log ends at the first batch that
+ * is torn, corrupt or out of sequence, and the remaining data is durably removed before any append.
  *
- * <p>If a power cut does not explain what was found, or something below the recovery point is
- * missing, the log is damaged: it is marked as incomplete, and what cannot be read is set aside.
+ * <p>If a power loss cannot explain the state of the log, or data below the recovery point is
+ * missing, the log is damaged: it is marked as incomplete and the unreadable data is quarantined.
  */
 public final class LogRecovery {
   private static final int CHUNK_BYTES = 1 << 20;
 
   private final Disk disk;
-  private final String folder;
+  private final String directory;
   private final LogSettings settings;
   private final RecoveryPointFiles recoveryPointFiles;
   private final ProducerSnapshots snapshots;
@@ -48,39 +48,39 @@ public final class LogRecovery {
   private ProducerTable producers = new ProducerTable();
   private long checkpointEnd;
   private long scannedBytes;
-  private final long leastEnd;
+  private final long minEnd;
   private final EpochCheck epochCheck;
   private boolean damaged;
 
   /**
-   * @param leastEnd everything below (exclusive) was durable, as the caller knows
-   * @param adoptedEpoch the newest epoch that the replica is known to have adopted, or -1
+   * @param minEnd the offset (exclusive) up to which the caller knows that the log was durable
+   * @param adoptedEpoch the latest epoch that the replica is known to have adopted, or -1
    */
   public LogRecovery(
       Disk disk,
-      String folder,
+      String directory,
       LogSettings settings,
       RecoveryPointFiles recoveryPointFiles,
-      long leastEnd,
+      long minEnd,
       int adoptedEpoch) {
     this.disk = disk;
-    this.folder = folder;
+    this.directory = directory;
     this.settings = settings;
     this.recoveryPointFiles = recoveryPointFiles;
-    this.snapshots = new ProducerSnapshots(disk, folder);
-    this.damageQuarantine = new DamageQuarantine(disk, folder);
-    this.leastEnd = leastEnd;
-    this.epochCheck = new EpochCheck(new EpochFile(disk, folder), adoptedEpoch);
+    this.snapshots = new ProducerSnapshots(disk, directory);
+    this.damageQuarantine = new DamageQuarantine(disk, directory);
+    this.minEnd = minEnd;
+    this.epochCheck = new EpochCheck(new EpochFile(disk, directory), adoptedEpoch);
   }
 
   /**
-   * The restored log.
+   * The recovered log.
    *
-   * @param leftovers segments before the log's start. They may be deleted once the recovery point
-   *     that does not list them is durable; so far it may be only in the page cache.
-   * @param recoveryPoint the recovery point from which recovery started; everything below its end
-   *     is durable
-   * @param scannedBytes how many bytes past it were read
+   * @param leftovers segments below the log start offset. They may be deleted once the recovery
+   *     point that omits them is durable; it may currently be only in the page cache.
+   * @param recoveryPoint the recovery point from which recovery started; all data below its end is
+   *     durable
+   * @param scannedBytes the number of bytes read past the recovery point
    */
   public record Result(
       List<Segment> segments,
@@ -91,69 +91,72 @@ public final class LogRecovery {
       long scannedBytes) {}
 
   public Result run() {
-    if (!disk.exists(folder)) {
-      disk.makeFolder(folder);
+    if (!disk.exists(directory)) {
+      disk.createDirectory(directory);
       return startNew();
     }
     Optional<RecoveryPoint> known = recoveryPointFiles.load();
-    finishSwaps(known.orElseGet(() -> beforeAll(0)));
+    finishSwaps(known.orElseGet(() -> initialRecoveryPoint(0)));
     List<Long> bases = segmentBases();
-    RecoveryPoint recoveryPoint = believed(known, bases);
+    RecoveryPoint recoveryPoint = selectRecoveryPoint(known, bases);
     // The log was reset, and the deletion of its old segments may not be durable yet.
     boolean removed = known.isPresent() && !bases.contains(recoveryPoint.last().base());
-    recoveryPoint = restored(recoveryPoint, bases);
+    recoveryPoint = restoreOrLower(recoveryPoint, bases);
     long scanned = recoveryPoint.last().base();
     List<Long> later = segmentBases().stream().filter(b -> b > scanned).toList();
     scan(segments.getLast());
     boolean gap = false;
     for (long base : later) {
       if (base == history.end() && !gap) {
-        segments.add(Segment.empty(disk, folder, base));
+        segments.add(Segment.empty(disk, directory, base));
         scan(segments.getLast());
       } else {
         if (damaged || known.isEmpty()) {
           damageQuarantine.file(Segment.name(base));
         }
-        Segment.empty(disk, folder, base).delete();
+        Segment.empty(disk, directory, base).delete();
         gap = true;
       }
     }
     removed |= gap;
-    // Snapshots past the end describe lost records, and must not be used for those that follow.
+    // Snapshots past the end describe lost records and must not be applied to new records.
     removed |= snapshots.deleteAfter(history.end());
     if (removed) {
-      disk.flushFolder(folder);
+      disk.flushDirectory(directory);
     }
     return result(recoveryPoint);
   }
 
   /**
-   * The recovery point to start from. If something that it calls durable is missing, this is a
-   * lower one, at the base of the first incomplete segment, so that everything from there on is
-   * scanned.
+   * Returns the recovery point to start from. If data that it lists as durable is missing, returns
+   * a lower recovery point at the base of the first incomplete segment, so that all subsequent data
+   * is scanned.
    */
-  private RecoveryPoint believed(Optional<RecoveryPoint> known, List<Long> bases) {
+  private RecoveryPoint selectRecoveryPoint(Optional<RecoveryPoint> known, List<Long> bases) {
     if (known.isEmpty()) {
       long first = bases.isEmpty() ? 0 : bases.getFirst();
-      if (!recoveryPointFiles.areDamaged() && (first == 0 || leastEnd == 0)) {
-        return beforeAll(0); // a new log, in which nothing need be durable
+      if (!recoveryPointFiles.areDamaged() && (first == 0 || minEnd == 0)) {
+        return initialRecoveryPoint(0); // a new log, which need not have any durable data
       }
-      return lowered(beforeAll(first), "its recovery points are missing or damaged");
+      return lowerRecoveryPoint(
+          initialRecoveryPoint(first), "its recovery points are missing or corrupt");
     }
     RecoveryPoint recoveryPoint = known.get();
     for (RecoveryPoint.Extent extent : recoveryPoint.segments()) {
       if (!bases.contains(extent.base()) && !mayBeUnfinishedReset(recoveryPoint)) {
-        // Also if it was empty then: records may have been acknowledged in it since.
-        return lowered(
+        // This applies even if the segment was empty, because records may have been acknowledged in
+        // it since.
+        return lowerRecoveryPoint(
             recoveryPoint.before(extent.base()), Segment.name(extent.base()) + " is missing");
       }
       long size = bases.contains(extent.base()) ? sizeOf(extent.base()) : 0;
-      // A compacted segment has no zeros written ahead: a longer file is the one that it replaces.
+      // A compacted segment has no preallocated space, so a longer file is the segment that it
+      // replaces.
       boolean other = extent.version() > 0 && size != extent.sizeBytes();
       if (size < extent.sizeBytes() || other) {
-        return lowered(
+        return lowerRecoveryPoint(
             recoveryPoint.before(extent.base()),
-            "%s has %d bytes, but %d bytes of it were durable (recovery point at offset %d)"
+            "%s has %d bytes, but %d bytes were flushed (recovery point at offset %d)"
                 .formatted(
                     Segment.name(extent.base()), size, extent.sizeBytes(), recoveryPoint.end()));
       }
@@ -162,36 +165,39 @@ public final class LogRecovery {
   }
 
   /**
-   * A reset writes its recovery point before it makes the segment. It has finished if the log is
-   * known to have been durable up to its new start.
+   * A reset writes its recovery point before it creates the segment. The reset is complete if the
+   * log is known to have been durable up to its new start offset.
    */
   private boolean mayBeUnfinishedReset(RecoveryPoint recoveryPoint) {
     RecoveryPoint.Extent last = recoveryPoint.last();
     return recoveryPoint.segments().size() == 1
         && last.sizeBytes() == 0
-        && leastEnd < Math.max(1, last.base());
+        && minEnd < Math.max(1, last.base());
   }
 
   private long sizeOf(long base) {
-    try (DiskFile file = disk.open(folder + "/" + Segment.name(base))) {
+    try (DiskFile file = disk.open(directory + "/" + Segment.name(base))) {
       return file.size();
     }
   }
 
-  private RecoveryPoint lowered(RecoveryPoint lower, String reason) {
+  private RecoveryPoint lowerRecoveryPoint(RecoveryPoint lower, String reason) {
     damaged(reason);
-    recoveryPointFiles.writeBothThrough(lower);
+    recoveryPointFiles.writeBothSync(lower);
     return lower;
   }
 
   private void damaged(String reason) {
     damaged = true;
-    damageQuarantine.markThrough(reason);
+    damageQuarantine.markSync(reason);
   }
 
-  /** Lists no files, as hundreds of partitions may be created at once. */
+  /**
+   * Initializes a new log without listing files, because hundreds of partitions may be created at
+   * once.
+   */
   private Result startNew() {
-    RecoveryPoint start = beforeAll(0);
+    RecoveryPoint start = initialRecoveryPoint(0);
     restore(start, List.of());
     scan(segments.getLast());
     return result(start);
@@ -203,39 +209,39 @@ public final class LogRecovery {
   }
 
   /**
-   * Finishes interrupted compactions: a compacted segment that the recovery point lists is put in
-   * its place; any other is deleted.
+   * Completes interrupted compactions. A compacted segment is installed if the recovery point lists
+   * it, and deleted otherwise.
    */
   private void finishSwaps(RecoveryPoint recoveryPoint) {
-    for (String name : NumberedFiles.list(disk, folder)) {
+    for (String name : NumberedFiles.list(disk, directory)) {
       if (name.endsWith(SegmentWriter.SWAP)) {
         String[] parts = name.split("\\.");
         long base = Long.parseLong(parts[0]);
         int version = Integer.parseInt(parts[2]);
         if (recoveryPoint.segments().stream()
             .anyMatch(s -> s.base() == base && s.version() == version)) {
-          Segment.finishTakeOver(disk, folder + "/" + Segment.name(base), folder + "/" + name);
+          Segment.completeSwap(disk, directory + "/" + Segment.name(base), directory + "/" + name);
           continue;
         }
         if (recoveryPointFiles.areDamaged()) {
-          damageQuarantine.file(name); // the log may need it: no recovery point tells
+          damageQuarantine.file(name); // without a recovery point, the log may still need it
         }
       }
       if (name.endsWith(SegmentWriter.SWAP) || name.endsWith(SegmentWriter.CLEANED)) {
-        disk.delete(folder + "/" + name);
+        disk.delete(directory + "/" + name);
       }
     }
   }
 
   private List<Long> segmentBases() {
-    return disk.list(folder).stream()
+    return disk.list(directory).stream()
         .filter(n -> n.endsWith(".log"))
         .map(n -> Long.valueOf(n.substring(0, n.length() - 4)))
         .toList();
   }
 
-  /** The recovery point of a log that has not written one yet. */
-  private static RecoveryPoint beforeAll(long start) {
+  /** Returns the initial recovery point for a log that has not written one yet. */
+  private static RecoveryPoint initialRecoveryPoint(long start) {
     return new RecoveryPoint(
         0,
         EpochHistory.emptyAt(start),
@@ -251,33 +257,33 @@ public final class LogRecovery {
   }
 
   /**
-   * Loads what the recovery point describes. If records before it turn out to be damaged, the
-   * recovery point is lowered by one segment at a time until the scan covers them.
+   * Loads the state that the recovery point describes. If records below it turn out to be corrupt,
+   * the recovery point is lowered one segment at a time until the scan covers them.
    */
-  private RecoveryPoint restored(RecoveryPoint known, List<Long> bases) {
+  private RecoveryPoint restoreOrLower(RecoveryPoint known, List<Long> bases) {
     try {
       restore(known, bases);
-      if (goesOn(segments.getLast())) {
-        segments.getLast().needIndexes(settings);
+      if (hasMoreData(segments.getLast())) {
+        segments.getLast().loadIndexes(settings);
       }
       return known;
     } catch (DiskException e) {
       Optional<RecoveryPoint.Extent> last =
           known.segments().reversed().stream().filter(s -> s.sizeBytes() > 0).findFirst();
       if (!e.isCorrupt() || e.unreadable().isPresent() || last.isEmpty()) {
-        throw e; // the content of the records is not the cause
+        throw e; // not caused by corrupt records
       }
       segments.forEach(Segment::closeFile);
       segments.clear();
       leftovers.clear();
       RecoveryPoint lower =
-          lowered(known.before(last.get().base()), String.valueOf(e.getMessage()));
-      return restored(lower, segmentBases());
+          lowerRecoveryPoint(known.before(last.get().base()), String.valueOf(e.getMessage()));
+      return restoreOrLower(lower, segmentBases());
     }
   }
 
-  /** Whether data follows that must be scanned, and so added to the indexes. */
-  private static boolean goesOn(Segment segment) {
+  /** Returns whether more data follows that must be scanned and added to the indexes. */
+  private static boolean hasMoreData(Segment segment) {
     ByteBuffer next = read(segment.file(), segment.sizeBytes(), BatchFormat.HEADER_BYTES);
     while (next.hasRemaining()) {
       if (next.get() != 0) {
@@ -293,11 +299,11 @@ public final class LogRecovery {
     List<RecoveryPoint.Extent> flushed = recoveryPoint.segments();
     for (long base : bases) {
       if (base < flushed.getFirst().base()) {
-        leftovers.add(Segment.empty(disk, folder, base));
+        leftovers.add(Segment.empty(disk, directory, base));
       } else if (base < recoveryPoint.last().base()
           && flushed.stream().noneMatch(s -> s.base() == base)) {
         if (isCompacted(base, flushed)) {
-          Segment.empty(disk, folder, base).delete();
+          Segment.empty(disk, directory, base).delete();
           continue;
         }
         damageQuarantine.file(
@@ -307,18 +313,20 @@ public final class LogRecovery {
     for (RecoveryPoint.Extent extent : flushed) {
       boolean last = Identity.same(extent, recoveryPoint.last());
       Segment segment =
-          last ? Segment.at(disk, folder, recoveryPoint) : Segment.closed(disk, folder, extent);
+          last
+              ? Segment.at(disk, directory, recoveryPoint)
+              : Segment.closed(disk, directory, extent);
       segments.add(segment);
     }
     if (recoveryPoint.producers() > 0) {
       producers =
-          IndexVerification.reading(
+          IndexVerification.readWithIndexRetry(
               segments,
               () -> new ProducerReplay(snapshots, segments, settings).until(recoveryPoint.end()));
     }
   }
 
-  /** Whether compaction has merged the segment into the one before it. */
+  /** Returns whether compaction has merged the segment into the preceding segment. */
   private static boolean isCompacted(long base, List<RecoveryPoint.Extent> segments) {
     int version = 0;
     for (RecoveryPoint.Extent segment : segments) {
@@ -327,7 +335,7 @@ public final class LogRecovery {
     return version > 0;
   }
 
-  /** Reads the rest of a segment, and cuts it at the first batch that is not valid. */
+  /** Reads the rest of a segment and truncates it at the first invalid batch. */
   private void scan(Segment segment) {
     DiskFile file = segment.file();
     long fileBytes = file.size();
@@ -356,7 +364,7 @@ public final class LogRecovery {
       if (verdict != EpochCheck.Verdict.VALID) {
         break;
       }
-      writeAgain(file, segment.sizeBytes(), chunk.slice(at, size));
+      rewrite(file, segment.sizeBytes(), chunk.slice(at, size));
       segment.noteBatch(chunk, at, settings);
       history =
           history.append(BatchFormat.leaderEpoch(chunk, at), BatchFormat.endOffset(chunk, at));
@@ -372,29 +380,33 @@ public final class LogRecovery {
           case VALID ->
               end < fileBytes
                   && hasNonZero(file, end, fileBytes)
-                  && !TornWrite.explains(file, end, history.end());
+                  && !TornWrite.isTornWrite(file, end, history.end());
         };
     if (isDamaged) {
       damaged(
           "%s is damaged at byte %d, offset %d"
               .formatted(Segment.name(segment.base()), end, history.end()));
-      damageQuarantine.tail(Segment.name(segment.base()), file, end);
+      damageQuarantine.quarantineTail(Segment.name(segment.base()), file, end);
     }
-    cutTail(segment, file, fileBytes);
+    truncateTail(segment, file, fileBytes);
   }
 
   /**
-   * Writes a batch again that may exist only in the page cache. If a flush failed before the stop,
-   * the system may take it for written, and the next flush would succeed without writing it.
+   * Rewrites a batch that may exist only in the page cache. If a flush failed before the shutdown,
+   * the operating system may consider the pages clean, and the next flush would succeed without
+   * writing them.
    */
-  private static void writeAgain(DiskFile file, long position, ByteBuffer batch) {
+  private static void rewrite(DiskFile file, long position, ByteBuffer batch) {
     file.write(position, batch);
   }
 
-  /** The segment's index as of the recovery point, and what was scanned past it so far. */
+  /**
+   * Returns the segment's aborted transaction index as of the recovery point, plus the entries
+   * scanned since.
+   */
   private AbortedIndex abortedOf(Segment segment) {
     var replay = new ProducerReplay(snapshots, segments, settings);
-    return IndexVerification.reading(
+    return IndexVerification.readWithIndexRetry(
         segments, () -> AbortedReplay.indexOf(segment, replay, checkpointEnd));
   }
 
@@ -415,7 +427,9 @@ public final class LogRecovery {
             () -> epochAt(file, nextAt, nextOffset)));
   }
 
-  /** The epoch of the batch at {@code position}; empty if its header is missing or torn. */
+  /**
+   * Returns the epoch of the batch at {@code position}, or empty if its header is missing or torn.
+   */
   private static OptionalInt epochAt(DiskFile file, long position, long baseOffset) {
     ByteBuffer header = read(file, position, BatchFormat.HEADER_BYTES);
     return header.limit() == BatchFormat.HEADER_BYTES
@@ -425,15 +439,15 @@ public final class LogRecovery {
   }
 
   /**
-   * Zeros written ahead may be removed without a flush. Anything else must be durably gone before
-   * new records are appended there.
+   * Truncates the file after the last valid batch. Preallocated zeros may be removed without a
+   * flush; any other data must be removed durably before new records are appended.
    */
-  private static void cutTail(Segment segment, DiskFile file, long fileBytes) {
+  private static void truncateTail(Segment segment, DiskFile file, long fileBytes) {
     long end = segment.sizeBytes();
     segment.allocated(end);
     if (end < fileBytes) {
       if (hasNonZero(file, end, fileBytes)) {
-        DurableTruncation.through(file, end);
+        DurableTruncation.truncateSync(file, end);
       } else {
         file.resize(end);
       }
@@ -462,7 +476,11 @@ public final class LogRecovery {
   }
 
   private static ByteBuffer read(DiskFile file, long position, long bytes) {
-    Check.that(bytes <= Integer.MAX_VALUE, "chunk of %d bytes (at %d)", bytes, position);
+    Check.that(
+        bytes <= Integer.MAX_VALUE,
+        "read of %d bytes at position %d is too large",
+        bytes,
+        position);
     ByteBuffer chunk = ByteBuffer.allocate((int) bytes);
     file.read(position, chunk);
     return chunk.flip();

@@ -4,8 +4,8 @@ import io.dure.base.Disk;
 import java.util.List;
 
 /**
- * The numbers in names of files, in ASCII digits. Brokers of earlier releases wrote them in the
- * digits of the system's language, Arabic ones for example, and found nothing when that changed.
+ * Normalizes the numbers in file names to ASCII digits. Earlier releases used the digits of the
+ * system locale, such as Arabic digits, and could not find the files after the locale changed.
  */
 public final class NumberedFiles {
   private static final String ASIDE = ".aside";
@@ -13,29 +13,29 @@ public final class NumberedFiles {
   private NumberedFiles() {}
 
   /**
-   * Names in a folder, after files with other digits got theirs. Where a file of that name is there
-   * already, it is the newer one, and the other is set aside.
+   * Lists a directory after renaming files with non-ASCII digits. If a file with the ASCII name
+   * already exists, it is the newer file, and the other file is moved aside.
    */
-  public static List<String> list(Disk disk, String folder) {
-    List<String> names = disk.list(folder);
-    if (names.stream().noneMatch(NumberedFiles::hasOtherDigits)) {
+  public static List<String> list(Disk disk, String directory) {
+    List<String> names = disk.list(directory);
+    if (names.stream().noneMatch(NumberedFiles::hasNonAsciiDigits)) {
       return names;
     }
     for (String name : names) {
-      if (hasOtherDigits(name)) {
-        String path = folder + "/" + inAscii(name);
-        disk.rename(folder + "/" + name, disk.exists(path) ? path + ASIDE : path);
+      if (hasNonAsciiDigits(name)) {
+        String path = directory + "/" + toAscii(name);
+        disk.rename(directory + "/" + name, disk.exists(path) ? path + ASIDE : path);
       }
     }
-    disk.flushFolder(folder);
-    return disk.list(folder);
+    disk.flushDirectory(directory);
+    return disk.list(directory);
   }
 
-  private static boolean hasOtherDigits(String name) {
+  private static boolean hasNonAsciiDigits(String name) {
     return name.codePoints().anyMatch(each -> each >= 0x80 && Character.isDigit(each));
   }
 
-  private static String inAscii(String name) {
+  private static String toAscii(String name) {
     return name.codePoints()
         .map(each -> Character.isDigit(each) ? '0' + Character.digit(each, 10) : each)
         .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)

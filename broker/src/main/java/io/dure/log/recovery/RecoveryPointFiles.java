@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The two files that hold a log's recovery points; the newer valid one counts. One of them is known
- * to be durable and is not touched. The other is overwritten, at first without a flush, since
- * losing it only makes a recovery longer. Once it has been flushed, the files change roles. Before
- * a log is cut below its recovery point, a lower one must be written with {@link
- * #writeBothThrough}.
+ * The two files that hold a log's recovery points; the newer valid file is used. One of them is
+ * known to be durable and is not modified. The other is overwritten, at first without a flush,
+ * since losing it only makes a recovery longer. Once it has been flushed, the files swap roles.
+ * Before a log is truncated below its recovery point, a lower one must be written with {@link
+ * #writeBothSync}.
  *
  * <pre>
  *   Written ── flush taken by a ticket ─▶ Flushing (no writes) ── ticket ran ─▶ durable; the other is written next
@@ -22,23 +22,23 @@ public final class RecoveryPointFiles {
   private static final long NONE = -1;
 
   private final Disk disk;
-  private final String folder;
+  private final String directory;
   private int scratch;
   private long inScratch = NONE;
-  private boolean flushWanted;
+  private boolean flushRequested;
   private boolean flushing;
-  private boolean foundInDoubt;
+  private boolean loadedPointUnflushed;
 
-  public RecoveryPointFiles(Disk disk, String folder) {
+  public RecoveryPointFiles(Disk disk, String directory) {
     this.disk = disk;
-    this.folder = folder;
+    this.directory = directory;
   }
 
   /**
-   * Loads the newest recovery point. It may exist only in the page cache, so it must be flushed
-   * before the other file is overwritten. It is also written again: if its flush failed in an
-   * earlier process, the system may take it for written. That changes no byte, so a power cut
-   * meanwhile does no harm.
+   * Loads the latest recovery point. It may exist only in the page cache, so it must be flushed
+   * before the other file is overwritten. It is also rewritten, because if its flush failed in an
+   * earlier process, the operating system may consider its pages clean. The content is identical,
+   * so a power loss during the rewrite is harmless.
    */
   Optional<RecoveryPoint> load() {
     Optional<RecoveryPoint> zero = read(name(0));
@@ -49,22 +49,25 @@ public final class RecoveryPointFiles {
     if (newest.isPresent()) {
       scratch = first ? 0 : 1;
       write(newest.get());
-      flushWanted = true;
-      foundInDoubt = true;
+      flushRequested = true;
+      loadedPointUnflushed = true;
     }
     return newest;
   }
 
   /**
-   * Whether the recovery point that {@link #load} found has not been flushed since. After a power
-   * cut the other file may then be the newer one, with a recovery point that is too high, from
-   * before a cut that failed.
+   * Returns whether the recovery point found by {@link #load} has not been flushed since. In that
+   * case, after a power loss, the other file may be the newer one and contain a recovery point that
+   * is too high because it predates a failed truncation.
    */
-  public boolean doubtsFound() {
-    return foundInDoubt;
+  public boolean isLoadedPointUnflushed() {
+    return loadedPointUnflushed;
   }
 
-  /** Whether both files are unreadable. As one of them was durable, that is damage. */
+  /**
+   * Returns whether both files are unreadable. This indicates corruption, because one of them was
+   * durable.
+   */
   boolean areDamaged() {
     return disk.exists(name(0))
         && disk.exists(name(1))
@@ -83,9 +86,12 @@ public final class RecoveryPointFiles {
     }
   }
 
-  /** Whether a recovery point may be written now; otherwise wait for the next flush. */
+  /**
+   * Returns whether a recovery point may be written now. If not, the caller must wait for the next
+   * flush.
+   */
   public boolean mayWrite() {
-    return !flushWanted && !flushing;
+    return !flushRequested && !flushing;
   }
 
   /** Writes without flushing. */
@@ -93,37 +99,37 @@ public final class RecoveryPointFiles {
     writeScratch(recoveryPoint).close();
   }
 
-  public void wantFlush() {
-    flushWanted = true;
+  public void requestFlush() {
+    flushRequested = true;
   }
 
-  public boolean wantsFlush() {
-    return flushWanted;
+  public boolean isFlushRequested() {
+    return flushRequested;
   }
 
   /**
-   * Returns the file to flush. Its folder must be flushed, too; then {@link #flushed} must be
-   * called.
+   * Returns the file to flush. The caller must also flush its directory and then call {@link
+   * #flushed}.
    */
   public DiskFile beginFlush() {
-    flushWanted = false;
+    flushRequested = false;
     flushing = true;
     return disk.open(name(scratch));
   }
 
-  /** The sequence number of the recovery point that is being flushed. */
+  /** Returns the sequence number of the recovery point that is being flushed. */
   public long flushingSequence() {
     return inScratch;
   }
 
   /**
-   * Records a successful flush. Returns whether it has made the recovery point with this number
-   * durable.
+   * Records a successful flush. Returns whether it made the recovery point with this sequence
+   * number durable.
    */
   public boolean flushed(long sequence) {
     if (flushing && inScratch == sequence) {
       flushing = false;
-      foundInDoubt = false;
+      loadedPointUnflushed = false;
       scratch = 1 - scratch;
       inScratch = NONE;
       return true;
@@ -132,32 +138,32 @@ public final class RecoveryPointFiles {
   }
 
   /** Writes a recovery point, and blocks until it is durable. */
-  public void writeThrough(RecoveryPoint recoveryPoint) {
+  public void writeSync(RecoveryPoint recoveryPoint) {
     if (!mayWrite()) {
       try (DiskFile file = disk.open(name(scratch))) {
         file.flush();
       }
-      disk.flushFolder(folder);
+      disk.flushDirectory(directory);
       scratch = 1 - scratch;
-      flushWanted = false;
+      flushRequested = false;
       flushing = false;
-      foundInDoubt = false;
+      loadedPointUnflushed = false;
     }
     try (DiskFile file = writeScratch(recoveryPoint)) {
       file.flush();
     }
-    disk.flushFolder(folder);
+    disk.flushDirectory(directory);
     scratch = 1 - scratch;
     inScratch = NONE;
   }
 
   /**
-   * As {@link #writeThrough}, to both files: if one is damaged later, the other must not describe
-   * records that were cut or deleted.
+   * Like {@link #writeSync}, but writes both files, so that if one is corrupted later, the other
+   * does not describe truncated or deleted records.
    */
-  public void writeBothThrough(RecoveryPoint recoveryPoint) {
-    writeThrough(recoveryPoint);
-    writeThrough(recoveryPoint);
+  public void writeBothSync(RecoveryPoint recoveryPoint) {
+    writeSync(recoveryPoint);
+    writeSync(recoveryPoint);
   }
 
   private DiskFile writeScratch(RecoveryPoint recoveryPoint) {
@@ -172,6 +178,6 @@ public final class RecoveryPointFiles {
   }
 
   private String name(int slot) {
-    return folder + "/" + NAME + slot;
+    return directory + "/" + NAME + slot;
   }
 }

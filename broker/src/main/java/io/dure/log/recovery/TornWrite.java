@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Distinguishes a write that a power cut has left unfinished from damage. A disk writes whole
- * sectors, and a log is written where there were zeros, or nothing, before. So if a batch did not
- * reach the disk in full, one of its sectors is still zeros or past the file's end. Any other
- * invalid batch has changed since it was flushed.
+ * Distinguishes a write interrupted by a power loss from corruption. A disk writes whole sectors,
+ * and a log is written over zeros or past the end of the file. If a batch did not fully reach the
+ * disk, one of its sectors is therefore still zero or past the end of the file. Any other invalid
+ * batch was corrupted after it was flushed.
  */
 final class TornWrite {
   private static final int SECTOR_BYTES = 512;
@@ -19,11 +19,12 @@ final class TornWrite {
   private TornWrite() {}
 
   /**
-   * Whether the bytes at {@code start} may be the rest of a batch that was never acknowledged.
+   * Returns whether the bytes at {@code start} may be the remains of a batch that was never
+   * acknowledged.
    *
-   * @param expectedOffset the base offset that a batch there must have
+   * @param expectedOffset the expected base offset of a batch at that position
    */
-  static boolean explains(DiskFile file, long start, long expectedOffset) {
+  static boolean isTornWrite(DiskFile file, long start, long expectedOffset) {
     long fileBytes = file.size();
     ByteBuffer header = read(file, start, BatchFormat.HEADER_BYTES);
     if (header.limit() == 0 || header.get(0) == DurableTruncation.NO_BATCH) {
@@ -37,15 +38,15 @@ final class TornWrite {
       end = start + BatchFormat.sizeBytes(header, 0);
     }
     return (end > fileBytes || hasUnwrittenSector(file, start, end, expectedOffset))
-        && !isWhole(file, start, expectedOffset);
+        && !isComplete(file, start, expectedOffset);
   }
 
   /**
-   * Whether the batch is complete, and only its length is wrong: the checksum matches the bytes up
-   * to some position where the next batch follows, or nothing. No checksum covers the length, and a
-   * batch that seems too long looks unfinished.
+   * Returns whether the batch is complete and only its length is corrupt, that is, the checksum
+   * matches the bytes up to a position that is followed by the next batch or by no data. The
+   * checksum does not cover the length, and a batch whose length is too large looks incomplete.
    */
-  private static boolean isWhole(DiskFile file, long start, long offset) {
+  private static boolean isComplete(DiskFile file, long start, long offset) {
     ByteBuffer header = read(file, start, BatchFormat.HEADER_BYTES);
     if (header.limit() < BatchFormat.HEADER_BYTES
         || hasUnwrittenSector(file, start, start + BatchFormat.HEADER_BYTES, offset)) {
@@ -65,15 +66,15 @@ final class TornWrite {
         crc.update(chunk.get());
       }
       chunkAt += chunk.limit();
-      if (isZero(chunk.flip())) { // written ahead, or the file ends
+      if (isZero(chunk.flip())) { // preallocated space or the end of the file
         return crc.getValue() == wanted && endsAt(file, chunkAt, nextOffset);
       }
     }
   }
 
   /**
-   * Whether the next batch follows there, or nothing. Without this, the checksum might match a part
-   * of a long torn write by chance.
+   * Returns whether the position is followed by the next batch or by no data. Without this check,
+   * the checksum might match part of a long torn write by chance.
    */
   private static boolean endsAt(DiskFile file, long position, long nextOffset) {
     ByteBuffer next = read(file, position, Long.BYTES);
@@ -83,8 +84,9 @@ final class TornWrite {
   }
 
   /**
-   * A batch may begin so late in a sector that only leading zeros of its offset stand there. That
-   * sector reads the same whether it was written or not, so it explains nothing.
+   * A batch may start so late in a sector that the sector contains only the leading zeros of its
+   * offset. Such a sector reads the same whether or not it was written, so it is not evidence of a
+   * torn write.
    */
   private static boolean hasUnwrittenSector(DiskFile file, long start, long end, long offset) {
     long inFirst = SECTOR_BYTES - start % SECTOR_BYTES;

@@ -1,16 +1,16 @@
 package io.dure.log.recovery;
 
 /**
- * Judges the leader epochs of batches that no {@link EpochFile} covers: those written at storage
- * version 0, and those whose file was lost. Nothing proves such an epoch, so it is accepted if it
- * is plausible.
+ * Validates the leader epochs of batches that no {@link EpochFile} covers, because they were
+ * written at storage version 0 or the file was lost. Such an epoch cannot be verified, so it is
+ * accepted if it is plausible.
  *
- * @param adoptedEpoch the newest epoch that the replica is known to have adopted, or -1
+ * @param adoptedEpoch the latest epoch that the replica is known to have adopted, or -1
  */
 record UnrecordedEpochs(int adoptedEpoch) {
   /**
-   * How far the epoch of a batch may be above the adopted one: more leader changes than one power
-   * cut can erase.
+   * The maximum amount by which a batch's epoch may exceed the adopted epoch. It is larger than the
+   * number of leader changes that a single power loss can erase.
    */
   private static final long MAX_EPOCHS_AHEAD = 1_000;
 
@@ -21,8 +21,8 @@ record UnrecordedEpochs(int adoptedEpoch) {
   }
 
   /**
-   * Whether the batch starts an epoch, and the next one has an earlier epoch that fits the log
-   * before both. Either of the two may be the damaged one.
+   * Returns whether the batch starts an epoch and the next batch has an earlier epoch that is
+   * consistent with the preceding log. Either batch may be the corrupt one.
    */
   private static boolean isContradicted(EpochCheck.Batch batch) {
     if (batch.epoch() == batch.previousEpoch()) {

@@ -1,4 +1,6 @@
-/** Restores a log after any kind of stop, and distinguishes a torn write from damage. */
+/**
+ * Recovers a log after a clean or unclean shutdown, and distinguishes torn writes from corruption.
+ */
 @NullMarked
 package io.dure.log.recovery;
 

@@ -9,18 +9,18 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The transactions whose abort marker is in one segment, in Kafka's format: each entry has a
- * version, the producer id, the transaction's first offset, the marker's offset and the last stable
- * offset at that time. Ordered by marker. The other indexes are hints, but this one must be
- * complete: without an entry, a reader would see aborted records. So the recovery point has the
- * number of entries and their checksum. If the file does not match, the entries are found again
- * from the batches ({@link AbortedReplay}).
+ * The transactions whose abort marker is in a segment, in Kafka's format. Each entry contains a
+ * version, the producer ID, the transaction's first offset, the marker's offset and the last stable
+ * offset at that time. Entries are ordered by marker offset. Unlike the other indexes, which are
+ * hints, this index must be complete, because a missing entry would expose aborted records to
+ * readers. The recovery point therefore stores the number of entries and their checksum. If the
+ * file does not match, the entries are rebuilt from the batches ({@link AbortedReplay}).
  */
 public final class AbortedIndex {
   static final int ENTRY_BYTES = 34;
   private static final short VERSION = 0;
 
-  /** How many entries there are, and a CRC-32C that covers all of them. */
+  /** The number of entries and a CRC-32C that covers all of them. */
   record Checksum(int count, int crc) {
     static final Checksum NONE = new Checksum(0, 0);
   }
@@ -51,7 +51,7 @@ public final class AbortedIndex {
   }
 
   /** Removes the transactions whose marker is at or past {@code endOffset}. */
-  void cut(long endOffset) {
+  void truncateTo(long endOffset) {
     int kept = entries.size();
     while (kept > 0 && entries.get(kept - 1).lastOffset() >= endOffset) {
       kept--;
@@ -68,8 +68,8 @@ public final class AbortedIndex {
   }
 
   /**
-   * Adds to {@code found} the aborted transactions that a reader of {@code from} (inclusive) to
-   * {@code end} (exclusive) has to skip. Returns whether no later segment can have more of them.
+   * Adds to {@code found} the aborted transactions that a read from {@code from} (inclusive) to
+   * {@code end} (exclusive) must skip. Returns true if later segments cannot contain any more.
    */
   public boolean collect(long from, long end, List<AbortedTxn> found) {
     for (AbortedTxn each : entries) {
@@ -83,7 +83,9 @@ public final class AbortedIndex {
     return false;
   }
 
-  /** Loads the index; empty if the file does not begin with exactly the expected entries. */
+  /**
+   * Loads the index. Returns empty if the file does not start with exactly the expected entries.
+   */
   static Optional<AbortedIndex> load(DiskFile file, Checksum expected) {
     ByteBuffer bytes = ByteBuffer.allocate(expected.count() * ENTRY_BYTES);
     if (file.size() < bytes.capacity() || file.read(0, bytes) < bytes.capacity()) {
@@ -100,12 +102,12 @@ public final class AbortedIndex {
     return index.sum().equals(expected) ? Optional.of(index) : Optional.empty();
   }
 
-  /** Whether the file has to be written again. */
+  /** Returns whether the file is out of date. */
   boolean isStale() {
     return written < entries.size() || rewrite;
   }
 
-  /** Writes the entries that the file lacks, without a flush. */
+  /** Writes the entries that are missing from the file, without flushing. */
   void write(DiskFile file) {
     file.write((long) written * ENTRY_BYTES, encoded(entries.subList(written, entries.size())));
     if (file.size() > (long) entries.size() * ENTRY_BYTES) {
@@ -124,7 +126,7 @@ public final class AbortedIndex {
     return bytes.flip();
   }
 
-  /** The checksum of these entries, chained to the checksum of all entries before them. */
+  /** Returns the checksum of these entries, chained to the checksum of all preceding entries. */
   private static int crcOf(List<AbortedTxn> some, int before) {
     var sum = new CRC32C();
     sum.update(ByteBuffer.allocate(4).putInt(before).flip());

@@ -8,14 +8,15 @@ import io.dure.log.format.EpochHistory;
 import java.nio.ByteBuffer;
 
 /**
- * Iterates over the batch headers (and whole transaction markers) of a segment file, between two
- * batch boundaries. Everything there was written whole and is below the log's end, so a malformed
- * batch is reported as corruption.
+ * Iterates over the batch headers (and complete transaction markers) of a segment file between two
+ * batch boundaries. All data in that range was written completely and is below the log end offset,
+ * so a malformed batch is reported as corruption.
  *
- * <p>The checksum of a batch covers neither its base offset nor its length. The cursor proves both
- * by chaining: it starts where the offset is known from another source, and each batch must begin
- * at the offset where the previous one ends. So {@link #next} proves the base offset of the new
- * batch and the end of the previous one; {@link #verifyEnd} proves the end of the last one.
+ * <p>The checksum of a batch covers neither its base offset nor its length. The cursor verifies
+ * both by chaining: it starts at a position whose offset is known from another source, and each
+ * batch must start at the offset where the previous batch ends. {@link #next} thus verifies the
+ * base offset of the new batch and the end of the previous batch; {@link #verifyEnd} verifies the
+ * end of the last batch.
  */
 public final class BatchCursor {
   /** The size of the first read, which covers the default distance between index entries. */
@@ -45,7 +46,7 @@ public final class BatchCursor {
   private int at;
 
   /**
-   * @param baseOffset the offset at which the batch at {@code start} must begin
+   * @param baseOffset the expected base offset of the batch at {@code start}
    */
   public BatchCursor(DiskFile file, long start, long limit, long baseOffset) {
     this.file = file;
@@ -57,7 +58,9 @@ public final class BatchCursor {
     this.nextOffset = baseOffset;
   }
 
-  /** Starts at an index entry, which has the last offset (inclusive) of its batch. */
+  /**
+   * Creates a cursor at an index entry, which contains the last offset (inclusive) of its batch.
+   */
   static BatchCursor atIndexEntry(DiskFile file, long start, long limit, long lastOffset) {
     var cursor = new BatchCursor(file, start, limit, 0);
     cursor.fill(FIRST_READ_BYTES);
@@ -65,7 +68,7 @@ public final class BatchCursor {
     return cursor;
   }
 
-  /** Moves to the next batch; false when there is none before the limit. */
+  /** Advances to the next batch. Returns false if no batch remains before the limit. */
   public boolean next() {
     if (next >= limit) {
       return false;
@@ -81,16 +84,16 @@ public final class BatchCursor {
     at = (int) (position - chunkStart);
     if (BatchFormat.isControl(chunk, at)
         && !isBuffered(position + BatchFormat.sizeBytes(chunk, at))) {
-      fill(FIRST_READ_BYTES); // a marker's content is after its header, and far smaller than this
+      fill(FIRST_READ_BYTES); // a marker's content follows its header and is much smaller than this
       at = 0;
     }
-    demand(BatchCheck.headerFlaw(chunk, at, limit - position, nextOffset));
+    throwIfCorrupt(BatchCheck.headerFlaw(chunk, at, limit - position, nextOffset));
     next = position + BatchFormat.sizeBytes(chunk, at);
     nextOffset = endOffset();
     return true;
   }
 
-  /** Moves forward to the batch that holds {@code offset}, which must lie before the limit. */
+  /** Advances to the batch that contains {@code offset}, which must be before the limit. */
   public BatchCursor seek(long offset) {
     while (next()) {
       if (endOffset() > offset) {
@@ -113,11 +116,11 @@ public final class BatchCursor {
     chunk.flip();
     chunkStart = position;
     if (chunk.limit() < BatchFormat.HEADER_BYTES) {
-      demand("a batch header is cut off");
+      throwIfCorrupt("incomplete batch header");
     }
   }
 
-  private void demand(String flaw) {
+  private void throwIfCorrupt(String flaw) {
     if (!flaw.isEmpty()) {
       throw corrupt(file, position, flaw);
     }
@@ -130,14 +133,15 @@ public final class BatchCursor {
             + position
             + ": "
             + flaw
-            + "; it was written and flushed whole, so the device or somebody changed it since");
+            + "; the data was written and flushed completely, so it was changed later by a"
+            + " device fault or another program");
   }
 
   public long position() {
     return position;
   }
 
-  /** The byte position after this batch. */
+  /** Returns the file position after this batch. */
   public long nextPosition() {
     return next;
   }
@@ -154,14 +158,17 @@ public final class BatchCursor {
     return BatchFormat.maxTimestamp(chunk, at);
   }
 
-  /** Throws if the batch has another leader epoch than the log has recorded for its offsets. */
+  /**
+   * Throws if the batch's leader epoch differs from the epoch that the log has recorded for its
+   * offsets.
+   */
   public void verifyEpoch(EpochHistory history) {
-    demand(BatchCheck.epochFlaw(chunk, at, history));
+    throwIfCorrupt(BatchCheck.epochFlaw(chunk, at, history));
   }
 
   /**
-   * Throws unless the length and the end offset of this batch are right. What follows the batch
-   * usually confirms them; if the next header is the damaged one, the checksum does.
+   * Throws unless the length and end offset of this batch are correct. They are usually confirmed
+   * by the next header; if that header is corrupt, the checksum is used instead.
    *
    * @param offsetAtLimit the end offset (exclusive) of the last batch before the limit
    */
@@ -171,7 +178,8 @@ public final class BatchCursor {
         verify();
       }
     } else if (nextOffset != offsetAtLimit) {
-      demand("the last batch ends at offset " + nextOffset + ", not at " + offsetAtLimit);
+      throwIfCorrupt(
+          "the last batch ends at offset " + nextOffset + " instead of " + offsetAtLimit);
     }
   }
 
@@ -185,8 +193,7 @@ public final class BatchCursor {
   }
 
   /**
-   * Throws if the batch does not match its checksum: a device may have changed a header so that it
-   * still looks like one.
+   * Throws if the batch does not match its checksum. A corrupt header may still appear well formed.
    */
   public void verify() {
     int size = (int) (next - position);
@@ -202,13 +209,14 @@ public final class BatchCursor {
               && BatchFormat.crcMatches(whole.flip(), 0, size);
     }
     if (!matches) {
-      demand("the checksum of the batch at offset " + baseOffset() + " does not match");
+      throwIfCorrupt("the checksum of the batch at offset " + baseOffset() + " does not match");
     }
   }
 
   /**
-   * As {@link #verify}, within a bounded distance from where the cursor started. A search by time
-   * that starts at an index entry goes further only if the timestamps are out of order.
+   * Like {@link #verify}, but only within a bounded distance of the cursor's starting position. A
+   * timestamp search that starts at an index entry goes further only if the timestamps are out of
+   * order.
    */
   public void verifyIfNearStart() {
     if (position - start < NEAR_START_BYTES) {
@@ -217,8 +225,8 @@ public final class BatchCursor {
   }
 
   /**
-   * A buffer with the header of this batch, or with a whole marker, from index {@link #headerAt}
-   * on. Valid until the next call of {@link #next}.
+   * Returns a buffer that contains the header of this batch, or the complete marker, at index
+   * {@link #headerAt}. Valid until the next call to {@link #next}.
    */
   public ByteBuffer header() {
     return chunk;

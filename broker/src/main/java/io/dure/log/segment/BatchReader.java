@@ -6,7 +6,7 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
 import java.nio.ByteBuffer;
 
-/** Reads whole batches of a segment file one after the other, and verifies them. */
+/** Reads and verifies the complete batches of a segment file sequentially. */
 public final class BatchReader {
   private static final int CHUNK_BYTES = 256 << 10;
 
@@ -18,10 +18,10 @@ public final class BatchReader {
   private long offset;
 
   /**
-   * Reads from one batch boundary to another.
+   * Creates a reader between two batch boundaries.
    *
    * @param offset the base offset of the first batch
-   * @param history the log's epochs, which those of the batches must match
+   * @param history the log's epoch history, which the batches must match
    */
   public BatchReader(DiskFile file, int start, int limit, long offset, EpochHistory history) {
     this.file = file;
@@ -36,37 +36,37 @@ public final class BatchReader {
   }
 
   /**
-   * Returns the next batch in a buffer of its own, valid until the next call.
+   * Returns the next batch as a separate buffer that is valid until the next call.
    *
-   * @throws io.dure.base.DiskException if it is corrupt
+   * @throws io.dure.base.DiskException if the batch is corrupt
    */
   public ByteBuffer next() {
     if (chunk.remaining() < BatchFormat.HEADER_BYTES) {
       fill(BatchFormat.HEADER_BYTES);
     }
-    demand(BatchFormat.flaw(chunk, chunk.position(), (long) limit - position));
+    throwIfCorrupt(BatchFormat.flaw(chunk, chunk.position(), (long) limit - position));
     int size = (int) BatchFormat.sizeBytes(chunk, chunk.position());
     if (chunk.remaining() < size) {
       fill(size);
     }
     int at = chunk.position();
-    demand(BatchCheck.flaw(chunk, at, (long) limit - position, offset, history));
+    throwIfCorrupt(BatchCheck.flaw(chunk, at, (long) limit - position, offset, history));
     offset = BatchFormat.endOffset(chunk, at);
     chunk.position(at + size);
     position += size;
     return chunk.slice(at, size);
   }
 
-  private void fill(int least) {
-    chunk = ByteBuffer.allocate(Math.min(Math.max(least, CHUNK_BYTES), limit - position));
+  private void fill(int minBytes) {
+    chunk = ByteBuffer.allocate(Math.min(Math.max(minBytes, CHUNK_BYTES), limit - position));
     file.read(position, chunk);
     chunk.flip();
-    if (chunk.remaining() < least) {
-      demand("a batch is cut off");
+    if (chunk.remaining() < minBytes) {
+      throwIfCorrupt("incomplete batch");
     }
   }
 
-  private void demand(String flaw) {
+  private void throwIfCorrupt(String flaw) {
     if (!flaw.isEmpty()) {
       throw BatchCursor.corrupt(file, position, flaw);
     }

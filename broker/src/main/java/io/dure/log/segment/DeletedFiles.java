@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Open files that no segment uses any more, most of them deleted, cut off or compacted. They stay
- * open for a while for readers that hold a slice. Then they are closed, which frees their disk
- * space. A slower reader loses its connection, and its next request gets what the log holds by
- * then. Confined to the log's event loop.
+ * Open files that are no longer used by any segment, usually because of deletion, truncation or
+ * compaction. They stay open briefly for readers that hold a slice and are then closed, which frees
+ * their disk space. A slower reader loses its connection, and its next request reads the current
+ * contents of the log. Confined to the log's event loop.
  */
 public final class DeletedFiles {
   /**
-   * Milliseconds that a file stays open. Longer than a response waits in a connection's queue,
-   * unless the client has stopped reading.
+   * The time in milliseconds that a file stays open. It exceeds the time a response waits in a
+   * connection's queue, unless the client has stopped reading.
    */
   static final long HELD_MS = 10_000;
 
@@ -27,8 +27,8 @@ public final class DeletedFiles {
   }
 
   /**
-   * Closes the files that were held for long enough. The time counts from the first call after a
-   * file was added.
+   * Closes the files whose delay has elapsed. The delay starts at the first call after a file was
+   * added.
    */
   public void close(long nowMs) {
     held.removeIf(each -> {
@@ -46,7 +46,7 @@ public final class DeletedFiles {
     return fresh.isEmpty() && held.isEmpty();
   }
 
-  /** Closes all files, as the log is being closed. */
+  /** Closes all files when the log is closed. */
   public void closeAll() {
     fresh.forEach(DiskFile::close);
     held.forEach(each -> each.file().close());

@@ -4,22 +4,25 @@ import io.dure.base.DiskFile;
 import java.nio.ByteBuffer;
 
 /**
- * Truncates a segment's file so that the removed bytes cannot come back.
+ * Truncates a segment file so that the removed bytes cannot reappear.
  *
- * <p>A shorter file alone is no proof that the disk has it, too. If the process dies before the
- * flush, or the flush fails, the next process finds the file truncated in the page cache, and after
- * a power cut the old end is there again. So the file keeps its length until the flush has
- * succeeded, and a byte with which no batch begins marks the end of the data. If recovery finds
- * that byte, it truncates there again.
+ * <p>A shorter file does not prove that the truncation has reached the disk. If the process dies
+ * before the flush or the flush fails, the next process sees the truncated file in the page cache,
+ * but a power loss restores the old data. The file therefore keeps its length until the flush has
+ * succeeded, and the end of the data is marked with a byte that cannot start a batch. If recovery
+ * finds that byte, it repeats the truncation.
  */
 public final class DurableTruncation {
-  /** The mark. A batch begins with the highest byte of its base offset, which is never negative. */
+  /**
+   * The end marker. A batch starts with the most significant byte of its base offset, which is
+   * never negative.
+   */
   public static final byte NO_BATCH = -1;
 
   private DurableTruncation() {}
 
-  /** Blocks until nothing that was at {@code end} or after it can come back. */
-  public static void through(DiskFile file, long end) {
+  /** Blocks until the data at and after {@code end} is durably removed. */
+  public static void truncateSync(DiskFile file, long end) {
     long size = file.size();
     if (size > end) {
       file.write(end, ByteBuffer.wrap(new byte[] {NO_BATCH}));

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The files of one segment's indexes: of offsets, of times and of aborted transactions.
+ * The offset, time and aborted transaction index files of a segment.
  *
- * @param stem the path of the segment's files without their endings
+ * @param stem the path of the segment's files without the suffix
  */
 record IndexFiles(Disk disk, String stem) {
   private static final String OFFSETS = ".index";
@@ -21,9 +21,10 @@ record IndexFiles(Disk disk, String stem) {
   private static final List<String> ALL = List.of(OFFSETS, TIMES, ABORTED);
 
   /**
-   * How far the files can be trusted when they are loaded.
+   * The part of the index files that can be trusted when they are loaded.
    *
-   * @param exact whether exactly this many entries of a file are valid; otherwise all of them are
+   * @param exact whether exactly the given numbers of entries are valid; otherwise all entries are
+   *     valid
    */
   record Trust(boolean exact, int offsetEntries, int timeEntries) {
     static final Trust ALL = new Trust(false, 0, 0);
@@ -36,34 +37,37 @@ record IndexFiles(Disk disk, String stem) {
     }
   }
 
-  /** Loads the indexes of a segment of {@code sizeBytes}; empty if they have to be rebuilt. */
+  /** Loads the indexes of a segment of {@code sizeBytes}. Returns empty if they must be rebuilt. */
   Optional<Indexes> load(long base, int sizeBytes, Trust trust, LogSettings settings) {
     Indexes both = Indexes.empty(base);
-    int most = trust.exact() ? trust.offsetEntries() : Integer.MAX_VALUE;
-    int mostTimes = trust.exact() ? trust.timeEntries() : Integer.MAX_VALUE;
-    int least = trust.exact() ? most : sizeBytes > settings.indexIntervalBytes() ? 1 : 0;
-    int leastTimes = trust.exact() ? mostTimes : 0;
+    int maxOffsets = trust.exact() ? trust.offsetEntries() : Integer.MAX_VALUE;
+    int maxTimes = trust.exact() ? trust.timeEntries() : Integer.MAX_VALUE;
+    int minOffsets = trust.exact() ? maxOffsets : sizeBytes > settings.indexIntervalBytes() ? 1 : 0;
+    int minTimes = trust.exact() ? maxTimes : 0;
     if (trust.exact()) {
-      dropBeyond(most, OffsetIndex.ENTRY_BYTES, OFFSETS);
-      dropBeyond(mostTimes, TimeIndex.ENTRY_BYTES, TIMES);
+      dropBeyond(maxOffsets, OffsetIndex.ENTRY_BYTES, OFFSETS);
+      dropBeyond(maxTimes, TimeIndex.ENTRY_BYTES, TIMES);
     }
     boolean loaded =
-        load(OFFSETS, least, file -> both.offsets().load(file, least, most, sizeBytes))
-            && load(TIMES, leastTimes, file -> both.times().load(file, leastTimes, mostTimes));
+        load(
+                OFFSETS,
+                minOffsets,
+                file -> both.offsets().load(file, minOffsets, maxOffsets, sizeBytes))
+            && load(TIMES, minTimes, file -> both.times().load(file, minTimes, maxTimes));
     return loaded ? Optional.of(both) : Optional.empty();
   }
 
-  private boolean load(String ending, int leastEntries, Function<DiskFile, Boolean> loader) {
-    return disk.exists(stem + ending) ? read(ending, loader).orElse(false) : leastEntries == 0;
+  private boolean load(String suffix, int minEntries, Function<DiskFile, Boolean> loader) {
+    return disk.exists(stem + suffix) ? read(suffix, loader).orElse(false) : minEntries == 0;
   }
 
   /**
-   * Deletes the entries past the recovery point. They describe batches that may be gone, and must
-   * not reappear under a later recovery point.
+   * Deletes the entries past the recovery point. They describe batches that may have been lost and
+   * must not reappear under a later recovery point.
    */
-  private void dropBeyond(int entries, int entryBytes, String ending) {
-    if (disk.exists(stem + ending)) {
-      try (DiskFile index = disk.open(stem + ending)) {
+  private void dropBeyond(int entries, int entryBytes, String suffix) {
+    if (disk.exists(stem + suffix)) {
+      try (DiskFile index = disk.open(stem + suffix)) {
         if (index.size() > (long) entries * entryBytes) {
           index.resize((long) entries * entryBytes);
           index.flush();
@@ -72,27 +76,33 @@ record IndexFiles(Disk disk, String stem) {
     }
   }
 
-  /** Loads the aborted transactions; empty if their file is missing or does not match the sum. */
+  /**
+   * Loads the aborted transactions. Returns empty if the file is missing or does not match the
+   * checksum.
+   */
   Optional<AbortedIndex> loadAborted(AbortedIndex.Checksum sum) {
     return disk.exists(stem + ABORTED)
         ? read(ABORTED, file -> AbortedIndex.load(file, sum)).flatMap(found -> found)
         : Optional.empty();
   }
 
-  /** A file that the device cannot read is deleted, as its content can be rebuilt. */
-  private <T> Optional<T> read(String ending, Function<DiskFile, T> loader) {
-    try (DiskFile from = disk.open(stem + ending)) {
+  /**
+   * Reads an index file. If the device cannot read it, the file is deleted, because its content can
+   * be rebuilt.
+   */
+  private <T> Optional<T> read(String suffix, Function<DiskFile, T> loader) {
+    try (DiskFile from = disk.open(stem + suffix)) {
       return Optional.of(loader.apply(from));
     } catch (DiskException e) {
       if (e.unreadable().isEmpty()) {
         throw e;
       }
-      disk.delete(stem + ending);
+      disk.delete(stem + suffix);
       return Optional.empty();
     }
   }
 
-  /** Brings both files up to date, unflushed. */
+  /** Updates both files without flushing. */
   void write(Indexes both) {
     if (both.offsets().isStale() || both.times().isStale()) {
       try (DiskFile to = disk.open(stem + OFFSETS)) {
@@ -105,7 +115,8 @@ record IndexFiles(Disk disk, String stem) {
   }
 
   /**
-   * Brings the file up to date, unflushed. A segment gets one with its first aborted transaction.
+   * Updates the file without flushing. The file is created for the segment's first aborted
+   * transaction.
    */
   void write(AbortedIndex aborted) {
     if (aborted.isStale() && (aborted.sum().count() > 0 || disk.exists(stem + ABORTED))) {
@@ -115,18 +126,18 @@ record IndexFiles(Disk disk, String stem) {
     }
   }
 
-  /** Opens those that exist. */
+  /** Opens the index files that exist. */
   List<DiskFile> open() {
     List<DiskFile> files = new ArrayList<>(ALL.size());
-    for (String ending : ALL) {
-      if (disk.exists(stem + ending)) {
-        files.add(disk.open(stem + ending));
+    for (String suffix : ALL) {
+      if (disk.exists(stem + suffix)) {
+        files.add(disk.open(stem + suffix));
       }
     }
     return files;
   }
 
   void delete() {
-    ALL.forEach(ending -> disk.delete(stem + ending));
+    ALL.forEach(suffix -> disk.delete(stem + suffix));
   }
 }

@@ -29,8 +29,8 @@ record Indexes(OffsetIndex offsets, TimeIndex times) {
   }
 
   /**
-   * The largest timestamp of the batches that end at or before {@code endOffset}. Reads all headers
-   * after the last time index entry, and verifies that entry against its batch.
+   * Returns the largest timestamp of the batches that end at or before {@code endOffset}. Reads all
+   * headers after the last time index entry and verifies that entry against its batch.
    */
   TimedOffset largestBelow(long endOffset, DiskFile batches, int sizeBytes) {
     TimedOffset best = times.lastBelow(endOffset);

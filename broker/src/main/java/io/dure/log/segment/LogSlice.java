@@ -4,14 +4,14 @@ import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
 
 /**
- * Whole batches as bytes of one segment file; empty when {@code sizeBytes} is 0. The file stays
- * readable for as long as the slice is held, even when the segment is deleted meanwhile.
+ * A range of complete batches in a segment file; empty if {@code sizeBytes} is 0. The file stays
+ * readable while the slice is held, even if the segment is deleted.
  *
- * @param from offset of the first record of the first batch; may be below the offset asked for
- * @param end offset after the last record (exclusive)
+ * @param from the offset of the first record of the first batch; may be below the requested offset
+ * @param end the offset after the last record (exclusive)
  */
 public record LogSlice(DiskFile file, long position, int sizeBytes, long from, long end) {
-  /** Whether the slice is a single batch without records, which is a header only. */
+  /** Returns whether the slice is a single empty batch, which consists of a header only. */
   public boolean isEmptyBatch() {
     return sizeBytes == BatchFormat.HEADER_BYTES;
   }

@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A segment's sparse index from offsets to file positions, in Kafka's format: entries of 8 bytes,
- * the offset of a batch's last record relative to the segment's base, and the position of that
- * batch. Held in memory while in use; entries reach the file late and without a flush, since they
- * can be found again from the segment.
+ * A segment's sparse index from offsets to file positions, in Kafka's format. Each 8-byte entry
+ * contains the offset of a batch's last record relative to the segment's base offset, and the
+ * position of that batch. The index is held in memory while in use. Entries are written lazily and
+ * not flushed, because they can be rebuilt from the segment.
  */
 final class OffsetIndex {
   static final int ENTRY_BYTES = 8;
@@ -18,7 +18,7 @@ final class OffsetIndex {
   private int[] positions = new int[0];
   private int count;
   private int written;
-  private boolean cut;
+  private boolean truncate;
 
   OffsetIndex(long base) {
     this.base = base;
@@ -38,13 +38,19 @@ final class OffsetIndex {
     positions[count++] = position;
   }
 
-  /** Position of a batch at or before the one with {@code offset}: where to start walking. */
+  /**
+   * Returns the position from which to scan: that of a batch at or before the batch that contains
+   * {@code offset}.
+   */
   int positionBefore(long offset) {
     int i = lastAtOrBelow(offsets, offset - base);
     return i < 0 ? 0 : positions[i];
   }
 
-  /** A cursor that starts at {@link #positionBefore}, where the entry proves the offset. */
+  /**
+   * Returns a cursor that starts at {@link #positionBefore}, where the index entry provides the
+   * expected offset.
+   */
   BatchCursor cursorBefore(long offset, DiskFile batches, int sizeBytes) {
     int i = lastAtOrBelow(offsets, offset - base);
     return i < 0
@@ -66,26 +72,30 @@ final class OffsetIndex {
     return low - 1;
   }
 
-  /** The position of the last entry, or 0; the batches after it may have no entries. */
+  /**
+   * Returns the position of the last entry, or 0 if the index is empty. Later batches may not be
+   * indexed.
+   */
   int lastPosition() {
     return count == 0 ? 0 : positions[count - 1];
   }
 
-  void cut(long endOffset) {
+  void truncate(long endOffset) {
     int kept = lastAtOrBelow(offsets, endOffset - 1 - base) + 1;
     count = kept;
-    cut = true;
+    truncate = true;
     written = Math.min(written, kept);
   }
 
   /**
    * Loads the first entries of a file.
    *
-   * @return false, changing nothing, if there are fewer than {@code least} or they are not valid
+   * @return false, leaving the index unchanged, if there are fewer than {@code minEntries} entries
+   *     or they are invalid
    */
-  boolean load(DiskFile file, int least, int most, long segmentBytes) {
-    int entries = (int) Math.min(file.size() / ENTRY_BYTES, most);
-    if (entries < least) {
+  boolean load(DiskFile file, int minEntries, int maxEntries, long segmentBytes) {
+    int entries = (int) Math.min(file.size() / ENTRY_BYTES, maxEntries);
+    if (entries < minEntries) {
       return false;
     }
     ByteBuffer bytes = ByteBuffer.allocate(entries * ENTRY_BYTES);
@@ -109,12 +119,12 @@ final class OffsetIndex {
     return true;
   }
 
-  /** Whether the file has to be written again. */
+  /** Returns whether the file is out of date. */
   boolean isStale() {
-    return written < count || cut;
+    return written < count || truncate;
   }
 
-  /** Writes the entries that the file lacks, without a flush. */
+  /** Writes the entries that are missing from the file, without flushing. */
   void write(DiskFile file) {
     ByteBuffer bytes = ByteBuffer.allocate((count - written) * ENTRY_BYTES);
     for (int i = written; i < count; i++) {
@@ -125,6 +135,6 @@ final class OffsetIndex {
       file.resize((long) count * ENTRY_BYTES);
     }
     written = count;
-    cut = false;
+    truncate = false;
   }
 }

@@ -4,10 +4,10 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
 
 /**
- * Tracks which bytes of one segment are known to match their checksums: those that this process has
- * appended or recovered, and the range that was read last. Readers get their bytes directly from
- * the file, so all others are verified before that. The header fields that no checksum covers are
- * verified on every read, see {@link BatchCursor}. Confined to the log's event loop.
+ * Tracks which bytes of a segment are known to match their checksums: the bytes that this process
+ * has appended or recovered, and the most recently read range. Reads are served directly from the
+ * file, so all other bytes are verified first. Header fields that the checksum does not cover are
+ * verified on every read; see {@link BatchCursor}. Confined to the log's event loop.
  */
 public final class ReadCheck {
   private int appendedFrom;
@@ -18,24 +18,27 @@ public final class ReadCheck {
   private long readToOffset;
 
   /**
-   * @param appendedFrom the file position from which on this process has written everything
+   * @param appendedFrom the file position after which all data was written by this process
    */
   ReadCheck(int appendedFrom) {
     this.appendedFrom = appendedFrom;
   }
 
-  /** The segment was cut to {@code position}; this process writes everything after it. */
-  void cutTo(int position) {
+  /**
+   * Records that the segment was truncated to {@code position}; all subsequent data is written by
+   * this process.
+   */
+  void truncateTo(int position) {
     appendedFrom = Math.min(appendedFrom, position);
     readFrom = 0;
     readTo = 0;
   }
 
   /**
-   * Verifies those bytes of a slice that are not known to be intact.
+   * Verifies the bytes of a slice that are not known to be intact.
    *
-   * @param slice whole batches of the segment
-   * @throws io.dure.base.DiskException if one of them is damaged
+   * @param slice complete batches of the segment
+   * @throws io.dure.base.DiskException if a batch is corrupt
    */
   public void verify(LogSlice slice, EpochHistory history) {
     int from = (int) slice.position();

@@ -10,25 +10,26 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A recovery point: everything below {@code history.end()} is durable, and this describes it, so
- * that a restart need not read it. Stored as text with a {@code key: value} per line; the last line
- * is the CRC-32C of all lines before it.
+ * A recovery point. All data below {@code history.end()} is durable and is described by this
+ * record, so it need not be read after a restart. Stored as text with one {@code key: value} per
+ * line; the last line is the CRC-32C of all preceding lines.
  *
- * @param sequence larger in a later recovery point
- * @param history the log's start and epochs up to the recovery point
- * @param visibleStart the first offset that readers get; it may lie within the first batch
- * @param cleanedEnd everything below (exclusive) was compacted
- * @param segments all segments up to the one that holds the recovery point; the size of that one
- *     ends at the recovery point
- * @param indexEntries how many entries of the last segment's offset index lie below the recovery
+ * @param sequence increases with each recovery point
+ * @param history the log's start offset and epochs up to the recovery point
+ * @param visibleStart the first offset visible to readers; it may be inside the first batch
+ * @param cleanedEnd the offset (exclusive) up to which the log has been compacted
+ * @param segments all segments up to and including the one that contains the recovery point, whose
+ *     size is measured up to the recovery point
+ * @param indexEntries the number of entries in the last segment's offset index below the recovery
  *     point
- * @param timeEntries the same for its time index
- * @param firstTimestamp timestamp of the last segment's first batch, or -1
- * @param largest the last segment's largest timestamp with the last offset of its batch; timestamp
- *     -1 if it is empty
- * @param producers how many producers are known there; if any, a producer snapshot has them
- * @param purgedEnd compaction may have removed tombstones and transaction markers below this offset
- *     (exclusive), in this log or in one that it was copied from
+ * @param timeEntries the corresponding number for its time index
+ * @param firstTimestamp the timestamp of the last segment's first batch, or -1
+ * @param largest the last segment's largest timestamp and the last offset of its batch; the
+ *     timestamp is -1 if the segment is empty
+ * @param producers the number of known producers; if nonzero, they are stored in a producer
+ *     snapshot
+ * @param purgedEnd the offset (exclusive) below which compaction may have removed tombstones and
+ *     transaction markers, in this log or in a log that it was copied from
  */
 public record RecoveryPoint(
     long sequence,
@@ -43,10 +44,11 @@ public record RecoveryPoint(
     int producers,
     long purgedEnd) {
   /**
-   * How much of a segment lies below the recovery point: all of it, except for the last segment.
+   * The part of a segment that is below the recovery point, which is the entire segment except for
+   * the last one.
    *
-   * @param aborted the checksum of its index of aborted transactions, as far as that lies below
-   * @param version how often it was compacted
+   * @param aborted the checksum of its aborted transaction index up to the recovery point
+   * @param version the number of times it has been compacted
    */
   public record Extent(long base, int sizeBytes, AbortedIndex.Checksum aborted, int version) {
     public Extent(long base, int sizeBytes) {
@@ -58,7 +60,7 @@ public record RecoveryPoint(
     segments = List.copyOf(segments);
   }
 
-  /** The segment the recovery point lies in. */
+  /** Returns the segment that contains the recovery point. */
   public Extent last() {
     return segments.getLast();
   }
@@ -68,8 +70,8 @@ public record RecoveryPoint(
   }
 
   /**
-   * The same recovery point after the log's start has moved to {@code start}, in the segment {@code
-   * firstSegment}; readers start at {@code visible}.
+   * Returns a copy for a log that now starts at {@code start}, in the segment {@code firstSegment}.
+   * Readers start at {@code visible}.
    */
   public RecoveryPoint startingAt(long start, long visible, long firstSegment) {
     List<Extent> kept = segments.stream().filter(s -> s.base() >= firstSegment).toList();
@@ -101,7 +103,7 @@ public record RecoveryPoint(
         purgedEnd);
   }
 
-  /** A lower recovery point, at the base of one of its segments. */
+  /** Returns a lower recovery point at the base offset of one of the segments. */
   public RecoveryPoint before(long base) {
     List<Extent> kept = new ArrayList<>(segments.stream().filter(s -> s.base() < base).toList());
     kept.add(new Extent(base, 0));
@@ -119,7 +121,7 @@ public record RecoveryPoint(
         purgedEnd);
   }
 
-  /** The same recovery point after some segments were compacted into one. */
+  /** Returns a copy in which several segments have been compacted into one. */
   public RecoveryPoint compacted(Extent into, long end, long newCleanedEnd) {
     List<Extent> now = new ArrayList<>();
     for (Extent segment : segments) {
@@ -143,7 +145,7 @@ public record RecoveryPoint(
         purgedEnd);
   }
 
-  /** The same recovery point with {@code closed} as the segments before its last one. */
+  /** Returns a copy with {@code closed} as the segments before the last segment. */
   public RecoveryPoint withClosed(List<Extent> closed) {
     List<Extent> all = new ArrayList<>(closed);
     all.add(last());
@@ -161,7 +163,7 @@ public record RecoveryPoint(
         purgedEnd);
   }
 
-  public RecoveryPoint numbered(long number) {
+  public RecoveryPoint withSequence(long number) {
     return new RecoveryPoint(
         number,
         history,
@@ -176,7 +178,7 @@ public record RecoveryPoint(
         purgedEnd);
   }
 
-  /** The same recovery point with another {@link #purgedEnd}. */
+  /** Returns a copy with a different {@link #purgedEnd}. */
   public RecoveryPoint withPurgedEnd(long end) {
     return new RecoveryPoint(
         sequence,
@@ -193,8 +195,8 @@ public record RecoveryPoint(
   }
 
   /**
-   * The purged end of a recovery point that does not state one. Earlier releases purged by time
-   * alone, so any compacted segment may lack tombstones and markers.
+   * Returns the purged end of a recovery point that does not specify one. Earlier releases purged
+   * based only on time, so any compacted segment may be missing tombstones and markers.
    */
   private long impliedPurgedEnd() {
     long end = cleanedEnd;
@@ -238,10 +240,10 @@ public record RecoveryPoint(
   }
 
   /**
-   * Decodes a recovery point; empty if the bytes are torn, corrupt or of an unknown version. Bytes
-   * after the checksum's line are ignored: they are left of a longer text, if the file was not
-   * truncated in time. If they made the file invalid now, a later power cut could make it valid
-   * again.
+   * Decodes a recovery point. Returns empty if the bytes are torn, corrupt or of an unknown
+   * version. Bytes after the checksum line are ignored; they are left over from a longer version if
+   * the file was not truncated in time. If they invalidated the file now, a later power loss could
+   * make it valid again.
    */
   public static Optional<RecoveryPoint> decode(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.US_ASCII);

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One segment: a file of batches with its indexes. Only the last segment of a log grows. The file
- * is opened when needed and closed when it was not used for a while. The file of a deleted segment
- * stays open for readers that still hold it.
+ * A log segment: a file of batches and its indexes. Only the last segment of a log grows. The file
+ * is opened on demand and closed after a period of inactivity. The file of a deleted segment stays
+ * open for readers that still hold it.
  *
- * <p>Invariant: {@code sizeBytes} is the end of the last whole batch; after it the file has only
- * zeros written ahead.
+ * <p>Invariant: {@code sizeBytes} is the end of the last complete batch; the rest of the file
+ * contains only preallocated zeros.
  */
 public final class Segment {
   public static final TimedOffset NO_TIME = new TimedOffset(-1, -1);
@@ -24,25 +24,25 @@ public final class Segment {
   private static final String LOG = ".log";
 
   private static final ByteBuffer ZEROS =
-      ByteBuffer.allocateDirect(LogSettings.LARGEST_CHUNK_BYTES).asReadOnlyBuffer();
+      ByteBuffer.allocateDirect(LogSettings.MAX_CHUNK_BYTES).asReadOnlyBuffer();
 
-  /** Where the indexes in memory come from. */
+  /** The source of the in-memory indexes. */
   private enum IndexOrigin {
     BATCHES,
     FILES,
-    /** They may not match the batches, and are rebuilt when they are next needed. */
+    /** The indexes may not match the batches and are rebuilt on next use. */
     STALE
   }
 
   private final Disk disk;
-  private final String folder;
+  private final String directory;
   private final long base;
   private Optional<DiskFile> file = Optional.empty();
   private boolean used;
   private int version;
   private int sizeBytes;
   private long allocatedBytes;
-  private int chunkBytes = LogSettings.LEAST_CHUNK_BYTES;
+  private int chunkBytes = LogSettings.MIN_CHUNK_BYTES;
   private Optional<Indexes> indexes = Optional.empty();
   private IndexFiles.Trust trust;
   private IndexOrigin indexOrigin = IndexOrigin.BATCHES;
@@ -53,9 +53,9 @@ public final class Segment {
   private Optional<AbortedIndex> aborted = Optional.empty();
   private final ReadCheck readCheck;
 
-  private Segment(Disk disk, String folder, long base, int sizeBytes, IndexFiles.Trust trust) {
+  private Segment(Disk disk, String directory, long base, int sizeBytes, IndexFiles.Trust trust) {
     this.disk = disk;
-    this.folder = folder;
+    this.directory = directory;
     this.base = base;
     this.sizeBytes = sizeBytes;
     this.allocatedBytes = sizeBytes;
@@ -63,21 +63,21 @@ public final class Segment {
     this.readCheck = new ReadCheck(sizeBytes);
   }
 
-  /** A closed segment, as a recovery point lists it. */
-  public static Segment closed(Disk disk, String folder, RecoveryPoint.Extent extent) {
+  /** Creates a closed segment from its entry in a recovery point. */
+  public static Segment closed(Disk disk, String directory, RecoveryPoint.Extent extent) {
     var segment =
-        new Segment(disk, folder, extent.base(), extent.sizeBytes(), IndexFiles.Trust.ALL);
+        new Segment(disk, directory, extent.base(), extent.sizeBytes(), IndexFiles.Trust.ALL);
     segment.abortedSum = extent.aborted();
     segment.version = extent.version();
     return segment;
   }
 
-  /** The segment that holds the recovery point, up to the recovery point. */
-  public static Segment at(Disk disk, String folder, RecoveryPoint recoveryPoint) {
+  /** Creates the segment that contains the recovery point, sized up to the recovery point. */
+  public static Segment at(Disk disk, String directory, RecoveryPoint recoveryPoint) {
     var segment =
         new Segment(
             disk,
-            folder,
+            directory,
             recoveryPoint.last().base(),
             recoveryPoint.last().sizeBytes(),
             IndexFiles.Trust.exactly(recoveryPoint.indexEntries(), recoveryPoint.timeEntries()));
@@ -90,10 +90,11 @@ public final class Segment {
   }
 
   /**
-   * An empty segment for a compaction to write. Its file has another name until {@link #takeOver}.
+   * Creates an empty segment for a compaction to write. Its file has a temporary name until {@link
+   * #swapIn}.
    */
-  public static Segment compacted(Disk disk, String folder, long base, int version) {
-    var segment = new Segment(disk, folder, base, 0, IndexFiles.Trust.EMPTY);
+  public static Segment compacted(Disk disk, String directory, long base, int version) {
+    var segment = new Segment(disk, directory, base, 0, IndexFiles.Trust.EMPTY);
     segment.version = version;
     // The index files on disk belong to the segment that this one will replace.
     segment.indexes = Optional.of(Indexes.empty(base));
@@ -101,31 +102,34 @@ public final class Segment {
     return segment;
   }
 
-  /** Replaces the old segment's file by the compacted one, which stays open. */
-  public void takeOver(String from, DiskFile open) {
-    finishTakeOver(disk, path(LOG), from);
+  /** Replaces the old segment's file with the compacted file, which stays open. */
+  public void swapIn(String from, DiskFile open) {
+    completeSwap(disk, path(LOG), from);
     file = Optional.of(open);
     allocatedBytes = sizeBytes;
   }
 
-  /** Deletes the old indexes first, so that they are never taken for those of the new segment. */
-  public static void finishTakeOver(Disk disk, String path, String from) {
+  /**
+   * Deletes the old indexes before renaming the file, so that they are never mistaken for the new
+   * segment's indexes.
+   */
+  public static void completeSwap(Disk disk, String path, String from) {
     new IndexFiles(disk, path.substring(0, path.length() - LOG.length())).delete();
-    disk.flushFolder(path.substring(0, path.lastIndexOf('/')));
+    disk.flushDirectory(path.substring(0, path.lastIndexOf('/')));
     disk.rename(from, path);
   }
 
-  public static Segment empty(Disk disk, String folder, long base) {
-    return new Segment(disk, folder, base, 0, IndexFiles.Trust.EMPTY);
+  public static Segment empty(Disk disk, String directory, long base) {
+    return new Segment(disk, directory, base, 0, IndexFiles.Trust.EMPTY);
   }
 
   public static String name(long base) {
     return name(base, LOG);
   }
 
-  private static String name(long base, String ending) {
+  private static String name(long base, String suffix) {
     String digits = Long.toString(base);
-    return "0".repeat(NAME_DIGITS - digits.length()) + digits + ending;
+    return "0".repeat(NAME_DIGITS - digits.length()) + digits + suffix;
   }
 
   public RecoveryPoint.Extent extent() {
@@ -141,7 +145,7 @@ public final class Segment {
     return sizeBytes;
   }
 
-  /** How often the segment was compacted. */
+  /** Returns the number of times the segment has been compacted. */
   public int version() {
     return version;
   }
@@ -150,8 +154,8 @@ public final class Segment {
     return firstTimestamp;
   }
 
-  /** As {@link #firstTimestamp}, but reads it from the file if it is not known yet. */
-  public long foundFirstTimestamp() {
+  /** Like {@link #firstTimestamp}, but reads the timestamp from the file if it is not known yet. */
+  public long loadFirstTimestamp() {
     if (firstTimestamp < 0 && sizeBytes > 0) {
       BatchCursor cursor = cursorAt(0, base);
       while (firstTimestamp < 0 && cursor.next()) {
@@ -177,8 +181,8 @@ public final class Segment {
     return file.get();
   }
 
-  /** Whether the file was asked for since the last call. */
-  public boolean takeUsed() {
+  /** Returns whether the file has been accessed since the last call. */
+  public boolean getAndClearUsed() {
     boolean since = used;
     used = false;
     return since;
@@ -205,9 +209,9 @@ public final class Segment {
   }
 
   /**
-   * Writes the chunk in which the data will end as zeros. Linux then gives the chunk one piece of
-   * the page cache (a large folio) instead of one for each few pages, which halves the cost of
-   * writing and flushing it. And a flush that need not grow the file takes half as long.
+   * Fills the chunk in which the data will end with zeros. Linux then allocates a single large
+   * folio in the page cache for the chunk instead of one for every few pages, which halves the cost
+   * of writing and flushing it. A flush that does not extend the file also takes half as long.
    */
   private void growPast(long dataEnd, LogSettings settings) {
     long chunkEnd = Math.ceilDiv(dataEnd, chunkBytes) * chunkBytes;
@@ -217,7 +221,7 @@ public final class Segment {
       file().write(start, ZEROS.slice(0, (int) (end - start)));
     }
     allocatedBytes = Math.max(end, dataEnd);
-    chunkBytes = Math.min(chunkBytes * 2, LogSettings.LARGEST_CHUNK_BYTES);
+    chunkBytes = Math.min(chunkBytes * 2, LogSettings.MAX_CHUNK_BYTES);
   }
 
   /** Adds a batch at the end of the segment to its size and indexes; also used by recovery. */
@@ -239,7 +243,7 @@ public final class Segment {
     sizeBytes += (int) BatchFormat.sizeBytes(bytes, at);
   }
 
-  /** The file was allocated up to {@code bytes}, and has no data after that. */
+  /** Records that the file is allocated up to {@code bytes} and has no data beyond that. */
   public void allocated(long bytes) {
     allocatedBytes = bytes;
   }
@@ -250,15 +254,17 @@ public final class Segment {
     allocatedBytes = settings.segmentBytes();
   }
 
-  /** Whether another entry would make an index larger than allowed. */
-  public boolean indexIsFull(LogSettings settings) {
+  /** Returns whether another entry would exceed the maximum index size. */
+  public boolean isIndexFull(LogSettings settings) {
     int offsets = offsetEntries();
     int times = timeEntries();
     return (offsets > 0 && (offsets + 1L) * OffsetIndex.ENTRY_BYTES > settings.indexBytes())
         || (times > 0 && (times + 1L) * TimeIndex.ENTRY_BYTES > settings.indexBytes());
   }
 
-  /** Tracks which parts of the segment must be verified before readers get them. */
+  /**
+   * Returns the tracker for the parts of the segment that must be verified before they are read.
+   */
   public ReadCheck readCheck() {
     return readCheck;
   }
@@ -267,18 +273,18 @@ public final class Segment {
     return allocatedBytes > sizeBytes;
   }
 
-  /** Removes the zeros written ahead. */
+  /** Removes the preallocated space. */
   public void trim() {
     if (hasSpare()) {
       file().resize(sizeBytes);
       allocatedBytes = sizeBytes;
     }
-    chunkBytes = LogSettings.LEAST_CHUNK_BYTES;
+    chunkBytes = LogSettings.MIN_CHUNK_BYTES;
   }
 
   /**
-   * The transactions aborted in this segment; empty if the index file does not match its checksum,
-   * and they must be found again from the batches.
+   * Returns the transactions aborted in this segment, or empty if the index file does not match its
+   * checksum and must be rebuilt from the batches.
    */
   public Optional<AbortedIndex> aborted() {
     if (aborted.isEmpty() && abortedSum.count() == 0) {
@@ -294,46 +300,46 @@ public final class Segment {
     aborted = Optional.of(found);
   }
 
-  /** False if no transaction was aborted in this segment. */
+  /** Returns false if no transaction was aborted in this segment. */
   public boolean mayHaveAborted() {
     return aborted.map(a -> a.sum().count()).orElse(abortedSum.count()) > 0;
   }
 
   /**
-   * Cuts the indexes at {@code offset}, which starts at {@code position}; {@link #cutFile} must
-   * follow before anything is appended.
+   * Truncates the indexes at {@code offset}, which starts at {@code position}. {@link
+   * #truncateFile} must be called before the next append.
    */
-  public void cutIndexes(long offset, int position, LogSettings settings) {
+  public void truncateIndexes(long offset, int position, LogSettings settings) {
     Indexes both = indexes(settings);
-    both.offsets().cut(offset);
-    both.times().cut(offset);
-    aborted.ifPresent(a -> a.cut(offset));
+    both.offsets().truncate(offset);
+    both.times().truncate(offset);
+    aborted.ifPresent(a -> a.truncateTo(offset));
     sizeBytes = position;
-    readCheck.cutTo(position);
+    readCheck.truncateTo(position);
     firstTimestamp = position == 0 ? -1 : firstTimestamp;
     largest = largestBelow(offset, settings);
     lastIndexedAt = indexes(settings).offsets().lastPosition();
   }
 
-  /** Cuts the files to the remaining size; durable on return. */
-  public void cutFile() {
+  /** Truncates the files to the remaining size. Durable on return. */
+  public void truncateFile() {
     writeIndexes();
     for (DiskFile index : openIndexFiles()) {
       index.flush();
       index.close();
     }
-    DurableTruncation.through(file(), sizeBytes);
+    DurableTruncation.truncateSync(file(), sizeBytes);
     allocatedBytes = sizeBytes;
   }
 
   private TimedOffset largestBelow(long endOffset, LogSettings settings) {
-    return IndexVerification.reading(
+    return IndexVerification.readWithIndexRetry(
         List.of(this), () -> indexes(settings).largestBelow(endOffset, file(), sizeBytes));
   }
 
   /**
-   * The largest batch timestamp among batches that end at or before {@code endOffset}, with the
-   * last offset of the first batch that has it; timestamp -1 when there is none.
+   * Returns the largest timestamp among batches that end at or before {@code endOffset}, with the
+   * last offset of the first batch that has it. The timestamp is -1 if there is no such batch.
    */
   public TimedOffset largest(long endOffset, long segmentEnd, LogSettings settings) {
     if (endOffset < segmentEnd) {
@@ -345,14 +351,14 @@ public final class Segment {
     return largest;
   }
 
-  /** The position from which to scan for the batch that holds {@code offset}. */
+  /** Returns the position from which to scan for the batch that contains {@code offset}. */
   public int positionBefore(long offset, LogSettings settings) {
     return sizeBytes <= settings.indexIntervalBytes()
         ? 0
         : indexes(settings).offsets().positionBefore(offset);
   }
 
-  /** A cursor that starts at or before the batch that holds {@code offset}. */
+  /** Returns a cursor that starts at or before the batch that contains {@code offset}. */
   public BatchCursor cursorBefore(long offset, LogSettings settings) {
     return offset <= base || sizeBytes <= settings.indexIntervalBytes()
         ? cursorAt(0, base)
@@ -360,23 +366,25 @@ public final class Segment {
   }
 
   /**
-   * A cursor that starts at a batch whose base offset is known from another source than the file.
+   * Returns a cursor that starts at a batch whose base offset is known independently of the file.
    */
   public BatchCursor cursorAt(int position, long baseOffset) {
     return new BatchCursor(file(), position, sizeBytes, baseOffset);
   }
 
-  /** No batch before the one with this offset has a timestamp at or after {@code timestampMs}. */
+  /**
+   * Returns an offset such that no earlier batch has a timestamp at or after {@code timestampMs}.
+   */
   public long offsetBefore(long timestampMs, LogSettings settings) {
     return indexes(settings).times().offsetBefore(timestampMs);
   }
 
   /**
-   * Loads the indexes, or rebuilds them.
+   * Loads or rebuilds the indexes.
    *
-   * @throws DiskException if damage prevents both
+   * @throws DiskException if corruption prevents both
    */
-  public void needIndexes(LogSettings settings) {
+  public void loadIndexes(LogSettings settings) {
     indexes(settings);
   }
 
@@ -392,8 +400,9 @@ public final class Segment {
   }
 
   /**
-   * Keeps the present indexes if the batches are damaged, so that the rest of the segment stays
-   * usable. A wrong entry does no harm, as each is compared with its batch when it is used.
+   * Rebuilds the indexes. If the batches are corrupt, the current indexes are kept so that the rest
+   * of the segment stays usable. An incorrect entry is harmless, because each entry is checked
+   * against its batch when it is used.
    */
   private void rebuildIndexes(LogSettings settings) {
     try {
@@ -408,10 +417,10 @@ public final class Segment {
   }
 
   /**
-   * Has indexes that were loaded from their files rebuilt when they are next needed. Returns
-   * whether there were any.
+   * Marks indexes that were loaded from files to be rebuilt on next use. Returns whether there were
+   * any.
    */
-  boolean distrustIndexes() {
+  boolean invalidateLoadedIndexes() {
     boolean doubtful = indexes.isPresent() && indexOrigin == IndexOrigin.FILES;
     if (doubtful) {
       markIndexesStale();
@@ -419,20 +428,20 @@ public final class Segment {
     return doubtful;
   }
 
-  /** Has the indexes in memory rebuilt when they are next needed. */
+  /** Marks the in-memory indexes to be rebuilt on next use. */
   public void markIndexesStale() {
     indexOrigin = IndexOrigin.STALE;
   }
 
-  /** Brings the index files up to date, unflushed. */
+  /** Updates the index files without flushing. */
   public void writeIndexes() {
     indexes.ifPresent(both -> indexFiles().write(both));
     aborted.ifPresent(index -> indexFiles().write(index));
   }
 
   /**
-   * Completes a full segment: adds the largest timestamp to the time index, and removes the zeros
-   * written ahead.
+   * Completes a full segment: adds the largest timestamp to the time index and removes the
+   * preallocated space.
    */
   public void finish(LogSettings settings) {
     if (sizeBytes > 0) {
@@ -461,25 +470,25 @@ public final class Segment {
     return indexes.isPresent();
   }
 
-  /** Deletes the files. An open one stays readable until it is closed. */
+  /** Deletes the files. An open file stays readable until it is closed. */
   public void delete() {
     disk.delete(path(LOG));
     indexFiles().delete();
   }
 
-  /** Hands over the open file, if there is one; the caller has to close it. */
+  /** Releases the open file, if any. The caller must close it. */
   public Optional<DiskFile> release() {
     Optional<DiskFile> open = file;
     file = Optional.empty();
     return open;
   }
 
-  /** Made when needed, as a broker may have thousands of idle segments. */
+  /** Created on demand, because a broker may have thousands of idle segments. */
   private IndexFiles indexFiles() {
     return new IndexFiles(disk, path(""));
   }
 
-  private String path(String ending) {
-    return folder + "/" + name(base, ending);
+  private String path(String suffix) {
+    return directory + "/" + name(base, suffix);
   }
 }

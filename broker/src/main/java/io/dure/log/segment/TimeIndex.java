@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A segment's sparse index of timestamps, in Kafka's format: entries of 12 bytes, with the largest
- * timestamp so far and the last offset of the batch that has it, relative to the segment's base.
- * Both only grow. Loaded and written like {@link OffsetIndex}.
+ * A segment's sparse time index, in Kafka's format. Each 12-byte entry contains the largest
+ * timestamp so far and the last offset of the batch that has it, relative to the segment's base
+ * offset. Both increase monotonically. Loaded and written like {@link OffsetIndex}.
  */
 final class TimeIndex {
   static final int ENTRY_BYTES = 12;
@@ -17,7 +17,7 @@ final class TimeIndex {
   private int[] offsets = new int[0];
   private int count;
   private int written;
-  private boolean cut;
+  private boolean truncate;
 
   TimeIndex(long base) {
     this.base = base;
@@ -42,7 +42,7 @@ final class TimeIndex {
     offsets[count++] = (int) (largest.offset() - base);
   }
 
-  /** An offset before which no record has a timestamp at or after {@code timestampMs}. */
+  /** Returns an offset before which no record has a timestamp at or after {@code timestampMs}. */
   long offsetBefore(long timestampMs) {
     int i = Arrays.binarySearch(timestamps, 0, count, timestampMs);
     int below = i >= 0 ? i - 1 : -i - 2;
@@ -50,8 +50,8 @@ final class TimeIndex {
   }
 
   /**
-   * The last entry whose batch ends at or before {@code endOffset}; timestamp -1 when there is
-   * none.
+   * Returns the last entry whose batch ends at or before {@code endOffset}. The timestamp is -1 if
+   * there is no such entry.
    */
   TimedOffset lastBelow(long endOffset) {
     int i =
@@ -61,19 +61,19 @@ final class TimeIndex {
     return last < 0 ? Segment.NO_TIME : new TimedOffset(base + offsets[last], timestamps[last]);
   }
 
-  void cut(long endOffset) {
+  void truncate(long endOffset) {
     int i =
         Arrays.binarySearch(
             offsets, 0, count, (int) Math.min(Integer.MAX_VALUE, endOffset - 1 - base));
     count = i >= 0 ? i + 1 : -i - 1;
-    cut = true;
+    truncate = true;
     written = Math.min(written, count);
   }
 
-  /** As {@link OffsetIndex#load}. */
-  boolean load(DiskFile file, int least, int most) {
-    int entries = (int) Math.min(file.size() / ENTRY_BYTES, most);
-    if (entries < least) {
+  /** See {@link OffsetIndex#load}. */
+  boolean load(DiskFile file, int minEntries, int maxEntries) {
+    int entries = (int) Math.min(file.size() / ENTRY_BYTES, maxEntries);
+    if (entries < minEntries) {
       return false;
     }
     ByteBuffer bytes = ByteBuffer.allocate(entries * ENTRY_BYTES);
@@ -96,12 +96,12 @@ final class TimeIndex {
     return true;
   }
 
-  /** Whether the file has to be written again. */
+  /** Returns whether the file is out of date. */
   boolean isStale() {
-    return written < count || cut;
+    return written < count || truncate;
   }
 
-  /** As {@link OffsetIndex#write}. */
+  /** See {@link OffsetIndex#write}. */
   void write(DiskFile file) {
     ByteBuffer bytes = ByteBuffer.allocate((count - written) * ENTRY_BYTES);
     for (int i = written; i < count; i++) {
@@ -112,6 +112,6 @@ final class TimeIndex {
       file.resize((long) count * ENTRY_BYTES);
     }
     written = count;
-    cut = false;
+    truncate = false;
   }
 }

@@ -1,4 +1,4 @@
-/** One segment file with its indexes, and the recovery point that lists the segments of a log. */
+/** Segment files and their indexes, and the recovery point that lists the segments of a log. */
 @NullMarked
 package io.dure.log.segment;
 

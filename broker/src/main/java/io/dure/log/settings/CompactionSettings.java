@@ -3,15 +3,16 @@ package io.dure.log.settings;
 import io.dure.base.Check;
 
 /**
- * When and how a log is compacted.
+ * The compaction settings of a log.
  *
- * @param enabled whether older values of a key are dropped at all
- * @param minDirtyRatio a compaction is due when at least this share of the bytes that may be
- *     compacted was never cleaned
- * @param minLagMs a record is not compacted for at least this long
- * @param maxLagMs a record waits at most this long for a compaction, whatever the ratio is
- * @param tombstoneMs how long tombstones and transaction markers are kept after their first
- *     cleaning
+ * @param enabled whether the log is compacted
+ * @param minDirtyRatio the minimum fraction of cleanable bytes that must be dirty for a compaction
+ *     to be due
+ * @param minLagMs the minimum time that a record remains uncompacted
+ * @param maxLagMs the maximum time that a record waits for compaction, regardless of the dirty
+ *     ratio
+ * @param tombstoneMs the time that tombstones and transaction markers are retained after they are
+ *     first cleaned
  */
 public record CompactionSettings(
     boolean enabled, double minDirtyRatio, long minLagMs, long maxLagMs, long tombstoneMs) {

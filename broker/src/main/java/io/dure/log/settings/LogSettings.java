@@ -4,25 +4,26 @@ import io.dure.base.Check;
 import java.util.function.Consumer;
 
 /**
- * Settings of a log's files, retention and compaction. They may change while the log is open; data
- * that is already on disk stays as it is.
+ * The file, retention and compaction settings of a log. They may change while the log is open; data
+ * already on disk is not affected.
  *
- * @param segmentBytes a segment is closed before it would grow past this
- * @param segmentMs a segment is closed when its first batch is this old, less a part of the jitter
- * @param segmentJitterMs the range over which the ages of closed segments are spread
- * @param indexIntervalBytes at most one index entry is made per so many bytes
- * @param indexBytes a segment is closed before its index would grow past this
- * @param checkpointBytes how much may be appended before the recovery point moves; about what a
- *     restart reads at most
- * @param tailBytes how far back from the end the positions of appends are remembered for readers
- * @param producerExpiryMs an idempotent producer is forgotten after this long without a batch
- * @param appendTime whether records get the time of their append instead of the producer's
- *     timestamp
- * @param preallocate whether a new segment takes its full size on disk at once
- * @param acknowledgesUnflushed whether a replica acknowledges records that it has not flushed yet
- * @param recordsEpochs whether the log may create its epoch file, which storage version 1 adds
- * @param retention which old segments are dropped
- * @param compactionSettings whether and how old values of keys are dropped
+ * @param segmentBytes the maximum size of a segment
+ * @param segmentMs the age of a segment's first batch at which the segment is rolled, less the
+ *     jitter
+ * @param segmentJitterMs the maximum jitter subtracted from the roll time
+ * @param indexIntervalBytes the minimum number of bytes between index entries
+ * @param indexBytes the maximum index size; a segment is rolled before its index would exceed it
+ * @param checkpointBytes the number of bytes that may be appended before the recovery point
+ *     advances; roughly the maximum that is read after a restart
+ * @param tailBytes the number of bytes at the end of the log for which append positions are cached
+ * @param producerExpiryMs the idle time after which an idempotent producer's state expires
+ * @param appendTime whether records use the log append time instead of the producer's timestamp
+ * @param preallocate whether the full size of a new segment is preallocated
+ * @param acknowledgesUnflushed whether a replica acknowledges records before flushing them
+ * @param recordsEpochs whether the log may create its epoch file, which was added in storage
+ *     version 1
+ * @param retention the retention limits
+ * @param compactionSettings the compaction settings
  */
 public record LogSettings(
     int segmentBytes,
@@ -39,10 +40,10 @@ public record LogSettings(
     boolean recordsEpochs,
     Retention retention,
     CompactionSettings compactionSettings) {
-  /** Zeros are written ahead in chunks of this size, which doubles while a log keeps growing. */
-  public static final int LEAST_CHUNK_BYTES = 4 << 10;
+  /** The initial size of a preallocated chunk of zeros. It doubles while a log keeps growing. */
+  public static final int MIN_CHUNK_BYTES = 4 << 10;
 
-  public static final int LARGEST_CHUNK_BYTES = 64 << 10;
+  public static final int MAX_CHUNK_BYTES = 64 << 10;
 
   public static final LogSettings DEFAULT =
       new LogSettings(
@@ -124,7 +125,7 @@ public record LogSettings(
     return with(draft -> draft.retention = wanted);
   }
 
-  public LogSettings withCleaning(CompactionSettings wanted) {
+  public LogSettings withCompaction(CompactionSettings wanted) {
     return with(draft -> draft.compactionSettings = wanted);
   }
 
@@ -134,7 +135,7 @@ public record LogSettings(
     return draft.settings();
   }
 
-  /** The values of settings that are being made from others. */
+  /** A mutable copy used to derive new settings. */
   private static final class Draft {
     private int segmentBytes;
     private long segmentMs;

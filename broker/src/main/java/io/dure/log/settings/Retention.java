@@ -1,17 +1,17 @@
 package io.dure.log.settings;
 
 /**
- * How long a log keeps its records.
+ * The retention limits of a log.
  *
- * @param ms a segment is dropped when its largest timestamp is more than this old; negative: no
+ * @param ms a segment is deleted when its largest timestamp is older than this; negative for no
  *     limit
- * @param bytes the oldest segment is dropped if the others have at least this many bytes; negative:
- *     no limit
+ * @param bytes the oldest segment is deleted if the remaining segments have at least this many
+ *     bytes; negative for no limit
  */
 public record Retention(long ms, long bytes) {
   public static final Retention FOREVER = new Retention(-1, -1);
 
-  /** Whether any segment can expire. */
+  /** Returns whether segments can expire. */
   public boolean isLimited() {
     return ms >= 0 || bytes >= 0;
   }

@@ -10,14 +10,14 @@ import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerExtensionsValidatorCallback;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallback;
 
-/** The callbacks of one login by OAUTHBEARER. */
+/** The callback handler for an OAUTHBEARER authentication. */
 final class BearerCallbacks implements LoginCallbacks {
-  /** What a client is told, as the standard has it (RFC 7628). */
+  /** The error status returned to the client, as specified by RFC 7628. */
   private static final String INVALID = "invalid_token";
 
   private final BearerTokens tokens;
   private boolean undecided;
-  private String failure = "it cannot be read";
+  private String failure = "the token is malformed";
 
   BearerCallbacks(BearerTokens tokens) {
     this.tokens = tokens;
@@ -46,7 +46,7 @@ final class BearerCallbacks implements LoginCallbacks {
     Optional<JwtVerifier> validator = tokens.validator();
     if (validator.isEmpty()) {
       undecided = true;
-      throw new IOException("the keys of the issuer are not there yet");
+      throw new IOException("the issuer's keys have not been loaded yet");
     }
     switch (validator.get().verify(token.tokenValue())) {
       case JwtVerifier.Result.Valid(var valid) -> token.token(valid);
@@ -64,6 +64,6 @@ final class BearerCallbacks implements LoginCallbacks {
 
   @Override
   public String failure() {
-    return "the token is not accepted: " + failure;
+    return "invalid token: " + failure;
   }
 }

@@ -14,10 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the tokens (JWT) of logins by OAUTHBEARER with the keys of their issuer. The keys are
- * fetched at the start, again each hour, and when a token names an unknown one. While the issuer is
- * out of reach at the start, nobody can log in so, and the broker works all the same. Safe for all
- * threads.
+ * Validates OAUTHBEARER tokens (JWTs) with their issuer's keys. The keys are fetched at startup,
+ * every hour, and when a token refers to an unknown key. If the issuer is unreachable at startup,
+ * OAUTHBEARER authentication is unavailable, but the broker otherwise works normally. Thread-safe.
  */
 final class BearerTokens {
   private static final Logger log = LoggerFactory.getLogger(BearerTokens.class);
@@ -25,8 +24,8 @@ final class BearerTokens {
   private static final String URL = SaslConfigs.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL;
 
   /**
-   * Where the library looks up which addresses its settings may name, in case others than the
-   * operator write them. Here only the operator does.
+   * The system properties in which the library looks up the URLs that its settings may refer to, as
+   * a protection against untrusted settings. In Dure, only the operator controls these settings.
    */
   private static final List<String> ALLOWED =
       List.of(
@@ -38,9 +37,9 @@ final class BearerTokens {
   private BearerTokens() {}
 
   /**
-   * @param settings Kafka's {@code sasl.oauthbearer.…}
-   * @param jaas may have the trust store for the issuer's address
-   * @throws GeneralSecurityException with a text for the operator
+   * @param settings Kafka's {@code sasl.oauthbearer.…} settings
+   * @param jaas may specify the truststore for the issuer's URL
+   * @throws GeneralSecurityException with a message for the operator
    */
   static BearerTokens of(Map<String, String> settings, Optional<Jaas> jaas)
       throws GeneralSecurityException {
@@ -70,13 +69,14 @@ final class BearerTokens {
     for (int attempt = 0; validator.isEmpty() && !Thread.interrupted(); attempt++) {
       try {
         validator = Optional.of(new JwtVerifier(settings, options));
-        log.info("the keys for logins by OAUTHBEARER are there");
+        log.info("loaded the keys for OAUTHBEARER authentication");
       } catch (RuntimeException e) {
         if (attempt % 12 == 0) {
           log.warn(
-              "nobody can log in by OAUTHBEARER until {} gives its keys: {}",
+              "OAUTHBEARER authentication is unavailable until the keys can be fetched from"
+                  + " {}: {}",
               settings.get(URL),
-              e.toString());
+              e.getMessage());
         }
         pause();
       }
@@ -91,7 +91,7 @@ final class BearerTokens {
     }
   }
 
-  /** Empty until the keys are there. */
+  /** Returns the verifier, or empty until the keys have been loaded. */
   Optional<JwtVerifier> validator() {
     return validator;
   }

@@ -19,13 +19,14 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * The login of one client: which request may come next, and what is answered, as in Apache Kafka.
+ * The SASL state machine for a client. It accepts the same requests and returns the same responses
+ * as Apache Kafka.
  *
  * <pre>
- *   [ApiVersions] ─▶ SaslHandshake ─▶ SaslAuthenticate, once or more ─▶ logged in
+ *   [ApiVersions] ─▶ SaslHandshake ─▶ SaslAuthenticate, once or more ─▶ authenticated
  * </pre>
  *
- * After version 0 of SaslHandshake the tokens come without the headers of requests. Confined to the
+ * After SaslHandshake version 0, tokens are sent without request headers. Confined to the
  * connection's event loop.
  */
 public final class IncomingLogin {
@@ -33,17 +34,18 @@ public final class IncomingLogin {
 
   private sealed interface State {
     /**
-     * Waits for SaslHandshake.
+     * Waiting for SaslHandshake.
      *
-     * @param versionsKnown the client has got the API versions, and may not ask for them again
+     * @param versionsKnown whether the client has received the API versions and may not request
+     *     them again
      */
     record Handshake(boolean versionsKnown) implements State {}
 
-    /** Waits for a token. */
+    /** Waiting for a token. */
     record Tokens(SaslExchange exchange, boolean bare) implements State {}
 
-    /** A client that logs in again has chosen another mechanism, which its next frame is told. */
-    record OtherMechanism(String asked, Mechanism before) implements State {}
+    /** A re-authenticating client has chosen a different mechanism, so its next frame fails. */
+    record OtherMechanism(String requested, Mechanism before) implements State {}
   }
 
   private final Logins logins;
@@ -51,7 +53,7 @@ public final class IncomingLogin {
   private State state;
 
   /**
-   * @param before the session that the client renews; empty for its first login
+   * @param before the session being renewed; empty for the initial authentication
    */
   IncomingLogin(Logins logins, Optional<Session> before) {
     this.logins = logins;
@@ -59,7 +61,7 @@ public final class IncomingLogin {
     this.state = new State.Handshake(before.isPresent());
   }
 
-  /** Takes the next frame, without its length. */
+  /** Handles the next frame, excluding its length prefix. */
   public LoginStep onFrame(ByteBuffer frame) {
     return switch (state) {
       case State.Handshake(boolean versionsKnown) -> onRequest(frame, versionsKnown);
@@ -68,10 +70,11 @@ public final class IncomingLogin {
         yield new LoginStep.Compute(() -> exchange.onBareToken(token), false);
       }
       case State.Tokens(SaslExchange exchange, boolean _) -> onToken(frame, exchange);
-      case State.OtherMechanism(String asked, Mechanism earlier) ->
+      case State.OtherMechanism(String requested, Mechanism earlier) ->
           new LoginStep.Fail(
               Optional.empty(),
-              "it wants to log in again by %s, after %s".formatted(asked, earlier.saslName()));
+              "the client tried to re-authenticate with %s after authenticating with %s"
+                  .formatted(requested, earlier.saslName()));
     };
   }
 
@@ -86,39 +89,44 @@ public final class IncomingLogin {
           when decoded.body() instanceof SaslHandshakeRequestData handshake ->
           onHandshake(decoded, handshake.mechanism());
       case RequestFrame.Decoded _, RequestFrame.FutureApiVersions _ when versionsKnown ->
-          new LoginStep.HangUp("it asks for the API versions twice instead of logging in");
+          new LoginStep.Disconnect(
+              "the client sent a second ApiVersions request instead of authenticating");
       case RequestFrame.Decoded decoded -> {
-        state = new State.Handshake(isGood(decoded));
+        state = new State.Handshake(isValid(decoded));
         yield new LoginStep.Dispatch();
       }
       case RequestFrame.FutureApiVersions _ -> new LoginStep.Dispatch();
       case RequestFrame.Hello _,
-          RequestFrame.HelloOfOther _,
+          RequestFrame.IncompatibleHello _,
           RequestFrame.Join _,
           RequestFrame.Admin _,
           RequestFrame.TooLarge _,
-          RequestFrame.Refused _ ->
-          new LoginStep.HangUp(
-              "it does not log in, as this listener asks for; set security.protocol=%s and"
+          RequestFrame.Rejected _ ->
+          new LoginStep.Disconnect(
+              ("the client did not authenticate, but this listener requires it; set"
+                          + " security.protocol=%s and")
                       .formatted(logins.protocol())
-                  + " sasl.mechanism in the client");
+                  + " sasl.mechanism on the client");
     };
   }
 
-  /** A client whose ApiVersions request was refused may ask again. */
-  private static boolean isGood(RequestFrame.Decoded request) {
+  /**
+   * Returns whether the ApiVersions request is valid. A client whose request was rejected may
+   * retry.
+   */
+  private static boolean isValid(RequestFrame.Decoded request) {
     return request.version() < FIRST_WITH_SOFTWARE
         || (request.body() instanceof ApiVersionsRequestData apiVersions
             && ClientSoftware.of(apiVersions).isPresent());
   }
 
-  private LoginStep onHandshake(RequestFrame.Decoded request, String asked) {
+  private LoginStep onHandshake(RequestFrame.Decoded request, String requested) {
     Optional<Mechanism> mechanism =
-        Mechanism.find(asked).filter(logins.settings().mechanisms()::contains);
+        Mechanism.find(requested).filter(logins.settings().mechanisms()::contains);
     WireError error = mechanism.isPresent() ? WireError.NONE : WireError.UNSUPPORTED_SASL_MECHANISM;
     List<String> allowed =
         logins.settings().mechanisms().stream().map(Mechanism::saslName).toList();
-    ResponseFrame answer =
+    ResponseFrame response =
         ResponseFrame.encode(
             request.api(),
             request.version(),
@@ -126,22 +134,22 @@ public final class IncomingLogin {
             new SaslHandshakeResponseData().setErrorCode(error.code()).setMechanisms(allowed));
     if (mechanism.isEmpty()) {
       return new LoginStep.Fail(
-          Optional.of(answer),
-          "it wants to log in by %s; allowed are %s (sasl.enabled.mechanisms)"
-              .formatted(shown(asked), String.join(", ", allowed)));
+          Optional.of(response),
+          "the client requested %s, but the enabled mechanisms are %s (sasl.enabled.mechanisms)"
+              .formatted(sanitize(requested), String.join(", ", allowed)));
     }
     Mechanism chosen = mechanism.get();
     state =
         before.isPresent() && before.get().mechanism() != chosen
-            ? new State.OtherMechanism(asked, before.get().mechanism())
+            ? new State.OtherMechanism(requested, before.get().mechanism())
             : new State.Tokens(
                 logins.exchange(chosen, OutgoingLogin.isBroker(request.clientId()), before),
                 request.version() == 0);
-    return new LoginStep.Answer(answer);
+    return new LoginStep.Respond(response);
   }
 
-  /** A client may send any text; it is not copied into the log as it is. */
-  private static String shown(String mechanism) {
+  /** Sanitizes the mechanism name for logging, because a client may send arbitrary text. */
+  private static String sanitize(String mechanism) {
     return mechanism.matches("[A-Z0-9_-]{1,40}") ? mechanism : "an unknown mechanism";
   }
 
@@ -159,7 +167,7 @@ public final class IncomingLogin {
     return unexpected(frame);
   }
 
-  /** Answers a request that comes in the middle of a login with the error that Kafka gives. */
+  /** Responds to an unexpected request during authentication with the same error as Kafka. */
   private static LoginStep unexpected(ByteBuffer frame) {
     try {
       ByteBuffer rest = frame.duplicate();
@@ -168,7 +176,7 @@ public final class IncomingLogin {
           new IllegalSaslStateException(
               "Unexpected Kafka request of type %s during SASL authentication."
                   .formatted(header.apiKey()));
-      var answer =
+      var response =
           AbstractRequest.parseRequest(
                   header.apiKey(), header.apiVersion(), new ByteBufferAccessor(rest))
               .request
@@ -176,10 +184,11 @@ public final class IncomingLogin {
       return new LoginStep.Fail(
           Optional.of(
               ResponseFrame.encode(
-                  header.apiKey(), header.apiVersion(), header.correlationId(), answer.data())),
-          "it sends " + header.apiKey() + " in the middle of its login");
+                  header.apiKey(), header.apiVersion(), header.correlationId(), response.data())),
+          "unexpected " + header.apiKey() + " request during authentication");
     } catch (RuntimeException e) {
-      return new LoginStep.HangUp("it sends no token in the middle of its login");
+      return new LoginStep.Disconnect(
+          "the client sent a malformed request instead of a SASL token");
     }
   }
 

@@ -11,14 +11,12 @@ import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.JaasContext;
 
-/**
- * The options of a {@code sasl.jaas.config}. Java's JAAS itself is not used, only this notation.
- */
+/** The options of a {@code sasl.jaas.config}. Only the JAAS syntax is used, not JAAS itself. */
 record Jaas(Map<String, String> options) {
   private static final String USERNAME = "username";
   private static final String PASSWORD = "password";
 
-  /** In front of the names of PLAIN's users. */
+  /** The prefix of PLAIN user names. */
   private static final String USER = "user_";
 
   private static final Map<Mechanism, String> MODULES =
@@ -29,14 +27,14 @@ record Jaas(Map<String, String> options) {
           Mechanism.OAUTHBEARER,
               "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule");
 
-  /** Without options. */
+  /** An instance without options. */
   static final Jaas EMPTY = new Jaas(Map.of());
 
   Jaas {
     options = Map.copyOf(options);
   }
 
-  /** The options as an entry of Java's JAAS, as the library wants them. */
+  /** Returns the options as a JAAS configuration entry, as required by the library. */
   AppConfigurationEntry entry() {
     return new AppConfigurationEntry(
         MODULES.getOrDefault(Mechanism.OAUTHBEARER, ""),
@@ -45,7 +43,7 @@ record Jaas(Map<String, String> options) {
   }
 
   /**
-   * @throws GeneralSecurityException with a text for the operator, which shows no password
+   * @throws GeneralSecurityException with a message for the operator that contains no password
    */
   @SuppressWarnings("UnusedException") // it may quote a password
   static Jaas read(Mechanism mechanism, String text) throws GeneralSecurityException {
@@ -58,28 +56,32 @@ record Jaas(Map<String, String> options) {
               .configurationEntries()
               .getFirst();
     } catch (KafkaException | IllegalArgumentException e) {
-      // Neither the parser's message nor the exception is passed on: they quote parts of the text.
+      // Do not propagate the parser's message or exception, because they quote parts of the text.
       throw new GeneralSecurityException(
-          "%s cannot be read; write %s required NAME=\"VALUE\" …; with one login module, double quotes around each value, and a semicolon at the end"
+          ("%s is invalid; use the format %s required NAME=\"VALUE\" …; with one login module,"
+                  + " double quotes around each value, and a trailing semicolon")
               .formatted(key, MODULES.getOrDefault(mechanism, "")));
     }
     String module = MODULES.getOrDefault(mechanism, "");
     if (!entry.getLoginModuleName().equals(module)) {
       throw new GeneralSecurityException(
-          "%s names %s, but classes of one's own are not loaded; write %s required …;"
-              .formatted(key, shown(entry.getLoginModuleName()), module));
+          "%s specifies %s, but custom login modules are not supported; use %s required …;"
+              .formatted(key, sanitize(entry.getLoginModuleName()), module));
     }
     var options = new HashMap<String, String>();
     entry.getOptions().forEach((name, value) -> options.put(name, String.valueOf(value)));
     return new Jaas(options);
   }
 
-  /** In a malformed text, the first word may be a password. */
-  private static String shown(String module) {
+  /**
+   * Sanitizes the module name, because the first word of a malformed configuration may be a
+   * password.
+   */
+  private static String sanitize(String module) {
     return module.matches("([a-z]\\w*\\.)+[A-Z]\\w*Module") ? module : "another login module";
   }
 
-  /** PLAIN's users with their passwords: {@code user_NAME="PASSWORD"}. */
+  /** Returns the PLAIN users and their passwords, from {@code user_NAME="PASSWORD"}. */
   Map<String, String> users() {
     var users = new HashMap<String, String>();
     options.forEach((name, value) -> {
@@ -90,13 +92,16 @@ record Jaas(Map<String, String> options) {
     return users;
   }
 
-  /** As whom this broker logs in at the others; empty if that is not given. */
+  /**
+   * Returns the account that this broker uses to authenticate with other brokers, or empty if none
+   * is configured.
+   */
   Optional<BrokerAccount> account(Mechanism mechanism) throws GeneralSecurityException {
     String user = options.getOrDefault(USERNAME, "");
     String password = options.getOrDefault(PASSWORD, "");
     if (user.isEmpty() != password.isEmpty()) {
       throw new GeneralSecurityException(
-          "%s.sasl.jaas.config has a username or a password without the other; give both"
+          "%s.sasl.jaas.config must specify both a username and a password, or neither"
               .formatted(mechanism.saslName().toLowerCase(Locale.ROOT)));
     }
     return user.isEmpty()
@@ -104,7 +109,7 @@ record Jaas(Map<String, String> options) {
         : Optional.of(new BrokerAccount(mechanism, user, password));
   }
 
-  /** Does not show the options, as there are passwords among them. */
+  /** Omits the options, because they include passwords. */
   @Override
   public String toString() {
     return "Jaas(" + options.size() + " options)";

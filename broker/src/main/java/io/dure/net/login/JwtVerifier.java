@@ -21,15 +21,15 @@ import org.jose4j.lang.InvalidAlgorithmException;
 import org.jose4j.lang.UnresolvableKeyException;
 
 /**
- * Verifies the signature and the claims of a JWT. Unlike Kafka, it does not require {@code iat},
- * which is optional in RFC 7519. Safe for all threads.
+ * Verifies the signature and claims of a JWT. Unlike Kafka, it does not require {@code iat}, which
+ * is optional in RFC 7519. Thread-safe.
  */
 final class JwtVerifier {
-  /** The result for one token. */
+  /** The result of verifying a token. */
   sealed interface Result {
     record Valid(OAuthBearerToken token) implements Result {}
 
-    /** The reason is for the log, and quotes nothing of the token. */
+    /** An invalid token. The reason is logged and contains no part of the token. */
     record Invalid(String reason) implements Result {}
   }
 
@@ -37,30 +37,30 @@ final class JwtVerifier {
   private static final String ISSUER = SaslConfigs.SASL_OAUTHBEARER_EXPECTED_ISSUER;
   private static final String USER_CLAIM = SaslConfigs.SASL_OAUTHBEARER_SUB_CLAIM_NAME;
   private static final String SKEW = SaslConfigs.SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS;
-  private static final String MALFORMED_CLAIM = "one of its claims has the wrong type";
+  private static final String MALFORMED_CLAIM = "a claim has the wrong type";
 
   private static final List<Map.Entry<Integer, String>> REASONS =
       List.of(
-          Map.entry(ErrorCodes.SIGNATURE_INVALID, "its signature is wrong"),
-          Map.entry(ErrorCodes.SIGNATURE_MISSING, "it has no signature"),
-          Map.entry(ErrorCodes.EXPIRED, "it has expired"),
-          Map.entry(ErrorCodes.EXPIRATION_MISSING, "it has no expiration time (exp)"),
+          Map.entry(ErrorCodes.SIGNATURE_INVALID, "the signature is invalid"),
+          Map.entry(ErrorCodes.SIGNATURE_MISSING, "the signature is missing"),
+          Map.entry(ErrorCodes.EXPIRED, "the token has expired"),
+          Map.entry(ErrorCodes.EXPIRATION_MISSING, "the expiration time (exp) is missing"),
           Map.entry(
               ErrorCodes.NOT_YET_VALID,
-              "it is not valid yet (nbf); check the clocks, or raise " + SKEW),
-          Map.entry(ErrorCodes.AUDIENCE_MISSING, "it names no audience (aud)"),
-          Map.entry(ErrorCodes.AUDIENCE_INVALID, "it is for another audience than " + AUDIENCE),
-          Map.entry(ErrorCodes.ISSUER_MISSING, "it names no issuer (iss)"),
-          Map.entry(ErrorCodes.ISSUER_INVALID, "it is of another issuer than " + ISSUER),
+              "the token is not valid yet (nbf); check the clocks, or increase " + SKEW),
+          Map.entry(ErrorCodes.AUDIENCE_MISSING, "the audience (aud) is missing"),
+          Map.entry(ErrorCodes.AUDIENCE_INVALID, "the audience does not match " + AUDIENCE),
+          Map.entry(ErrorCodes.ISSUER_MISSING, "the issuer (iss) is missing"),
+          Map.entry(ErrorCodes.ISSUER_INVALID, "the issuer does not match " + ISSUER),
           Map.entry(ErrorCodes.MALFORMED_CLAIM, MALFORMED_CLAIM));
 
   private final JwtConsumer consumer;
   private final String userClaim;
 
   /**
-   * Fetches the issuer's keys, which may block, and throws if that fails.
+   * Fetches the issuer's keys, which may block. Throws if the fetch fails.
    *
-   * @param settings Kafka's {@code sasl.oauthbearer.…}, parsed
+   * @param settings Kafka's parsed {@code sasl.oauthbearer.…} settings
    */
   JwtVerifier(Map<String, Object> settings, List<AppConfigurationEntry> jaas) {
     String mechanism = Mechanism.OAUTHBEARER.saslName();
@@ -85,9 +85,9 @@ final class JwtVerifier {
       String user = Optional.ofNullable(claims.getStringClaimValue(userClaim)).orElse("").trim();
       if (user.isEmpty()) {
         return new Result.Invalid(
-            "it has no user name in the claim %s (%s)".formatted(userClaim, USER_CLAIM));
+            "the claim %s contains no user name (%s)".formatted(userClaim, USER_CLAIM));
       }
-      // Authorization uses neither the scope nor the time of issue.
+      // Authorization uses neither the scope nor the issue time.
       long endMs = claims.getExpirationTime().getValueInMillis();
       return new Result.Valid(new BasicOAuthBearerToken(token, Set.of(), endMs, user, null));
     } catch (InvalidJwtException e) {
@@ -99,15 +99,15 @@ final class JwtVerifier {
 
   private static String reason(InvalidJwtException failure) {
     if (failure.getCause() instanceof UnresolvableKeyException) {
-      return "it has no signature by any of the issuer's keys";
+      return "the token is not signed with any of the issuer's keys";
     }
     if (failure.getCause() instanceof InvalidAlgorithmException) {
-      return "it has no signature, or one of an unsupported algorithm";
+      return "the signature is missing or uses an unsupported algorithm";
     }
     return REASONS.stream()
         .filter(each -> failure.hasErrorCode(each.getKey()))
         .map(Map.Entry::getValue)
         .findFirst()
-        .orElse("it cannot be read");
+        .orElse("the token is malformed");
   }
 }

@@ -3,13 +3,16 @@ package io.dure.net.login;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
 /**
- * Answers what a {@code SaslServer} of {@code kafka-clients} asks during one login. Confined to the
- * thread that evaluates the tokens.
+ * Handles the callbacks of a {@code kafka-clients} {@code SaslServer} during one authentication.
+ * Confined to the thread that evaluates the tokens.
  */
 interface LoginCallbacks extends AuthenticateCallbackHandler {
-  /** Whether the login failed only because this broker lacks something that it will have later. */
+  /**
+   * Returns whether authentication failed only because this broker has not loaded the required data
+   * yet.
+   */
   boolean isUndecided();
 
-  /** Why the login has failed, for the log. Names nothing that may be secret. */
+  /** Returns the reason for the failure, for logging. It contains no potentially secret data. */
   String failure();
 }

@@ -5,27 +5,28 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How clients log in at one listener.
+ * The SASL settings of a listener.
  *
- * @param mechanisms the mechanisms that are allowed ({@code sasl.enabled.mechanisms})
- * @param jaas users and passwords as Kafka's settings have them ({@code sasl.jaas.config}), for
- *     each mechanism that has some
- * @param tokens how tokens are checked, as Kafka's settings {@code sasl.oauthbearer.…}; empty
- *     without {@link Mechanism#OAUTHBEARER}
- * @param betweenBrokers the mechanism by which brokers log in at each other ({@code
- *     sasl.mechanism.inter.broker.protocol}); empty: the first whose {@code jaas} has a username
- * @param maxSessionMs after this time a client has to log in again; 0: never ({@code
+ * @param mechanisms the enabled mechanisms ({@code sasl.enabled.mechanisms})
+ * @param jaas the users and passwords of each mechanism that has any, in Kafka's format ({@code
+ *     sasl.jaas.config})
+ * @param tokens the token validation settings ({@code sasl.oauthbearer.…}); empty unless {@link
+ *     Mechanism#OAUTHBEARER} is enabled
+ * @param interBrokerMechanism the inter-broker mechanism ({@code
+ *     sasl.mechanism.inter.broker.protocol}); if empty, the first mechanism whose {@code jaas} has
+ *     a username
+ * @param maxSessionMs the time after which a client must re-authenticate, or 0 for never ({@code
  *     connections.max.reauth.ms})
- * @param maxFrameBytes size of the largest request before the login ({@code
+ * @param maxFrameBytes the maximum request size before authentication ({@code
  *     sasl.server.max.receive.size})
- * @param failureDelayMs time after which a failed login is answered ({@code
+ * @param failureDelayMs the delay before responding to a failed authentication ({@code
  *     connection.failed.authentication.delay.ms})
  */
 public record LoginSettings(
     List<Mechanism> mechanisms,
     Map<Mechanism, String> jaas,
     Map<String, String> tokens,
-    Optional<Mechanism> betweenBrokers,
+    Optional<Mechanism> interBrokerMechanism,
     long maxSessionMs,
     int maxFrameBytes,
     long failureDelayMs) {
@@ -35,7 +36,7 @@ public record LoginSettings(
     tokens = Map.copyOf(tokens);
   }
 
-  /** Does not show users and passwords. */
+  /** Omits users and passwords. */
   @Override
   public String toString() {
     return "LoginSettings(" + mechanisms + ")";

@@ -4,36 +4,37 @@ import io.dure.wire.ResponseFrame;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What a connection has to do after a frame of its {@link IncomingLogin}. */
+/** The action that a connection must take after its {@link IncomingLogin} has processed a frame. */
 public sealed interface LoginStep {
-  /** The frame is an ApiVersions request: it goes to its handler, like after the login. */
+  /** The frame is an ApiVersions request, which is dispatched to its handler as usual. */
   record Dispatch() implements LoginStep {}
 
   /**
-   * A token has to be checked, which may take some milliseconds: {@link Logins#compute} does it on
-   * another thread. The next frame may be passed on when its result was carried out.
+   * A token must be verified. This may take several milliseconds, so {@link Logins#compute} does it
+   * on another thread. The next frame may be passed in once the result has been applied.
    *
-   * @param ofBroker another broker logs in, which waits for no client
+   * @param fromBroker whether the peer is a broker, whose authentication does not wait for clients
    */
-  record Compute(Supplier<Outcome> work, boolean ofBroker) implements LoginStep {}
+  record Compute(Supplier<Outcome> work, boolean fromBroker) implements LoginStep {}
 
-  /** What the frame has led to. */
+  /** The result of processing a frame. */
   sealed interface Outcome extends LoginStep {}
 
-  /** The login goes on after this answer. */
-  record Answer(ResponseFrame frame) implements Outcome {}
+  /** Authentication continues after this response. */
+  record Respond(ResponseFrame frame) implements Outcome {}
 
-  /** The login is complete. */
-  record Complete(Session session, ResponseFrame answer) implements Outcome {}
+  /** Authentication has succeeded. */
+  record Complete(Session session, ResponseFrame response) implements Outcome {}
 
   /**
-   * The login has failed. The answer is sent after a delay, and then the connection is closed.
+   * Authentication has failed. The response is sent after a delay, and then the connection is
+   * closed.
    *
-   * @param answer empty if the client cannot read one
-   * @param reason for the log
+   * @param response empty if the client cannot read a response
+   * @param reason the reason to log
    */
-  record Fail(Optional<ResponseFrame> answer, String reason) implements Outcome {}
+  record Fail(Optional<ResponseFrame> response, String reason) implements Outcome {}
 
-  /** The connection is closed at once, without an answer. */
-  record HangUp(String reason) implements Outcome {}
+  /** The connection is closed immediately, without a response. */
+  record Disconnect(String reason) implements Outcome {}
 }

@@ -19,18 +19,20 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The users and mechanisms of one listener. Safe for all threads. */
+/** The SASL users and mechanisms of a listener. Thread-safe. */
 public final class Logins {
   private static final Logger log = LoggerFactory.getLogger(Logins.class);
 
   /**
-   * Threads that check passwords; their queue is bounded by the number of connections. Half of the
-   * processors, so that many clients who log in at once leave time for the others.
+   * The threads that verify passwords; their queue is bounded by the number of connections. They
+   * use half of the processors, so that a burst of authentications does not starve other clients.
    */
   private static final Executor CLIENTS =
       workers("login-", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
-  /** Brokers do not wait until all clients have logged in, as clients need them. */
+  /**
+   * A separate thread for brokers, so that they do not wait behind the clients that depend on them.
+   */
   private static final Executor BROKERS = workers("broker-login-", 1);
 
   private static Executor workers(String name, int count) {
@@ -61,9 +63,9 @@ public final class Logins {
   }
 
   /**
-   * @param protocol what clients have to set as {@code security.protocol}
-   * @param forBrokers whether other brokers log in here, and not only clients
-   * @throws GeneralSecurityException with a text for the operator
+   * @param protocol the {@code security.protocol} that clients must use
+   * @param forBrokers whether other brokers authenticate on this listener
+   * @throws GeneralSecurityException with a message for the operator
    */
   public static Logins of(
       LoginSettings settings,
@@ -100,15 +102,16 @@ public final class Logins {
         jaas.get(mechanism).account(mechanism).ifPresent(accounts::add);
       }
     }
-    if (settings.betweenBrokers().isEmpty()) {
+    if (settings.interBrokerMechanism().isEmpty()) {
       return accounts.stream().findFirst();
     }
-    Mechanism wanted = settings.betweenBrokers().get();
+    Mechanism wanted = settings.interBrokerMechanism().get();
     Optional<BrokerAccount> account =
         accounts.stream().filter(each -> each.mechanism() == wanted).findFirst();
     if (account.isEmpty()) {
       throw new GeneralSecurityException(
-          "sasl.mechanism.inter.broker.protocol=%s needs that mechanism in sasl.enabled.mechanisms, and a username and password in its sasl.jaas.config"
+          ("sasl.mechanism.inter.broker.protocol=%s requires that mechanism in"
+                  + " sasl.enabled.mechanisms, and a username and password in its sasl.jaas.config")
               .formatted(wanted.saslName()));
     }
     return account;
@@ -126,51 +129,51 @@ public final class Logins {
     return protocol;
   }
 
-  /** As whom the brokers log in at each other; empty if they do not. */
+  /** Returns the inter-broker account, or empty if brokers do not authenticate with SASL. */
   public Optional<BrokerAccount> brokers() {
     return brokers;
   }
 
-  /** Begins the login of a client. */
+  /** Starts the authentication of a client. */
   public IncomingLogin begin() {
     return new IncomingLogin(this, Optional.empty());
   }
 
-  /** Begins the login of a client that renews its session. */
+  /** Starts the re-authentication of a client. */
   public IncomingLogin renew(Session before) {
     return new IncomingLogin(this, Optional.of(before));
   }
 
   /**
-   * Does what a login has to compute, on another thread.
+   * Runs an authentication computation on another thread.
    *
-   * @param then gets the next step, on that thread
+   * @param then receives the next step on that thread
    */
   public void compute(LoginStep.Compute computation, Consumer<LoginStep.Outcome> then) {
-    (computation.ofBroker() ? BROKERS : CLIENTS)
+    (computation.fromBroker() ? BROKERS : CLIENTS)
         .execute(() -> {
           LoginStep.Outcome next;
           try {
             next = computation.work().get();
           } catch (RuntimeException e) {
-            log.error("a login failed unexpectedly", e);
-            next = new LoginStep.HangUp("its login failed unexpectedly");
+            log.error("unexpected error during authentication", e);
+            next = new LoginStep.Disconnect("unexpected error during authentication");
           }
           then.accept(next);
         });
   }
 
   /**
-   * Begins the exchange of tokens.
+   * Starts the token exchange.
    *
-   * @param ofBroker another broker logs in
-   * @param before the session that the client renews; empty for its first login
+   * @param fromBroker whether the peer is a broker
+   * @param before the session being renewed; empty for the initial authentication
    */
-  SaslExchange exchange(Mechanism mechanism, boolean ofBroker, Optional<Session> before) {
+  SaslExchange exchange(Mechanism mechanism, boolean fromBroker, Optional<Session> before) {
     LoginCallbacks callbacks =
         mechanism == Mechanism.OAUTHBEARER
             ? new BearerCallbacks(tokens.orElseThrow())
-            : new PasswordCallbacks(passwords, mechanism, ofBroker);
+            : new PasswordCallbacks(passwords, mechanism, fromBroker);
     SaslServer server =
         switch (mechanism) {
           case PLAIN -> new PlainSaslServer(callbacks);
@@ -185,7 +188,7 @@ public final class Logins {
       return new ScramSaslServer(
           ScramMechanism.forMechanismName(mechanism.saslName()), Map.of(), callbacks);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has this hash function", e);
+      throw new IllegalStateException("the SCRAM hash function is not available", e);
     }
   }
 }

@@ -4,7 +4,7 @@ import io.dure.security.ScramMechanism;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** A way to log in (SASL mechanism). */
+/** A SASL mechanism. */
 public enum Mechanism {
   SCRAM_SHA_512("SCRAM-SHA-512", Optional.of(ScramMechanism.SHA_512)),
   SCRAM_SHA_256("SCRAM-SHA-256", Optional.of(ScramMechanism.SHA_256)),
@@ -21,12 +21,12 @@ public enum Mechanism {
     this.scram = scram;
   }
 
-  /** The name in SASL and in Kafka's settings. */
+  /** Returns the name used in SASL and in Kafka's settings. */
   public String saslName() {
     return saslName;
   }
 
-  /** The hash function; empty if this is not SCRAM. */
+  /** Returns the hash function, or empty if this is not a SCRAM mechanism. */
   Optional<ScramMechanism> scram() {
     return scram;
   }

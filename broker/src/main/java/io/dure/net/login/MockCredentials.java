@@ -18,16 +18,16 @@ import javax.crypto.spec.HKDFParameterSpec;
 import org.apache.kafka.common.security.scram.ScramCredential;
 
 /**
- * SCRAM credentials for users that do not exist, so that a login attempt does not reveal which
- * users do. Each name imitates one stored user: its mechanisms, iterations and kind of salt. The
- * salt is derived from the cluster id, so it is the same on all brokers and after a restart. No
- * password matches. Safe for all threads.
+ * SCRAM credentials for nonexistent users, so that an authentication attempt does not reveal which
+ * users exist. Each name imitates the mechanisms, iteration count and salt type of one stored user.
+ * The salt is derived from the cluster ID, so it is the same on all brokers and across restarts. No
+ * password matches. Thread-safe.
  */
 final class MockCredentials {
-  /** Used while no user is stored; {@code dure user create} uses the same. */
+  /** The iteration count used if no user is stored; the same as in {@code dure user create}. */
   static final int ITERATIONS = 8_192;
 
-  /** The salts of Kafka's tools and of Dure's: 130 random bits in base 36. */
+  /** The salt format of Kafka's and Dure's tools: 130 random bits in base 36. */
   private static final Pattern TEXT_SALT = Pattern.compile("[0-9a-z]{20,26}");
 
   private static final int TEXT_SALT_BYTES = 17;
@@ -41,7 +41,7 @@ final class MockCredentials {
     this.stored = stored;
   }
 
-  /** The mechanisms for which the name appears to have a credential. */
+  /** Returns the mechanisms for which the name appears to have a credential. */
   List<ScramMechanism> mechanisms(String user) throws GeneralSecurityException {
     Optional<String> model = model(user);
     return Stream.of(ScramMechanism.values())
@@ -82,7 +82,7 @@ final class MockCredentials {
         .getBytes(StandardCharsets.UTF_8);
   }
 
-  /** The stored user that a name imitates; empty if none is stored. */
+  /** Returns the stored user that a name imitates, or empty if no user is stored. */
   private Optional<String> model(String user) throws GeneralSecurityException {
     List<String> users = stored.users();
     int choice = ByteBuffer.wrap(derive("model", user, Integer.BYTES)).getInt();

@@ -23,30 +23,33 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 
 /**
- * The login of this broker at another one, without threads and sockets: the caller sends what
- * {@link #begin} and {@link #onAnswer} return, until the login is complete or refused. Not
- * thread-safe.
+ * This broker's SASL authentication with another broker, as a state machine without threads or
+ * sockets. The caller sends the frames returned by {@link #begin} and {@link #onResponse} until
+ * authentication succeeds or is rejected. Not thread-safe.
  */
 public final class OutgoingLogin {
-  /** Marks the login of a broker; see {@link UserPasswords#credential}. */
+  /**
+   * The client ID that identifies an inter-broker authentication; see {@link
+   * UserPasswords#credential}.
+   */
   private static final String CLIENT_ID = "dure-broker";
 
   private static final short HANDSHAKE_VERSION = 1;
   private static final short AUTHENTICATE_VERSION = 1;
 
-  /** What the caller has to do next. */
+  /** The caller's next action. */
   public sealed interface Step {
-    /** Send this frame, length included, and pass its answer on. */
+    /** Send this frame, which includes its length prefix, and pass back the response. */
     record Send(ByteBuffer frame) implements Step {}
 
     record Complete() implements Step {}
 
-    record Refused(String reason) implements Step {}
+    record Rejected(String reason) implements Step {}
   }
 
   private final BrokerAccount account;
 
-  /** The other side of SCRAM; empty for PLAIN, which has one token. */
+  /** The SCRAM client; empty for PLAIN, which uses a single token. */
   private final Optional<SaslClient> scram;
 
   private boolean handshaken;
@@ -60,8 +63,10 @@ public final class OutgoingLogin {
     return clientId.equals(CLIENT_ID);
   }
 
-  /** Returns whether a frame, without its length, is the first one of a broker's login. */
-  public static boolean isOfBroker(ByteBuffer frame) {
+  /**
+   * Returns whether a frame, excluding its length prefix, starts an inter-broker authentication.
+   */
+  public static boolean isFromBroker(ByteBuffer frame) {
     return RequestFrame.decode(frame.duplicate(), Set.of(ApiKeys.SASL_HANDSHAKE))
             instanceof RequestFrame.Decoded request
         && isBroker(request.clientId());
@@ -77,12 +82,12 @@ public final class OutgoingLogin {
                 case NameCallback name -> name.setName(account.user());
                 case PasswordCallback password ->
                     password.setPassword(account.password().toCharArray());
-                default -> {} // extensions: none
+                default -> {} // no extensions
               }
             }
           });
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has this hash function", e);
+      throw new IllegalStateException("the SCRAM hash function is not available", e);
     }
   }
 
@@ -103,36 +108,39 @@ public final class OutgoingLogin {
   }
 
   /**
-   * Takes the answer to the last frame, without its length. Computes for some milliseconds, so it
-   * is not to be called on an event loop.
+   * Handles the response to the last frame, excluding its length prefix. Takes several
+   * milliseconds, so it must not be called on an event loop.
    */
-  public Step onAnswer(ByteBuffer answer) {
+  public Step onResponse(ByteBuffer answer) {
     try {
       var in = new ByteBufferAccessor(answer.duplicate());
-      in.readInt(); // correlation id
+      in.readInt(); // correlation ID
       if (!handshaken) {
         handshaken = true;
         var response = new SaslHandshakeResponseData(in, HANDSHAKE_VERSION);
         return response.errorCode() == WireError.NONE.code()
             ? token(firstToken())
-            : new Step.Refused(refusal(response));
+            : new Step.Rejected(rejection(response));
       }
       var response = new SaslAuthenticateResponseData(in, AUTHENTICATE_VERSION);
       return response.errorCode() == WireError.NONE.code()
           ? onChallenge(response.authBytes())
-          : new Step.Refused(
-              "it refuses the login of user %s (%s); every broker needs the same username and password in its sasl.jaas.config"
+          : new Step.Rejected(
+              ("the peer rejected the credentials of user %s (%s); every broker needs the same"
+                      + " username and password in its sasl.jaas.config")
                   .formatted(account.user(), response.errorMessage()));
     } catch (SaslException | RuntimeException e) {
-      return new Step.Refused("the login failed: " + e.getMessage());
+      return new Step.Rejected("authentication failed: " + e.getMessage());
     }
   }
 
-  private String refusal(SaslHandshakeResponseData response) {
+  private String rejection(SaslHandshakeResponseData response) {
     return response.errorCode() == WireError.UNSUPPORTED_SASL_MECHANISM.code()
-        ? "it does not allow logins by %s but by %s; set sasl.enabled.mechanisms there, or sasl.mechanism.inter.broker.protocol here"
+        ? ("the peer does not enable SASL mechanism %s (enabled: %s); set"
+                + " sasl.enabled.mechanisms on the peer, or sasl.mechanism.inter.broker.protocol on"
+                + " this broker")
             .formatted(account.mechanism().saslName(), response.mechanisms())
-        : "it takes no logins; set listeners=SASL_SSL://HOST:PORT there, too";
+        : "the peer does not use SASL; set listeners=SASL_SSL://HOST:PORT on the peer as well";
   }
 
   private byte[] firstToken() throws SaslException {

@@ -13,21 +13,21 @@ import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
 import org.apache.kafka.common.security.scram.ScramCredentialCallback;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCredentialCallback;
 
-/** The callbacks of one login with a password. */
+/** The callback handler for a password authentication. */
 final class PasswordCallbacks implements LoginCallbacks {
   private final UserPasswords passwords;
   private final Mechanism mechanism;
-  private final boolean ofBroker;
+  private final boolean fromBroker;
   private String user = "";
   private boolean undecided;
 
   /**
-   * @param ofBroker another broker logs in
+   * @param fromBroker whether the peer is a broker
    */
-  PasswordCallbacks(UserPasswords passwords, Mechanism mechanism, boolean ofBroker) {
+  PasswordCallbacks(UserPasswords passwords, Mechanism mechanism, boolean fromBroker) {
     this.passwords = passwords;
     this.mechanism = mechanism;
-    this.ofBroker = ofBroker;
+    this.fromBroker = fromBroker;
   }
 
   @Override
@@ -56,11 +56,12 @@ final class PasswordCallbacks implements LoginCallbacks {
         undecided = verdict == UserPasswords.Verdict.UNDECIDED;
         plain.authenticated(verdict == UserPasswords.Verdict.RIGHT);
       }
-      case DelegationTokenCredentialCallback _ -> {} // without an owner: there are no tokens
+      case DelegationTokenCredentialCallback
+              _ -> {} // leave the owner unset: delegation tokens are not supported
       case ScramCredentialCallback scram -> {
         ScramMechanism hash = mechanism.scram().orElseThrow();
         passwords
-            .credential(hash, user, ofBroker)
+            .credential(hash, user, fromBroker)
             .ifPresentOrElse(scram::scramCredential, () -> undecided = true);
       }
       default -> throw new UnsupportedCallbackException(callback);
@@ -72,15 +73,18 @@ final class PasswordCallbacks implements LoginCallbacks {
     return undecided;
   }
 
-  /** Names only users who exist: a client may have sent a password in place of the name. */
+  /**
+   * Includes the user name only if the user exists, because a client may have sent a password as
+   * the name.
+   */
   @Override
   public String failure() {
     if (!passwords.has(user)) {
-      return "there is no such user";
+      return "unknown user";
     }
     return mechanism.scram().filter(hash -> !passwords.has(hash, user)).isPresent()
-        ? "user %s has no password for this mechanism; set one, or use another sasl.mechanism"
+        ? "user %s has no password for this mechanism; set one, or use a different sasl.mechanism"
             .formatted(user)
-        : "the password of user " + user + " is wrong";
+        : "incorrect password for user " + user;
   }
 }

@@ -14,7 +14,8 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.security.authenticator.SaslInternalConfigs;
 
 /**
- * The tokens of one login by one mechanism. They are evaluated one at a time, each on any thread.
+ * The token exchange of a single SASL authentication. Tokens are evaluated one at a time, each on
+ * any thread.
  */
 final class SaslExchange {
   private static final byte[] NOTHING = new byte[0];
@@ -31,26 +32,26 @@ final class SaslExchange {
   private final long maxSessionMs;
   private final Clock clock;
 
-  /** What evaluating a token has led to. */
+  /** The result of evaluating a token. */
   private sealed interface Result {
-    /** The server's next token; the client has to send another one. */
+    /** The server's next token, to which the client must respond. */
     record Challenge(byte[] token) implements Result {}
 
     record Done(byte[] token, Session session, long lifetimeMs) implements Result {}
 
     /**
-     * @param message for the client; says nothing about who exists
-     * @param cause for the log
+     * @param message the message for the client, which does not reveal whether the user exists
+     * @param cause the reason to log
      */
-    record Wrong(String message, String cause) implements Result {}
+    record Failed(String message, String cause) implements Result {}
 
     record Undecided() implements Result {}
   }
 
   /**
-   * @param callbacks answer what the server asks
-   * @param before the session that the client renews; empty for its first login
-   * @param maxSessionMs after this time the client has to log in again; 0: never
+   * @param callbacks handles the server's callbacks
+   * @param before the session being renewed; empty for the initial authentication
+   * @param maxSessionMs the time after which the client must re-authenticate, or 0 for never
    */
   SaslExchange(
       Mechanism mechanism,
@@ -67,24 +68,24 @@ final class SaslExchange {
     this.clock = clock;
   }
 
-  /** Evaluates a token that came in a SaslAuthenticate request. */
+  /** Evaluates a token from a SaslAuthenticate request. */
   LoginStep.Outcome onToken(byte[] token, RequestFrame.Decoded request) {
     return switch (evaluate(token)) {
       case Result.Challenge(byte[] next) ->
-          new LoginStep.Answer(
-              answer(request, new SaslAuthenticateResponseData().setAuthBytes(next)));
+          new LoginStep.Respond(
+              response(request, new SaslAuthenticateResponseData().setAuthBytes(next)));
       case Result.Done(byte[] last, Session session, long lifetimeMs) ->
           new LoginStep.Complete(
               session,
-              answer(
+              response(
                   request,
                   new SaslAuthenticateResponseData()
                       .setAuthBytes(last)
                       .setSessionLifetimeMs(request.version() > 0 ? lifetimeMs : 0)));
-      case Result.Wrong(String message, String cause) ->
+      case Result.Failed(String message, String cause) ->
           new LoginStep.Fail(
               Optional.of(
-                  answer(
+                  response(
                       request,
                       new SaslAuthenticateResponseData()
                           .setErrorCode(WireError.SASL_AUTHENTICATION_FAILED.code())
@@ -94,18 +95,18 @@ final class SaslExchange {
     };
   }
 
-  private static ResponseFrame answer(
+  private static ResponseFrame response(
       RequestFrame.Decoded request, SaslAuthenticateResponseData body) {
     return ResponseFrame.encode(request.api(), request.version(), request.correlationId(), body);
   }
 
-  /** Evaluates a token that came without the headers of a request. */
+  /** Evaluates a token that was sent without a request header. */
   LoginStep.Outcome onBareToken(byte[] token) {
     return switch (evaluate(token)) {
-      case Result.Challenge(byte[] next) -> new LoginStep.Answer(bare(next));
+      case Result.Challenge(byte[] next) -> new LoginStep.Respond(bare(next));
       case Result.Done(byte[] last, Session session, long _) ->
           new LoginStep.Complete(session, bare(last));
-      case Result.Wrong(String _, String cause) ->
+      case Result.Failed(String _, String cause) ->
           new LoginStep.Fail(Optional.empty(), reason(cause));
       case Result.Undecided _ -> undecided();
     };
@@ -121,12 +122,12 @@ final class SaslExchange {
       byte[] next = Optional.ofNullable(server.evaluateResponse(token)).orElse(NOTHING);
       return server.isComplete() ? complete(next) : new Result.Challenge(next);
     } catch (SaslAuthenticationException e) {
-      return wrong(String.valueOf(e.getMessage()), e);
+      return failed(String.valueOf(e.getMessage()), e);
     } catch (SaslException e) {
       if (String.valueOf(e.getMessage()).startsWith("Invalid client nonce")) {
-        return new Result.Wrong("Authentication failed: " + WRONG_NONCE, WRONG_NONCE);
+        return new Result.Failed("Authentication failed: " + WRONG_NONCE, WRONG_NONCE);
       }
-      return wrong(
+      return failed(
           "Authentication failed during %s due to invalid credentials with SASL mechanism %s"
               .formatted(
                   before.isPresent() ? "re-authentication" : "authentication",
@@ -135,10 +136,10 @@ final class SaslExchange {
     }
   }
 
-  private Result wrong(String message, Exception failure) {
+  private Result failed(String message, Exception failure) {
     return callbacks.isUndecided()
         ? new Result.Undecided()
-        : new Result.Wrong(message, cause(String.valueOf(failure.getMessage())));
+        : new Result.Failed(message, cause(String.valueOf(failure.getMessage())));
   }
 
   /** Classifies the library's message, which is not logged because it may quote the client. */
@@ -147,17 +148,17 @@ final class SaslExchange {
       return "the client's message is malformed";
     }
     return message.startsWith("Authentication failed: Client requested an authorization id")
-        ? "the client requests an authorization id that differs from its user name"
+        ? "the client requested an authorization ID that differs from its user name"
         : callbacks.failure();
   }
 
   private Result complete(byte[] last) {
     String user = server.getAuthorizationID();
     if (before.isPresent() && !before.get().user().equals(user)) {
-      return new Result.Wrong(
+      return new Result.Failed(
           "Cannot change principals during re-authentication from User.%s: User.%s"
               .formatted(before.get().user(), user),
-          "the client re-authenticates as another user");
+          "the client tried to re-authenticate as a different user");
     }
     OptionalLong lifetimeMs = lifetimeMs();
     OptionalLong endsMs =
@@ -167,7 +168,10 @@ final class SaslExchange {
     return new Result.Done(last, new Session(mechanism, user, endsMs), lifetimeMs.orElse(0));
   }
 
-  /** The shorter one of what the settings and the client's token allow; empty: without end. */
+  /**
+   * Returns the shorter of the lifetimes allowed by the settings and by the client's token, or
+   * empty if unlimited.
+   */
   private OptionalLong lifetimeMs() {
     Object tokenEnds =
         server.getNegotiatedProperty(
@@ -180,12 +184,12 @@ final class SaslExchange {
   }
 
   private String reason(String cause) {
-    return "the login by %s failed: %s".formatted(mechanism.saslName(), cause);
+    return "%s authentication failed: %s".formatted(mechanism.saslName(), cause);
   }
 
   private static LoginStep.Outcome undecided() {
-    return new LoginStep.HangUp(
-        "this broker cannot check logins yet, as it has not reached the others or the issuer of"
-            + " tokens since its start");
+    return new LoginStep.Disconnect(
+        "this broker cannot authenticate clients yet, because it has not reached the other"
+            + " brokers or the token issuer since startup");
   }
 }

@@ -3,13 +3,14 @@ package io.dure.net.login;
 import java.util.OptionalLong;
 
 /**
- * A successful login.
+ * An authenticated session.
  *
- * @param user the name of the user
- * @param endsMs monotonic time at which the client has to have logged in again; empty: never
+ * @param user the user name
+ * @param expiresMs the monotonic time by which the client must re-authenticate; empty if the
+ *     session does not expire
  */
-public record Session(Mechanism mechanism, String user, OptionalLong endsMs) {
-  /** The user in Kafka's notation. */
+public record Session(Mechanism mechanism, String user, OptionalLong expiresMs) {
+  /** Returns the principal in Kafka's notation. */
   public String principal() {
     return "User:" + user;
   }

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The users whose passwords are part of the cluster's metadata. Callable from any thread. */
+/** The users whose credentials are stored in the cluster metadata. Thread-safe. */
 public interface StoredPasswords {
-  /** None are stored. */
+  /** An instance without users. */
   StoredPasswords NONE =
       new StoredPasswords() {
         @Override
@@ -27,22 +27,26 @@ public interface StoredPasswords {
         }
 
         @Override
-        public boolean areKnown() {
+        public boolean isLoaded() {
           return true;
         }
       };
 
   Optional<ScramCredential> of(ScramMechanism mechanism, String user);
 
-  /** The names of all users that have a credential, sorted. */
+  /** Returns the sorted names of all users that have a credential. */
   List<String> users();
 
-  /** Empty until it is known. Clients do not learn it before they have logged in. */
+  /**
+   * Returns the cluster ID, or empty if it is not known yet. It is not disclosed to clients before
+   * they authenticate.
+   */
   Optional<UUID> clusterId();
 
   /**
-   * False while this broker does not know the metadata yet. Then a user without a credential may
-   * exist all the same, and must not be told that the password is wrong: clients give up then.
+   * Returns false until this broker has loaded the metadata. Until then, a user without a
+   * credential may still exist and must not receive an authentication failure, which clients treat
+   * as fatal.
    */
-  boolean areKnown();
+  boolean isLoaded();
 }

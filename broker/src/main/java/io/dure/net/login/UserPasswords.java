@@ -13,31 +13,31 @@ import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
 /**
- * The users of one listener and their passwords: those in its settings, the brokers' own account,
- * and those stored in the metadata. A user who does not exist gets the same answers, after the same
- * work, as one with another password. Safe for all threads.
+ * The users of a listener and their passwords: the users in its settings, the inter-broker account,
+ * and the users stored in the metadata. A nonexistent user gets the same responses, after the same
+ * amount of work, as an existing user with an incorrect password. Thread-safe.
  */
 public final class UserPasswords {
-  /** What the check of a password has led to. */
+  /** The result of a password check. */
   public enum Verdict {
     RIGHT,
     WRONG,
-    /** The metadata are not known yet, and they may have this user. */
+    /** The metadata has not been loaded yet and may contain this user. */
     UNDECIDED
   }
 
   private final Map<String, String> configured;
   private final Optional<BrokerAccount> brokers;
 
-  /** The last credentials computed for the brokers' account. */
-  private final Map<ScramMechanism, ScramCredential> ofBrokers = new ConcurrentHashMap<>();
+  /** The most recently computed credentials for the inter-broker account. */
+  private final Map<ScramMechanism, ScramCredential> brokerCredentials = new ConcurrentHashMap<>();
 
   private final StoredPasswords stored;
   private final MockCredentials mocks;
 
   /**
-   * @param configured passwords by user, for PLAIN
-   * @param brokers the user as which brokers log in
+   * @param configured the PLAIN passwords by user
+   * @param brokers the inter-broker account
    */
   UserPasswords(
       Map<String, String> configured, Optional<BrokerAccount> brokers, StoredPasswords stored) {
@@ -47,7 +47,7 @@ public final class UserPasswords {
     this.mocks = new MockCredentials(stored);
   }
 
-  /** The users whose passwords are stored, for a node whose listeners ask for no logins. */
+  /** Returns the stored users only, for a broker whose listeners do not use SASL. */
   public static UserPasswords of(StoredPasswords stored) {
     return new UserPasswords(Map.of(), Optional.empty(), stored);
   }
@@ -59,7 +59,7 @@ public final class UserPasswords {
             mechanism.saslName()));
   }
 
-  /** Whether the settings or the metadata have this user. */
+  /** Returns whether the user exists in the settings or the metadata. */
   boolean has(String user) {
     return configured.containsKey(user)
         || isBroker(user)
@@ -68,8 +68,8 @@ public final class UserPasswords {
   }
 
   /**
-   * A text that changes with the passwords of the user; empty if there is no such user. Those in
-   * the settings stay as they are while the process runs.
+   * Returns a string that changes whenever the user's passwords change, or empty if the user does
+   * not exist. Passwords in the settings do not change while the process is running.
    */
   public Optional<String> version(String user) {
     if (!has(user)) {
@@ -82,7 +82,7 @@ public final class UserPasswords {
     return Optional.of(keys.toString());
   }
 
-  /** Whether the user has a password that a login by SCRAM can use. */
+  /** Returns whether the user has a password that can be used with SCRAM. */
   boolean has(ScramMechanism mechanism, String user) {
     return isBroker(user) || stored.of(mechanism, user).isPresent();
   }
@@ -93,16 +93,16 @@ public final class UserPasswords {
 
   // ---- PLAIN
 
-  /** As {@link #check(String, char[])}. */
+  /** See {@link #check(String, char[])}. */
   public Verdict check(String user, String password) {
     try {
       return check(user, password.toCharArray());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has the hash functions of SCRAM", e);
+      throw new IllegalStateException("the SCRAM hash functions are not available", e);
     }
   }
 
-  /** Compares a password with all that the user may have. Computes for some milliseconds. */
+  /** Checks a password against all of the user's credentials. Takes several milliseconds. */
   Verdict check(String user, char[] password) throws GeneralSecurityException {
     String given = new String(password);
     boolean right =
@@ -128,7 +128,7 @@ public final class UserPasswords {
         matches(mechanism, mocks.of(mechanism, user), given);
       }
     }
-    return hashed || configured.containsKey(user) || stored.areKnown()
+    return hashed || configured.containsKey(user) || stored.isLoaded()
         ? Verdict.WRONG
         : Verdict.UNDECIDED;
   }
@@ -150,27 +150,30 @@ public final class UserPasswords {
   // ---- SCRAM
 
   /**
-   * Returns the credential that a login by SCRAM is checked with.
+   * Returns the credential used to verify a SCRAM authentication.
    *
-   * @param ofBroker another broker logs in. Brokers use the password in their settings, which may
-   *     differ from a stored one of the same user.
-   * @return empty if that is not known yet
+   * @param fromBroker whether the peer is a broker. Brokers use the password in their settings,
+   *     which may differ from the stored password of the same user.
+   * @return empty if the credential is not known yet
    */
-  Optional<ScramCredential> credential(ScramMechanism mechanism, String user, boolean ofBroker)
+  Optional<ScramCredential> credential(ScramMechanism mechanism, String user, boolean fromBroker)
       throws GeneralSecurityException {
-    // Computed for every user, so that the response time does not reveal which ones exist.
+    // Computed for every user, so that the response time does not reveal which users exist.
     ScramCredential mock = mocks.of(mechanism, user);
     Optional<ScramCredential> found = stored.of(mechanism, user).map(UserPasswords::decode);
-    if (isBroker(user) && (ofBroker || found.isEmpty())) {
-      return Optional.of(ofBrokers(mechanism, mock));
+    if (isBroker(user) && (fromBroker || found.isEmpty())) {
+      return Optional.of(brokerCredentials(mechanism, mock));
     }
-    return found.isPresent() || !stored.areKnown() ? found : Optional.of(mock);
+    return found.isPresent() || !stored.isLoaded() ? found : Optional.of(mock);
   }
 
-  /** The brokers' password, with the salt and iterations that its name would get if unknown. */
-  private ScramCredential ofBrokers(ScramMechanism mechanism, ScramCredential mock)
+  /**
+   * Returns the inter-broker credential, using the salt and iteration count that an unknown user
+   * with this name would get.
+   */
+  private ScramCredential brokerCredentials(ScramMechanism mechanism, ScramCredential mock)
       throws GeneralSecurityException {
-    ScramCredential last = ofBrokers.get(mechanism);
+    ScramCredential last = brokerCredentials.get(mechanism);
     if (last == null
         || last.iterations() != mock.iterations()
         || !Arrays.equals(last.salt(), mock.salt())) {
@@ -179,7 +182,7 @@ public final class UserPasswords {
           formatter.saltedPassword(
               brokers.orElseThrow().password(), mock.salt(), mock.iterations());
       last = formatter.generateCredential(mock.salt(), salted, mock.iterations());
-      ofBrokers.put(mechanism, last);
+      brokerCredentials.put(mechanism, last);
     }
     return last;
   }

@@ -1,10 +1,11 @@
 /**
- * Logins by SASL, of clients and of other brokers, with Kafka's mechanisms and settings.
+ * SASL authentication of clients and brokers, using Kafka's mechanisms and settings.
  *
- * <p>Enter at {@link io.dure.net.login.Logins}, which knows the users and mechanisms of one
- * listener; {@link io.dure.net.login.IncomingLogin}, the login of one client, a state machine
- * without threads and sockets; and {@link io.dure.net.login.OutgoingLogin}, the login of this
- * broker at another one. Tokens are evaluated by the {@code SaslServer}s of {@code kafka-clients}.
+ * <p>The main classes are {@link io.dure.net.login.Logins}, which holds the users and mechanisms of
+ * a listener; {@link io.dure.net.login.IncomingLogin}, a state machine without threads or sockets
+ * that authenticates a client; and {@link io.dure.net.login.OutgoingLogin}, which authenticates
+ * this broker with another broker. Tokens are evaluated by the {@code SaslServer} implementations
+ * in {@code kafka-clients}.
  */
 @NullMarked
 package io.dure.net.login;

@@ -31,7 +31,7 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.SslFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The broker's certificate and the certificates it trusts, as loaded at one time. Immutable. */
+/** An immutable snapshot of the broker's certificate and the certificates that it trusts. */
 final class Credentials {
   private static final String CLIENT_AUTH = "ssl.client.auth";
 
@@ -57,23 +57,25 @@ final class Credentials {
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(own, keyPassword().orElse(null));
     this.context = SSLContext.getInstance(text(SslConfigs.SSL_PROTOCOL_CONFIG));
-    TrustManager checks = clientAuth == ClientAuth.NONE ? new LaterClientCheck(trust) : trust;
+    TrustManager checks =
+        clientAuth == ClientAuth.NONE ? new DeferredClientTrustManager(trust) : trust;
     context.init(keys.getKeyManagers(), new TrustManager[] {checks}, null);
   }
 
   /**
-   * Reads the stores.
+   * Loads the keystore and truststore.
    *
-   * @param forBrokers whether other brokers use them, too: then it is checked that two brokers with
-   *     these stores can connect to each other
-   * @throws GeneralSecurityException with a text for the operator
+   * @param forBrokers whether they are used for inter-broker connections, in which case they are
+   *     checked to allow two brokers to connect to each other
+   * @throws GeneralSecurityException with a message for the operator
    */
   static Credentials load(Map<String, String> settings, boolean forBrokers)
       throws GeneralSecurityException {
     require(settings, SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG, SslConfigs.SSL_KEYSTORE_KEY_CONFIG);
     String auth = settings.getOrDefault(CLIENT_AUTH, "none").toLowerCase(Locale.ROOT);
     if (forBrokers || !auth.equals("none")) {
-      // Without one, Java trusts all public authorities, and a certificate of any would do.
+      // Without a truststore, Java trusts all public CAs and would accept a certificate from any of
+      // them.
       require(
           settings,
           SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG,
@@ -103,7 +105,7 @@ final class Credentials {
   private static void require(Map<String, String> settings, String file, String inline)
       throws GeneralSecurityException {
     if ((settings.getOrDefault(file, "") + settings.getOrDefault(inline, "")).isBlank()) {
-      throw new GeneralSecurityException("give " + file);
+      throw new GeneralSecurityException(file + " must be set");
     }
   }
 
@@ -117,7 +119,7 @@ final class Credentials {
         return certificates;
       }
     }
-    throw new GeneralSecurityException("this Java has no trust manager for certificates");
+    throw new GeneralSecurityException("no X.509 trust manager is available in this JVM");
   }
 
   private static List<List<X509Certificate>> chains(KeyStore own) throws GeneralSecurityException {
@@ -131,13 +133,13 @@ final class Credentials {
     return List.copyOf(chains);
   }
 
-  /** Whether one of the broker's own certificates has this subject. */
+  /** Returns whether one of the broker's own certificates has this subject. */
   boolean isOwn(X500Principal subject) {
     return ownChains.stream()
         .anyMatch(chain -> chain.getFirst().getSubjectX500Principal().equals(subject));
   }
 
-  /** The certificates in the trust store. */
+  /** Returns the certificates in the truststore. */
   List<X509Certificate> trusted() {
     return List.of(trust.getAcceptedIssuers());
   }
@@ -162,7 +164,10 @@ final class Credentials {
     return context;
   }
 
-  /** When the first certificate of the broker's own chain ends, in wall clock time. */
+  /**
+   * Returns the earliest expiration time of the certificates in the broker's chain, in wall-clock
+   * milliseconds.
+   */
   long expiresMs() {
     return ownChains.stream()
         .flatMap(List::stream)
@@ -171,38 +176,40 @@ final class Credentials {
         .orElse(Long.MAX_VALUE);
   }
 
-  /** The certificate chain of each private key, beginning with the broker's own certificate. */
+  /**
+   * Returns the certificate chain of each private key, starting with the broker's own certificate.
+   */
   List<List<X509Certificate>> ownChains() {
     return ownChains;
   }
 
-  /** Returns the engine for a connection that this broker accepts. */
-  SSLEngine accepting() {
+  /** Returns an engine for an incoming connection. */
+  SSLEngine serverEngine() {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
     restrict(engine);
     if (clientAuth == ClientAuth.REQUIRED) {
       engine.setNeedClientAuth(true);
     } else {
-      // with NONE for brokers, which have to show theirs
+      // also with NONE on an inter-broker listener, because brokers must present a certificate
       engine.setWantClientAuth(forBrokers || clientAuth == ClientAuth.REQUESTED);
     }
     return engine;
   }
 
-  /** Returns the engine for a connection that this broker opens. */
-  SSLEngine connecting(String host, int port) {
+  /** Returns an engine for an outgoing connection. */
+  SSLEngine clientEngine(String host, int port) {
     SSLEngine engine = context.createSSLEngine(host, port);
     engine.setUseClientMode(true);
     restrict(engine);
     SSLParameters parameters = engine.getSSLParameters();
-    identify(parameters);
+    configureHostnameVerification(parameters);
     engine.setSSLParameters(parameters);
     return engine;
   }
 
-  /** Has the certificate of the other side checked for its host name, unless that is off. */
-  void identify(SSLParameters parameters) {
+  /** Enables host name verification of the peer's certificate, unless it is disabled. */
+  void configureHostnameVerification(SSLParameters parameters) {
     parameters.setEndpointIdentificationAlgorithm(
         text(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG));
   }

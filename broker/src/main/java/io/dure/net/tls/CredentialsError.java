@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Says why certificates cannot be used, and what to do. */
+/** Explains why certificates cannot be used and how to fix the problem. */
 final class CredentialsError {
-  /** Private keys in the formats of older {@code openssl} commands, which Kafka does not read. */
+  /** Matches private keys in the legacy {@code openssl} formats, which Kafka cannot read. */
   private static final Pattern OLD_KEY = Pattern.compile("BEGIN (RSA|EC|DSA) PRIVATE KEY");
 
   private CredentialsError() {}
 
   static String explain(Map<String, String> settings, Throwable error) {
     if (OLD_KEY.matcher(keyText(settings)).find()) {
-      return "the private key is not in the format PKCS#8; convert it: openssl pkcs8 -topk8"
+      return "the private key is not in PKCS#8 format; convert it with: openssl pkcs8 -topk8"
           + " -nocrypt -in KEY -out NEW-KEY";
     }
     var text = new StringBuilder(String.valueOf(error.getMessage()));

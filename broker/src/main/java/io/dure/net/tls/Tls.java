@@ -27,17 +27,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS side of the broker's port: the certificates in use, and the connections made with them.
- * Safe for all threads.
+ * The TLS state of a listener: holds the current certificates and creates connections with them.
+ * Thread-safe.
  */
 public final class Tls {
   private static final Logger log = LoggerFactory.getLogger(Tls.class);
 
-  /** Settings that name files. */
+  /** The settings that specify files. */
   private static final List<String> FILES =
       List.of("ssl.keystore.location", "ssl.truststore.location");
 
-  /** The setting with the rules that make names of users out of those in certificates. */
+  /** The setting with the rules that map certificate subjects to user names. */
   private static final String NAMES = "ssl.principal.mapping.rules";
 
   private static final int MAX_BROKER_SUBJECTS = 10_000;
@@ -45,7 +45,10 @@ public final class Tls {
   private final TlsSettings settings;
   private final boolean forBrokers;
 
-  /** Threads that compute handshakes; their queue is bounded by the number of connections. */
+  /**
+   * The threads that run handshake computations; their queue is bounded by the number of
+   * connections.
+   */
   private final Executor workers =
       Executors.newFixedThreadPool(
           Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
@@ -53,15 +56,15 @@ public final class Tls {
 
   private final SslPrincipalMapper names;
   private volatile Credentials credentials;
-  private final AtomicInteger withdrawals = new AtomicInteger();
+  private final AtomicInteger trustRemovals = new AtomicInteger();
 
   /** Subjects of the certificates that were presented at the addresses of other brokers. */
   private final Set<X500Principal> brokerSubjects = ConcurrentHashMap.newKeySet();
 
-  /** Contents of the files at the last load, successful or not. Guarded by this. */
+  /** The file contents at the last load attempt. Guarded by this. */
   private List<ByteBuffer> loaded;
 
-  /** Contents of the files at the last look. Guarded by this. */
+  /** The file contents at the last check. Guarded by this. */
   private List<ByteBuffer> seen;
 
   private Tls(TlsSettings settings, boolean forBrokers) throws GeneralSecurityException {
@@ -77,26 +80,26 @@ public final class Tls {
     try {
       return SslPrincipalMapper.fromRules(rules);
     } catch (IllegalArgumentException e) {
-      throw new GeneralSecurityException(NAMES + " cannot be read: " + e.getMessage(), e);
+      throw new GeneralSecurityException(NAMES + " is invalid: " + e.getMessage(), e);
     }
   }
 
   /**
-   * Reads the certificates of a listener.
+   * Loads the certificates of a listener.
    *
-   * @param forBrokers whether other brokers connect to it, too, and not only clients
-   * @throws GeneralSecurityException with a text for the operator
+   * @param forBrokers whether the listener accepts inter-broker connections
+   * @throws GeneralSecurityException with a message for the operator
    */
   public static Tls of(TlsSettings settings, boolean forBrokers) throws GeneralSecurityException {
     return new Tls(settings, forBrokers);
   }
 
-  /** Reads the certificates of the listener to which brokers connect, too. */
+  /** Loads the certificates of the inter-broker listener. */
   public static Tls of(TlsSettings settings) throws GeneralSecurityException {
     return new Tls(settings, true);
   }
 
-  /** Whether connections that are not encrypted are allowed as well. */
+  /** Returns whether unencrypted connections are also allowed. */
   public boolean allowsPlaintext() {
     return settings.allowPlaintext();
   }
@@ -105,27 +108,35 @@ public final class Tls {
     return credentials.clientAuth();
   }
 
-  /** When the first certificate of this broker's chain ends, in wall clock time. */
+  /**
+   * Returns the earliest expiration time of the certificates in this broker's chain, in wall-clock
+   * milliseconds.
+   */
   public long expiresMs() {
     return credentials.expiresMs();
   }
 
-  /** The certificate chain of each private key, beginning with this broker's own certificate. */
+  /**
+   * Returns the certificate chain of each private key, starting with this broker's own certificate.
+   */
   public List<List<X509Certificate>> ownChains() {
     return credentials.ownChains();
   }
 
-  /** Returns the certificates in use, for further servers of this process. */
+  /** Returns the current SSL context, for other servers in this process. */
   public SSLContext context() {
     return credentials.context();
   }
 
-  /** Returns the enabled protocols and cipher suites, for further servers of this process. */
+  /** Returns the enabled protocols and cipher suites, for other servers in this process. */
   public SSLParameters serverParameters() {
-    return credentials.accepting().getSSLParameters();
+    return credentials.serverEngine().getSSLParameters();
   }
 
-  /** Whether this broker trusts a client's certificate chain now; false for an empty one. */
+  /**
+   * Returns whether this broker currently trusts a client's certificate chain. An empty chain is
+   * not trusted.
+   */
   public boolean trusts(List<X509Certificate> chain) {
     return credentials.trusts(chain.toArray(X509Certificate[]::new));
   }
@@ -133,9 +144,9 @@ public final class Tls {
   // ---- connections
 
   /**
-   * Begins the handshake of a connection that was accepted.
+   * Starts the handshake of an incoming connection.
    *
-   * @param first bytes that were already read from the socket
+   * @param first bytes that have already been read from the socket
    * @param whenComputed calls {@link TlsTransport#handshake} again
    */
   public TlsTransport accept(
@@ -144,11 +155,11 @@ public final class Tls {
     Credentials now = credentials;
     boolean checked = now.clientAuth() != ClientAuth.NONE;
     return new TlsTransport(
-        key, now.accepting(), checked, first, buffers, workers, loop, whenComputed);
+        key, now.serverEngine(), checked, first, buffers, workers, loop, whenComputed);
   }
 
   /**
-   * Begins the handshake of a connection to another broker.
+   * Starts the handshake of a connection to another broker.
    *
    * @param whenComputed calls {@link TlsTransport#handshake} again
    */
@@ -157,7 +168,7 @@ public final class Tls {
       throws IOException {
     return new TlsTransport(
         key,
-        credentials.connecting(to.host(), to.port()),
+        credentials.clientEngine(to.host(), to.port()),
         true,
         ByteBuffer.allocate(0),
         buffers,
@@ -173,15 +184,15 @@ public final class Tls {
         (SSLSocket)
             now.context().getSocketFactory().createSocket(plain, to.host(), to.port(), true);
     SSLParameters parameters = socket.getSSLParameters();
-    now.identify(parameters);
+    now.configureHostnameVerification(parameters);
     socket.setSSLParameters(parameters);
     socket.startHandshake();
     return socket;
   }
 
   /**
-   * Who the other side is by the certificate that it has shown, in Kafka's notation; empty if the
-   * rules of the settings have no name for it.
+   * Returns the principal for the peer's certificate, in Kafka's notation, or empty if no mapping
+   * rule matches.
    */
   public Optional<String> principal(TlsTransport connection) {
     return principal(connection.certificates()[0]);
@@ -196,12 +207,14 @@ public final class Tls {
     }
   }
 
-  /** As {@link #principal}; empty unless this broker trusts the certificate now. */
+  /**
+   * Like {@link #principal}, but returns empty unless this broker currently trusts the certificate.
+   */
   public Optional<String> trusted(TlsTransport connection) {
     return credentials.trusts(connection.certificates()) ? principal(connection) : Optional.empty();
   }
 
-  /** As {@link #trusted(TlsTransport)}, for a client of another server of this process. */
+  /** Like {@link #trusted(TlsTransport)}, for a client of another server in this process. */
   public Optional<String> trusted(List<X509Certificate> chain) {
     return trusts(chain) ? principal(chain.getFirst()) : Optional.empty();
   }
@@ -214,20 +227,20 @@ public final class Tls {
   }
 
   /**
-   * Whether the other side's certificate has the subject of this broker's own, or of one that was
-   * presented at the address of another broker. Does not check whether it is trusted.
+   * Returns whether the peer's certificate has the same subject as this broker's certificate or a
+   * certificate presented at another broker's address. Does not check whether it is trusted.
    */
   public boolean hasBrokerSubject(TlsTransport connection) {
     X500Principal subject = connection.certificates()[0].getSubjectX500Principal();
     return credentials.isOwn(subject) || brokerSubjects.contains(subject);
   }
 
-  // ---- changed files
+  // ---- reloading
 
   /**
-   * Has changed files taken up for new connections, soon and on another thread.
+   * Asynchronously reloads changed files for use by new connections.
    *
-   * @param then runs on that thread when other certificates are in use
+   * @param then runs on the reloading thread if the certificates have changed
    */
   public void refresh(Runnable then) {
     workers.execute(() -> {
@@ -238,9 +251,9 @@ public final class Tls {
   }
 
   /**
-   * Loads the files if they have changed and did not change since the last look: they may be
-   * written just now. If they cannot be used, the earlier certificates stay. Returns whether other
-   * certificates are in use.
+   * Reloads the files if they have changed and have been stable since the last check, because they
+   * may still be being written. If they are invalid, the previous certificates remain in use.
+   * Returns whether new certificates were loaded.
    */
   synchronized boolean reload() {
     List<ByteBuffer> now = contents();
@@ -252,22 +265,24 @@ public final class Tls {
     loaded = now;
     try {
       use(Credentials.load(settings.ssl(), forBrokers));
-      log.info("new certificates are in use for new connections");
+      log.info("reloaded the certificates; new connections will use them");
       return true;
     } catch (GeneralSecurityException e) {
       log.error(
-          "the new certificates cannot be used, so the earlier ones stay: {}", e.getMessage());
+          "failed to load the new certificates; continuing with the previous certificates: {}",
+          e.getMessage());
       return false;
     }
   }
 
   /**
-   * Has the files taken up at once, for a caller that has just written them whole. On return they
-   * are in use for new connections. Reads files, and takes some milliseconds.
+   * Reloads the files immediately, for a caller that has just finished writing them. On return, new
+   * connections use them. Reads files and takes several milliseconds.
    *
-   * @throws GeneralSecurityException if they cannot be used; then the earlier certificates stay
+   * @throws GeneralSecurityException if the files are invalid, in which case the previous
+   *     certificates remain in use
    */
-  public synchronized void takeUp() throws GeneralSecurityException {
+  public synchronized void reloadNow() throws GeneralSecurityException {
     List<ByteBuffer> now = contents();
     use(Credentials.load(settings.ssl(), forBrokers));
     loaded = now;
@@ -277,13 +292,15 @@ public final class Tls {
     boolean withdraws = !next.trusted().containsAll(credentials.trusted());
     credentials = next;
     if (withdraws) {
-      withdrawals.incrementAndGet();
+      trustRemovals.incrementAndGet();
     }
   }
 
-  /** How often certificates were removed from the trust store since the start. */
-  int withdrawals() {
-    return withdrawals.get();
+  /**
+   * Returns the number of times certificates have been removed from the truststore since startup.
+   */
+  int trustRemovals() {
+    return trustRemovals.get();
   }
 
   boolean trusts(TlsTransport connection) {
@@ -303,7 +320,7 @@ public final class Tls {
     try {
       return ByteBuffer.wrap(Files.readAllBytes(file));
     } catch (IOException e) {
-      return ByteBuffer.allocate(0); // loading it tells why
+      return ByteBuffer.allocate(0); // the subsequent load reports the error
     }
   }
 }

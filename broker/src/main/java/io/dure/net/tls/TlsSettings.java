@@ -3,14 +3,14 @@ package io.dure.net.tls;
 import java.util.Map;
 
 /**
- * How the broker's port is encrypted.
+ * The TLS settings of a listener.
  *
- * @param ssl Kafka's settings {@code ssl.…}, as text; those that are absent have Kafka's defaults
- * @param allowPlaintext whether the port also takes connections that are not encrypted, and this
- *     broker connects so to brokers that do not answer TLS
+ * @param ssl Kafka's {@code ssl.…} settings as strings; missing settings use Kafka's defaults
+ * @param allowPlaintext whether the listener also accepts unencrypted connections, and whether this
+ *     broker falls back to plaintext for brokers that do not respond to TLS
  */
 public record TlsSettings(Map<String, String> ssl, boolean allowPlaintext) {
-  /** Whether clients have to show a certificate ({@code ssl.client.auth}). */
+  /** Whether clients must present a certificate ({@code ssl.client.auth}). */
   public enum ClientAuth {
     NONE,
     REQUESTED,
@@ -21,7 +21,7 @@ public record TlsSettings(Map<String, String> ssl, boolean allowPlaintext) {
     ssl = Map.copyOf(ssl);
   }
 
-  /** Does not show the settings, as there are passwords and keys among them. */
+  /** Omits the settings, because they include passwords and keys. */
   @Override
   public String toString() {
     return "TlsSettings(allowPlaintext=" + allowPlaintext + ")";

@@ -23,16 +23,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One TLS connection. Unlike the transport layer of {@code kafka-clients} it has the expensive
- * steps of a handshake computed by other threads, and keeps no buffers of its own while nothing is
- * incomplete. Confined to an event loop.
+ * A TLS connection. Unlike the transport layer in {@code kafka-clients}, it runs the expensive
+ * handshake steps on other threads and holds no buffers unless it has partial data. Confined to an
+ * event loop.
  */
 public final class TlsTransport implements TransportLayer {
   private static final Logger log = LoggerFactory.getLogger(TlsTransport.class);
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-  /** The most of a file that one call encrypts, so that the event loop gets to others. */
-  private static final long FILE_BYTES_AT_ONCE = 1L << 20;
+  /**
+   * The maximum number of file bytes encrypted per call, so that the event loop can serve other
+   * connections.
+   */
+  private static final long MAX_FILE_BYTES_PER_CALL = 1L << 20;
 
   private final SelectionKey key;
   private final SocketChannel socket;
@@ -43,26 +46,28 @@ public final class TlsTransport implements TransportLayer {
   private final Executor loop;
   private final Runnable whenComputed;
 
-  /** Received and not yet decrypted: a record that is incomplete. */
+  /** An incomplete record that has been received but not yet decrypted. */
   private ByteBuffer undecrypted;
 
-  /** Encrypted and not yet taken by the socket. */
+  /** Encrypted bytes that have not been written to the socket. */
   private ByteBuffer unsent = NOTHING;
 
-  /** Other threads work on the handshake, and the engine must be left alone. */
+  /**
+   * Whether another thread is running a handshake task, during which the engine must not be used.
+   */
   private boolean computing;
 
-  private boolean heard;
+  private boolean receivedData;
   private boolean ready;
   private boolean ended;
   private boolean closed;
 
   /**
-   * @param checked whether the handshake checks the certificate of the other side
-   * @param first bytes that were already read from the socket
-   * @param workers compute what a handshake needs
+   * @param checked whether the handshake verifies the peer's certificate
+   * @param first bytes that have already been read from the socket
+   * @param workers runs the handshake tasks
    * @param loop the event loop that owns the connection
-   * @param whenComputed runs on the event loop when other threads have computed a step; has to call
+   * @param whenComputed runs on the event loop after a handshake task has finished; must call
    *     {@link #handshake} again
    */
   TlsTransport(
@@ -90,8 +95,9 @@ public final class TlsTransport implements TransportLayer {
   // ---- handshake
 
   /**
-   * Goes on with the handshake as far as possible without waiting. Until it is complete, see {@link
-   * #ready}, it has to be called again when the socket is ready for what its key asks for.
+   * Advances the handshake as far as possible without blocking. Until it is complete (see {@link
+   * #ready}), this method must be called again whenever the socket is ready for an operation in its
+   * key's interest set.
    */
   @Override
   public void handshake() throws IOException {
@@ -105,7 +111,7 @@ public final class TlsTransport implements TransportLayer {
 
   private void proceed() throws IOException {
     while (!computing && !closed) {
-      if (!sendRest()) {
+      if (!flushPending()) {
         key.interestOps(SelectionKey.OP_WRITE);
         return;
       }
@@ -138,7 +144,7 @@ public final class TlsTransport implements TransportLayer {
           task.run();
         }
       } catch (RuntimeException e) {
-        log.debug("a step of a TLS handshake failed", e); // the engine reports it, too
+        log.debug("a TLS handshake task failed", e); // the engine also reports it
       } finally {
         loop.execute(() -> {
           computing = false;
@@ -153,12 +159,12 @@ public final class TlsTransport implements TransportLayer {
   private void sendHandshake() throws IOException {
     ByteBuffer out = buffers.toSend();
     if (engine.wrap(NOTHING, out).getStatus() == Status.CLOSED && out.position() == 0) {
-      throw new EOFException("closed during the TLS handshake");
+      throw new EOFException("connection closed during the TLS handshake");
     }
     send(out.flip());
   }
 
-  /** Returns false if more has to arrive. */
+  /** Returns false if more data is needed. */
   private boolean receiveHandshake() throws IOException {
     ByteBuffer in = buffers.received().put(undecrypted);
     undecrypted = NOTHING;
@@ -171,12 +177,12 @@ public final class TlsTransport implements TransportLayer {
         return true;
       }
       int n = result.getStatus() == Status.BUFFER_UNDERFLOW ? socket.read(in) : -1;
-      heard |= n > 0;
+      receivedData |= n > 0;
       if (n <= 0) {
         undecrypted = copy(in.flip());
       }
       if (n < 0) {
-        throw new EOFException("closed during the TLS handshake");
+        throw new EOFException("connection closed during the TLS handshake");
       }
       if (n == 0) {
         return false;
@@ -184,7 +190,10 @@ public final class TlsTransport implements TransportLayer {
     }
   }
 
-  /** Tells the other side why the handshake has failed, if the socket takes it at once. */
+  /**
+   * Sends the peer an alert with the reason for the handshake failure, if this is possible without
+   * blocking.
+   */
   private void sendAlert() {
     try {
       for (int i = 0; i < 3 && !engine.isOutboundDone(); i++) {
@@ -193,20 +202,21 @@ public final class TlsTransport implements TransportLayer {
         socket.write(out.flip());
       }
     } catch (IOException e) {
-      log.debug("an alert was not sent", e);
+      log.debug("failed to send a TLS alert", e);
     }
   }
 
-  /** Whether any byte has come from the other side since the handshake began. */
-  public boolean hasHeard() {
-    return heard;
+  /** Returns whether any data has been received from the peer since the handshake started. */
+  public boolean hasReceivedData() {
+    return receivedData;
   }
 
   // ---- reading
 
   /**
-   * Reads once from the socket. The plaintext of all complete records goes to {@code target}, which
-   * must have room for what the socket can deliver; so nothing decrypted is ever kept here.
+   * Reads once from the socket and decrypts all complete records into {@code target}, which must be
+   * large enough for the data that the socket can deliver. Decrypted data is therefore never
+   * buffered here.
    */
   @Override
   public int read(ByteBuffer target) throws IOException {
@@ -243,10 +253,10 @@ public final class TlsTransport implements TransportLayer {
 
   private void afterRecord(HandshakeStatus status) throws IOException {
     if (status == HandshakeStatus.NEED_TASK) {
-      throw new SSLException("the other side wants another TLS handshake, which is refused");
+      throw new SSLException("TLS renegotiation is not supported");
     }
-    if (status == HandshakeStatus.NEED_WRAP && sendRest()) {
-      sendHandshake(); // the answer to a new key
+    if (status == HandshakeStatus.NEED_WRAP && flushPending()) {
+      sendHandshake(); // respond to a key update
     }
   }
 
@@ -268,13 +278,13 @@ public final class TlsTransport implements TransportLayer {
   // ---- writing
 
   /**
-   * Encrypts and sends {@code source}, as much as the socket takes and one buffer more, which is
-   * sent by the next call: see {@link #hasPendingWrites}.
+   * Encrypts and sends as much of {@code source} as the socket accepts, plus one buffer that is
+   * sent by the next call; see {@link #hasPendingWrites}.
    */
   @Override
   public int write(ByteBuffer source) throws IOException {
     int before = source.position();
-    while (sendRest() && source.hasRemaining()) {
+    while (flushPending() && source.hasRemaining()) {
       int record = engine.getSession().getPacketBufferSize();
       ByteBuffer out = buffers.toSend();
       while (source.hasRemaining() && out.remaining() >= record) {
@@ -291,7 +301,7 @@ public final class TlsTransport implements TransportLayer {
   @Override
   public long write(ByteBuffer[] sources, int offset, int length) throws IOException {
     long written = 0;
-    boolean free = sendRest();
+    boolean free = flushPending();
     for (int i = offset; free && i < offset + length; i++) {
       written += write(sources[i]);
       free = !hasPendingWrites();
@@ -304,14 +314,14 @@ public final class TlsTransport implements TransportLayer {
     return write(sources, 0, sources.length);
   }
 
-  /** Sends a part of a file. It passes through memory, as it has to be encrypted. */
+  /** Sends part of a file. The data is copied to memory because it must be encrypted. */
   @Override
   public long transferFrom(FileChannel file, long position, long count) throws IOException {
-    long most = Math.min(count, FILE_BYTES_AT_ONCE);
+    long maxBytes = Math.min(count, MAX_FILE_BYTES_PER_CALL);
     long sent = 0;
-    while (sent < most && sendRest()) {
+    while (sent < maxBytes && flushPending()) {
       ByteBuffer part = buffers.plain();
-      part.limit((int) Math.min(part.capacity(), most - sent));
+      part.limit((int) Math.min(part.capacity(), maxBytes - sent));
       if (file.read(part, position + sent) <= 0) {
         break;
       }
@@ -325,8 +335,8 @@ public final class TlsTransport implements TransportLayer {
     unsent = copy(encrypted);
   }
 
-  /** Returns whether the socket has taken everything that was encrypted. */
-  private boolean sendRest() throws IOException {
+  /** Writes pending encrypted bytes and returns whether all of them have been written. */
+  private boolean flushPending() throws IOException {
     if (unsent.hasRemaining()) {
       socket.write(unsent);
     }
@@ -348,9 +358,9 @@ public final class TlsTransport implements TransportLayer {
         : NOTHING;
   }
 
-  // ---- the other side
+  // ---- peer
 
-  /** Returns the certificate of the other side with its chain; empty if it has shown none. */
+  /** Returns the peer's certificate chain, which is empty if the peer presented no certificate. */
   X509Certificate[] certificates() {
     try {
       Certificate[] shown = engine.getSession().getPeerCertificates();
@@ -360,7 +370,9 @@ public final class TlsTransport implements TransportLayer {
     }
   }
 
-  /** True unless the other side has shown a certificate that the handshake has checked. */
+  /**
+   * Returns true unless the peer presented a certificate that was verified during the handshake.
+   */
   public boolean isAnonymous() {
     return !checked || certificates().length == 0;
   }
@@ -370,7 +382,7 @@ public final class TlsTransport implements TransportLayer {
     return isAnonymous() ? KafkaPrincipal.ANONYMOUS : certificates()[0].getSubjectX500Principal();
   }
 
-  // ---- the socket
+  // ---- socket
 
   @Override
   public boolean ready() {
@@ -436,7 +448,7 @@ public final class TlsTransport implements TransportLayer {
         socket.write(out.flip());
       }
     } catch (IOException e) {
-      log.debug("the other side was gone before the end of the TLS connection", e);
+      log.debug("the peer disconnected before the TLS connection was shut down", e);
     } finally {
       key.cancel();
     }

@@ -1,13 +1,13 @@
 package io.dure.net.tls;
 
 /**
- * Detects that the certificate of an open connection has lost its trust, because its CA was removed
- * from the trust store. The certificate is verified again only after such a removal, so the check
- * is cheap enough for every request. Confined to the connection's event loop.
+ * Detects that the certificate of an open connection is no longer trusted because its CA was
+ * removed from the truststore. The certificate is verified again only after such a removal, so the
+ * check is cheap enough for every request. Confined to the connection's event loop.
  */
 public final class TrustWatch {
-  /** The reason for closing such a connection, for the log. */
-  public static final String WITHDRAWN = "its certificate is no longer trusted";
+  /** The reason logged when such a connection is closed. */
+  public static final String WITHDRAWN = "the peer's certificate is no longer trusted";
 
   private final Tls tls;
   private final TlsTransport connection;
@@ -24,7 +24,7 @@ public final class TrustWatch {
 
   /** Returns whether the certificate is still trusted. Once false, it stays false. */
   public boolean verify() {
-    int withdrawals = tls.withdrawals();
+    int withdrawals = tls.trustRemovals();
     if (withdrawals != checkedWithdrawals) {
       checkedWithdrawals = withdrawals;
       withdrawn = withdrawn || !tls.trusts(connection);

@@ -1,9 +1,9 @@
 /**
- * TLS on the broker's port, for clients and for other brokers.
+ * TLS for client and inter-broker connections.
  *
- * <p>Enter at {@link io.dure.net.tls.Tls}, which holds the certificates in use and makes the
- * connections' {@link io.dure.net.tls.TlsTransport}s. Key stores and trust stores are read and
- * checked by {@code kafka-clients}, so that Kafka's settings mean here what they mean there.
+ * <p>The entry point is {@link io.dure.net.tls.Tls}, which holds the current certificates and
+ * creates a {@link io.dure.net.tls.TlsTransport} for each connection. Keystores and truststores are
+ * loaded and validated by {@code kafka-clients}, so the settings have the same meaning as in Kafka.
  */
 @NullMarked
 package io.dure.net.tls;

@@ -6,7 +6,7 @@ import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.storage.ReplicaStates;
 
-/** What the {@link DurabilityHost}s of one event loop share. */
+/** The state shared by the {@link DurabilityHost}s of one event loop. */
 public record DurabilityContext(
     Loop loop,
     Disk disk,

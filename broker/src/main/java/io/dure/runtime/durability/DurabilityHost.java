@@ -12,7 +12,7 @@ import io.dure.log.PartitionLog;
 import io.dure.log.format.EpochHistory;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.storage.LogFileTask;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,61 +22,62 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link Durability} of one log: passes events to it, and carries out its effects on the
- * log, the mark, the journal and the stored end. Accessed only from the log's event loop; disk work
- * runs on the flush threads.
+ * Runs the {@link Durability} state machine of one log: passes events to it and applies its effects
+ * to the log, the mark, the journal and the stored end offset. Accessed only from the log's event
+ * loop; disk I/O runs on the flush threads.
  */
 public final class DurabilityHost implements JournaledLogs.Log {
   private static final Logger LOG = LoggerFactory.getLogger(DurabilityHost.class);
 
   /** The replica that owns the log. */
   public interface Owner {
-    /** Whether the replica has durably joined its epoch. */
+    /** Returns true if the replica has durably joined its epoch. */
     boolean hasJoined();
 
-    /** The end (exclusive) of what the replica knows to be committed. */
+    /** Returns the end offset (exclusive) of the records that the replica knows to be committed. */
     long highWatermark();
 
     /**
-     * Records before {@code end} (exclusive) may be acknowledged.
+     * Called when records below {@code end} (exclusive) may be acknowledged.
      *
-     * @param flushed whether that is because the log is flushed
+     * @param flushed true if the records are durable because the log was flushed
      */
     void onDurable(long generation, long end, boolean flushed);
 
     /**
-     * A flush has failed, so the log must not be used again. A full disk stops the node instead.
+     * Called when a flush fails. The log must not be used again. A full disk stops the node
+     * instead.
      */
     void onFlushFailed(DiskException why);
   }
 
   private final DurabilityContext context;
   private final PartitionId id;
-  private final String folder;
+  private final String directory;
   private final PartitionLog log;
   private final Owner owner;
   private final Durability core;
 
-  /** Disk work in progress. */
+  /** The number of disk tasks in progress. */
   private int tasks;
 
   private boolean flushFailed;
   private boolean topicIdFlushed;
   private List<Runnable> afterFlush = List.of();
 
-  /** Lets the next journaled log be flushed when the flush in progress has ended. */
+  /** Allows the next journaled log to be flushed once the current flush completes. */
   private Optional<Runnable> queueTurnEnded = Optional.empty();
 
-  /** Delivers the message again that waits until the log may be emptied. */
+  /** Redelivers the message that is deferred until the log may be emptied. */
   private Optional<Runnable> afterEmptying = Optional.empty();
 
-  /** Present once no more events are handled; runs whenever disk work ends after that. */
+  /** Present once event handling has stopped; runs whenever a disk task completes after that. */
   private Optional<Runnable> stopped = Optional.empty();
 
   public DurabilityHost(DurabilityContext context, OpenedLog opened, Owner owner) {
     this.context = context;
     this.id = opened.id();
-    this.folder = opened.folder();
+    this.directory = opened.directory();
     this.log = opened.log();
     this.owner = owner;
     this.core =
@@ -90,7 +91,7 @@ public final class DurabilityHost implements JournaledLogs.Log {
     return log.settings().acknowledgesUnflushed() ? Policy.MEMORY : Policy.JOURNAL;
   }
 
-  /** Whether everything is flushed. */
+  /** Returns true if everything is flushed. */
   public boolean isIdle() {
     return core.isIdle();
   }
@@ -115,7 +116,7 @@ public final class DurabilityHost implements JournaledLogs.Log {
     }
   }
 
-  /** The settings of the log have changed. */
+  /** Handles a change of the log's settings. */
   public void onSettings() {
     on(new DurabilityEvent.PolicyChanged(policy()));
   }
@@ -124,13 +125,16 @@ public final class DurabilityHost implements JournaledLogs.Log {
     on(new DurabilityEvent.Tick(nowMs, owner.highWatermark(), conditions()));
   }
 
-  /** The replica joins an epoch. Returns the end that has to be stored together with it. */
+  /**
+   * Called when the replica joins an epoch. Returns the end offset that must be stored with the
+   * epoch.
+   */
   public long onJoining() {
     on(new DurabilityEvent.Joining(owner.highWatermark()));
     return core.storedEnd();
   }
 
-  /** Stores the end now instead of with the next period. */
+  /** Stores the end offset immediately instead of in the next period. */
   public void storeEnd() {
     on(new DurabilityEvent.StoreEndRequested(owner.highWatermark()));
   }
@@ -141,15 +145,14 @@ public final class DurabilityHost implements JournaledLogs.Log {
   }
 
   /**
-   * Holds a message back if it truncates the log to nothing, until it is stored that the log may be
-   * empty. Otherwise a start right after the truncation would take the log for lost.
+   * Defers a message that would truncate the entire log until it is durably recorded that the log
+   * may be empty. Otherwise a restart right after the truncation would treat the log as lost.
    *
    * @param epoch the replica's epoch
-   * @param redeliver delivers the message again. If it is not called, the leader repeats the
-   *     message
-   * @return whether the message is held back
+   * @param redeliver redelivers the message. If it is not called, the leader resends the message
+   * @return true if the message is deferred
    */
-  public boolean holdsBack(ReplicaMessage message, int epoch, Runnable redeliver) {
+  public boolean deferIfEmptying(ReplicaMessage message, int epoch, Runnable redeliver) {
     if (core.mayBeEmptied()
         || !(message instanceof ReplicaMessage.Begin begin)
         || !empties(begin, epoch)) {
@@ -210,7 +213,7 @@ public final class DurabilityHost implements JournaledLogs.Log {
       case DurabilityEffect.StoreEnd e ->
           context
               .states()
-              .held(
+              .storeDurableEnd(
                   id,
                   e.end(),
                   context.loop(),
@@ -240,9 +243,12 @@ public final class DurabilityHost implements JournaledLogs.Log {
         });
   }
 
-  /** Without the topic id, the next start would take the records for those of a deleted topic. */
+  /**
+   * Flushes the topic ID and then the log. Without the topic ID, the next startup would attribute
+   * the records to a deleted topic.
+   */
   private void flushWithTopicId(FlushTicket ticket) {
-    PartitionFolders.makeMarkDurable(context.disk(), folder);
+    PartitionDirectories.makeMarkDurable(context.disk(), directory);
     ticket.run();
   }
 
@@ -251,7 +257,7 @@ public final class DurabilityHost implements JournaledLogs.Log {
       return;
     }
     log.flushed(ticket);
-    if (log.startIsPending()) {
+    if (log.isStartPending()) {
       on(new DurabilityEvent.Changed());
     }
     on(new DurabilityEvent.Flushed(ticket.generation(), ticket.end(), context.journal().newest()));
@@ -276,11 +282,11 @@ public final class DurabilityHost implements JournaledLogs.Log {
             : OptionalLong.empty();
     var mark = new UnflushedMark(context.disk().bootId(), number);
     Mode.Early mode = number.isPresent() ? new Mode.Journal(number.getAsLong()) : new Mode.Memory();
-    changeMark(() -> mark.write(context.disk(), folder), new DurabilityEvent.MarkWritten(mode));
+    changeMark(() -> mark.write(context.disk(), directory), new DurabilityEvent.MarkWritten(mode));
   }
 
   private void removeMark() {
-    UnflushedMark.delete(context.disk(), folder);
+    UnflushedMark.delete(context.disk(), directory);
   }
 
   private void changeMark(Runnable work, DurabilityEvent success) {
@@ -289,9 +295,9 @@ public final class DurabilityHost implements JournaledLogs.Log {
         failure -> {
           failure.ifPresent(why ->
               LOG.warn(
-                  "every append to {} is flushed before it is acknowledged, because the file"
-                      + " 'unflushed' cannot be changed: {}",
-                  folder,
+                  "cannot update the file 'unflushed' of {}; every append will be flushed"
+                      + " before it is acknowledged: {}",
+                  directory,
                   why.getMessage()));
           on(failure.isEmpty() ? success : new DurabilityEvent.MarkFailed());
         });
@@ -328,24 +334,24 @@ public final class DurabilityHost implements JournaledLogs.Log {
 
   // ---- closing ----
 
-  /** Handles no more events. {@code onTaskEnded} runs whenever disk work in progress ends. */
+  /** Stops handling events. {@code onTaskEnded} runs whenever a pending disk task completes. */
   public void stop(Runnable onTaskEnded) {
     stopped = Optional.of(onTaskEnded);
     context.journaledLogs().remove(this);
     afterFlush = List.of();
   }
 
-  /** Whether disk work is in progress, so that the log's files must stay open. */
+  /** Returns true if disk I/O is in progress, in which case the log's files must stay open. */
   public boolean isWorking() {
     return tasks > 0;
   }
 
-  /** Whether a flush has failed. Another one could succeed without writing the same data. */
+  /** Returns true if a flush has failed. A retry could succeed without writing the lost data. */
   public boolean hasFlushFailed() {
     return flushFailed;
   }
 
-  /** The log was flushed and closed after {@link #stop}. */
+  /** Called when the log has been flushed and closed after {@link #stop}. */
   public void onClosed() {
     step(new DurabilityEvent.Closed(owner.highWatermark()));
   }

@@ -25,25 +25,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes small appends of many logs durable with one flush: it keeps a second copy of the newest
- * records until their logs are flushed. It is replayed after every unclean stop.
+ * Makes small appends to many logs durable with a single flush, by keeping a second copy of the
+ * newest records until their logs are flushed. The journal is replayed after every unclean
+ * shutdown.
  *
- * <p>A log may rely on the journal while a durable {@link UnflushedMark} in its folder says so. The
- * mark has a number of its own, and only entries with this number count. So a log that is cut takes
- * another mark, and what was written for it before does not return.
+ * <p>A log may rely on the journal while its directory contains a durable {@link UnflushedMark} to
+ * that effect. Each mark has a unique number, and only entries with that number are valid. A
+ * truncated log therefore uses a new mark, so that its earlier entries are not replayed.
  *
- * <p>While none of the {@link JournalFiles} is free, entries are refused, and their logs have to be
- * flushed. Callable from all event loops; only the running task of the {@link FlushQueue} writes,
- * and there is at most one.
+ * <p>While none of the {@link JournalFiles} is free, entries are rejected and their logs must be
+ * flushed. Callable from all event loops; only the running {@link FlushQueue} task writes, and
+ * there is at most one such task.
  */
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
   private static final int GROUP_BYTES = 1 << 20;
 
   /**
-   * @param done gets the number of the file that has the entry, or nothing if it was refused
+   * A queued entry.
+   *
+   * @param done receives the number of the file that contains the entry, or empty if the entry was
+   *     rejected
    */
-  private record Waiting(Entry entry, Executor owner, Consumer<OptionalInt> done) {}
+  private record QueuedEntry(Entry entry, Executor owner, Consumer<OptionalInt> done) {}
 
   private final Disk disk;
   private final FlushQueue flushes;
@@ -51,26 +55,25 @@ public final class Journal {
   private final JournalRecovery recovery;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Guarded by the lock.
-  // Bounded, because a log has only the appends of one turn here.
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  // Guarded by the lock. Bounded, because each log queues only the appends of one turn.
+  private final ArrayDeque<QueuedEntry> waiting = new ArrayDeque<>();
   private boolean scheduled;
-  private boolean underWay;
+  private boolean taskRunning;
   private boolean closed;
   private boolean used;
   private long marks;
 
-  /** Whether entries are refused, because no file is free or the disk has failed. */
-  private volatile boolean refuses;
+  /** Whether entries are rejected because no file is free or the disk has failed. */
+  private volatile boolean rejects;
 
   // Accessed only by the running task.
-  private List<Waiting> writing = List.of();
+  private List<QueuedEntry> writing = List.of();
   private OptionalInt written = OptionalInt.empty();
 
-  /** Whether a file was missing or damaged at the start. It is until no log has a mark. */
+  /** Whether a file was missing or corrupt at startup. Remains set until no log has a mark. */
   private volatile boolean damaged;
 
-  /** Whether nothing is written any more, because the disk has failed. */
+  /** Whether writing has stopped because the disk has failed. */
   private volatile boolean broken;
 
   private Journal(Disk disk, FlushQueue flushes, long fileBytes, JournalRecovery recovery) {
@@ -80,27 +83,30 @@ public final class Journal {
     this.files = new JournalFiles(disk, fileBytes, recovery);
     this.marks = JournalGroup.number(recovery.newest() + 1, 0);
     this.damaged = recovery.isDamaged();
-    this.refuses = true;
+    this.rejects = true;
   }
 
-  /** Opens the journal: reads what earlier processes left, and begins a new file. Blocks. */
+  /**
+   * Opens the journal: reads the files left by earlier processes and starts a new file. This call
+   * blocks.
+   */
   public static Journal open(Disk disk, FlushQueue flushes, JournalSettings settings) {
     long fileBytes = Math.min(settings.fileBytes(), JournalFiles.mostFileBytes(disk));
     JournalRecovery found =
         UnreadableFileRewrite.opening(disk, () -> new JournalRecovery(disk, fileBytes));
     var journal = new Journal(disk, flushes, fileBytes, found);
     if (!journal.damaged) {
-      journal.runOrBreak(() -> {
+      journal.runOrDisable(() -> {
         journal.files.endPrevious();
-        journal.refuses = !journal.files.beginNext();
+        journal.rejects = !journal.files.beginNext();
       });
     }
     return journal;
   }
 
   /**
-   * The entries that earlier processes wrote with a mark and that end after {@code logEnd}, in
-   * order, each read on demand. Empty if some of them may be missing.
+   * Returns the entries that earlier processes wrote under a mark and that end after {@code
+   * logEnd}. They are in order and read on demand. Empty if some entries may be missing.
    */
   public Optional<Stream<ByteBuffer>> recovered(PartitionId partition, long mark, long logEnd) {
     return recovery.batches(partition, mark, logEnd);
@@ -108,7 +114,7 @@ public final class Journal {
 
   // ---- marks ----
 
-  /** A number for a log that is going to rely on the journal. */
+  /** Returns a new mark number for a log that is about to rely on the journal. */
   public long newMark() {
     lock.lock();
     try {
@@ -118,36 +124,37 @@ public final class Journal {
     }
   }
 
-  /** Whether entries are taken now. */
+  /** Returns true if entries are currently accepted. */
   public boolean isOpen() {
-    return !refuses;
+    return !rejects;
   }
 
-  /** The number of the newest file. */
+  /** Returns the number of the newest file. */
   public int newest() {
     return files.newest();
   }
 
   /**
-   * Logs that need a file up to this number should be flushed now, so that the next file is free in
-   * time. That is the one before the newest, once the newest has a quarter of its usual size.
+   * Returns the file number up to which dependent logs should be flushed now, so that the next file
+   * is free in time. This is the second newest file once the newest has reached a quarter of its
+   * normal size.
    */
-  public int wanted() {
-    return files.wanted();
+  public int flushThreshold() {
+    return files.flushThreshold();
   }
 
-  /** Everything before {@code end} is flushed in the partition's log. */
+  /** Records that the partition's log is flushed up to {@code end} (exclusive). */
   public void flushed(PartitionId partition, long end) {
-    recovery.forget(partition); // its file may be reused from now on
+    recovery.forget(partition); // its file may now be reused
     release(file -> file.flushed(partition, end));
   }
 
-  /** The partition's log does not rely on the journal any more, and has no mark. */
+  /** Records that the partition's log no longer relies on the journal and has no mark. */
   public void forget(PartitionId partition) {
     flushed(partition, Long.MAX_VALUE);
   }
 
-  /** As {@link #forget}, for all partitions that are {@code gone}. */
+  /** Calls the equivalent of {@link #forget} for all partitions that match {@code gone}. */
   public void forgetIf(Predicate<PartitionId> gone) {
     release(file -> file.forgetIf(gone));
     recovery.forgetIf(gone);
@@ -158,25 +165,25 @@ public final class Journal {
     lock.lock();
     try {
       files.release(change);
-      boolean free = refuses && !broken && !damaged && files.hasFree();
+      boolean free = rejects && !broken && !damaged && files.hasFree();
       boolean begun = files.hasBegun();
-      begins = free && !begun && !underWay && !closed;
+      begins = free && !begun && !taskRunning && !closed;
       if (begins) {
-        underWay = true;
+        taskRunning = true;
         writing = List.of();
       }
-      refuses &= !free || !begun;
+      rejects &= !free || !begun;
     } finally {
       lock.unlock();
     }
     if (begins) {
-      change(() -> refuses = !files.beginNext());
+      change(() -> rejects = !files.beginNext());
     }
   }
 
-  /** Has the running task change the files. */
+  /** Submits a file change as the running task. */
   private void change(Runnable work) {
-    flushes.submitFirst(() -> runOrBreak(work), Runnable::run, this::answer);
+    flushes.submitFirst(() -> runOrDisable(work), Runnable::run, this::completeTask);
   }
 
   // ---- writing ----
@@ -184,11 +191,11 @@ public final class Journal {
   /**
    * Writes batches that were appended to a partition's log.
    *
-   * @param mark the log's mark, which is durable
-   * @param end the end of the log behind them (exclusive)
-   * @param loop the caller's
-   * @param done gets the number of the file that has them when that is durable; empty if they were
-   *     refused, and the log has to be flushed
+   * @param mark the log's mark, which must be durable
+   * @param end the log end offset after the batches (exclusive)
+   * @param loop the caller's event loop
+   * @param done receives the number of the file that contains the batches once they are durable, or
+   *     empty if they were rejected and the log must be flushed
    */
   public void add(
       PartitionId partition,
@@ -204,14 +211,14 @@ public final class Journal {
         return;
       }
       used = true;
-      waiting.add(new Waiting(new Entry(partition, mark, end, batches), loop, done));
-      submits = !scheduled && !underWay;
+      waiting.add(new QueuedEntry(new Entry(partition, mark, end, batches), loop, done));
+      submits = !scheduled && !taskRunning;
       scheduled |= submits;
     } finally {
       lock.unlock();
     }
     if (submits) {
-      // So that one group has what the loop appends in this turn.
+      // Deferred so that one group contains all appends of the loop's current turn.
       loop.atTurnEnd(this::submit);
     }
   }
@@ -220,17 +227,17 @@ public final class Journal {
     lock.lock();
     try {
       scheduled = false;
-      if (underWay || waiting.isEmpty() || closed) {
+      if (taskRunning || waiting.isEmpty() || closed) {
         return;
       }
-      underWay = true;
+      taskRunning = true;
     } finally {
       lock.unlock();
     }
-    flushes.submitFirst(this::write, Runnable::run, this::answer);
+    flushes.submitFirst(this::write, Runnable::run, this::completeTask);
   }
 
-  /** Writes the waiting entries. Runs where it may block. */
+  /** Writes the queued entries. Runs on a thread that may block. */
   private void write() {
     int bytes = 0;
     List<Entry> entries = new ArrayList<>();
@@ -239,7 +246,7 @@ public final class Journal {
     lock.lock();
     try {
       while (!waiting.isEmpty() && bytes < GROUP_BYTES) {
-        Waiting next = waiting.remove();
+        QueuedEntry next = waiting.remove();
         writing.add(next);
         entries.add(next.entry());
         bytes += next.entry().sizeBytes();
@@ -249,21 +256,21 @@ public final class Journal {
     }
     if (!broken && !damaged && !writing.isEmpty()) {
       int size = JournalGroup.blockBytes(bytes);
-      runOrBreak(() -> write(entries, size));
+      runOrDisable(() -> write(entries, size));
     }
   }
 
   /**
-   * What a failed flush has written is unknown. So nothing is written behind it, and all logs are
-   * flushed instead.
+   * Runs disk I/O and disables the journal if it fails. The outcome of a failed flush is unknown,
+   * so nothing is written after it and all logs are flushed instead.
    */
-  private void runOrBreak(Runnable work) {
+  private void runOrDisable(Runnable work) {
     try {
       work.run();
     } catch (DiskException e) {
       broken = true;
-      refuses = true;
-      LOG.warn("the journal is not used any more, and every log is flushed: {}", e.getMessage());
+      rejects = true;
+      LOG.warn("disabling the journal; each log will be flushed individually: {}", e.getMessage());
     }
   }
 
@@ -271,12 +278,12 @@ public final class Journal {
     if (files.write(entries, size)) {
       written = OptionalInt.of(files.newest());
     } else {
-      refuses = true;
+      rejects = true;
     }
   }
 
-  private void answer() {
-    Map<Executor, List<Waiting>> byOwner = new LinkedHashMap<>();
+  private void completeTask() {
+    Map<Executor, List<QueuedEntry>> byOwner = new LinkedHashMap<>();
     writing.forEach(
         each -> byOwner.computeIfAbsent(each.owner(), _ -> new ArrayList<>()).add(each));
     OptionalInt outcome = written;
@@ -284,7 +291,7 @@ public final class Journal {
     lock.lock();
     try {
       more = !waiting.isEmpty() && !closed;
-      underWay = more;
+      taskRunning = more;
       if (closed) {
         files.close();
       }
@@ -294,47 +301,47 @@ public final class Journal {
     byOwner.forEach(
         (owner, all) -> owner.execute(() -> all.forEach(each -> each.done().accept(outcome))));
     if (more) {
-      flushes.submitFirst(this::write, Runnable::run, this::answer);
+      flushes.submitFirst(this::write, Runnable::run, this::completeTask);
     }
   }
 
-  // ---- rest ----
+  // ---- idle maintenance ----
 
   /**
-   * To be called now and then. If nothing was written since the last call and no log needs the
-   * journal, frees the space of its files. A damaged journal begins anew once no log relies on it.
+   * Frees the space of the files if nothing was written since the last call and no log needs the
+   * journal. A corrupt journal is reset once no log relies on it. Must be called periodically.
    */
-  public void rest() {
+  public void shrinkIfIdle() {
     lock.lock();
     try {
       boolean idle = !used && waiting.isEmpty();
       used = false;
-      if (underWay || closed || broken || (!damaged && !(idle && files.mayShrink()))) {
+      if (taskRunning || closed || broken || (!damaged && !(idle && files.mayShrink()))) {
         return;
       }
-      underWay = true;
+      taskRunning = true;
       writing = List.of();
     } finally {
       lock.unlock();
     }
-    change(damaged ? this::beginAnew : files::shrink);
+    change(damaged ? this::reset : files::shrink);
   }
 
-  private void beginAnew() {
-    if (UnflushedMark.folders(disk).findAny().isPresent()) {
+  private void reset() {
+    if (UnflushedMark.directories(disk).findAny().isPresent()) {
       return;
     }
     files.deleteAll();
     damaged = false;
-    refuses = !files.beginNext();
+    rejects = !files.beginNext();
   }
 
-  /** Closes the files. No log may rely on the journal any more. */
+  /** Closes the files. No log may still rely on the journal. */
   public void close() {
     lock.lock();
     try {
       closed = true;
-      if (!underWay) {
+      if (!taskRunning) {
         files.close();
       }
     } finally {

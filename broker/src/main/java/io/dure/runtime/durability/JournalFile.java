@@ -14,21 +14,27 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * One file of the {@link Journal}, and the logs that still need it. When none does, the file is
- * written again from its beginning, under a greater number. Confined to the journal.
+ * One file of the {@link Journal}, and the logs that still need it. Once no log needs it, the file
+ * is overwritten from the beginning under a higher number. Confined to the journal.
  */
 final class JournalFile {
-  /** The file grows by so many zeros at a time: a flush that need not grow it takes less. */
-  private static final int AHEAD_BYTES = 1 << 20;
+  /**
+   * The number of zero bytes preallocated at a time. A flush that does not extend the file is
+   * faster.
+   */
+  private static final int PREALLOCATE_BYTES = 1 << 20;
 
-  private static final ByteBuffer ZEROS = JournalGroup.buffer(AHEAD_BYTES).asReadOnlyBuffer();
+  private static final ByteBuffer ZEROS = JournalGroup.buffer(PREALLOCATE_BYTES).asReadOnlyBuffer();
 
   private final DiskFile file;
 
-  /** What the file may grow to; a larger group is written all the same. */
-  private long mostBytes;
+  /** The maximum file size. A single larger group is still written. */
+  private long maxBytes;
 
-  /** For each partition the end of its log behind its last entry here, unless that is flushed. */
+  /**
+   * For each partition, the log end offset after its last entry in this file, unless that entry is
+   * flushed.
+   */
   private final Map<PartitionId, Long> needed = new HashMap<>();
 
   private int number;
@@ -40,30 +46,32 @@ final class JournalFile {
   private boolean ended;
   private boolean damaged;
 
-  /** Gets the groups that a file has. */
+  /** Receives the groups of a file. */
   @FunctionalInterface
   interface Groups {
     /**
+     * Accepts one group.
+     *
      * @param at the group's position
-     * @param group its batches are valid only during the call
+     * @param group the group, whose batches are valid only during the call
      */
-    void take(JournalFile file, long at, JournalGroup group);
+    void accept(JournalFile file, long at, JournalGroup group);
   }
 
-  /** A file without anything to be read; see {@link #begin}. */
-  JournalFile(DiskFile file, long mostBytes) {
+  /** Creates a file with no readable content; see {@link #begin}. */
+  JournalFile(DiskFile file, long maxBytes) {
     this.file = file;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
     this.allocated = file.size();
   }
 
   /**
-   * Reads a file of an earlier process.
+   * Reads a file written by an earlier process.
    *
-   * @param groups gets all groups in their order
+   * @param groups receives all groups in order
    */
-  static JournalFile read(DiskFile file, long mostBytes, Groups groups) {
-    var found = new JournalFile(file, mostBytes);
+  static JournalFile read(DiskFile file, long maxBytes, Groups groups) {
+    var found = new JournalFile(file, maxBytes);
     try {
       found.readAll(groups);
     } catch (DiskException e) {
@@ -84,9 +92,9 @@ final class JournalFile {
     number = JournalGroup.fileOf(first.getLong(0));
     var reader = new JournalGroup.Reader(file::read);
     Found next = next(reader);
-    for (; next instanceof Found.Whole(JournalGroup group); next = next(reader)) {
+    for (; next instanceof Found.Intact(JournalGroup group); next = next(reader)) {
       group.entries().forEach(entry -> need(entry.partition(), entry.end()));
-      all.take(this, end, group);
+      all.accept(this, end, group);
       neededFiles = group.needed();
       last = end;
       end += group.blockBytes();
@@ -95,7 +103,7 @@ final class JournalFile {
     }
     damaged = next instanceof Found.Damaged || hasLaterGroup();
     if (groups == 0 && !damaged) {
-      number = 0; // its beginning was never durable
+      number = 0; // its first group never became durable
     }
   }
 
@@ -103,7 +111,10 @@ final class JournalFile {
     return ended ? new Found.None() : reader.read(end, nextGroup());
   }
 
-  /** Whether a group behind the first one that is missing was written: then that one was whole. */
+  /**
+   * Returns true if a group was written after the first missing group, which proves that the
+   * missing group was once complete.
+   */
   private boolean hasLaterGroup() {
     ByteBuffer stamp = ByteBuffer.allocate(Long.BYTES);
     for (long at = end; !ended && at < file.size(); at += JournalGroup.BLOCK_BYTES) {
@@ -123,32 +134,32 @@ final class JournalFile {
     return JournalGroup.number(number, groups);
   }
 
-  /** 0 if it has none that could be read. */
+  /** Returns the file number, or 0 if it could not be read. */
   int number() {
     return number;
   }
 
-  /** Numbers of the files that logs needed when the last group was written. */
+  /** Returns the numbers of the files that logs needed when the last group was written. */
   Set<Integer> neededFiles() {
     return neededFiles;
   }
 
-  /** Whether the next file goes on where this one ends. */
+  /** Returns true if this file is sealed and the journal continues in the next file. */
   boolean ended() {
     return ended;
   }
 
-  /** Whether anything was written since the file began. */
+  /** Returns true if anything was written after the initial group. */
   boolean isUsed() {
     return groups > 1;
   }
 
-  /** The batches of an entry that stands in the group at {@code groupAt}. */
+  /** Returns the batches of an entry in the group at {@code groupAt}. */
   ByteBuffer batches(long groupAt, int at, int bytes) {
     return JournalGroup.readContent(file::read, groupAt, at, bytes);
   }
 
-  /** Whether something is missing or unreadable that was durable. */
+  /** Returns true if data that was durable is missing or unreadable. */
   boolean damaged() {
     return damaged;
   }
@@ -158,17 +169,17 @@ final class JournalFile {
   }
 
   boolean fits(int bytes) {
-    return end + bytes + JournalGroup.BLOCK_BYTES <= mostBytes || !isUsed();
+    return end + bytes + JournalGroup.BLOCK_BYTES <= maxBytes || !isUsed();
   }
 
-  /** Sets what the file may grow to. */
+  /** Sets the maximum file size. */
   void limit(long bytes) {
-    mostBytes = bytes;
+    maxBytes = bytes;
   }
 
-  // ---- who needs it ----
+  // ---- dependent logs ----
 
-  /** The number of logs that need it. */
+  /** Returns the number of logs that need this file. */
   int logs() {
     return needed.size();
   }
@@ -181,7 +192,7 @@ final class JournalFile {
     needed.merge(partition, logEnd, Math::max);
   }
 
-  /** Everything before {@code flushedEnd} is flushed in the partition's log. */
+  /** Records that the partition's log is flushed up to {@code flushedEnd} (exclusive). */
   void flushed(PartitionId partition, long flushedEnd) {
     if (needed.getOrDefault(partition, Long.MAX_VALUE) <= flushedEnd) {
       needed.remove(partition);
@@ -195,17 +206,20 @@ final class JournalFile {
   // ---- writing ----
 
   /**
-   * Writes the last group again. Its flush may have failed in an earlier process; the system then
-   * takes it for written, and a later flush would make only later groups durable.
+   * Rewrites the last group. Its flush may have failed in an earlier process, in which case the
+   * operating system considers it written and a later flush would make only later groups durable.
    */
-  void writeLastAgain() {
+  void rewriteLastGroup() {
     ByteBuffer bytes = ByteBuffer.allocate((int) (end - last));
     file.read(last, bytes);
     file.write(last, bytes.flip());
     file.flush();
   }
 
-  /** Begins the file anew with a group that has no entries. Durable on return, but for its name. */
+  /**
+   * Restarts the file with an empty group. The content is durable on return, but the directory
+   * entry may not be.
+   */
   void begin(int newNumber, Set<Integer> files, String bootId, ByteBuffer buffer) {
     number = newNumber;
     groups = 0;
@@ -215,7 +229,7 @@ final class JournalFile {
     write(List.of(), files, false, bootId, buffer);
   }
 
-  /** Writes a group. Durable on return. */
+  /** Writes a group, which is durable on return. */
   void write(
       List<Entry> entries, Set<Integer> files, boolean ends, String bootId, ByteBuffer buffer) {
     JournalGroup.encode(nextGroup(), files, ends, bootId, entries, buffer.clear());
@@ -231,7 +245,7 @@ final class JournalFile {
 
   private void growPast(long written) {
     if (written > allocated) {
-      long ahead = groups == 0 ? 0 : Math.clamp(mostBytes - written, 0, AHEAD_BYTES);
+      long ahead = groups == 0 ? 0 : Math.clamp(maxBytes - written, 0, PREALLOCATE_BYTES);
       file.write(written, ZEROS.slice(0, (int) ahead));
       allocated = written + ahead;
     }

@@ -10,10 +10,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The files of the {@link Journal}. They are used in turn, each again once no log needs it.
+ * The files of the {@link Journal}. They are used in rotation, and a file is reused once no log
+ * needs it.
  *
- * <p>Only the journal's running task calls the methods that write. The monitor guards the list and
- * what logs need of each file, which the event loops change; it is not held during a write.
+ * <p>Only the journal's running task calls the methods that write. The monitor guards the file list
+ * and each file's dependent logs, which the event loops modify; it is not held during a write.
  */
 final class JournalFiles {
   private static final String NAME = "journal.";
@@ -21,28 +22,31 @@ final class JournalFiles {
   private static final int EMPTY_GROUP_BYTES = JournalGroup.blockBytes(0);
 
   /**
-   * A file may take its usual size once for each so many logs, up to {@link #MOST_GROWTH} times.
+   * A file may grow by its normal size for every this many logs, up to {@link #MAX_GROWTH} times
+   * that size.
    */
   static final int LOGS_PER_FILE = 500;
 
-  private static final int MOST_GROWTH = 8;
+  private static final int MAX_GROWTH = 8;
 
-  /** Each file takes at most this part (1/n) of the free disk space. */
+  /** Each file uses at most this fraction (1/n) of the free disk space. */
   private static final int SPACE_SHARE = 64;
 
-  /** On a small disk, the first file may take so much all the same. */
-  private static final long LEAST_FILE_BYTES = 1 << 20;
+  /** The size allowed for the first file even on a small disk. */
+  private static final long MIN_FILE_BYTES = 1 << 20;
 
   private final Disk disk;
   private final long fileBytes;
   private final List<JournalFile> files;
   private final GroupBuffers buffers = new GroupBuffers();
   private volatile int newest;
-  private volatile int wanted;
+  private volatile int flushThreshold;
   private volatile boolean begun;
 
   /**
-   * @param fileBytes the usual size of a file
+   * Creates the file set.
+   *
+   * @param fileBytes the normal size of a file
    */
   JournalFiles(Disk disk, long fileBytes, JournalRecovery found) {
     this.disk = disk;
@@ -55,29 +59,32 @@ final class JournalFiles {
     return name.startsWith(NAME) && name.length() == NAME.length() + 1;
   }
 
-  /** Half of a share, so that further files may follow when some of the space is used. */
+  /**
+   * Returns half of a file's share of the free space, so that more files can be added after some of
+   * the space is used.
+   */
   static long mostFileBytes(Disk disk) {
-    return Math.max(LEAST_FILE_BYTES, disk.usableBytes() / SPACE_SHARE / 2);
+    return Math.max(MIN_FILE_BYTES, disk.usableBytes() / SPACE_SHARE / 2);
   }
 
-  /** The number of the newest file. */
+  /** Returns the number of the newest file. */
   int newest() {
     return newest;
   }
 
-  /** See {@link Journal#wanted}. */
-  int wanted() {
-    return wanted;
+  /** See {@link Journal#flushThreshold}. */
+  int flushThreshold() {
+    return flushThreshold;
   }
 
-  /** Whether this process has begun a file. */
+  /** Returns true if this process has started a file. */
   boolean hasBegun() {
     return begun;
   }
 
-  // ---- what logs need ----
+  // ---- dependent logs ----
 
-  /** Tells each file what a log does not need any more. */
+  /** Applies a change that releases a log's entries to each file. */
   synchronized void release(Consumer<JournalFile> change) {
     files.forEach(change);
   }
@@ -90,7 +97,9 @@ final class JournalFiles {
     return file.number() != newest && !file.isNeeded();
   }
 
-  /** Whether no log needs a file, and they take more space than one that is unused. */
+  /**
+   * Returns true if no log needs any file and the files use more space than a single empty file.
+   */
   synchronized boolean mayShrink() {
     return files.stream().noneMatch(JournalFile::isNeeded)
         && (files.size() != 1 || files.getFirst().isUsed());
@@ -113,26 +122,27 @@ final class JournalFiles {
   // ---- writing ----
 
   /**
-   * Writes the entries durably to the newest file. Returns false if it is full and no other is
+   * Writes the entries durably to the newest file. Returns false if it is full and no other file is
    * free.
    *
-   * @param size an upper bound of the bytes in the file
+   * @param size an upper bound on the size in the file, in bytes
    */
   boolean write(List<Entry> entries, int size) {
     if (!makeRoom(current(), size) && !beginNext()) {
       return false;
     }
     JournalFile file = current();
-    // Already now, as a log may tell that it is flushed before this returns.
+    // Register first, because a log may report a flush before this method returns.
     need(file, entries);
     file.write(entries, neededFiles(), false, disk.bootId(), buffers.next(size));
-    wanted = file.number() - (file.usedBytes() > fileBytes / 4 ? 1 : 2);
+    flushThreshold = file.number() - (file.usedBytes() > fileBytes / 4 ? 1 : 2);
     return true;
   }
 
   /**
-   * Whether the file takes {@code size} more bytes. A full file costs a flush of each log that
-   * needs it, so it may grow with their number: the flushes for each byte then stay the same.
+   * Grows the file if necessary and returns true if {@code size} more bytes fit. A full file forces
+   * a flush of each log that needs it, so its limit grows with the number of logs to keep the
+   * flushes per byte constant.
    */
   private boolean makeRoom(JournalFile file, int size) {
     if (file.fits(size)) {
@@ -140,7 +150,7 @@ final class JournalFiles {
     }
     int times;
     synchronized (this) {
-      times = Math.clamp(Math.ceilDiv(file.logs(), LOGS_PER_FILE), 1, MOST_GROWTH);
+      times = Math.clamp(Math.ceilDiv(file.logs(), LOGS_PER_FILE), 1, MAX_GROWTH);
     }
     file.limit(Math.min(times * fileBytes, disk.usableBytes() / SPACE_SHARE));
     return file.fits(size);
@@ -165,11 +175,14 @@ final class JournalFiles {
 
   // ---- the next file ----
 
-  /** The last process may have ended while it began the newest file. To be called first. */
+  /**
+   * Seals the previous file, because the last process may have exited while starting the newest
+   * file. Must be called first.
+   */
   void endPrevious() {
     files.stream()
         .filter(file -> file.number() > 0 && !file.ended())
-        .forEach(JournalFile::writeLastAgain);
+        .forEach(JournalFile::rewriteLastGroup);
     files.stream()
         .filter(file -> file.number() == newest - 1 && !file.ended())
         .findFirst()
@@ -177,9 +190,9 @@ final class JournalFiles {
   }
 
   /**
-   * Begins the next file, if one is free or may be added. The order makes a power cut in between
-   * harmless: first the current file says that the one to be written again is not needed, then that
-   * one begins anew, and at last the current one ends.
+   * Starts the next file if one is free or may be added. The order of the steps is safe against
+   * power loss: first the current file records that the file to be reused is not needed, then that
+   * file is restarted, and finally the current file is sealed.
    */
   boolean beginNext() {
     Optional<JournalFile> free = takeFree();
@@ -193,7 +206,7 @@ final class JournalFiles {
     int number = newest + 1;
     next.limit(fileBytes);
     next.begin(number, neededFiles(), disk.bootId(), buffers.next(EMPTY_GROUP_BYTES));
-    disk.flushFolder("");
+    disk.flushDirectory("");
     before.ifPresent(file -> writeEmpty(file, true));
     synchronized (this) {
       files.add(next);
@@ -210,11 +223,12 @@ final class JournalFiles {
   }
 
   /**
-   * A process that begins while logs need what the last one has written may have more files. So a
-   * mark never has a greater number than the newest file.
+   * Returns true if a file may be added. A process that starts while logs still need the previous
+   * process's entries may use more files, so that a mark never has a higher number than the newest
+   * file.
    */
   private synchronized boolean mayAdd() {
-    int most = begun ? FILES : JournalGroup.MOST_FILES;
+    int most = begun ? FILES : JournalGroup.MAX_FILES;
     return files.isEmpty()
         || (files.size() < most && disk.usableBytes() / SPACE_SHARE >= fileBytes);
   }
@@ -229,7 +243,7 @@ final class JournalFiles {
 
   // ---- freeing space ----
 
-  /** Leaves one new file, and those that logs need. */
+  /** Deletes all files except one new file and the files that logs need. */
   void shrink() {
     writeEmpty(current(), false);
     deleteFree();

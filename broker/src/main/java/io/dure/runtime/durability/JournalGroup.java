@@ -13,15 +13,15 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Entries that are written to the {@link Journal} together. A group begins at a block of 4 KiB, so
- * that a torn write never reaches the group before it. Each sector begins with the number of the
- * group: a device writes a sector as a whole, so a torn group can be told from a damaged one.
+ * A set of entries written to the {@link Journal} together. A group is aligned to a 4 KiB block, so
+ * that a torn write never affects the previous group. Each sector starts with the group number;
+ * because a device writes sectors atomically, a torn group can be distinguished from a corrupt one.
  *
  * @param number see {@link #number}
- * @param needed numbers of the files that logs needed when the group was written
- * @param ends whether the file ends here, and the next one goes on
- * @param bootId the boot in which the group was written. Only earlier releases use it
- * @param blockBytes the bytes that the group takes in its file
+ * @param needed the numbers of the files that logs needed when the group was written
+ * @param ends whether this group seals the file and the journal continues in the next one
+ * @param bootId the boot ID at the time of writing. Used only by earlier releases
+ * @param blockBytes the size of the group in its file
  */
 record JournalGroup(
     long number,
@@ -37,24 +37,24 @@ record JournalGroup(
   private static final int CRC_AT = STAMP_BYTES;
   private static final int SIZE_AT = CRC_AT + 4;
 
-  static final int MOST_FILES = 8;
+  static final int MAX_FILES = 8;
 
-  /** Checksum, size, needed files, flag, number of entries, length of the boot id. */
-  private static final int HEAD_BYTES = 15 + 4 * MOST_FILES;
+  /** The header size: checksum, size, needed files, flag, entry count and boot ID length. */
+  private static final int HEAD_BYTES = 15 + 4 * MAX_FILES;
 
   private static final int ENTRY_BYTES = 40;
   private static final int MAX_BOOT_ID_BYTES = 128;
   private static final byte[] PADDING = new byte[BLOCK_BYTES];
 
-  /** More than any group has. */
-  private static final int MOST_BYTES = 4 << 20;
+  /** An upper bound on the size of any group. */
+  private static final int MAX_BYTES = 4 << 20;
 
   /**
-   * Record batches of one partition.
+   * The record batches of one partition.
    *
-   * @param mark the log's mark that counts them, see {@link Journal#newMark}
-   * @param end the end of the log behind them (exclusive)
-   * @param at where the batches begin in the content of a group that was read; 0 before
+   * @param mark the log's mark under which the batches are valid, see {@link Journal#newMark}
+   * @param end the log end offset after the batches (exclusive)
+   * @param at the position of the batches in the content of a group that was read; otherwise 0
    */
   record Entry(PartitionId partition, long mark, long end, List<ByteBuffer> batches, int at) {
     Entry {
@@ -74,14 +74,14 @@ record JournalGroup(
     }
   }
 
-  /** What stands where a group is looked for. */
+  /** The result of reading a group at a position. */
   sealed interface Found {
-    record Whole(JournalGroup group) implements Found {}
+    record Intact(JournalGroup group) implements Found {}
 
-    /** None, or one whose write never ended. */
+    /** There is no group, or its write never completed. */
     record None() implements Found {}
 
-    /** A group that was whole once. */
+    /** A group that was written completely but is now corrupt. */
     record Damaged() implements Found {}
   }
 
@@ -91,7 +91,10 @@ record JournalGroup(
     int read(long position, ByteBuffer into);
   }
 
-  /** The {@code index}-th group of a file. Groups with greater numbers were written later. */
+  /**
+   * Returns the number of the {@code index}-th group of a file. Groups with higher numbers were
+   * written later.
+   */
   static long number(int file, int index) {
     return (long) file << 32 | index;
   }
@@ -104,25 +107,25 @@ record JournalGroup(
     return (int) number;
   }
 
-  /** An upper bound of the bytes that a group with entries of {@code bytes} takes. */
+  /** Returns an upper bound on the size of a group whose entries total {@code bytes}. */
   static int blockBytes(int bytes) {
     int content = HEAD_BYTES + MAX_BOOT_ID_BYTES + bytes;
     int sectors = content / (SECTOR_BYTES - STAMP_BYTES) + 1;
-    return upToBlock(sectors * SECTOR_BYTES);
+    return roundUpToBlock(sectors * SECTOR_BYTES);
   }
 
-  /** A buffer for groups. It begins where a block may begin, see {@link Disk#openForBlocks}. */
+  /** Allocates a block-aligned buffer for groups, see {@link Disk#openForBlocks}. */
   static ByteBuffer buffer(int bytes) {
     return ByteBuffer.allocateDirect(bytes + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
   }
 
-  private static int upToBlock(int bytes) {
+  private static int roundUpToBlock(int bytes) {
     return (bytes + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
   }
 
   // ---- writing ----
 
-  /** Writes the group at the position of {@code out}, which is at the beginning of a block. */
+  /** Writes the group at the position of {@code out}, which must be block-aligned. */
   static void encode(
       long number,
       Set<Integer> needed,
@@ -136,7 +139,7 @@ record JournalGroup(
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES + name.remaining());
     head.position(SIZE_AT - CRC_AT + 4);
     needed.forEach(head::putInt);
-    head.position(SIZE_AT - CRC_AT + 4 + 4 * MOST_FILES);
+    head.position(SIZE_AT - CRC_AT + 4 + 4 * MAX_FILES);
     head.put((byte) (ends ? 1 : 0)).putInt(entries.size());
     head.putShort((short) name.remaining()).put(name);
     content.put(head.flip());
@@ -150,7 +153,7 @@ record JournalGroup(
       entry.batches().forEach(content::put);
     }
     out.putInt(start + SIZE_AT, content.bytes);
-    int end = start + upToBlock(out.position() - start);
+    int end = start + roundUpToBlock(out.position() - start);
     out.put(PADDING, 0, end - out.position());
     out.putInt(start + CRC_AT, crc(out, start, content.bytes));
   }
@@ -188,7 +191,7 @@ record JournalGroup(
     return (contentBytes + each - 1) / each;
   }
 
-  /** The checksum of all sectors, but for the field that has it. */
+  /** Returns the checksum of all sectors, excluding the checksum field. */
   private static int crc(ByteBuffer bytes, int start, int contentBytes) {
     var crc = new CRC32C();
     int end = start + sectors(contentBytes) * SECTOR_BYTES;
@@ -200,8 +203,8 @@ record JournalGroup(
   // ---- reading ----
 
   /**
-   * Reads the groups of one file. It reuses its buffers, because touching fresh heap for each group
-   * takes longer than reading it. The batches of a group are valid until the next read.
+   * Reads the groups of one file. Buffers are reused, because touching new heap memory for each
+   * group takes longer than reading it. The batches of a group are valid until the next read.
    */
   static final class Reader {
     private final Bytes file;
@@ -212,13 +215,13 @@ record JournalGroup(
       this.file = file;
     }
 
-    /** Reads the group with this number, which would stand at {@code at}. */
+    /** Reads the group with the given number, which is expected at position {@code at}. */
     Found read(long at, long number) {
       if (!fill(at, SECTOR_BYTES) || sectors.getLong(0) != number) {
         return new Found.None();
       }
       int contentBytes = sectors.getInt(SIZE_AT);
-      if (contentBytes < HEAD_BYTES || contentBytes > MOST_BYTES) {
+      if (contentBytes < HEAD_BYTES || contentBytes > MAX_BYTES) {
         return new Found.Damaged();
       }
       int size = sectors(contentBytes) * SECTOR_BYTES;
@@ -234,7 +237,7 @@ record JournalGroup(
         return new Found.Damaged();
       }
       content = cleared(content, contentBytes);
-      return new Found.Whole(decode(number, copyContent(sectors, content), upToBlock(size)));
+      return new Found.Intact(decode(number, copyContent(sectors, content), roundUpToBlock(size)));
     }
 
     /** Returns false if the file ends before {@code count} bytes. */
@@ -253,7 +256,7 @@ record JournalGroup(
     }
   }
 
-  /** Reads {@code count} bytes of a group's content, which begin at {@code from} in it. */
+  /** Reads {@code count} bytes of a group's content, starting at content position {@code from}. */
   static ByteBuffer readContent(Bytes file, long groupAt, int from, int count) {
     int each = SECTOR_BYTES - STAMP_BYTES;
     int first = from / each;
@@ -277,7 +280,7 @@ record JournalGroup(
   private static JournalGroup decode(long number, ByteBuffer content, int blockBytes) {
     content.position(SIZE_AT - CRC_AT + 4);
     var needed = new TreeSet<Integer>();
-    for (int i = 0; i < MOST_FILES; i++) {
+    for (int i = 0; i < MAX_FILES; i++) {
       needed.add(content.getInt());
     }
     needed.remove(0);

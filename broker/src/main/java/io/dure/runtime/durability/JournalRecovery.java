@@ -21,27 +21,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads what earlier processes have left in the {@link Journal}. Callable from all event loops once
- * it is made.
+ * Reads the {@link Journal} files left by earlier processes. Callable from all event loops after
+ * construction.
  */
 final class JournalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(JournalRecovery.class);
 
   private final List<JournalFile> files = new ArrayList<>();
 
-  /** Where an entry stands. Its batches are read when its log is opened, as there may be many. */
-  private record Place(
+  /**
+   * The location of an entry. Its batches are read only when its log is opened, because there may
+   * be many entries.
+   */
+  private record EntryLocation(
       JournalFile file, long group, long groupAt, long mark, long end, int at, int bytes) {}
 
   /** The entries that earlier processes wrote. */
-  private final Map<PartitionId, List<Place>> places = new ConcurrentHashMap<>();
+  private final Map<PartitionId, List<EntryLocation>> locations = new ConcurrentHashMap<>();
 
   private final int newest;
   private final boolean damaged;
 
   /**
-   * Reads all files of the journal. One that the device cannot read as a whole is left to the
-   * caller, see {@link UnreadableFileRewrite}.
+   * Reads all journal files. A file that the device cannot read completely is left to the caller,
+   * see {@link UnreadableFileRewrite}.
    */
   JournalRecovery(Disk disk, long fileBytes) {
     boolean whole = false;
@@ -49,34 +52,37 @@ final class JournalRecovery {
     try {
       readAll(disk, fileBytes);
       last = files.isEmpty() ? 0 : files.getLast().number();
-      whole = last == 0 ? !isMissed(disk) : findMissing(files.getLast()).isEmpty();
+      whole = last == 0 ? !isNeededButMissing(disk) : findMissing(files.getLast()).isEmpty();
     } catch (DiskException e) {
       files.forEach(JournalFile::close);
       files.clear();
       if (e.unreadable().isPresent()) {
         throw e;
       }
-      LOG.error("the journal cannot be read: {}", e.getMessage());
+      LOG.error("failed to read the journal: {}", e.getMessage());
     }
     this.newest = last;
     this.damaged = !whole;
   }
 
   /**
-   * Whether a log relies on a journal that has no file. No new journal may begin then: its files
-   * would get the numbers of the lost ones, and a later process would take it for the whole one.
+   * Returns true if a log relies on a journal that has no files. A new journal must not be started
+   * in that case: its files would reuse the numbers of the lost files, and a later process would
+   * consider the journal complete.
    */
-  private static boolean isMissed(Disk disk) {
+  private static boolean isNeededButMissing(Disk disk) {
     Optional<String> relying =
-        UnflushedMark.folders(disk)
-            .filter(folder ->
-                UnflushedMark.read(disk, folder).filter(it -> it.journal().isPresent()).isPresent())
+        UnflushedMark.directories(disk)
+            .filter(directory ->
+                UnflushedMark.read(disk, directory)
+                    .filter(it -> it.journal().isPresent())
+                    .isPresent())
             .findFirst();
-    relying.ifPresent(folder ->
+    relying.ifPresent(directory ->
         LOG.error(
-            "the journal is missing, but {} relies on it; such replicas are incomplete until they"
-                + " have caught up",
-            folder));
+            "the journal is missing, but {} relies on it; the affected replicas are"
+                + " incomplete until they have caught up",
+            directory));
     return relying.isPresent();
   }
 
@@ -96,14 +102,14 @@ final class JournalRecovery {
 
   private void add(JournalFile file, long groupAt, long group, Entry entry) {
     int bytes = entry.batches().getFirst().remaining();
-    places
+    locations
         .computeIfAbsent(entry.partition(), _ -> new ArrayList<>())
-        .add(new Place(file, group, groupAt, entry.mark(), entry.end(), entry.at(), bytes));
+        .add(new EntryLocation(file, group, groupAt, entry.mark(), entry.end(), entry.at(), bytes));
   }
 
   /**
-   * The number of a file that was needed last, and is missing or damaged. The newest may be one
-   * that was just begun; then the one before it need not have ended.
+   * Returns the number of a needed file that is missing or corrupt. If the newest file was only
+   * just started, the previous file need not be sealed.
    */
   private OptionalInt findMissing(JournalFile last) {
     Map<Integer, JournalFile> byNumber = new HashMap<>();
@@ -112,10 +118,11 @@ final class JournalRecovery {
     needed.add(last.ended() ? last.number() + 1 : last.number());
     for (int number : needed) {
       JournalFile file = byNumber.get(number);
-      boolean goesOn = number == last.number() || (number == last.number() - 1 && !last.isUsed());
-      if (file == null || file.damaged() || !(goesOn || file.ended())) {
+      boolean mayBeUnsealed =
+          number == last.number() || (number == last.number() - 1 && !last.isUsed());
+      if (file == null || file.damaged() || !(mayBeUnsealed || file.ended())) {
         LOG.error(
-            "file {} of the journal is damaged or missing; replicas that rely on the journal are"
+            "journal file {} is corrupt or missing; replicas that rely on the journal are"
                 + " incomplete until they have caught up",
             number);
         return OptionalInt.of(number);
@@ -124,17 +131,17 @@ final class JournalRecovery {
     return OptionalInt.empty();
   }
 
-  /** The files in the order of their numbers, ready to be written. */
+  /** Returns the files in order of their numbers, ready for writing. */
   List<JournalFile> files() {
     return List.copyOf(files);
   }
 
-  /** The number that the newest file had; 0 if there was none. */
+  /** Returns the number of the newest file, or 0 if there are no files. */
   int newest() {
     return newest;
   }
 
-  /** Whether something is missing or unreadable that logs may need. */
+  /** Returns true if data that logs may need is missing or unreadable. */
   boolean isDamaged() {
     return damaged;
   }
@@ -145,19 +152,19 @@ final class JournalRecovery {
       return Optional.empty();
     }
     return Optional.of(
-        places.getOrDefault(partition, List.of()).stream()
+        locations.getOrDefault(partition, List.of()).stream()
             .filter(place -> place.mark() == mark && place.end() > logEnd)
-            .sorted(Comparator.comparingLong(Place::group))
+            .sorted(Comparator.comparingLong(EntryLocation::group))
             .map(place -> place.file().batches(place.groupAt(), place.at(), place.bytes())));
   }
 
-  /** Frees the memory for a partition whose log is flushed or gone. */
+  /** Frees the memory of a partition whose log is flushed or deleted. */
   void forget(PartitionId partition) {
-    places.remove(partition);
+    locations.remove(partition);
   }
 
-  /** Frees the memory for partitions that need it no longer. */
+  /** Frees the memory of partitions that no longer need it. */
   void forgetIf(Predicate<PartitionId> gone) {
-    places.keySet().removeIf(gone);
+    locations.keySet().removeIf(gone);
   }
 }

@@ -6,38 +6,42 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The logs of one event loop whose newest records are durable only in the journal. Nobody waits for
- * their flushes, so they are flushed one at a time, the oldest first, and one in a tick unless the
- * journal needs room. So they seldom delay a write to the journal, and their cost does not grow
- * with the number of logs. Accessed only from that loop.
+ * The logs of one event loop whose newest records are durable only in the journal. No request waits
+ * for their flushes, so they are flushed one at a time, oldest first, and at most one per tick
+ * unless the journal needs space. As a result they rarely delay a journal write, and their cost
+ * does not grow with the number of logs. Accessed only from that loop.
  */
 public final class JournaledLogs {
-  /** A log is flushed after this time, also if the journal has room. */
-  static final long AGE_MS = 1_000;
+  /** A log is flushed after this time even if the journal has space. */
+  static final long MAX_AGE_MS = 1_000;
 
-  /** A log that waits for its turn. */
+  /** A log that is queued for flushing. */
   @FunctionalInterface
   interface Log {
-    /** Flushes the log, and runs {@code done} when that has ended, with or without success. */
+    /** Flushes the log and runs {@code done} when the flush completes or fails. */
     void flush(Runnable done);
   }
 
   /**
-   * @param file the journal's newest file at that time; no older one has unflushed records of the
-   *     log
+   * The time at which a log was queued.
+   *
+   * @param file the newest journal file at that time; no older file contains unflushed records of
+   *     the log
    */
-  private record Since(long ms, int file) {}
+  private record QueuedAt(long ms, int file) {}
 
   private final LongSupplier nowMs;
   private final IntSupplier newestFile;
   private final IntSupplier wantedFile;
-  private final SequencedMap<Log, Since> waiting = new LinkedHashMap<>();
+  private final SequencedMap<Log, QueuedAt> waiting = new LinkedHashMap<>();
   private boolean tickUnused;
   private boolean flushing;
 
   /**
-   * @param newestFile the number of the journal's newest file
-   * @param wantedFile the journal soon needs its files up to this number again
+   * Creates the queue.
+   *
+   * @param newestFile the number of the newest journal file
+   * @param wantedFile the number up to which the journal will soon need to reuse its files
    */
   public JournaledLogs(LongSupplier nowMs, IntSupplier newestFile, IntSupplier wantedFile) {
     this.nowMs = nowMs;
@@ -45,12 +49,12 @@ public final class JournaledLogs {
     this.wantedFile = wantedFile;
   }
 
-  /** A log has records that no flush under way includes. */
+  /** Queues a log that has records not covered by any flush in progress. */
   void add(Log log) {
-    waiting.putIfAbsent(log, new Since(nowMs.getAsLong(), newestFile.getAsInt()));
+    waiting.putIfAbsent(log, new QueuedAt(nowMs.getAsLong(), newestFile.getAsInt()));
   }
 
-  /** A log is flushed or closed out of turn. */
+  /** Removes a log that is flushed or closed outside of this queue. */
   void remove(Log log) {
     waiting.remove(log);
   }
@@ -60,13 +64,16 @@ public final class JournaledLogs {
     flushNext();
   }
 
-  /** Flushes the oldest log if it keeps a full file of the journal in use, or is old enough. */
+  /**
+   * Flushes the oldest log if it keeps a full journal file in use or has reached the maximum age.
+   */
   public void flushNext() {
     if (flushing || waiting.isEmpty()) {
       return;
     }
-    Since since = waiting.firstEntry().getValue();
-    boolean due = since.file() < newestFile.getAsInt() || nowMs.getAsLong() >= since.ms() + AGE_MS;
+    QueuedAt since = waiting.firstEntry().getValue();
+    boolean due =
+        since.file() < newestFile.getAsInt() || nowMs.getAsLong() >= since.ms() + MAX_AGE_MS;
     if (!(due && tickUnused) && since.file() > wantedFile.getAsInt()) {
       return;
     }

@@ -18,33 +18,40 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Opens the log of a replica after a stop of any kind, in four steps: recover the segments, replay
- * the journal, collect the {@link Evidence}, and record what the next start could not find again.
- * Blocks.
+ * Opens the log of a replica after a clean or unclean shutdown, in four steps: recover the
+ * segments, replay the journal, collect the {@link Evidence}, and persist the findings that the
+ * next startup could not reproduce. All methods block.
  */
 public record LogOpener(Disk disk, ReplicaStates states, Journal journal) {
   /**
-   * @param state the epochs that are stored for the replica
-   * @param storedEnd the end (exclusive) that is stored for the log
+   * Opens a log.
+   *
+   * @param state the stored epochs of the replica
+   * @param storedEnd the stored end offset (exclusive) of the log
    */
   public OpenedLog open(
-      PartitionId id, String folder, LogSettings settings, ReplicaState state, long storedEnd) {
-    PartitionLog log = PartitionLog.open(disk, folder, settings, storedEnd, state.epoch());
-    Unflushed unflushed = replayJournal(id, folder, log);
+      PartitionId id, String directory, LogSettings settings, ReplicaState state, long storedEnd) {
+    PartitionLog log = PartitionLog.open(disk, directory, settings, storedEnd, state.epoch());
+    Unflushed unflushed = replayJournal(id, directory, log);
     var evidence =
         new Evidence(
-            state, storedEnd, states.stoppedCleanly(), log.lacks(), unflushed, log.endOffset());
-    var opened = new OpenedLog(id, folder, log, evidence);
+            state,
+            storedEnd,
+            states.stoppedCleanly(),
+            log.incompleteReason(),
+            unflushed,
+            log.endOffset());
+    var opened = new OpenedLog(id, directory, log, evidence);
     preserveEvidence(opened);
     return opened;
   }
 
   /**
-   * Appends what the journal holds beyond the end of the log. This does not depend on how the
-   * previous process ended: nothing proves that the page cache has survived it.
+   * Appends the journal entries beyond the end of the log. This is done however the previous
+   * process exited, because there is no proof that the page cache survived.
    */
-  private Unflushed replayJournal(PartitionId id, String folder, PartitionLog log) {
-    Optional<UnflushedMark> mark = UnflushedMark.read(disk, folder);
+  private Unflushed replayJournal(PartitionId id, String directory, PartitionLog log) {
+    Optional<UnflushedMark> mark = UnflushedMark.read(disk, directory);
     if (mark.isEmpty()) {
       return Unflushed.NONE;
     }
@@ -58,7 +65,10 @@ public record LogOpener(Disk disk, ReplicaStates states, Journal journal) {
         : Unflushed.JOURNAL_DAMAGED;
   }
 
-  /** Appends the batches that the log lacks. Returns false if they do not continue the log. */
+  /**
+   * Appends the batches that are missing from the log. Returns false if they are not contiguous
+   * with the log.
+   */
   private static boolean append(PartitionLog log, ByteBuffer batches) {
     for (int at = 0; at < batches.limit(); at += (int) BatchFormat.sizeBytes(batches, at)) {
       long from = BatchFormat.baseOffset(batches, at);
@@ -79,8 +89,8 @@ public record LogOpener(Disk disk, ReplicaStates states, Journal journal) {
   }
 
   /**
-   * An incomplete replica begins to copy at once, and its log may then reach the stored end or the
-   * journal's entries with other records. So the finding is made durable first.
+   * Makes a detected loss durable. An incomplete replica starts replicating immediately, after
+   * which its log may reach the stored end offset or the journal entries with different records.
    */
   private void preserveEvidence(OpenedLog opened) {
     Evidence evidence = opened.evidence();
@@ -89,7 +99,7 @@ public record LogOpener(Disk disk, ReplicaStates states, Journal journal) {
     }
     if (evidence.unflushed() == Unflushed.JOURNAL_DAMAGED) {
       opened.log().flushRecords();
-      UnflushedMark.LOST.write(disk, opened.folder());
+      UnflushedMark.LOST.write(disk, opened.directory());
     }
     if (evidence.unflushed() != Unflushed.REPLAYED) {
       journal.forget(opened.id());

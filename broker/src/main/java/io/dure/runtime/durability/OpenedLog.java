@@ -7,8 +7,8 @@ import io.dure.durability.Verdict;
 import io.dure.log.PartitionLog;
 import java.util.Optional;
 
-/** A log that {@link LogOpener} has opened, with the evidence of whether it is complete. */
-public record OpenedLog(PartitionId id, String folder, PartitionLog log, Evidence evidence) {
+/** A log opened by {@link LogOpener}, with the evidence of whether it is complete. */
+public record OpenedLog(PartitionId id, String directory, PartitionLog log, Evidence evidence) {
   public Verdict verdict() {
     return Completeness.of(evidence).verdict();
   }

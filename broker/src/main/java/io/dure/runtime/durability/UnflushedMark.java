@@ -13,43 +13,43 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * A file in the directory of a log whose replica acknowledges records before it flushes the log. A
- * process that finds it knows that the log alone may lack acknowledged records.
+ * A marker file in the directory of a log whose replica acknowledges records before flushing them.
+ * Its presence indicates that the log alone may be missing acknowledged records.
  *
- * <p>There are two such files with the same content, because a replica that loses its only mark
- * together with the page cache would take itself for complete.
+ * <p>The mark is stored in two identical files, because a replica that lost its only mark together
+ * with the page cache would consider itself complete.
  *
- * @param bootId the boot in which the mark was written. Only earlier releases use it
- * @param journal the number of the journal entries that hold the unflushed records; empty if these
- *     are only in the page cache
+ * @param bootId the boot ID at the time of writing. Used only by earlier releases
+ * @param journal the mark number of the journal entries that contain the unflushed records; empty
+ *     if the records are only in the page cache
  */
 public record UnflushedMark(String bootId, OptionalLong journal) {
-  /** Says that unflushed records are lost, and that no journal entry is to be replayed. */
+  /** Indicates that unflushed records were lost and that no journal entry may be replayed. */
   static final UnflushedMark LOST = new UnflushedMark("lost", OptionalLong.empty());
 
   private static final List<String> NAMES = List.of("unflushed", "unflushed.copy");
   private static final String JOURNAL = "\njournal ";
-  private static final int MOST_BYTES = 256;
-  private static final Pattern PARTITION_FOLDER = Pattern.compile(".+-[0-9]+");
+  private static final int MAX_BYTES = 256;
+  private static final Pattern PARTITION_DIRECTORY = Pattern.compile(".+-[0-9]+");
 
-  /** The folders of partitions that have a mark. */
-  static Stream<String> folders(Disk disk) {
+  /** Returns the directories of the partitions that have a mark. */
+  static Stream<String> directories(Disk disk) {
     return disk.list("").stream()
-        .filter(name -> PARTITION_FOLDER.matcher(name).matches() && exists(disk, name));
+        .filter(name -> PARTITION_DIRECTORY.matcher(name).matches() && exists(disk, name));
   }
 
-  private static boolean exists(Disk disk, String folder) {
-    return NAMES.stream().anyMatch(name -> disk.exists(folder + "/" + name));
+  private static boolean exists(Disk disk, String directory) {
+    return NAMES.stream().anyMatch(name -> disk.exists(directory + "/" + name));
   }
 
   /**
-   * The mark of a folder, if it has one. An empty one has never been durable, and is none. If the
-   * files differ, one is damaged or was about to be replaced: one that does not rely on the journal
-   * takes precedence, and otherwise the newer one.
+   * Returns the mark of a directory, if any. An empty file never became durable and is ignored. If
+   * the two files differ, one is corrupt or was about to be replaced: a mark that does not rely on
+   * the journal takes precedence, and otherwise the newer one.
    */
-  public static Optional<UnflushedMark> read(Disk disk, String folder) {
+  public static Optional<UnflushedMark> read(Disk disk, String directory) {
     return NAMES.stream()
-        .flatMap(name -> readFile(disk, folder + "/" + name).stream())
+        .flatMap(name -> readFile(disk, directory + "/" + name).stream())
         .max(Comparator.comparingLong(mark -> mark.journal().orElse(Long.MAX_VALUE)));
   }
 
@@ -58,7 +58,7 @@ public record UnflushedMark(String bootId, OptionalLong journal) {
       return Optional.empty();
     }
     try (DiskFile file = disk.open(name)) {
-      ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), MOST_BYTES));
+      ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES));
       file.read(0, bytes);
       String text = StandardCharsets.UTF_8.decode(bytes.flip()).toString();
       if (text.isEmpty() || text.charAt(0) == 0) {
@@ -68,7 +68,7 @@ public record UnflushedMark(String bootId, OptionalLong journal) {
     }
   }
 
-  /** A damaged mark has no journal number, so its replica is incomplete. */
+  /** Parses a mark. A corrupt mark has no journal number, which makes its replica incomplete. */
   private static UnflushedMark parse(String text) {
     int at = text.indexOf(JOURNAL);
     String number = at < 0 ? "" : text.substring(at + JOURNAL.length()).replaceFirst(" .*", "");
@@ -91,22 +91,22 @@ public record UnflushedMark(String bootId, OptionalLong journal) {
     return text + " " + Long.toHexString(crc.getValue());
   }
 
-  /** Writes the mark into the folder. Durable on return. */
-  public void write(Disk disk, String folder) {
+  /** Writes the mark to the directory. The change is durable on return. */
+  public void write(Disk disk, String directory) {
     for (String name : NAMES) {
-      try (DiskFile file = disk.open(folder + "/" + name)) {
+      try (DiskFile file = disk.open(directory + "/" + name)) {
         ByteBuffer text = StandardCharsets.UTF_8.encode(text());
         file.resize(text.remaining());
         file.write(0, text);
         file.flush();
       }
     }
-    disk.flushFolder(folder);
+    disk.flushDirectory(directory);
   }
 
-  /** Removes the mark. Durable on return. */
-  public static void delete(Disk disk, String folder) {
-    NAMES.forEach(name -> disk.delete(folder + "/" + name));
-    disk.flushFolder(folder);
+  /** Removes the mark. The change is durable on return. */
+  public static void delete(Disk disk, String directory) {
+    NAMES.forEach(name -> disk.delete(directory + "/" + name));
+    disk.flushDirectory(directory);
   }
 }

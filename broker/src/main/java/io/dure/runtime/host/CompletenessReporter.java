@@ -7,48 +7,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs when a replica may hold less than it has acknowledged, and when it is complete again. An
- * incomplete replica counts in no election and no commit until it has joined an epoch again.
+ * Logs when a replica may be missing acknowledged records, and when it is complete again. An
+ * incomplete replica is excluded from elections and commits until it has rejoined an epoch.
  */
 public final class CompletenessReporter {
   private static final Logger LOG = LoggerFactory.getLogger(CompletenessReporter.class);
 
   private static final String LATER_LOSS =
-      "the data directory is not as it was when this broker last used it";
+      "the data directory has changed since this broker last used it";
 
   private final PartitionId id;
-  private final String folder;
+  private final String directory;
 
-  /** The loss that was found when the log was opened, until the replica is complete. */
+  /** The loss detected when the log was opened. Cleared once the replica is complete. */
   private Optional<String> foundLoss;
 
   /** Logs the loss, if the replica was found incomplete. */
   public CompletenessReporter(OpenedLog opened) {
     this.id = opened.id();
-    this.folder = opened.folder();
+    this.directory = opened.directory();
     this.foundLoss = opened.loss();
     foundLoss.ifPresent(reason ->
         LOG.warn("{} is incomplete and cannot vote until it has caught up: {}", subject(), reason));
   }
 
   private String subject() {
-    return id.equals(PartitionId.METADATA) ? "the metadata log" : "the replica in " + folder;
+    return id.equals(PartitionId.METADATA) ? "the metadata log" : "the replica in " + directory;
   }
 
-  /** Why the replica may lack records, while it is incomplete. */
+  /** Returns the reason why the incomplete replica may be missing records. */
   public String reason() {
     return foundLoss.orElse(LATER_LOSS);
   }
 
-  /** A message of the leader shows that this replica lacks records that it has acknowledged. */
+  /** Logs that a message from the leader shows this replica to be missing acknowledged records. */
   public void becameIncomplete() {
     LOG.warn(
-        "{} is incomplete and cannot vote until it has caught up: it holds less than it has"
-            + " acknowledged to its leader",
+        "{} is incomplete and cannot vote until it has caught up: it is missing records that"
+            + " it acknowledged to its leader",
         subject());
   }
 
-  /** The replica is durably known as complete again. */
+  /** Logs that the replica has been durably marked complete again. */
   public void becameComplete() {
     foundLoss = Optional.empty();
     LOG.info("{} is complete again", subject());

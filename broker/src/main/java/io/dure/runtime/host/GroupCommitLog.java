@@ -11,44 +11,45 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The log of a replica together with its {@link DurabilityHost}: every change goes through this
- * class, so that it becomes durable. It also keeps the newest records for followers, and closes the
- * log when no disk work is in progress. Accessed only from the log's event loop.
+ * The log of a replica together with its {@link DurabilityHost}. All changes go through this class
+ * so that they become durable. It also caches the newest records for followers, and closes the log
+ * once no disk I/O is in progress. Accessed only from the log's event loop.
  */
 public final class GroupCommitLog {
   /** Target size of the records in one message to a follower. A larger batch is sent whole. */
   public static final int PUSH_BYTES = 1 << 20;
 
   /**
-   * Generous bound of the bytes that a produce request for one partition has besides its batches.
+   * A generous bound on the overhead, in bytes, of a single-partition produce request beyond its
+   * batches.
    */
-  private static final int FRAME_SLACK_BYTES = 512;
+  private static final int FRAME_OVERHEAD_BYTES = 512;
 
   private static final int LARGE_REQUEST_BYTES = 4 << 20;
 
   private final LoopContext context;
-  private final String folder;
+  private final String directory;
   private final PartitionLog log;
   private final DurabilityHost durability;
 
-  /** Absent while no follower needs records from memory. */
+  /** Empty while no follower needs records from memory. */
   private Optional<RecentRecords> tail = Optional.empty();
 
   private int working;
   private boolean compacting;
   private boolean abandoned;
 
-  /** How {@link #close} leaves the files, unless it flushes them. */
+  /** The action with which {@link #close} closes the files instead of flushing them. */
   private Optional<Runnable> closing = Optional.empty();
 
   private Optional<Runnable> whenClosed = Optional.empty();
 
   public GroupCommitLog(LoopContext context, OpenedLog opened, DurabilityHost.Owner owner) {
     this.context = context;
-    this.folder = opened.folder();
+    this.directory = opened.directory();
     this.log = opened.log();
     this.durability = new DurabilityHost(context.durability(), opened, owner);
-    log.readTimeFrom(context.clock()::nowMs);
+    log.setClock(context.clock()::nowMs);
   }
 
   public PartitionLog log() {
@@ -59,20 +60,22 @@ public final class GroupCommitLog {
     return durability;
   }
 
-  /** The log's folder within the data folder. */
-  public String folder() {
-    return folder;
+  /** Returns the log's directory within the data directory. */
+  public String directory() {
+    return directory;
   }
 
   /**
-   * @param copied whether the log has followers; the newest records are kept in memory for them
+   * Appends batches as the leader.
+   *
+   * @param hasFollowers whether the log has followers, for which the newest records are cached
    */
-  public AppendInfo appendAsLeader(ByteBuffer batches, int epoch, boolean copied) {
+  public AppendInfo appendAsLeader(ByteBuffer batches, int epoch, boolean hasFollowers) {
     long wallMs = context.clock().plausibleWallMs();
-    // The newest batch of a partition is kept even beyond the budget, so the copies would double
-    // a large request. Followers get these batches from the file instead.
-    boolean kept = copied && !(context.tailBytes().isOver() && isInLargeRequest(batches));
-    AppendInfo info = log.appendAsLeader(kept ? alone(batches) : batches, epoch, wallMs);
+    // The newest batch of a partition is cached even over budget, so copying would double the
+    // memory of a large request. Followers read these batches from the file instead.
+    boolean kept = hasFollowers && !(context.tailBytes().isExceeded() && isInLargeRequest(batches));
+    AppendInfo info = log.appendAsLeader(kept ? copyIfSmallSlice(batches) : batches, epoch, wallMs);
     if (kept) {
       if (tail.isEmpty()) {
         tail = Optional.of(new RecentRecords(context.tailBytes()));
@@ -86,19 +89,19 @@ public final class GroupCommitLog {
     return info;
   }
 
-  @SuppressWarnings("ByteBufferBackingArray") // only its length counts
+  @SuppressWarnings("ByteBufferBackingArray") // only the array length is used
   private static boolean isInLargeRequest(ByteBuffer batches) {
     return batches.hasArray() && batches.array().length > LARGE_REQUEST_BYTES;
   }
 
   /**
-   * Copies the batches if they are a small part of the request's buffer. Kept as a part of it, they
-   * would keep all of it in memory.
+   * Copies the batches if they are a small slice of the request buffer. Retaining the slice would
+   * keep the entire buffer in memory.
    */
-  @SuppressWarnings("ByteBufferBackingArray") // only its length counts
-  public static ByteBuffer alone(ByteBuffer batches) {
+  @SuppressWarnings("ByteBufferBackingArray") // only the array length is used
+  public static ByteBuffer copyIfSmallSlice(ByteBuffer batches) {
     int size = batches.remaining();
-    if (!batches.hasArray() || batches.array().length <= 4L * size + FRAME_SLACK_BYTES) {
+    if (!batches.hasArray() || batches.array().length <= 4L * size + FRAME_OVERHEAD_BYTES) {
       return batches;
     }
     return ByteBuffer.allocate(size).put(batches.duplicate()).flip();
@@ -117,7 +120,7 @@ public final class GroupCommitLog {
   }
 
   /**
-   * Moves the start of the log for readers. It becomes durable soon, see {@link
+   * Advances the log start offset for readers. It becomes durable asynchronously, see {@link
    * PartitionLog#moveStart}.
    */
   public void moveStart(long start) {
@@ -125,15 +128,17 @@ public final class GroupCommitLog {
     written();
   }
 
-  /** Flushes the start of the log. After a restart it is unknown whether it is durable. */
+  /** Flushes the log start offset, which is not known to be durable after a restart. */
   public void makeStartDurable() {
     log.makeStartDurable();
-    if (log.startIsPending()) {
+    if (log.isStartPending()) {
       written();
     }
   }
 
   /**
+   * Empties the log and restarts it at {@code start}.
+   *
    * @param producers see {@link PartitionLog#producersAtStart}
    */
   public void resetTo(long start, ByteBuffer producers) {
@@ -143,14 +148,14 @@ public final class GroupCommitLog {
   }
 
   /**
-   * Whole batches from {@code from} (inclusive), at least one, which end at or before {@code upTo}.
-   * Empty if they are not in memory and {@code alsoFromFile} is false.
+   * Returns at least one complete batch from {@code from} (inclusive), ending at or before {@code
+   * upTo}. Empty if the batches are not in memory and {@code alsoFromFile} is false.
    */
   public Optional<BatchSpan> readForPush(long from, long upTo, boolean alsoFromFile) {
     return readForPush(from, upTo, alsoFromFile, PUSH_BYTES);
   }
 
-  /** As {@link #readForPush(long, long, boolean)}, with about {@code maxBytes} at most. */
+  /** Like {@link #readForPush(long, long, boolean)}, but limited to about {@code maxBytes}. */
   public Optional<BatchSpan> readForPush(long from, long upTo, boolean alsoFromFile, int maxBytes) {
     Optional<BatchSpan> kept = tail.flatMap(recent -> recent.read(from, maxBytes, upTo));
     return kept.isPresent() || !alsoFromFile
@@ -158,13 +163,13 @@ public final class GroupCommitLog {
         : Optional.of(log.readSpan(from, maxBytes, upTo));
   }
 
-  /** Drops the records in memory, because no follower needs them soon. */
+  /** Drops the cached records, because no follower will need them soon. */
   public void dropRecentRecords() {
     tail.ifPresent(RecentRecords::clear);
     tail = Optional.empty();
   }
 
-  /** Drops the records before {@code end} from memory, because they were sent to all followers. */
+  /** Drops the cached records below {@code end}, because they were sent to all followers. */
   public void dropRecentRecords(long end) {
     tail.ifPresent(recent -> recent.dropBefore(end));
   }
@@ -173,8 +178,8 @@ public final class GroupCommitLog {
     return durability.isIdle();
   }
 
-  /** To be called after opening: flushes recovered records that are not known to be durable. */
-  public void flushWhatIsNot() {
+  /** Flushes recovered records that are not known to be durable. Must be called after opening. */
+  public void flushRecovered() {
     if (log.needsFlush()) {
       written();
     }
@@ -189,8 +194,8 @@ public final class GroupCommitLog {
   }
 
   /**
-   * Stops using the log for good, because the disk failed under it. Its files stay open, because a
-   * flush of them may be under way.
+   * Permanently stops using the log after a disk failure. Its files stay open, because a flush may
+   * be in progress.
    */
   public void abandon() {
     abandoned = true;
@@ -200,7 +205,7 @@ public final class GroupCommitLog {
   }
 
   /**
-   * Closes the log when no flush or other work is under way, then runs {@code then}. No other
+   * Closes the log once no flush or other work is in progress, then runs {@code then}. No other
    * method may be called afterwards.
    */
   public void close(Runnable then) {
@@ -210,31 +215,31 @@ public final class GroupCommitLog {
       return;
     }
     whenClosed = Optional.of(then);
-    durability.stop(this::closeIfFree);
-    closeIfFree();
+    durability.stop(this::closeIfIdle);
+    closeIfIdle();
   }
 
-  /** Lets {@link #close} leave the files as they are, because the log is to be deleted. */
-  public void writeNoMore() {
-    closing = Optional.of(log::closeAsItIs);
+  /** Makes {@link #close} leave the files unchanged, because the log will be deleted. */
+  public void skipFlushOnClose() {
+    closing = Optional.of(log::closeWithoutFlush);
   }
 
-  /** Lets {@link #close} prepare the recovery of a log that is damaged at {@code offset}. */
+  /** Makes {@link #close} prepare the recovery of a log that is corrupt at {@code offset}. */
   public void recoverFrom(long offset, String damage) {
     closing = Optional.of(() -> log.closeForRecovery(offset, damage));
   }
 
-  private void closeWhole() {
+  private void closeCleanly() {
     log.close();
     durability.onClosed();
   }
 
-  private void closeIfFree() {
+  private void closeIfIdle() {
     if (!durability.isWorking() && working == 0 && !abandoned && whenClosed.isPresent()) {
       if (durability.hasFlushFailed()) {
-        writeNoMore();
+        skipFlushOnClose();
       }
-      closing.orElse(this::closeWhole).run();
+      closing.orElse(this::closeCleanly).run();
       whenClosed.get().run();
     }
   }
@@ -245,7 +250,7 @@ public final class GroupCommitLog {
 
   /**
    * Registers background work on the log's files, which delays {@link #close}. Returns false if the
-   * log is closing already.
+   * log is already closing.
    */
   public boolean beginWork() {
     if (isClosing()) {
@@ -257,10 +262,10 @@ public final class GroupCommitLog {
 
   public void endWork() {
     working--;
-    closeIfFree();
+    closeIfIdle();
   }
 
-  /** Frees the disk space of deleted segments, and flushes what has waited for long enough. */
+  /** Frees the disk space of deleted segments, and starts any flush that is due. */
   public void onTick(long nowMs) {
     durability.onTick(nowMs);
     if (!durability.isWorking() && !compacting && !isClosing()) {
@@ -268,23 +273,23 @@ public final class GroupCommitLog {
     }
   }
 
-  /** Tells whether a compaction is under way, also between its pieces of work. */
-  public void compacting(boolean underWay) {
-    compacting = underWay;
+  /** Sets whether a compaction is in progress, including the pauses between its steps. */
+  public void compacting(boolean inProgress) {
+    compacting = inProgress;
   }
 
   public boolean isCompacting() {
     return compacting;
   }
 
-  /** Starts a new segment if the active one holds {@code offset}. */
+  /** Rolls a new segment if the active segment contains {@code offset}. */
   public void rollIfActive(long offset) {
     if (!isClosing() && log.rollIfActive(offset)) {
       written();
     }
   }
 
-  /** Starts a new segment if the active one has reached its maximum age. */
+  /** Rolls a new segment if the active segment has reached its maximum age. */
   public void rollIfOld(long wallMs) {
     if (!isClosing() && log.rollIfOld(wallMs)) {
       written();

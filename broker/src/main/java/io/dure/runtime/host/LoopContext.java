@@ -14,11 +14,14 @@ import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.PeerLiveness;
 import io.dure.runtime.peer.PeerSender;
 import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.DiskSpaceGuard;
-import io.dure.runtime.storage.FolderLocks;
 import io.dure.runtime.storage.ReplicaStates;
 
-/** What the hosts of one event loop share: the loop, the disk, and the ways to other nodes. */
+/**
+ * The resources shared by the hosts of one event loop: the loop, the disk and the channels to other
+ * nodes.
+ */
 public record LoopContext(
     NodeSettings settings,
     Loop loop,
@@ -30,16 +33,19 @@ public record LoopContext(
     PeerLiveness peerLiveness,
     ReplicaStates states,
     DurabilityContext durability,
-    FolderLocks folders,
+    DirectoryLocks directories,
     ByteBudget tailBytes,
     ReplicationThrottle replicationThrottle,
     DiskSpaceGuard diskSpace,
     MemoryAccounts memory,
     FatalHandler fatal) {
-  /** Bound of the newest records that all partitions of a loop keep in memory for followers. */
+  /** The maximum size of the recent records that all partitions of a loop cache for followers. */
   private static final long TAIL_BYTES = 48L << 20;
 
-  /** The bound of {@link #tailBytes} for each loop: a sixteenth of the heap for all of them. */
+  /**
+   * Returns the limit of {@link #tailBytes} for each loop. All loops together use at most one
+   * sixteenth of the heap.
+   */
   public static long tailLimit(MemoryBudget budget, int loops) {
     return Math.min(TAIL_BYTES, budget.heapBytes() / 16 / loops);
   }
@@ -53,9 +59,9 @@ public record LoopContext(
   }
 
   /**
-   * Runs a step that changes the owner of a log. If the step throws, the owner is in an unknown
-   * state, and the node stops. A caller such as a connection, which survives its own exceptions,
-   * must not go on.
+   * Runs a step that modifies the owner of a log. If the step throws, the owner is in an unknown
+   * state and the node stops. This prevents a caller that survives its own exceptions, such as a
+   * connection, from continuing.
    */
   public void runOrStop(Object what, Runnable step) {
     try {
@@ -66,8 +72,8 @@ public record LoopContext(
   }
 
   /**
-   * Stops the node. Returns the exception for the caller to throw, in case the process does not end
-   * at once.
+   * Stops the node. Returns the exception for the caller to throw, in case the process does not
+   * exit immediately.
    */
   public RuntimeException failed(Object what, RuntimeException e) {
     fatal.stop(what + " failed: " + e.getMessage(), e);

@@ -8,37 +8,38 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What this node knows of the committed metadata. Callable from any thread. Each method returns the
- * newest published value, which may be outdated at once.
+ * This node's view of the committed metadata. Callable from any thread. Each method returns the
+ * latest published value, which may become stale immediately.
  */
 public interface MetadataView {
-  /** The newest committed image. */
+  /** Returns the latest committed image. */
   ClusterImage image();
 
-  /** The incarnation of this process; empty until its registration is committed. */
+  /** Returns the incarnation of this process, or empty until its registration is committed. */
   Optional<Incarnation> incarnation();
 
-  /** The leader of the metadata log, as far as this node knows. */
+  /** Returns the last known leader of the metadata log. */
   Optional<NodeId> leader();
 
-  /** The epoch of {@link #leader}; -1 until one is known. */
+  /** Returns the epoch of {@link #leader}, or -1 until a leader is known. */
   int leaderEpoch();
 
   /**
-   * Whether this node has known or reached no leader of the metadata log for more than about a
+   * Returns true if the metadata leader has been unknown or unreachable for more than about a
    * second.
    */
   boolean isMinority();
 
   /**
-   * Since when the cluster cannot have gone on without this process; empty while it may have. See
-   * {@link io.dure.quorum.Quorum#inContactSinceMs}.
+   * Returns the time since which the cluster cannot have made progress without this process, or
+   * empty if it may have. See {@link io.dure.quorum.Quorum#inContactSinceMs}.
    */
   OptionalLong inContactSinceMs();
 
   /**
-   * Whether the previous process of this node stopped uncleanly and may have had a replica of the
-   * partition. The data directory cannot answer this, as it may be older than the replica.
+   * Returns true if the previous process of this node shut down uncleanly and may have hosted a
+   * replica of the partition. This cannot be determined from the data directory, which may be older
+   * than the replica.
    */
   boolean wasAssignedAtUncleanStop(PartitionId partition);
 }

@@ -10,28 +10,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The clocks of a node. It compares the wall clock with those of other nodes and with the monotonic
- * clock, because records that were deleted by a wrong wall clock would be lost. Safe to use from
- * several threads.
+ * The clocks of a node. Compares the wall clock with those of other nodes and with the monotonic
+ * clock, because an incorrect wall clock could make retention delete records irrecoverably.
+ * Thread-safe.
  *
- * <p>Each wall clock is kept as its <i>origin</i>: the time that it showed when this node's
- * monotonic clock was at 0. An origin changes only when one of the clocks is set, so a time that
- * another node sent can be compared later, too.
+ * <p>Each wall clock is stored as its <i>origin</i>: its time when this node's monotonic clock was
+ * 0. An origin changes only when one of the clocks is set, so a time received from another node can
+ * also be compared later.
  *
  * <ul>
  *   <li>If other nodes are known, the wall clock is plausible while it agrees with a majority of
  *       all nodes, including this one.
- *   <li>A node that knows no other can only detect that its clock has jumped. It accepts the new
- *       time after an hour. A wrong time of a time server or a hypervisor is mostly corrected by
- *       then, and a time that an operator has set remains. A new process has nothing to compare
- *       with and accepts the time that it finds, so a restart ends the wait.
+ *   <li>A node without known peers can only detect that its clock has jumped. It accepts the new
+ *       time after an hour. By then an incorrect time from a time server or hypervisor has usually
+ *       been corrected, whereas a time set by an operator remains. A new process has no reference
+ *       and accepts the current time, so a restart ends the wait.
  * </ul>
  */
 public final class PeerComparedClock implements Clock {
-  /** Clocks disagree if they are further apart. Smaller corrections are usual. */
-  static final long APART_MS = 60_000;
+  /** The maximum skew at which two clocks still agree. Smaller corrections are normal. */
+  static final long MAX_SKEW_MS = 60_000;
 
-  static final long BELIEVED_AFTER_MS = 3_600_000;
+  static final long ACCEPT_JUMP_AFTER_MS = 3_600_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerComparedClock.class);
 
@@ -39,7 +39,7 @@ public final class PeerComparedClock implements Clock {
 
   // All guarded by this object's monitor.
   private final Map<NodeId, Long> origins = new HashMap<>();
-  private long believedOrigin;
+  private long acceptedOrigin;
   private long lastOrigin;
   private long jumpedMs;
   private long plausibleOrigin;
@@ -47,9 +47,9 @@ public final class PeerComparedClock implements Clock {
 
   public PeerComparedClock(Clock clock) {
     this.clock = clock;
-    this.believedOrigin = clock.wallMs() - clock.nowMs();
-    this.lastOrigin = believedOrigin;
-    this.plausibleOrigin = believedOrigin;
+    this.acceptedOrigin = clock.wallMs() - clock.nowMs();
+    this.lastOrigin = acceptedOrigin;
+    this.plausibleOrigin = acceptedOrigin;
   }
 
   @Override
@@ -67,21 +67,21 @@ public final class PeerComparedClock implements Clock {
     return clock.wallMs();
   }
 
-  /** Another node has sent the time of its wall clock. */
+  /** Records the wall clock time reported by another node. */
   public synchronized void onPeerTime(NodeId peer, long peerWallMs) {
-    follow();
+    sampleWallClock();
     origins.put(peer, peerWallMs - clock.nowMs());
   }
 
-  /** Another node's process has ended. */
+  /** Discards the time of a node whose process has exited. */
   public synchronized void onPeerGone(NodeId peer) {
     origins.remove(peer);
   }
 
   @Override
   public synchronized boolean wallIsPlausible() {
-    follow();
-    boolean now = origins.isEmpty() ? lastOrigin == believedOrigin : isOfMost(lastOrigin);
+    sampleWallClock();
+    boolean now = origins.isEmpty() ? lastOrigin == acceptedOrigin : agreesWithMajority(lastOrigin);
     if (now) {
       plausibleOrigin = lastOrigin;
     }
@@ -93,8 +93,9 @@ public final class PeerComparedClock implements Clock {
   }
 
   /**
-   * The wall clock while it is plausible. Otherwise the time that most nodes agree on, and if they
-   * do not, the last plausible time plus what the monotonic clock has counted since.
+   * Returns the wall clock time while it is plausible. Otherwise returns the time that a majority
+   * of nodes agree on or, without a majority, the last plausible time plus the monotonic time
+   * elapsed since.
    */
   @Override
   public synchronized long plausibleWallMs() {
@@ -102,32 +103,38 @@ public final class PeerComparedClock implements Clock {
       return clock.wallMs();
     }
     long origin =
-        origins.values().stream().filter(this::isOfMost).findFirst().orElse(plausibleOrigin);
+        origins.values().stream()
+            .filter(this::agreesWithMajority)
+            .findFirst()
+            .orElse(plausibleOrigin);
     return origin + clock.nowMs();
   }
 
-  /** Reads the wall clock, and detects whether it has jumped. */
-  private void follow() {
+  /** Reads the wall clock and detects jumps. */
+  private void sampleWallClock() {
     long nowMs = clock.nowMs();
     long origin = clock.wallMs() - nowMs;
     long correction = origin - lastOrigin;
     lastOrigin = origin;
-    if (Math.abs(correction) > APART_MS) {
+    if (Math.abs(correction) > MAX_SKEW_MS) {
       jumpedMs = nowMs;
     } else if (correction != 0) {
-      // A gradual correction of this clock is likely to happen to the others, too.
+      // A gradual correction of this clock probably applies to the other clocks too.
       origins.replaceAll((_, theirs) -> theirs + correction);
     }
-    if (Math.abs(origin - believedOrigin) <= APART_MS || nowMs - jumpedMs >= BELIEVED_AFTER_MS) {
-      believedOrigin = origin;
+    if (Math.abs(origin - acceptedOrigin) <= MAX_SKEW_MS
+        || nowMs - jumpedMs >= ACCEPT_JUMP_AFTER_MS) {
+      acceptedOrigin = origin;
     }
   }
 
-  /** Whether most wall clocks, this one included, agree with one of such an origin. */
-  private boolean isOfMost(long origin) {
-    int agree = Math.abs(lastOrigin - origin) <= APART_MS ? 1 : 0;
+  /**
+   * Returns true if a majority of the wall clocks, including this one, agree with the given origin.
+   */
+  private boolean agreesWithMajority(long origin) {
+    int agree = Math.abs(lastOrigin - origin) <= MAX_SKEW_MS ? 1 : 0;
     for (long theirs : origins.values()) {
-      if (Math.abs(theirs - origin) <= APART_MS) {
+      if (Math.abs(theirs - origin) <= MAX_SKEW_MS) {
         agree++;
       }
     }
@@ -136,20 +143,20 @@ public final class PeerComparedClock implements Clock {
 
   private void logDifference() {
     if (plausible) {
-      LOG.warn("the clock of this machine is believed again: records are deleted by age");
+      LOG.warn("clock skew is within limits again; resuming time-based retention");
     } else if (origins.isEmpty()) {
       LOG.warn(
-          "the clock of this machine has jumped by {} s: no records are deleted by age until it is"
-              + " set back, or for an hour; if the new time is right, a restart ends the wait",
-          (lastOrigin - believedOrigin) / 1_000);
+          "the system clock jumped by {} s; time-based retention is suspended for an hour or"
+              + " until the clock is set back; if the new time is correct, restart the broker to"
+              + " resume retention immediately",
+          (lastOrigin - acceptedOrigin) / 1_000);
     } else {
       LOG.warn(
-          "the clock of this machine is more than {} s off those of too many other nodes: no"
-              + " records are deleted by age until they agree; set the clocks that are wrong"
-              + " ("
+          "the system clock differs by more than {} s from too many other brokers; time-based"
+              + " retention is suspended until the clocks agree; correct the skewed clocks ("
               + DURE
-              + " doctor names them)",
-          APART_MS / 1_000);
+              + " doctor lists them)",
+          MAX_SKEW_MS / 1_000);
     }
   }
 }

@@ -13,22 +13,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the rate at which learners copy records from this node, with a token bucket for each
- * limit. Replicas that vote are never limited, because producers may wait for them. Shared by all
+ * Limits the rate at which learners replicate from this node, using one token bucket per limit.
+ * Voting replicas are never throttled, because producers may be waiting for them. Shared by all
  * event loops.
  *
- * <p>The limits are {@code replica.copy.bytes.per.second}, for each pair of nodes, and Kafka's
- * throttles for the replicas that a topic names: that of a leader for everything it sends, and that
- * of a follower for what one node sends to it. A changed limit applies from the next send on.
+ * <p>The limits are {@code replica.copy.bytes.per.second} for each pair of nodes, and Kafka's
+ * throttles for the replicas listed in a topic's configuration: the leader throttle covers
+ * everything a leader sends, and the follower throttle covers what one node sends to that follower.
+ * A changed limit applies from the next send.
  *
- * <p>An allowed send may exceed a limit by its own size. The next send waits for that.
+ * <p>A permitted send may exceed a limit by its own size, which delays the next send accordingly.
  */
 public final class ReplicationThrottle {
   /** Capacity of a bucket, in milliseconds of its rate. */
   private static final long BURST_MS = 200;
 
   /** Key of a bucket: a kind of limit, and the node that it limits. */
-  private record Subject(String key, NodeId node) {}
+  private record BucketKey(String key, NodeId node) {}
 
   /** A limit that applies to a send. */
   public record Limit(String key, NodeId node, long bytesPerSecond) {}
@@ -45,9 +46,11 @@ public final class ReplicationThrottle {
     }
   }
 
-  private final Map<Subject, Bucket> buckets = new HashMap<>();
+  private final Map<BucketKey, Bucket> buckets = new HashMap<>();
 
-  /** The limits for a learner at {@code to} that copies a partition from {@code self}. */
+  /**
+   * Returns the limits for a learner on {@code to} that replicates a partition from {@code self}.
+   */
   public static List<Limit> limits(
       ClusterImage image, NodeId self, PartitionId partition, NodeId to) {
     ConfigsImage configs = image.configs();
@@ -57,14 +60,14 @@ public final class ReplicationThrottle {
         .topic(partition.topic())
         .map(topic -> topic.configs())
         .ifPresent(topic -> {
-          if (names(TopicKeys.LEADER_THROTTLED.get(topic), partition.index(), self)) {
+          if (containsReplica(TopicKeys.LEADER_THROTTLED.get(topic), partition.index(), self)) {
             add(
                 limits,
                 BalanceKeys.LEADER_THROTTLE.key(),
                 self,
                 rate(configs, self, BalanceKeys.LEADER_THROTTLE));
           }
-          if (names(TopicKeys.FOLLOWER_THROTTLED.get(topic), partition.index(), to)) {
+          if (containsReplica(TopicKeys.FOLLOWER_THROTTLED.get(topic), partition.index(), to)) {
             add(
                 limits,
                 BalanceKeys.FOLLOWER_THROTTLE.key(),
@@ -82,15 +85,18 @@ public final class ReplicationThrottle {
   }
 
   private static long rate(ConfigsImage configs, NodeId node, Setting<Long> setting) {
-    return configs.inForce(node, setting, setting.parsedDefault());
+    return configs.effective(node, setting, setting.parsedDefault());
   }
 
-  /** Whether a list of PARTITION:BROKER has this replica, or is {@code *}. */
-  private static boolean names(List<String> items, int index, NodeId node) {
+  /** Returns true if a list of PARTITION:BROKER entries contains this replica or is {@code *}. */
+  private static boolean containsReplica(List<String> items, int index, NodeId node) {
     return items.contains("*") || items.contains(index + ":" + node.value());
   }
 
-  /** About how many bytes may be sent now; 0 if the caller has to ask again later. */
+  /**
+   * Returns the approximate number of bytes that may be sent now, or 0 if the caller must retry
+   * later.
+   */
   public synchronized int allowed(List<Limit> limits, int wanted, long nowMs) {
     long allowed = wanted;
     for (Limit limit : limits) {
@@ -107,7 +113,7 @@ public final class ReplicationThrottle {
 
   private Bucket bucketOf(Limit limit, long nowMs) {
     return buckets.computeIfAbsent(
-        new Subject(limit.key(), limit.node()),
+        new BucketKey(limit.key(), limit.node()),
         _ -> {
           Bucket fresh = new Bucket();
           fresh.filledMs = nowMs - BURST_MS;

@@ -3,13 +3,13 @@ package io.dure.runtime.host;
 import io.dure.runtime.Node;
 
 /**
- * Counters of the scrubber of one event loop since the node started. Accessed only from that loop;
- * {@link Node#numbers} returns the sum.
+ * The scrubber counters of one event loop since startup. Accessed only from that loop; {@link
+ * Node#collectMetrics} returns the sum.
  */
 public final class ScrubMetrics {
   private long readBytes;
   private long damages;
-  private long mended;
+  private long repaired;
 
   public ScrubMetrics() {}
 
@@ -17,32 +17,32 @@ public final class ScrubMetrics {
     readBytes += bytes;
   }
 
-  public void foundDamage() {
+  public void countDamage() {
     damages++;
   }
 
-  public void mendedOne() {
-    mended++;
+  public void countRepair() {
+    repaired++;
   }
 
   public void add(ScrubMetrics other) {
     readBytes += other.readBytes;
     damages += other.damages;
-    mended += other.mended;
+    repaired += other.repaired;
   }
 
-  /** Bytes that were read and verified. */
+  /** Returns the number of bytes read and verified. */
   public long readBytes() {
     return readBytes;
   }
 
-  /** Damaged ranges that were found. */
+  /** Returns the number of corrupt ranges found. */
   public long damages() {
     return damages;
   }
 
-  /** Damaged ranges that were repaired from another replica. */
-  public long mended() {
-    return mended;
+  /** Returns the number of corrupt ranges repaired from another replica. */
+  public long repaired() {
+    return repaired;
   }
 }

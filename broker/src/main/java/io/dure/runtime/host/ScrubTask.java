@@ -6,12 +6,12 @@ import io.dure.log.SegmentScrub;
 import java.util.Optional;
 
 /**
- * Reads a piece of a segment again, up to the first damage. It runs where it may wait for the disk,
- * and the event loop reads the result afterwards.
+ * Rereads part of a segment, up to the first corruption. Runs on a thread that may block on disk
+ * I/O; the event loop reads the result afterwards.
  */
 public final class ScrubTask implements Runnable {
-  /** The first scrub begins so long after the start of a process, which has more urgent work. */
-  public static final long FIRST_AFTER_MS = 10_000;
+  /** The delay of the first scrub after startup, when the process has more urgent work. */
+  public static final long INITIAL_DELAY_MS = 10_000;
 
   private final SegmentScrub segment;
   private final long bytes;
@@ -19,7 +19,9 @@ public final class ScrubTask implements Runnable {
   private Optional<DiskException> failure = Optional.empty();
 
   /**
-   * @param bytes about how many bytes to read
+   * Creates the task.
+   *
+   * @param bytes the approximate number of bytes to read
    */
   public ScrubTask(SegmentScrub segment, long bytes) {
     this.segment = segment;
@@ -46,7 +48,7 @@ public final class ScrubTask implements Runnable {
     return damage;
   }
 
-  /** Why the segment cannot be read now. */
+  /** Returns the error that prevented reading the segment, if any. */
   public Optional<DiskException> failure() {
     return failure;
   }

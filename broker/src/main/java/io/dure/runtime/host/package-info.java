@@ -1,6 +1,6 @@
 /**
- * What the hosts of partitions and of the metadata log share: a log with group commit, and the
- * context of one event loop.
+ * Components shared by the hosts of partitions and of the metadata log: a log with group commit,
+ * and the context of an event loop.
  */
 @NullMarked
 package io.dure.runtime.host;

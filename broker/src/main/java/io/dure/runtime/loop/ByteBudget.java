@@ -1,32 +1,34 @@
 package io.dure.runtime.loop;
 
-/** Bounds the bytes that the objects of one event loop hold. Accessed only from that loop. */
+/** Limits the bytes retained by the objects of one event loop. Accessed only from that loop. */
 public final class ByteBudget {
   private final long limit;
-  private long taken;
+  private long usedBytes;
 
   public ByteBudget(long limit) {
     this.limit = limit;
   }
 
-  /** Whether {@code sizeBytes} more may be held. Always true while nothing is held. */
+  /**
+   * Returns true if {@code sizeBytes} more may be retained. Always true while nothing is retained.
+   */
   public boolean allows(long sizeBytes) {
-    return taken == 0 || taken + sizeBytes <= limit;
+    return usedBytes == 0 || usedBytes + sizeBytes <= limit;
   }
 
-  public void take(long sizeBytes) {
-    taken += sizeBytes;
+  public void acquire(long sizeBytes) {
+    usedBytes += sizeBytes;
   }
 
-  public void giveBack(long sizeBytes) {
-    taken -= sizeBytes;
+  public void release(long sizeBytes) {
+    usedBytes -= sizeBytes;
   }
 
-  public boolean isOver() {
-    return taken > limit;
+  public boolean isExceeded() {
+    return usedBytes > limit;
   }
 
-  public long taken() {
-    return taken;
+  public long usedBytes() {
+    return usedBytes;
   }
 }

@@ -2,7 +2,7 @@ package io.dure.runtime.loop;
 
 import io.dure.base.Check;
 import io.dure.base.Clock;
-import io.dure.base.DiskException;
+import io.dure.base.ErrorText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.TreeSet;
@@ -10,21 +10,21 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A thread that owns connections and partitions. Each turn sends what is queued, polls the sockets,
- * runs the posted tasks, the due timers and then the tasks for the end of the turn.
+ * A thread that owns connections and partitions. Each turn sends queued data, polls the sockets,
+ * and then runs the posted tasks, the due timers and the end-of-turn tasks.
  *
- * <p>A task that throws stops the node ({@link FatalHandler}), because what the task was changing
- * is in an unknown state.
+ * <p>A task that throws stops the node ({@link FatalHandler}), because the data it was modifying is
+ * in an unknown state.
  */
 public final class EventLoop implements Loop, AutoCloseable {
   /**
-   * Capacity of the mailbox. When it is full, threads that are no event loops wait before they
-   * post.
+   * The capacity of the mailbox. When it is full, threads other than event loops block before
+   * posting.
    */
   static final int MAILBOX_TASKS = 1 << 16;
 
   /**
-   * Bound of the tasks that the loop has posted to itself and runs in one turn, before it polls the
+   * The maximum number of self-posted tasks that the loop runs in one turn before it polls the
    * sockets again.
    */
   private static final int TASKS_PER_TURN = 4096;
@@ -71,7 +71,7 @@ public final class EventLoop implements Loop, AutoCloseable {
     private final EventLoop loop;
 
     LoopThread(String name, EventLoop loop) {
-      super(loop::turns, name);
+      super(loop::runLoop, name);
       this.loop = loop;
       setDaemon(true);
     }
@@ -95,7 +95,7 @@ public final class EventLoop implements Loop, AutoCloseable {
     boolean wake;
     lock.lock();
     try {
-      while (mailbox.size() >= MAILBOX_TASKS && !closed && !onSomeLoop()) {
+      while (mailbox.size() >= MAILBOX_TASKS && !closed && !isLoopThread()) {
         mailboxHasSpace.awaitUninterruptibly();
       }
       if (closed) {
@@ -113,10 +113,10 @@ public final class EventLoop implements Loop, AutoCloseable {
   }
 
   /**
-   * Whether the caller is an event loop. Event loops never wait for each other. The requests that
-   * they have accepted bound what they post.
+   * Returns true if the caller is an event loop. Event loops never block on each other; the tasks
+   * they post are bounded by the requests they have accepted.
    */
-  private static boolean onSomeLoop() {
+  private static boolean isLoopThread() {
     return Thread.currentThread() instanceof LoopThread;
   }
 
@@ -133,13 +133,13 @@ public final class EventLoop implements Loop, AutoCloseable {
 
   @Override
   public Runnable scheduleTimeout(long delayMs, Runnable task) {
-    Check.that(isCurrent(), "a timeout of another thread");
+    Check.that(isCurrent(), "a timeout must be scheduled on the loop's own thread");
     var timer = new Timer(clock.nowMs() + delayMs, timerOrder++, task);
     timers.add(timer);
     return () -> timers.remove(timer);
   }
 
-  /** Tasks in the mailbox. */
+  /** Returns the number of tasks in the mailbox. */
   public int posted() {
     lock.lock();
     try {
@@ -149,24 +149,19 @@ public final class EventLoop implements Loop, AutoCloseable {
     }
   }
 
-  private void turns() {
+  private void runLoop() {
     try {
       while (turn()) {}
     } catch (Throwable e) {
-      fatal.stop("a task of " + thread.getName() + " failed: " + messageOf(e), e);
+      fatal.stop("a task on thread " + thread.getName() + " failed: " + ErrorText.of(e), e);
     } finally {
       io.close();
     }
   }
 
-  /** The message of a {@link DiskException} is written for people and needs no class name. */
-  private static String messageOf(Throwable e) {
-    return e instanceof DiskException ? String.valueOf(e.getMessage()) : e.toString();
-  }
-
   private boolean turn() {
     io.flush();
-    io.poll(ownTasks.isEmpty() && turnEndTasks.isEmpty() ? mayWaitMs() : 0);
+    io.poll(ownTasks.isEmpty() && turnEndTasks.isEmpty() ? preparePoll() : 0);
     lock.lock();
     try {
       asleep = false;
@@ -184,15 +179,15 @@ public final class EventLoop implements Loop, AutoCloseable {
     }
     runPosted();
     runTimers();
-    runEnds();
+    runTurnEndTasks();
     return true;
   }
 
   /**
-   * How long the poll may wait, in milliseconds. If the result is positive, the next thread that
-   * posts a task wakes the loop.
+   * Returns the poll timeout in milliseconds. If it is positive, the next thread that posts a task
+   * wakes the loop.
    */
-  private long mayWaitMs() {
+  private long preparePoll() {
     long waitMs =
         timers.isEmpty()
             ? MAX_WAIT_MS
@@ -231,7 +226,7 @@ public final class EventLoop implements Loop, AutoCloseable {
     }
   }
 
-  private void runEnds() {
+  private void runTurnEndTasks() {
     while (!turnEndTasks.isEmpty()) {
       ArrayList<Runnable> running = turnEndTasks;
       turnEndTasks = runningEndTasks;
@@ -244,8 +239,8 @@ public final class EventLoop implements Loop, AutoCloseable {
   }
 
   /**
-   * Ends the loop after its current turn, and drops the remaining tasks. Returns when the thread
-   * has ended.
+   * Stops the loop after its current turn and drops the remaining tasks. Returns once the thread
+   * has exited.
    */
   @Override
   public void close() {

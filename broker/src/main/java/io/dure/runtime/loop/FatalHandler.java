@@ -1,9 +1,9 @@
 package io.dure.runtime.loop;
 
 /**
- * Called once when the node cannot go on: a flush has failed, the disk refuses something, or an
- * invariant is broken. The process must end without changing its data any further. The other nodes
- * decide about what was not acknowledged.
+ * Called once when the node cannot continue: a flush or another disk operation has failed, or an
+ * invariant is violated. The process must exit without further changes to its data. The other nodes
+ * decide the outcome of unacknowledged writes.
  */
 public interface FatalHandler {
   void stop(String reason, Throwable cause);

@@ -10,42 +10,45 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Threads that wait for the disk in place of the event loops. They run all submitted work in order,
- * while the loops collect what becomes the next flush: this is the group commit. Each task gets a
- * thread at once, up to a bound, because flushes of different files overlap well and a request
- * waits for those of all its partitions.
+ * A thread pool that performs blocking disk I/O for the event loops. It runs submitted tasks in
+ * order while the loops accumulate the next flush, which implements group commit. Each task gets a
+ * thread immediately, up to a limit, because flushes of different files overlap well and a request
+ * waits for the flushes of all its partitions.
  *
- * <p>Work that throws stops the flusher and the node. A failed flush is never retried, because the
- * page cache may have dropped the data that it could not write.
+ * <p>A task that throws stops the flusher and the node. A failed flush is never retried, because
+ * the page cache may have dropped the data that it could not write.
  */
 public final class Flusher implements FlushQueue, AutoCloseable {
   private record Work(Runnable work, Executor owner, Runnable done) {}
 
   private final String name;
-  private final int mostThreads;
+  private final int maxThreads;
   private final FatalHandler fatal;
   private final ReentrantLock lock = new ReentrantLock();
-  // Bounded by the callers: each log and each state file has at most one task under way.
+  // Bounded by the callers: each log and each state file has at most one task in progress.
   private final ArrayDeque<Work> queue = new ArrayDeque<>();
-  private final ArrayDeque<Work> first = new ArrayDeque<>();
+  private final ArrayDeque<Work> priorityQueue = new ArrayDeque<>();
   private final List<Thread> threads = new ArrayList<>();
-  private final Latencies took = new Latencies();
+  private final Latencies latencies = new Latencies();
 
-  /** Threads that wait for work. The last one to begin gets the next: its caches are warm. */
+  /**
+   * The idle threads. The most recently idle thread gets the next task, because its caches are
+   * warm.
+   */
   private final ArrayDeque<Condition> idle = new ArrayDeque<>();
 
   /**
-   * Whether the calling thread is one of these and has just done its work. It takes what it submits
-   * itself, which is sooner than waking another thread.
+   * Whether the calling thread belongs to this pool and has just finished a task. It then runs the
+   * task it submits itself, which is faster than waking another thread.
    */
-  @SuppressWarnings("ThreadLocalUsage") // a thread takes only work of its own flusher
+  @SuppressWarnings("ThreadLocalUsage") // a thread runs only tasks of its own flusher
   private final ThreadLocal<Boolean> finishing = ThreadLocal.withInitial(() -> false);
 
   private boolean closed;
 
-  public Flusher(String name, int mostThreads, FatalHandler fatal) {
+  public Flusher(String name, int maxThreads, FatalHandler fatal) {
     this.name = name;
-    this.mostThreads = mostThreads;
+    this.maxThreads = maxThreads;
     this.fatal = fatal;
   }
 
@@ -56,7 +59,7 @@ public final class Flusher implements FlushQueue, AutoCloseable {
 
   @Override
   public void submitFirst(Runnable work, Executor owner, Runnable done) {
-    add(first, new Work(work, owner, done));
+    add(priorityQueue, new Work(work, owner, done));
   }
 
   private void add(ArrayDeque<Work> to, Work work) {
@@ -70,7 +73,7 @@ public final class Flusher implements FlushQueue, AutoCloseable {
         finishing.set(false);
       } else if (!idle.isEmpty()) {
         idle.pop().signal();
-      } else if (threads.size() < mostThreads) {
+      } else if (threads.size() < maxThreads) {
         startThread();
       }
     } finally {
@@ -96,9 +99,9 @@ public final class Flusher implements FlushQueue, AutoCloseable {
       lock.lock();
       try {
         if (tookNs >= 0) {
-          took.record(tookNs);
+          latencies.record(tookNs);
         }
-        while (first.isEmpty() && queue.isEmpty() && !closed) {
+        while (priorityQueue.isEmpty() && queue.isEmpty() && !closed) {
           idle.push(workAvailable);
           workAvailable.awaitUninterruptibly();
           idle.remove(workAvailable);
@@ -106,11 +109,11 @@ public final class Flusher implements FlushQueue, AutoCloseable {
         if (closed) {
           return;
         }
-        next = first.isEmpty() ? queue.poll() : first.poll();
+        next = priorityQueue.isEmpty() ? queue.poll() : priorityQueue.poll();
       } finally {
         lock.unlock();
       }
-      Check.that(next != null, "an empty queue of flushes");
+      Check.that(next != null, "the flush queue is empty");
       long beganNs = System.nanoTime();
       try {
         next.work().run();
@@ -125,21 +128,21 @@ public final class Flusher implements FlushQueue, AutoCloseable {
     }
   }
 
-  /** Durations of all flushes so far; a copy. */
-  public Latencies took() {
+  /** Returns a snapshot of the flush latencies so far. */
+  public Latencies latencies() {
     lock.lock();
     try {
-      return took.copy();
+      return latencies.copy();
     } finally {
       lock.unlock();
     }
   }
 
-  /** Tasks that wait for a thread. */
+  /** Returns the number of tasks waiting for a thread. */
   public int waiting() {
     lock.lock();
     try {
-      return first.size() + queue.size();
+      return priorityQueue.size() + queue.size();
     } finally {
       lock.unlock();
     }
@@ -155,18 +158,19 @@ public final class Flusher implements FlushQueue, AutoCloseable {
     } finally {
       lock.unlock();
     }
-    fatal.stop("the disk did not do what it must: " + e.getMessage(), e);
+    fatal.stop("disk I/O failed: " + e.getMessage(), e);
   }
 
   private void end() {
     closed = true;
-    first.clear();
+    priorityQueue.clear();
     queue.clear();
     idle.forEach(Condition::signal);
   }
 
   /**
-   * Drops the tasks that wait, and waits for those under way. Callers flush what they need before.
+   * Drops the queued tasks and waits for the running ones. Callers must flush what they need
+   * beforehand.
    */
   @Override
   public void close() {

@@ -1,20 +1,26 @@
 package io.dure.runtime.loop;
 
 /**
- * The sockets of one {@link EventLoop}. Accessed only from the loop's thread, but for {@link
+ * The sockets of one {@link EventLoop}. Accessed only from the loop's thread, except for {@link
  * #wakeup}.
  */
 public interface IoSource extends AutoCloseable {
-  /** Sends what is queued. This may post tasks to the loop, as room in a queue lets work go on. */
+  /**
+   * Sends queued data. This may post tasks to the loop, because free queue space allows work to
+   * resume.
+   */
   void flush();
 
   /**
-   * Waits until a socket is ready, {@link #wakeup} is called or {@code timeoutMs} have passed (0:
+   * Waits until a socket is ready, {@link #wakeup} is called or {@code timeoutMs} has elapsed (0
    * does not wait), and handles all ready sockets.
    */
   void poll(long timeoutMs);
 
-  /** Makes the waiting poll, or else the next one, return at once. Callable from any thread. */
+  /**
+   * Makes the current poll, or otherwise the next one, return immediately. Callable from any
+   * thread.
+   */
   void wakeup();
 
   @Override

@@ -18,21 +18,20 @@ public interface Loop extends Executor {
   @Override
   void execute(Runnable task);
 
-  /** Whether the caller runs on this loop. */
+  /** Returns true if the caller is running on this loop. */
   boolean isCurrent();
 
   /** Runs {@code task} once at the end of the current turn. Called only on the loop. */
   void atTurnEnd(Runnable task);
 
   /**
-   * Runs {@code task} once on this loop, {@code delayMs} from now or a little later. Callable from
-   * any thread.
+   * Runs {@code task} once on this loop, after at least {@code delayMs}. Callable from any thread.
    */
   void schedule(long delayMs, Runnable task);
 
   /**
-   * As {@link #schedule}, for a task that is seldom needed. Returns what cancels it. Both are
-   * callable only from the loop.
+   * Like {@link #schedule}, for a task that is usually canceled. Returns an action that cancels it.
+   * Both must be called on the loop.
    */
   default Runnable scheduleTimeout(long delayMs, Runnable task) {
     var wanted = new ArrayList<>(List.of(task));
@@ -50,8 +49,8 @@ public interface Loop extends Executor {
   }
 
   /**
-   * Passes {@code outcome} to {@code done} through {@code caller}; at once if {@code caller} is the
-   * event loop of this thread.
+   * Passes {@code outcome} to {@code done} on {@code caller}, immediately if {@code caller} is the
+   * current thread's event loop.
    */
   static <T> void reply(Executor caller, Consumer<T> done, T outcome) {
     if (caller instanceof Loop loop && loop.isCurrent()) {

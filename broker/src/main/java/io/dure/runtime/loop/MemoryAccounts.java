@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How much of each share of the {@link MemoryBudget} is in use on one broker. The owners of the
- * data report changes here, and enforce the limits themselves. Safe for all threads.
+ * Tracks the usage of each share of the {@link MemoryBudget} on one broker. The owners of the data
+ * report changes here and enforce the limits themselves. Thread-safe.
  */
 public final class MemoryAccounts {
   private final MemoryBudget budget;
@@ -31,12 +31,12 @@ public final class MemoryAccounts {
     return budget;
   }
 
-  /** The size of a share, in bytes. */
+  /** Returns the size of a share, in bytes. */
   public long limit(MemoryShare share) {
     return budget.limit(share);
   }
 
-  /** The bytes of a share that are in use; may exceed its limit. */
+  /** Returns the used bytes of a share, which may exceed its limit. */
   public long used(MemoryShare share) {
     return of(share).usedBytes().get();
   }
@@ -64,7 +64,7 @@ public final class MemoryAccounts {
     return of(share).evictions().get();
   }
 
-  /** The current state of all shares. */
+  /** Returns the current state of all shares. */
   public List<MemoryUse> shares() {
     return Arrays.stream(MemoryShare.values())
         .map(share ->

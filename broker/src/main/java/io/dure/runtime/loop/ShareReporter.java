@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the use of one share to the {@link MemoryAccounts}, and logs its rejections at most once
- * a minute. Safe for all threads.
+ * Reports the usage of one share to the {@link MemoryAccounts}, and logs its rejections at most
+ * once a minute. Thread-safe.
  */
 public final class ShareReporter {
   private static final Logger LOG = LoggerFactory.getLogger(ShareReporter.class);
@@ -24,7 +24,7 @@ public final class ShareReporter {
   /**
    * Creates the reporter of a share.
    *
-   * @param advice sentences for the log: what is rejected, and what the operator can do
+   * @param advice log text that explains what is rejected and what the operator can do
    */
   public ShareReporter(MemoryAccounts accounts, MemoryShare share, Clock clock, String advice) {
     this.accounts = accounts;
@@ -55,7 +55,7 @@ public final class ShareReporter {
   /**
    * Counts rejections, if there are any.
    *
-   * @param where the partition or component that has no room
+   * @param where the partition or component that is out of memory
    */
   public void countRejections(long count, Object where) {
     for (long i = 0; i < count; i++) {

@@ -2,7 +2,7 @@ package io.dure.runtime.loop;
 
 import io.dure.base.Clock;
 
-/** The machine's clocks. */
+/** The system clocks. */
 public final class SystemClock implements Clock {
   @Override
   public long nowMs() {

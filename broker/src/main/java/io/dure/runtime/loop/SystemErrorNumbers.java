@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * Finds the error number of the operating system behind an {@link IOException}. Java passes on only
- * the system's text, in the language of the locale ({@code LC_MESSAGES}). So this class compares
- * the text with the system's current text for each error, and with the English one, which is the
- * fallback. Stateless.
+ * Determines the operating system error number of an {@link IOException}. Java exposes only the
+ * system's error text, which is localized ({@code LC_MESSAGES}). This class therefore compares the
+ * text with the system's current text for each error, and falls back to the English text.
+ * Stateless.
  */
 public final class SystemErrorNumbers {
   private static final int EIO = 5;
@@ -34,6 +34,8 @@ public final class SystemErrorNumbers {
   }
 
   /**
+   * Creates an instance.
+   *
    * @param texts returns the system's text for an error number
    */
   SystemErrorNumbers(IntFunction<Optional<String>> texts) {
@@ -44,42 +46,42 @@ public final class SystemErrorNumbers {
     return System.getProperty("os.name", "").startsWith("Mac");
   }
 
-  /** Whether the file system has no space for more bytes or files. */
+  /** Returns true if the file system is out of space or inodes. */
   public boolean isNoSpace(IOException error) {
     return is(error, ENOSPC, "No space left");
   }
 
-  /** Whether the device failed to read or write. */
-  public boolean isOfDevice(IOException error) {
+  /** Returns true if the device reported an I/O error. */
+  public boolean isDeviceError(IOException error) {
     return is(error, EIO, "Input/output error");
   }
 
-  /** Whether this user has exceeded a quota. */
+  /** Returns true if this user has exceeded a disk quota. */
   public boolean isOverQuota(IOException error) {
     return is(error, EDQUOT, "Disk quota exceeded");
   }
 
   /**
-   * Whether the process or the whole system has too many open files. To be called before the other
-   * methods: without a free descriptor the system's texts cannot be loaded, now or later.
+   * Returns true if the process or the system has too many open files. Must be called before the
+   * other methods: loading the system's texts without a free file descriptor fails permanently.
    */
   public boolean isOutOfFiles(IOException error) {
-    return (isRefusedOpening(error) && !canOpenAny())
+    return (isOpenFailure(error) && !canOpenAny())
         || is(error, EMFILE, "Too many open files")
         || is(error, ENFILE, "Too many open files in system");
   }
 
-  private static boolean isRefusedOpening(IOException error) {
+  private static boolean isOpenFailure(IOException error) {
     return error instanceof FileSystemException && !textOf(error).isEmpty();
   }
 
-  /** Whether a file can be opened that needs no disk. */
+  /** Returns true if a file that needs no disk can be opened. */
   private static boolean canOpenAny() {
     try (var _ = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ)) {
       return true;
     } catch (NoSuchFileException otherSystem) {
       return true;
-    } catch (IOException refused) {
+    } catch (IOException rejected) {
       return false;
     }
   }
@@ -90,7 +92,10 @@ public final class SystemErrorNumbers {
         || (!text.isEmpty() && texts.apply(number).filter(text::equals).isPresent());
   }
 
-  /** The system's text without file names; empty if Java did not pass it on. */
+  /**
+   * Returns the system's error text without file names, or an empty string if Java did not expose
+   * it.
+   */
   private static String textOf(IOException error) {
     return error instanceof FileSystemException named
         ? Optional.ofNullable(named.getReason()).orElse("")
@@ -98,8 +103,8 @@ public final class SystemErrorNumbers {
   }
 
   /**
-   * The system's text for an error in the language of this process. The first call loads many
-   * classes, so it is called only after a failure.
+   * Returns the system's text for an error in the locale of this process. The first call loads many
+   * classes, so this is called only after a failure.
    */
   static Optional<String> strerror(int number) {
     var linker = Linker.nativeLinker();

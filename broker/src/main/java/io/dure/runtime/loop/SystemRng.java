@@ -3,7 +3,7 @@ package io.dure.runtime.loop;
 import io.dure.base.Rng;
 import java.security.SecureRandom;
 
-/** Random numbers of the operating system, for ids that must be unique. */
+/** Random numbers from the operating system, for IDs that must be unique. */
 public final class SystemRng implements Rng {
   private final SecureRandom random = new SecureRandom();
 

@@ -1,4 +1,4 @@
-/** Event loops, and the threads that wait for the disk in their place. */
+/** Event loops, and the threads that perform blocking disk I/O for them. */
 @NullMarked
 package io.dure.runtime.loop;
 

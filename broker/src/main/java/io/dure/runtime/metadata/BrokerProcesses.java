@@ -13,14 +13,14 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * The processes of other brokers as this node hears of them. Tells the controller on this node,
- * while it is active, which of them live and which have ended. Accessed only from the metadata
- * loop.
+ * Tracks the processes of other brokers as observed by this node, and reports to the local
+ * controller, while it is active, which are alive and which have exited. Accessed only from the
+ * metadata loop.
  */
 final class BrokerProcesses {
   /**
-   * A metadata leader that was silent for so long when another node took over is considered dead:
-   * the others elected a new leader because of that silence.
+   * A metadata leader that had been silent for this long when another node took over is considered
+   * dead, because that silence caused the election.
    */
   private static final long VOTED_OUT_MS = 400;
 
@@ -37,7 +37,7 @@ final class BrokerProcesses {
     this.image = image;
   }
 
-  /** A node has sent the id of its process. Later messages count as heartbeats of that process. */
+  /** Records the process ID sent by a node. Later messages count as heartbeats of that process. */
   void onAlive(NodeId from, UUID process) {
     gone.remove(from);
     if (!process.equals(processes.put(from, process)) && isReplaced(from, process)) {
@@ -45,7 +45,9 @@ final class BrokerProcesses {
     }
   }
 
-  /** Whether another process is registered for the node, which must have ended. */
+  /**
+   * Returns true if a different process is registered for the node. That process must have exited.
+   */
   private boolean isReplaced(NodeId node, UUID process) {
     return image.get().broker(node).filter(broker -> !broker.process().equals(process)).isPresent();
   }
@@ -63,11 +65,12 @@ final class BrokerProcesses {
     return gone.contains(node);
   }
 
-  /** The quorum has received a message of the node. */
+  /** Called when the quorum has received a message from the node. */
   void onPeerHeard(NodeId node) {
     UUID process = processes.get(node);
     if (process != null) {
-      controller.submit(new ControllerEvent.BrokerHeard(node, process, context.clock().nowMs()));
+      controller.submit(
+          new ControllerEvent.BrokerContacted(node, process, context.clock().nowMs()));
     }
   }
 
@@ -78,13 +81,12 @@ final class BrokerProcesses {
   }
 
   /**
-   * Tells a controller that has just become active which brokers are known to be dead, so that it
-   * need not wait until their silence is long enough. The most important one is the leader before
-   * it.
+   * Reports the brokers known to be dead to a newly active controller, so that it need not wait for
+   * their timeouts. The most important of these is the previous leader.
    *
-   * @param patience by how much the quorum extends its timeouts at present
+   * @param timeoutFactor the factor by which the quorum currently extends its timeouts
    */
-  void reportGone(int patience) {
+  void reportGone(int timeoutFactor) {
     gone.forEach(node -> controller.submit(new ControllerEvent.BrokerGone(node)));
     processes.forEach((node, process) -> {
       if (!gone.contains(node) && isReplaced(node, process)) {
@@ -93,7 +95,7 @@ final class BrokerProcesses {
     });
     lastOtherLeader
         .filter(node -> !gone.contains(node))
-        .filter(node -> context.peerLiveness().silenceMs(node) > VOTED_OUT_MS * patience)
+        .filter(node -> context.peerLiveness().silenceMs(node) > VOTED_OUT_MS * timeoutFactor)
         .ifPresent(node -> controller.submit(new ControllerEvent.BrokerGone(node)));
   }
 }

@@ -1,6 +1,6 @@
 package io.dure.runtime.metadata;
 
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Identity;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the committed records of the metadata log to the cluster image, and publishes each newer
- * image. Accessed only from the metadata loop, but for {@link #missingLife}.
+ * Applies the committed records of the metadata log to the cluster image, and publishes each new
+ * image. Accessed only from the metadata loop, except for {@link #findMissingProcess}.
  */
 final class CommittedMetadata {
   private static final Logger LOG = LoggerFactory.getLogger(CommittedMetadata.class);
@@ -30,12 +30,14 @@ final class CommittedMetadata {
   private final Consumer<ClusterImage> onPublished;
   private Set<NodeId> brokers = Set.of();
 
-  /** Whether this process was told that its data folder is too old. */
-  private boolean forgotten;
+  /** Whether this process has learned that its data directory is stale. */
+  private boolean staleDirectoryDetected;
 
   /**
-   * @param quorum takes events for the core of this quorum member
-   * @param onPublished takes every newer image
+   * Creates an instance.
+   *
+   * @param quorum receives events for the core of this quorum member
+   * @param onPublished receives each new image
    */
   CommittedMetadata(
       LoopContext context,
@@ -50,12 +52,14 @@ final class CommittedMetadata {
     this.onPublished = onPublished;
   }
 
-  /** The nodes that are registered as brokers in the newest image. */
+  /** Returns the nodes registered as brokers in the latest image. */
   Set<NodeId> brokers() {
     return brokers;
   }
 
-  /** Publishes the image of the newest snapshot, so that this node knows it before any leader. */
+  /**
+   * Publishes the image of the latest snapshot, so that it is available before a leader is elected.
+   */
   void start() {
     if (published.image().endOffset() > 0) {
       publish(published.image());
@@ -63,16 +67,17 @@ final class CommittedMetadata {
   }
 
   /**
-   * Applies the records of {@code log} up to {@code end} (exclusive). Returns whether any is new.
+   * Applies the records of {@code log} up to {@code end} (exclusive). Returns true if any record
+   * was new.
    */
   boolean applyTo(PartitionLog log, long end) {
     ClusterImage image = published.image();
     ClusterImage newer =
-        MetadataReplay.through(
+        MetadataReplay.replay(
             log,
             image,
             end,
-            record -> previousIncarnations.onRecord(record).ifPresent(this::wroteElsewhere));
+            record -> previousIncarnations.onRecord(record).ifPresent(this::onProcessFoundInLog));
     if (Identity.same(newer, image)) {
       return false;
     }
@@ -80,27 +85,28 @@ final class CommittedMetadata {
     return true;
   }
 
-  /** Takes over a snapshot of the leader, which is durable on this node. */
+  /** Installs a snapshot from the leader that is already durable on this node. */
   void install(ClusterImage snapshot) {
     quorum.accept(
         new QuorumEvent.VotersKnown(
             VoterRecordReader.named(snapshot, context.settings().voters()), snapshot.endOffset()));
     if (snapshot.endOffset() > published.image().endOffset()) {
-      PreviousIncarnations.missing(snapshot, context.settings().self(), context.states().lives())
-          .ifPresent(this::wroteElsewhere);
+      PreviousIncarnations.missing(
+              snapshot, context.settings().self(), context.states().directoryHistory())
+          .ifPresent(this::onProcessFoundInLog);
       previousIncarnations.onSnapshot(snapshot);
       publish(snapshot);
     }
   }
 
   /**
-   * The metadata log is about to count as complete again, in an epoch that this node joins. What
-   * earlier processes wrote was lost, and must not be missed again later, even if this process ends
-   * before it is registered.
+   * Called when this node joins an epoch and its metadata log is about to be considered complete
+   * again. The loss of earlier processes' writes must not be detected a second time, even if this
+   * process exits before it is registered.
    */
-  void joining() {
-    if (forgotten) {
-      forgotten = false;
+  void onJoining() {
+    if (staleDirectoryDetected) {
+      staleDirectoryDetected = false;
       long end = published.image().endOffset();
       context.states().registered(new Incarnation(end - 1), context.loop());
     }
@@ -117,43 +123,45 @@ final class CommittedMetadata {
     onPublished.accept(newer);
   }
 
-  /** See {@link io.dure.runtime.Node#missingLife}; callable from any thread. */
-  Optional<UUID> missingLife(NodeId peer, DataFolderHistory dataFolderHistory) {
-    return previousIncarnations.onConnected(published.image(), peer, dataFolderHistory);
+  /** See {@link io.dure.runtime.Node#findMissingProcess}; callable from any thread. */
+  Optional<UUID> findMissingProcess(NodeId peer, DataDirectoryHistory dataDirectoryHistory) {
+    return previousIncarnations.onConnected(published.image(), peer, dataDirectoryHistory);
   }
 
   /**
-   * This node once ran as {@code process} with another data folder, or with a later state of this
-   * one. The promises that it made then are missing here, so all its replicas become incomplete.
+   * Marks all replicas incomplete because this node previously ran as {@code process} with a
+   * different data directory, or with a later state of this one. The promises made by that process
+   * are missing here.
    *
-   * <p>Once the running process is registered, this does nothing: the log has named all processes
-   * before it by then, and a peer that names another one has an older image.
+   * <p>Does nothing once the current process is registered: by then the log has listed all earlier
+   * processes, and a peer that reports another one has a stale image.
    */
-  void livedOn(UUID process) {
-    if (forget(process)) {
+  void onProcessKnownToPeer(UUID process) {
+    if (markIncompleteIfUnknown(process)) {
       quorum.accept(new QuorumEvent.PromisesLost());
     }
   }
 
   /**
-   * As above, according to the metadata log. The quorum core is told in a later turn: it is in the
-   * middle of an event, with which this node may become the leader and append records.
+   * Like {@link #onProcessKnownToPeer}, for a process found in the metadata log. The quorum core is
+   * notified in a later turn, because it is processing an event that may make this node the leader
+   * and append records.
    */
-  private void wroteElsewhere(UUID process) {
-    if (forget(process)) {
+  private void onProcessFoundInLog(UUID process) {
+    if (markIncompleteIfUnknown(process)) {
       context.loop().execute(() -> quorum.accept(new QuorumEvent.PromisesLost()));
     }
   }
 
-  private boolean forget(UUID process) {
-    if (published.incarnation().isPresent() || context.states().remembers(process)) {
+  private boolean markIncompleteIfUnknown(UUID process) {
+    if (published.incarnation().isPresent() || context.states().containsProcess(process)) {
       return false;
     }
     LOG.error(
-        "this data folder is older than what this node has had, or another one: its replicas count"
-            + " for nothing until they are copied again");
+        "the data directory is an outdated copy or is not the one this broker last used; its"
+            + " replicas are excluded from elections and commits until they have caught up");
     context.states().markIncomplete(process, context.loop(), () -> {});
-    forgotten = true;
+    staleDirectoryDetected = true;
     return true;
   }
 }

@@ -4,14 +4,14 @@ import io.dure.base.NodeId;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.runtime.peer.PeerMessage;
 
-/** Converts brokers' messages to the controller into events of its core. */
+/** Converts messages from brokers into events for the controller core. */
 public final class ControllerEventMapper {
   private ControllerEventMapper() {}
 
   public static ControllerEvent event(NodeId from, PeerMessage.ToController message) {
     return switch (message) {
-      case PeerMessage.Fenced m -> fencesAnswered(from, m);
-      case PeerMessage.Loads m -> loadsTold(from, m);
+      case PeerMessage.Fenced m -> fenceResponses(from, m);
+      case PeerMessage.Loads m -> loadsReported(from, m);
       case PeerMessage.InSync m ->
           new ControllerEvent.InSyncReported(from, m.partition(), m.epoch(), m.replicas());
       case PeerMessage.Opened m ->
@@ -22,15 +22,15 @@ public final class ControllerEventMapper {
     };
   }
 
-  private static ControllerEvent fencesAnswered(NodeId from, PeerMessage.Fenced fenced) {
-    return new ControllerEvent.FencesAnswered(
+  private static ControllerEvent fenceResponses(NodeId from, PeerMessage.Fenced fenced) {
+    return new ControllerEvent.FenceResponsesReceived(
         from,
         fenced.controllerEpoch(),
         fenced.incarnation(),
         fenced.imageEnd(),
         fenced.partitions().stream()
             .map(each ->
-                new ControllerEvent.FenceAnswer(
+                new ControllerEvent.FenceResponse(
                     each.partition(),
                     each.epoch(),
                     each.joinedEpoch(),
@@ -40,7 +40,7 @@ public final class ControllerEventMapper {
             .toList());
   }
 
-  private static ControllerEvent loadsTold(NodeId from, PeerMessage.Loads loads) {
+  private static ControllerEvent loadsReported(NodeId from, PeerMessage.Loads loads) {
     return new ControllerEvent.LoadsReported(
         from,
         loads.partitions().stream()

@@ -33,14 +33,14 @@ import org.slf4j.LoggerFactory;
  * Runs the controller core while this node leads the metadata quorum and its epoch is open.
  * Accessed only from the metadata loop.
  *
- * <p>The controller applies its decisions at once, and answers a command when everything appended
- * before is committed. When the leadership ends, commands that are not decided yet get the answer
- * that this node is not the controller. A decision in the log may still become committed. Its
- * command is answered when the new leader has committed or truncated it, so that no client repeats
- * what has happened.
+ * <p>The controller applies its decisions immediately, and responds to a command once all
+ * previously appended records are committed. When leadership is lost, undecided commands receive a
+ * not-controller response. A decision already in the log may still be committed, so its command is
+ * completed only when the new leader has committed or truncated it. This prevents a client from
+ * repeating a command that took effect.
  *
- * <p>During a leadership transfer the controller decides nothing. Events wait until the transfer
- * has failed or the leadership has ended.
+ * <p>The controller makes no decisions during a leadership transfer. Events are queued until the
+ * transfer fails or leadership is lost.
  */
 public final class ControllerHost {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerHost.class);
@@ -49,36 +49,38 @@ public final class ControllerHost {
       "New topics, partitions, configurations, ACLs, users or quotas are rejected with"
           + " POLICY_VIOLATION. Delete unused ones, or give all brokers a larger heap.";
 
-  /** Bound of the commands that are not answered yet. More are refused. */
+  /** The maximum number of pending commands. Further commands are rejected. */
   private static final int MAX_PENDING = 10_000;
 
-  /** The metadata log as the controller uses it. */
+  /** The controller's view of the metadata log. */
   interface MetadataLog {
-    /** Appends one atomic batch and returns the new end (exclusive) of the log. */
+    /** Appends one atomic batch and returns the new log end offset (exclusive). */
     long append(List<MetadataRecord> records);
 
     long end();
 
-    /** Whether a leadership transfer is under way, so that nothing may be appended. */
+    /**
+     * Returns true if a leadership transfer is in progress, during which nothing may be appended.
+     */
     boolean isTransferringLeadership();
   }
 
   private record Pending(Executor caller, Consumer<Optional<CommandResult>> done) {
-    void answer(Optional<CommandResult> answer) {
-      Loop.reply(caller, done, answer);
+    void respond(Optional<CommandResult> result) {
+      Loop.reply(caller, done, result);
     }
   }
 
   /** A result to be sent when everything below {@code end} (exclusive) is committed. */
-  private record Held(long end, long id, CommandResult commandResult) {}
+  private record DeferredResponse(long end, long id, CommandResult commandResult) {}
 
   private final LoopContext context;
   private final MetadataLog log;
   private final Controller controller;
   private final ShareReporter memory;
   private final Map<Long, Pending> pending = new HashMap<>();
-  private final ArrayDeque<Held> held = new ArrayDeque<>();
-  private final HashSet<UUID> refusedProcesses = new HashSet<>();
+  private final ArrayDeque<DeferredResponse> deferred = new ArrayDeque<>();
+  private final HashSet<UUID> rejectedProcesses = new HashSet<>();
   private final ArrayDeque<ControllerEvent> events = new ArrayDeque<>();
   private boolean stepping;
   private boolean active;
@@ -101,7 +103,7 @@ public final class ControllerHost {
   void activate(int epoch, ClusterImage image, List<NodeId> voters, UUID newClusterId) {
     active = true;
     committed = image.endOffset();
-    LOG.info("node {} is the controller of epoch {}", context.settings().self(), epoch);
+    LOG.info("broker {} became the controller in epoch {}", context.settings().self(), epoch);
     on(
         new ControllerEvent.Activated(
             epoch, image, Set.copyOf(voters), newClusterId, context.clock().nowMs()));
@@ -112,17 +114,17 @@ public final class ControllerHost {
       return;
     }
     active = false;
-    LOG.info("node {} is not the controller any more", context.settings().self());
+    LOG.info("broker {} is no longer the controller", context.settings().self());
     on(new ControllerEvent.Deposed());
-    Set<Long> decided = held.stream().map(Held::id).collect(Collectors.toSet());
+    Set<Long> decided = deferred.stream().map(DeferredResponse::id).collect(Collectors.toSet());
     List.copyOf(pending.keySet()).stream()
         .filter(id -> !decided.contains(id))
         .forEach(id -> complete(id, Optional.empty()));
   }
 
   /**
-   * Carries out a command. {@code done} gets nothing if this node is not the active controller, or
-   * no longer is before the command is decided.
+   * Executes a command. {@code done} receives empty if this node is not the active controller, or
+   * loses that role before the command is decided.
    */
   public void command(Command command, Executor caller, Consumer<Optional<CommandResult>> done) {
     if (!active || pending.size() >= MAX_PENDING) {
@@ -131,28 +133,28 @@ public final class ControllerHost {
     }
     long id = nextId++;
     pending.put(id, new Pending(caller, done));
-    on(new ControllerEvent.Commanded(id, command));
+    on(new ControllerEvent.CommandReceived(id, command));
   }
 
   void onCommitted(long highWatermark) {
     committed = highWatermark;
-    while (!held.isEmpty() && held.peek().end() <= highWatermark) {
-      Held reply = held.remove();
+    while (!deferred.isEmpty() && deferred.peek().end() <= highWatermark) {
+      DeferredResponse reply = deferred.remove();
       complete(reply.id(), Optional.of(reply.commandResult()));
     }
   }
 
-  /** The new leader has truncated the log to {@code end} (exclusive). */
-  void onCut(long end) {
-    while (!held.isEmpty() && held.getLast().end() > end) {
-      complete(held.removeLast().id(), Optional.empty());
+  /** Called when the new leader has truncated the log to {@code end} (exclusive). */
+  void onTruncated(long end) {
+    while (!deferred.isEmpty() && deferred.getLast().end() > end) {
+      complete(deferred.removeLast().id(), Optional.empty());
     }
   }
 
-  private void complete(long id, Optional<CommandResult> answer) {
+  private void complete(long id, Optional<CommandResult> result) {
     Pending waiting = pending.remove(id);
     if (waiting != null) {
-      waiting.answer(answer);
+      waiting.respond(result);
     }
   }
 
@@ -194,23 +196,23 @@ public final class ControllerHost {
               ElectionWaitLog.leadersOf(e.partitions()), e.missing(), e.remainingMs());
       case ControllerEffect.WaitExpired e ->
           ElectionWaitLog.expired(ElectionWaitLog.leadersOf(e.partitions()), e.missing());
-      case ControllerEffect.RegistrationRefused e -> refuse(e.node(), e.process(), e.reason());
+      case ControllerEffect.RegistrationRejected e -> reject(e.node(), e.process(), e.reason());
     }
   }
 
   private void append(ControllerEffect.Append append) {
-    // A wrong offset is a bug that stops the process. Only deposing the controller would leave a
-    // metadata leader without a controller, and so the cluster.
+    // A wrong offset is a bug and stops the process. Merely deposing the controller would leave the
+    // metadata leader, and therefore the cluster, without a controller.
     Check.that(
         append.baseOffset() == log.end(),
-        "the controller decided for offset %d, but its log ends at %d",
+        "the controller is appending at offset %d, but its log ends at %d",
         append.baseOffset(),
         log.end());
     log.append(append.records());
   }
 
   private void reply(ControllerEffect.Reply reply) {
-    held.add(new Held(log.end(), reply.id(), reply.commandResult()));
+    deferred.add(new DeferredResponse(log.end(), reply.id(), reply.commandResult()));
     if (log.end() <= committed) {
       onCommitted(committed);
     }
@@ -224,9 +226,9 @@ public final class ControllerHost {
             .toList());
   }
 
-  private void refuse(NodeId node, UUID process, String reason) {
-    if (refusedProcesses.size() < 1_000 && refusedProcesses.add(process)) {
-      LOG.warn("registration of node {} (process {}) refused: {}", node, process, reason);
+  private void reject(NodeId node, UUID process, String reason) {
+    if (rejectedProcesses.size() < 1_000 && rejectedProcesses.add(process)) {
+      LOG.warn("rejected the registration of broker {} (process {}): {}", node, process, reason);
     }
   }
 }

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the operator that elections wait for a missing replica after an unclean stop. */
+/** Logs that elections are waiting for a missing replica after an unclean shutdown. */
 final class ElectionWaitLog {
   private static final Logger LOG = LoggerFactory.getLogger(ElectionWaitLog.class);
 
@@ -24,7 +24,7 @@ final class ElectionWaitLog {
     LOG.warn(
         "The election of {} waits up to {} ms for {} (unclean.restart.wait.ms). Only a bare"
             + " majority has responded, and it includes a replica that may have lost acknowledged"
-            + " records in an unclean stop. Start a missing broker to end the wait.",
+            + " records in an unclean shutdown. Start a missing broker to end the wait.",
         elected,
         remainingMs,
         brokers(missing));

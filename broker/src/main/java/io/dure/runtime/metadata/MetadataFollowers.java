@@ -5,33 +5,37 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What the other nodes have acknowledged of the metadata log while this node leads it, for
- * DescribeQuorum. Accessed only from the metadata loop.
+ * The leader's view of follower progress on the metadata log, for DescribeQuorum. Accessed only
+ * from the metadata loop.
  */
 final class MetadataFollowers {
-  private final Map<NodeId, MetadataStatus.Copy> copies = new HashMap<>();
+  private final Map<NodeId, MetadataStatus.FollowerProgress> progress = new HashMap<>();
 
   /**
-   * @param flushedEnd the end (exclusive) of what the follower has flushed
-   * @param logEnd the end (exclusive) of the leader's log
+   * Records an acknowledgment from a follower.
+   *
+   * @param flushedEnd the follower's flushed end offset (exclusive)
+   * @param logEnd the leader's log end offset (exclusive)
    */
   void onAcknowledged(NodeId follower, long flushedEnd, long logEnd, long nowMs) {
-    var copy = new MetadataStatus.Copy(flushedEnd, nowMs, flushedEnd >= logEnd ? nowMs : -1);
-    copies.merge(follower, copy, MetadataFollowers::newer);
+    var copy =
+        new MetadataStatus.FollowerProgress(flushedEnd, nowMs, flushedEnd >= logEnd ? nowMs : -1);
+    progress.merge(follower, copy, MetadataFollowers::newer);
   }
 
-  private static MetadataStatus.Copy newer(MetadataStatus.Copy before, MetadataStatus.Copy now) {
-    return new MetadataStatus.Copy(
+  private static MetadataStatus.FollowerProgress newer(
+      MetadataStatus.FollowerProgress before, MetadataStatus.FollowerProgress now) {
+    return new MetadataStatus.FollowerProgress(
         Math.max(before.end(), now.end()),
         now.heardMs(),
         Math.max(before.caughtUpMs(), now.caughtUpMs()));
   }
 
   void clear() {
-    copies.clear();
+    progress.clear();
   }
 
-  Map<NodeId, MetadataStatus.Copy> copies() {
-    return copies;
+  Map<NodeId, MetadataStatus.FollowerProgress> progress() {
+    return progress;
   }
 }

@@ -1,7 +1,7 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.Check;
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.DiskException;
 import io.dure.base.NodeId;
 import io.dure.base.Rng;
@@ -30,7 +30,7 @@ import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.settings.LogSettingsFactory;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.UnreadableFileRewrite;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -44,9 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this node's member of the metadata quorum: passes everything that happens to it as events to
- * its core, {@link Quorum}. Accessed only from the metadata loop; {@link #published} is for all
- * threads.
+ * Runs this node's member of the metadata quorum by passing all inputs as events to its core,
+ * {@link Quorum}. Accessed only from the metadata loop, except for {@link #published}, which any
+ * thread may use.
  */
 public final class MetadataHost implements ControllerHost.MetadataLog, DurabilityHost.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataHost.class);
@@ -73,9 +73,9 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
   private volatile MetadataStatus status;
 
   /**
-   * Opens the metadata log, which blocks.
+   * Opens the metadata log. This call blocks.
    *
-   * @param onPublished takes every newer committed image, on the metadata loop
+   * @param onPublished receives each new committed image, on the metadata loop
    */
   public MetadataHost(
       LoopContext context,
@@ -85,7 +85,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
       ControllerSettings controllerSettings,
       Consumer<ClusterImage> onPublished) {
     this.context = context;
-    var snapshots = new MetadataSnapshots(context.disk(), PartitionFolders.METADATA);
+    var snapshots = new MetadataSnapshots(context.disk(), PartitionDirectories.METADATA);
     this.previousIncarnations =
         new PreviousIncarnations(context.settings().self(), context.states());
     StoredMetadata stored =
@@ -137,22 +137,22 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
         new ControllerHost(context, this, controllerSettings.withUncleanRestartWaitMs(waitMs));
     this.processes = new BrokerProcesses(context, controller, this::image);
     this.effects = new QuorumEffects(this, context, rng, groupCommitLog, snapshotter);
-    this.status = statusNow();
+    this.status = currentStatus();
   }
 
-  /** Whether this node's copy of the metadata may lack records that it has acknowledged. */
+  /** Returns true if the local metadata replica may be missing acknowledged records. */
   public boolean isIncomplete() {
     return quorum.replica().state().isIncomplete();
   }
 
   public void start() {
     published.start();
-    groupCommitLog.flushWhatIsNot();
+    groupCommitLog.flushRecovered();
     committed.start();
     tick();
   }
 
-  /** The committed metadata, for all threads. */
+  /** Returns the committed metadata. Callable from any thread. */
   public MetadataView published() {
     return published;
   }
@@ -162,22 +162,25 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
   }
 
   /**
-   * Whether no metadata leader sends to this node. It may have been removed from the cluster while
-   * it was paused, and nobody tells it. So its own registration may be outdated.
+   * Returns true if no metadata leader is sending to this node. The node may have been removed from
+   * the cluster while it was paused without being notified, so its registration may be stale.
    */
   public boolean hasLostContactWithLeader() {
     return quorum.hasLostContactWithLeader();
   }
 
   /**
-   * Begins to transfer the leadership of the quorum, if this node has it, because the process is
-   * about to stop.
+   * Starts transferring the quorum leadership, if this node is the leader, because the process is
+   * shutting down.
    */
   public void handOver() {
     on(new QuorumEvent.Stopping());
   }
 
-  /** Whether the leadership transfer is still under way. It takes a limited time. */
+  /**
+   * Returns true while the leadership transfer is in progress. The transfer is bounded by a
+   * timeout.
+   */
   @Override
   public boolean isTransferringLeadership() {
     return quorum.isTransferringLeadership();
@@ -191,7 +194,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     return quorum;
   }
 
-  /** The epoch of the metadata log that this node leads; -1 if none. */
+  /** Returns the epoch in which this node leads the metadata log, or -1 if it is not the leader. */
   public int ledEpoch() {
     return effects.ledEpoch();
   }
@@ -228,7 +231,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
   // ---- events ----
 
   public void onReplication(NodeId from, ReplicaMessage message) {
-    if (message instanceof ReplicaMessage.Acked acked && acked.epoch() == ledEpoch()) {
+    if (message instanceof ReplicaMessage.FollowerAck acked && acked.epoch() == ledEpoch()) {
       followers.onAcknowledged(
           from, acked.flushedEnd(), groupCommitLog.log().endOffset(), context.clock().nowMs());
     }
@@ -238,12 +241,12 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     }
     if (groupCommitLog
         .durability()
-        .holdsBack(message, quorum.replica().epoch(), () -> onReplication(from, message))) {
+        .deferIfEmptying(message, quorum.replica().epoch(), () -> onReplication(from, message))) {
       return;
     }
     CommittedRecordsGuard.violation(
             message, quorum.replica(), groupCommitLog.durability().storedEnd())
-        .ifPresent(reason -> LOG.error("changes of the metadata are lost: {}", reason));
+        .ifPresent(reason -> LOG.error("metadata changes have been lost: {}", reason));
     boolean wasComplete = !isIncomplete();
     on(new QuorumEvent.ForReplica(new ReplicaEvent.Received(from, message)));
     if (wasComplete && isIncomplete()) {
@@ -259,7 +262,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     snapshotter.onPiece(from, piece);
   }
 
-  /** A node has sent the id of its process. */
+  /** Records the process ID sent by a node. */
   public void onAlive(NodeId from, UUID process) {
     previousIncarnations.onHeard(from, process);
     processes.onAlive(from, process);
@@ -283,23 +286,25 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     long nowMs = context.clock().nowMs();
     on(new QuorumEvent.Tick(nowMs));
     rememberDurableEnd(nowMs);
-    // Which nodes may vote is known only now. A controller that waits for a leadership transfer
-    // must not apply it later.
+    // The set of eligible voters is valid only at this moment. A controller that queues events
+    // during a leadership transfer must not apply it later.
     if (controller.isActive() && !quorum.isTransferringLeadership()) {
       NodeId self = context.settings().self();
-      controller.submit(new ControllerEvent.BrokerHeard(self, context.settings().process(), nowMs));
+      controller.submit(
+          new ControllerEvent.BrokerContacted(self, context.settings().process(), nowMs));
       publishVoters();
       controller.submit(new ControllerEvent.Tick(nowMs));
     }
     published.onTick(nowMs, quorum.inContactSinceMs());
-    status = statusNow();
+    status = currentStatus();
     scrub.onTick(nowMs);
     context.loop().schedule(TICK_MS, this::tick);
   }
 
   /**
-   * Remembers at once that there are other voters. Were the log to lose its end, a founder that was
-   * the only voter at first would otherwise take itself for the only one again, and lead alone.
+   * Stores the durable end offset immediately when the voter set changes. Otherwise, if the log
+   * lost its tail, a founding node that was initially the only voter would again consider itself
+   * the only voter and lead alone.
    */
   private void rememberDurableEnd(long nowMs) {
     long end = quorum.replica().committedDurableEnd();
@@ -312,15 +317,15 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
   }
 
   /**
-   * Tells the controller which nodes may vote. The voters may change only while no earlier change
-   * is under way.
+   * Reports the eligible voters to the controller. The voter set may change only while no earlier
+   * change is in progress.
    */
   private void publishVoters() {
     if (quorum.isSettled()) {
       Set<NodeId> inSync = new HashSet<>(committed.brokers());
       inSync.addAll(quorum.voters());
-      // A node that is gone may come back with an empty disk, and a quorum of two voters needs
-      // both.
+      // A node whose process has exited may return with an empty disk, and a quorum of two voters
+      // needs both.
       inSync.removeIf(node ->
           !quorum.replica().hasInSync(node)
               || processes.isGone(node)
@@ -329,7 +334,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     }
   }
 
-  private MetadataStatus statusNow() {
+  private MetadataStatus currentStatus() {
     return new MetadataStatus(
         published.leader(),
         published.leaderEpoch(),
@@ -339,7 +344,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
         isIncomplete(),
         quorum.voters(),
         quorum.learners(),
-        ledEpoch() >= 0 ? followers.copies() : Map.of());
+        ledEpoch() >= 0 ? followers.progress() : Map.of());
   }
 
   // ---- the quorum core ----
@@ -364,19 +369,19 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     stepping = false;
   }
 
-  /** What {@code event} leads to comes before the events that wait. */
+  /** Queues {@code event} ahead of all other pending events. */
   void onNext(QuorumEvent event) {
     events.addFirst(event);
   }
 
-  /** The quorum has a leader in {@code epoch}, or has lost it. */
+  /** Called when the quorum elects or loses the leader of {@code epoch}. */
   void onLeader(int epoch, Optional<NodeId> leader) {
     published.onLeader(epoch, leader);
     leader.ifPresent(processes::onLeader);
-    status = statusNow();
+    status = currentStatus();
   }
 
-  /** The state is durable. */
+  /** Called when the state has become durable. */
   void onPersisted(QuorumState state) {
     boolean before = quorum.replica().durable().isIncomplete();
     groupCommitLog.log().onEpochAdopted(state.epoch());
@@ -402,11 +407,13 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     context.fatal().stop("the metadata log failed: " + why.getMessage(), why);
   }
 
-  // ---- the metadata log as the controller uses it ----
+  // ---- the controller's view of the metadata log ----
 
   @Override
   public long append(List<MetadataRecord> records) {
-    Check.that(ledEpoch() >= 0, "the controller decides while its node does not lead");
+    Check.that(
+        ledEpoch() >= 0,
+        "the controller is appending while this broker is not the metadata leader");
     var batch = new BatchBuilder();
     long wallMs = context.clock().wallMs();
     for (MetadataRecord record : records) {
@@ -424,15 +431,15 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     return groupCommitLog.log().endOffset();
   }
 
-  /** See {@link Node#missingLife}; callable from any thread. */
-  public Optional<UUID> missingLife(NodeId peer, DataFolderHistory dataFolderHistory) {
-    return committed.missingLife(peer, dataFolderHistory);
+  /** See {@link Node#findMissingProcess}; callable from any thread. */
+  public Optional<UUID> findMissingProcess(NodeId peer, DataDirectoryHistory dataDirectoryHistory) {
+    return committed.findMissingProcess(peer, dataDirectoryHistory);
   }
 
-  /** See {@link Node#livedOn}. */
-  public void livedOn(UUID process) {
+  /** See {@link Node#onProcessKnownToPeer}. */
+  public void onProcessKnownToPeer(UUID process) {
     if (!closed) {
-      committed.livedOn(process);
+      committed.onProcessKnownToPeer(process);
     }
   }
 
@@ -440,7 +447,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     closed = true;
     snapshotter.close();
     controller.depose();
-    controller.onCut(0);
+    controller.onTruncated(0);
     groupCommitLog.close(then);
   }
 }

@@ -17,7 +17,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaState;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.ReplicaStates;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,16 +27,16 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Changes the data folder of a stopped node when a majority of the metadata voters is lost for
- * good. One remaining voter goes on alone, and the other nodes follow it. They form another
- * cluster, so that lost voters that return are refused. Blocks; the caller must be the only user of
- * the folder.
+ * Modifies the data directory of a stopped node after a majority of the metadata voters is
+ * permanently lost. One surviving voter continues alone, and the other nodes follow it. They form a
+ * new cluster, so that lost voters are rejected if they return. All methods block; the caller must
+ * have exclusive use of the directory.
  */
 public final class MetadataRecovery {
   /**
-   * The lost voters may have decided more after the end of the recovered log, and so have used the
-   * next epochs, offsets, incarnations (which are offsets) and producer ids. Recovery skips that
-   * many of each.
+   * The lost voters may have committed records beyond the end of the recovered log, and may
+   * therefore have used subsequent epochs, offsets, incarnations (which are offsets) and producer
+   * IDs. Recovery skips this many of each.
    */
   private static final int EPOCHS_SKIPPED = 1_000;
 
@@ -46,14 +46,14 @@ public final class MetadataRecovery {
   private MetadataRecovery() {}
 
   /**
-   * The metadata in a data folder, committed or not.
+   * The metadata in a data directory, committed or not.
    *
-   * @param epoch the last one that the node joined; -1 if none
-   * @param end end (exclusive) of the log
-   * @param lastChangeMs time of the last record, by its leader's clock; empty if only a snapshot is
-   *     left
-   * @param voters as the log says
-   * @param log what the log holds, without the snapshots
+   * @param epoch the last epoch that the node joined, or -1 if none
+   * @param end the log end offset (exclusive)
+   * @param lastChangeMs the timestamp of the last record, by its leader's clock; empty if only a
+   *     snapshot remains
+   * @param voters the voters according to the log
+   * @param log the contents of the log, excluding snapshots
    */
   public record Found(
       int epoch,
@@ -61,7 +61,7 @@ public final class MetadataRecovery {
       Optional<Long> lastChangeMs,
       List<NodeId> voters,
       ClusterImage image,
-      LogHeld log)
+      LogSummary log)
       implements Comparable<Found> {
     private static final Comparator<Found> ORDER =
         Comparator.comparingInt(Found::epoch).thenComparingLong(Found::end);
@@ -71,9 +71,9 @@ public final class MetadataRecovery {
     }
 
     /**
-     * Compares how much two folders hold. The largest of all remaining folders has every record
-     * that any of them knew to be committed: logs are copied from leaders, and each leader has all
-     * records that were committed before its epoch.
+     * Compares two directories by how up to date they are. The greatest of the surviving
+     * directories contains every record that any of them knew to be committed, because logs are
+     * replicated from leaders and each leader has all records committed before its epoch.
      */
     @Override
     public int compareTo(Found other) {
@@ -82,44 +82,46 @@ public final class MetadataRecovery {
   }
 
   /**
-   * The metadata log without its snapshots.
+   * The metadata log, excluding its snapshots.
    *
-   * @param end exclusive
-   * @param lastEpoch of its last record; -1 if it has none
-   * @param flaw why the log may lack records that the node acknowledged; empty if it is complete
+   * @param end the log end offset (exclusive)
+   * @param lastEpoch the epoch of the last record, or -1 if the log is empty
+   * @param flaw the reason why the log may be missing acknowledged records; empty if it is complete
    */
-  public record LogHeld(
+  public record LogSummary(
       long start, long end, int lastEpoch, long sizeBytes, Optional<String> flaw) {}
 
-  /** Reads what the folder holds. It changes only what every start of the node would. */
-  public static Found look(Disk disk, List<NodeId> founders) {
+  /**
+   * Inspects the metadata in the directory. Makes no changes other than those of a normal startup.
+   */
+  public static Found inspect(Disk disk, List<NodeId> founders) {
     ReplicaStates states = states(disk);
     PartitionLog log =
         PartitionLog.open(
             disk,
-            PartitionFolders.METADATA,
+            PartitionDirectories.METADATA,
             LogSettings.DEFAULT,
-            states.leastEnd(PartitionId.METADATA),
+            states.minEnd(PartitionId.METADATA),
             states.quorum().epoch());
     try {
-      return look(log, states, snapshots(disk), founders);
+      return inspect(log, states, snapshots(disk), founders);
     } finally {
       log.close();
       states.close();
     }
   }
 
-  private static Found look(
+  private static Found inspect(
       PartitionLog log, ReplicaStates states, MetadataSnapshots snapshots, List<NodeId> founders) {
     ClusterImage snapshot = snapshots.newest().orElse(ClusterImage.EMPTY);
-    ClusterImage image = MetadataReplay.through(log, snapshot, log.endOffset());
+    ClusterImage image = MetadataReplay.replay(log, snapshot, log.endOffset());
     return new Found(
         states.quorum().joinedEpoch(),
         image.endOffset(),
         log.maxTimestamp(log.endOffset()).map(TimedOffset::timestampMs),
         VoterRecordReader.recovered(founders, snapshot, log).newest(),
         image,
-        new LogHeld(
+        new LogSummary(
             log.startOffset(),
             log.endOffset(),
             log.history().lastEpoch(),
@@ -131,29 +133,30 @@ public final class MetadataRecovery {
     var evidence =
         new Evidence(
             new ReplicaState(states.quorum().epoch(), states.quorum().joinedEpoch()),
-            states.leastEnd(PartitionId.METADATA),
+            states.minEnd(PartitionId.METADATA),
             states.stoppedCleanly(),
-            log.lacks(),
+            log.incompleteReason(),
             Evidence.Unflushed.NONE,
             log.endOffset());
     return Completeness.loss(evidence);
   }
 
   /**
-   * Makes the node the only voter of the cluster {@code recovered} from its next start on.
-   * Everything in its log counts as committed. Safe to repeat.
+   * Makes the node the only voter of the cluster {@code recovered}, effective at its next startup.
+   * All records in its log are treated as committed. Idempotent.
    */
-  public static void goOnAlone(Disk disk, NodeId self, List<NodeId> founders, UUID recovered) {
+  public static void becomeSoleVoter(
+      Disk disk, NodeId self, List<NodeId> founders, UUID recovered) {
     MetadataSnapshots snapshots = snapshots(disk);
     ReplicaStates states = states(disk);
     try {
-      change(disk, log -> goOnAlone(log, states, snapshots, self, founders, recovered));
+      change(disk, log -> becomeSoleVoter(log, states, snapshots, self, founders, recovered));
     } finally {
       states.close();
     }
   }
 
-  private static void goOnAlone(
+  private static void becomeSoleVoter(
       PartitionLog log,
       ReplicaStates states,
       MetadataSnapshots snapshots,
@@ -161,14 +164,14 @@ public final class MetadataRecovery {
       List<NodeId> founders,
       UUID recovered) {
     QuorumState state = states.quorum();
-    Found found = look(log, states, snapshots, founders);
+    Found found = inspect(log, states, snapshots, founders);
     ClusterImage image = recovered(found.image(), self, recovered);
     snapshots.write(
         new MetadataSnapshots.Stored(image.endOffset(), Math.max(0, found.epoch())),
         ImageSnapshot.write(image));
     int epoch = Math.max(state.epoch(), log.history().lastEpoch()) + EPOCHS_SKIPPED;
     log.resetTo(image.endOffset());
-    log.markComplete(); // the other copies are lost, so nothing is missing any more
+    log.markComplete(); // the other replicas are lost, so this log is now authoritative
     states.persist(
         new QuorumState(epoch, Math.max(-1, state.joinedEpoch()), Optional.empty()),
         Runnable::run,
@@ -176,15 +179,15 @@ public final class MetadataRecovery {
   }
 
   /**
-   * Changes the metadata log. After a disk error the log is closed without a flush, because a flush
-   * that failed once can succeed later without having written everything.
+   * Modifies the metadata log. After a disk error the log is closed without a flush, because a
+   * retried flush can succeed without having written everything.
    */
   private static void change(Disk disk, Consumer<PartitionLog> change) {
     PartitionLog log = open(disk);
     try {
       change.accept(log);
     } catch (DiskException e) {
-      log.closeAsItIs();
+      log.closeWithoutFlush();
       throw e;
     }
     log.close();
@@ -206,9 +209,7 @@ public final class MetadataRecovery {
     return image.apply(records, image.endOffset() + OFFSETS_SKIPPED);
   }
 
-  /**
-   * Leaves the partition without a leader, in a later epoch, so that an election asks its replicas.
-   */
+  /** Leaves the partition leaderless in a later epoch, so that an election queries its replicas. */
   private static void skipEpochs(PartitionImage partition, List<MetadataRecord> records) {
     int epoch = partition.epoch() + EPOCHS_SKIPPED;
     records.add(
@@ -225,10 +226,10 @@ public final class MetadataRecovery {
   }
 
   /**
-   * Deletes the node's metadata, so that it copies them from the other nodes after its next start.
-   * It keeps the state of its partitions. Safe to repeat.
+   * Deletes the node's metadata, so that it is replicated from the other nodes after the next
+   * startup. The state of the node's partitions is kept. Idempotent.
    */
-  public static void startAnew(Disk disk) {
+  public static void deleteMetadata(Disk disk) {
     MetadataSnapshots snapshots = snapshots(disk);
     for (MetadataSnapshots.Stored stored : snapshots.list()) {
       snapshots.delete(stored);
@@ -240,11 +241,11 @@ public final class MetadataRecovery {
   }
 
   private static PartitionLog open(Disk disk) {
-    return PartitionLog.open(disk, PartitionFolders.METADATA, LogSettings.DEFAULT);
+    return PartitionLog.open(disk, PartitionDirectories.METADATA, LogSettings.DEFAULT);
   }
 
   private static MetadataSnapshots snapshots(Disk disk) {
-    return new MetadataSnapshots(disk, PartitionFolders.METADATA);
+    return new MetadataSnapshots(disk, PartitionDirectories.METADATA);
   }
 
   private static ReplicaStates states(Disk disk) {

@@ -18,12 +18,15 @@ final class MetadataReplay {
   /**
    * Applies the records of {@code log} from the end of {@code image} to {@code upTo} (exclusive).
    */
-  static ClusterImage through(PartitionLog log, ClusterImage image, long upTo) {
-    return through(log, image, upTo, _ -> {});
+  static ClusterImage replay(PartitionLog log, ClusterImage image, long upTo) {
+    return replay(log, image, upTo, _ -> {});
   }
 
-  /** As {@link #through(PartitionLog, ClusterImage, long)}; {@code seen} takes each record. */
-  static ClusterImage through(
+  /**
+   * Like {@link #replay(PartitionLog, ClusterImage, long)}, but also passes each record to {@code
+   * seen}.
+   */
+  static ClusterImage replay(
       PartitionLog log, ClusterImage image, long upTo, Consumer<MetadataRecord> seen) {
     ClusterImage newer = image;
     while (newer.endOffset() < upTo) {

@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the metadata log again, soon after the start and then periodically, to find damage. A
- * damaged range need not be copied from other nodes, because a snapshot of the image in memory can
+ * Rereads the metadata log shortly after startup and then periodically to detect corruption. A
+ * corrupt range need not be fetched from other nodes, because a snapshot of the in-memory image can
  * replace it. Accessed only from the metadata loop.
  */
 final class MetadataScrubber {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataScrubber.class);
-  private static final long AGAIN_MS = 1_000;
+  private static final long RETRY_MS = 1_000;
   private static final long TURN_BYTES = 4L << 20;
 
-  /** Replaces the log before {@code end} (exclusive) by a snapshot. */
+  /** Replaces the log below {@code end} (exclusive) with a snapshot. */
   interface Replacement {
     void replaceBefore(long end);
   }
@@ -33,15 +33,17 @@ final class MetadataScrubber {
   private final PartitionLog log;
   private final LongSupplier committed;
   private final Replacement replacement;
-  private final long everyMs;
+  private final long intervalMs;
   private long nextMs;
   private boolean repeatSoon;
 
-  /** The error of a read for a follower, until a scrub has ended after it. */
+  /** The error from a failed read for a follower. Cleared when a subsequent scrub completes. */
   private Optional<DiskException> failedRead = Optional.empty();
 
   /**
-   * @param committed returns the end (exclusive) of the log that the image covers
+   * Creates the scrubber.
+   *
+   * @param committed returns the end offset (exclusive) that the image covers
    */
   MetadataScrubber(
       LoopContext context,
@@ -53,13 +55,13 @@ final class MetadataScrubber {
     this.log = groupCommitLog.log();
     this.committed = committed;
     this.replacement = replacement;
-    this.everyMs = context.settings().scrubEveryMs();
-    this.nextMs = context.clock().nowMs() + Math.min(ScrubTask.FIRST_AFTER_MS, everyMs);
+    this.intervalMs = context.settings().scrubIntervalMs();
+    this.nextMs = context.clock().nowMs() + Math.min(ScrubTask.INITIAL_DELAY_MS, intervalMs);
   }
 
   /**
-   * Starts a scrub with the next tick, even if periodic scrubs are disabled, because a follower
-   * needs records that are corrupt.
+   * Starts a scrub on the next tick, even if periodic scrubs are disabled, because a follower needs
+   * records that are corrupt.
    */
   void onCorruptRead(DiskException failure) {
     if (nextMs != Long.MAX_VALUE) {
@@ -69,9 +71,9 @@ final class MetadataScrubber {
   }
 
   void onTick(long nowMs) {
-    if ((everyMs > 0 || failedRead.isPresent()) && nowMs >= nextMs && groupCommitLog.isIdle()) {
-      log.releaseIdleResources(); // moves the recovery point, up to which the log is read, to its
-      // end
+    if ((intervalMs > 0 || failedRead.isPresent()) && nowMs >= nextMs && groupCommitLog.isIdle()) {
+      log.releaseIdleResources(); // advances the recovery point, which bounds the scrub, to the
+      // log end
       nextMs = Long.MAX_VALUE;
       segmentAt(log.history().start());
     }
@@ -80,7 +82,7 @@ final class MetadataScrubber {
   private void segmentAt(long offset) {
     log.repair()
         .scrub(offset)
-        .ifPresentOrElse(this::read, () -> nextMs = context.clock().nowMs() + everyMs);
+        .ifPresentOrElse(this::read, () -> nextMs = context.clock().nowMs() + intervalMs);
   }
 
   private void read(SegmentScrub segment) {
@@ -91,14 +93,15 @@ final class MetadataScrubber {
             reading,
             context.loop(),
             () -> {
-              reading.damage().ifPresent(this::found);
+              reading.damage().ifPresent(this::onDamage);
               if (!segment.isDone()) {
                 read(segment);
               } else if (segment.isLast()) {
-                // The snapshot has moved the log's start into a damaged range. The next round fills
-                // the rest of that range, because readers pass over it.
+                // The snapshot has moved the log start offset into a corrupt range. The next pass
+                // fills the rest of that range, because readers scan across it.
                 nextMs =
-                    context.clock().nowMs() + (repeatSoon ? Math.min(AGAIN_MS, everyMs) : everyMs);
+                    context.clock().nowMs()
+                        + (repeatSoon ? Math.min(RETRY_MS, intervalMs) : intervalMs);
                 repeatSoon = false;
                 failedRead = Optional.empty();
               } else {
@@ -107,25 +110,28 @@ final class MetadataScrubber {
             });
   }
 
-  private void found(Damage damage) {
+  private void onDamage(Damage damage) {
     if (damage.end() > committed.getAsLong()) {
       // No snapshot can replace these records, so this leader can never commit them.
       failedRead.ifPresent(
           why -> context.fatal().stop("the metadata log failed: " + why.getMessage(), why));
       return;
     }
-    if (!log.repair().noteDamage(damage)) {
+    if (!log.repair().recordDamage(damage)) {
       return;
     }
     if (log.repair().neededFrom(damage) == damage.end()) {
       log.repair()
-          .mending(damage, ByteBuffer.allocate(0))
+          .prepareRepair(damage, ByteBuffer.allocate(0))
           .ifPresent(work ->
-              context.flushes().submit(work, context.loop(), () -> log.repair().mended(damage)));
+              context
+                  .flushes()
+                  .submit(work, context.loop(), () -> log.repair().markRepaired(damage)));
     } else {
       repeatSoon = true;
       LOG.error(
-          "the metadata log is damaged from offset {} to {}: {}; a snapshot takes its place",
+          "the metadata log is corrupt from offset {} to {}: {}; replacing the range with a"
+              + " snapshot",
           damage.from(),
           damage.end(),
           damage.flaw());

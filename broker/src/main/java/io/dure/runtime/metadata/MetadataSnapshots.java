@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots of the committed metadata, in the folder of the log: {@code
- * <end>-<lastEpoch>.checkpoint}, {@code end} exclusive. The newest two are kept, and the log from
- * the end of the older one on, so that a node that lags a little can still copy the log.
+ * The snapshots of the committed metadata, stored in the log directory as {@code
+ * <end>-<lastEpoch>.checkpoint}, with {@code end} exclusive. The two newest snapshots are retained,
+ * together with the log from the end of the older one, so that a slightly lagging node can still
+ * replicate from the log.
  */
 final class MetadataSnapshots {
   private static final String SUFFIX = ".checkpoint";
@@ -33,17 +34,20 @@ final class MetadataSnapshots {
   }
 
   private final Disk disk;
-  private final String folder;
+  private final String directory;
 
-  MetadataSnapshots(Disk disk, String folder) {
+  MetadataSnapshots(Disk disk, String directory) {
     this.disk = disk;
-    this.folder = folder;
+    this.directory = directory;
   }
 
-  /** All snapshots, oldest first. A snapshot gets its name only when its content is durable. */
+  /**
+   * Returns all snapshots, oldest first. A snapshot is renamed to its final name only once its
+   * content is durable.
+   */
   List<Stored> list() {
     var found = new ArrayList<Stored>();
-    for (String name : NumberedFiles.list(disk, folder)) {
+    for (String name : NumberedFiles.list(disk, directory)) {
       if (name.endsWith(SUFFIX) && name.length() == 20 + 1 + 10 + SUFFIX.length()) {
         found.add(
             new Stored(
@@ -54,25 +58,26 @@ final class MetadataSnapshots {
   }
 
   /**
-   * The newest readable snapshot. A damaged one is set aside, and the one before it is used.
+   * Returns the newest readable snapshot. A corrupt snapshot is set aside and the previous one is
+   * used.
    *
-   * @throws DiskException if a later release wrote the snapshot: this one must not go on with its
-   *     metadata
+   * @throws DiskException if a later release wrote the snapshot, because this release must not use
+   *     that metadata
    */
   Optional<ClusterImage> newest() {
     List<Stored> all = list();
     for (int i = all.size() - 1; i >= 0; i--) {
-      String name = folder + "/" + all.get(i).fileName();
+      String name = directory + "/" + all.get(i).fileName();
       try {
         return Optional.of(ImageSnapshot.read(read(all.get(i))));
       } catch (MetadataFormatException e) {
         if (e.isOfLaterRelease()) {
           throw new DiskException(
-              "%s was written by a later release: %s; start this node with that release"
+              "%s was written by a later release: %s; start this broker with that release"
                   .formatted(name, e.getMessage()),
               e);
         }
-        LOG.error("{} cannot be read and is set aside: {}", name, e.getMessage());
+        LOG.error("{} cannot be read and has been set aside: {}", name, e.getMessage());
         disk.delete(name + DAMAGED);
         disk.rename(name, name + DAMAGED);
       }
@@ -81,7 +86,7 @@ final class MetadataSnapshots {
   }
 
   byte[] read(Stored snapshot) {
-    try (DiskFile file = disk.open(folder + "/" + snapshot.fileName())) {
+    try (DiskFile file = disk.open(directory + "/" + snapshot.fileName())) {
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
       file.read(0, bytes);
       return bytes.array();
@@ -89,12 +94,12 @@ final class MetadataSnapshots {
   }
 
   void delete(Stored snapshot) {
-    disk.delete(folder + "/" + snapshot.fileName());
+    disk.delete(directory + "/" + snapshot.fileName());
   }
 
-  /** Writes a snapshot, and deletes the oldest ones when it is durable. Blocks. */
+  /** Writes a snapshot, and deletes the oldest snapshots once it is durable. This call blocks. */
   void write(Stored snapshot, byte[] bytes) {
-    String name = folder + "/" + snapshot.fileName();
+    String name = directory + "/" + snapshot.fileName();
     String next = name + ".next";
     disk.delete(next);
     try (DiskFile file = disk.open(next)) {
@@ -102,10 +107,10 @@ final class MetadataSnapshots {
       file.flush();
     }
     disk.rename(next, name);
-    disk.flushFolder(folder);
+    disk.flushDirectory(directory);
     List<Stored> all = list();
     for (int i = 0; i < all.size() - KEPT; i++) {
-      disk.delete(folder + "/" + all.get(i).fileName());
+      disk.delete(directory + "/" + all.get(i).fileName());
     }
   }
 }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * Takes snapshots of the committed metadata, sends them to followers that lag too far behind,
- * installs those of the leader, and deletes the part of the log that they cover. It writes one
+ * installs snapshots from the leader, and deletes the log prefix that they cover. Writes one
  * snapshot at a time. Accessed only from the metadata loop.
  */
 final class MetadataSnapshotter {
@@ -28,7 +28,7 @@ final class MetadataSnapshotter {
   private final Consumer<ReplicaEvent> replica;
   private final Consumer<ClusterImage> install;
 
-  /** End (exclusive) of the log that the newest durable snapshot covers. */
+  /** The end offset (exclusive) that the newest durable snapshot covers. */
   private long end;
 
   private boolean writing;
@@ -36,10 +36,12 @@ final class MetadataSnapshotter {
   private boolean closed;
 
   /**
-   * @param end of the snapshot that was found at the start
-   * @param image returns the newest committed image
-   * @param replica takes events for the replica of the metadata log
-   * @param install takes a snapshot of the leader when it is durable here
+   * Creates the snapshotter.
+   *
+   * @param end the end offset of the snapshot found at startup
+   * @param image returns the latest committed image
+   * @param replica receives events for the metadata log's replica
+   * @param install receives a snapshot from the leader once it is durable locally
    */
   MetadataSnapshotter(
       LoopContext context,
@@ -59,7 +61,10 @@ final class MetadataSnapshotter {
     this.install = install;
   }
 
-  /** Takes a snapshot if enough records were committed since the last one; true if so. */
+  /**
+   * Takes a snapshot if enough records were committed since the last one. Returns true if a
+   * snapshot was started.
+   */
   boolean takeIfDue() {
     if (writing || image.get().endOffset() - end < context.settings().snapshotRecords()) {
       return false;
@@ -69,13 +74,10 @@ final class MetadataSnapshotter {
     return true;
   }
 
-  /**
-   * Covers the log up to {@code damageEnd} (exclusive) by a snapshot and deletes it there, because
-   * it is damaged.
-   */
+  /** Replaces the corrupt log prefix up to {@code damageEnd} (exclusive) with a snapshot. */
   void replaceLogBefore(long damageEnd) {
     if (closed || writing) {
-      return; // the next scrub finds it again
+      return; // the next scrub detects it again
     }
     if (damageEnd <= end) {
       dropLogBefore(damageEnd);
@@ -91,7 +93,9 @@ final class MetadataSnapshotter {
   }
 
   /**
-   * @param bytes called on a flush thread, as encoding many partitions would hold up the loop
+   * Writes a snapshot in the background.
+   *
+   * @param bytes called on a flush thread, because encoding many partitions would stall the loop
    */
   private void write(Stored name, Supplier<byte[]> bytes, Runnable then) {
     writing = true;
@@ -108,7 +112,7 @@ final class MetadataSnapshotter {
             });
   }
 
-  /** Deletes the log before {@code start}, which a snapshot covers. */
+  /** Deletes the log below {@code start}, which is covered by a snapshot. */
   private void dropLogBefore(long start) {
     if (closed || start <= groupCommitLog.log().startOffset()) {
       return;
@@ -149,9 +153,9 @@ final class MetadataSnapshotter {
   }
 
   /**
-   * The leader has told this replica to reset its log to a later start. The replica does so when a
-   * durable snapshot covers the records before that start. The leader sends that snapshot, or this
-   * node takes one if its image is new enough.
+   * Handles the leader's request to reset the log to a later start offset. The reset is deferred
+   * until a durable snapshot covers the records below that offset. The leader sends that snapshot,
+   * or this node takes one if its image is recent enough.
    */
   void onReset(NodeId from, ReplicaMessage.ResetLog message) {
     delayedReset = Optional.of(new DelayedReset(from, message));

@@ -7,14 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The metadata quorum as this node sees it, for DescribeQuorum and for people.
+ * This node's view of the metadata quorum, for DescribeQuorum and diagnostics.
  *
- * @param leader of {@code epoch}, if known
- * @param controllerHere whether this node leads and its controller is active
- * @param highWatermark end (exclusive) of the records known to be committed
- * @param end of this node's metadata log (exclusive)
- * @param incomplete whether this node's log may lack records that it acknowledged
- * @param acknowledged what each other node has of the metadata log; empty unless this node leads
+ * @param leader the leader of {@code epoch}, if known
+ * @param controllerHere whether this node is the leader and its controller is active
+ * @param highWatermark the end offset (exclusive) of the records known to be committed
+ * @param end the end offset (exclusive) of the local metadata log
+ * @param incomplete whether the local log may be missing acknowledged records
+ * @param acknowledged the replication progress of each other node; empty unless this node is the
+ *     leader
  */
 public record MetadataStatus(
     Optional<NodeId> leader,
@@ -25,16 +26,16 @@ public record MetadataStatus(
     boolean incomplete,
     List<NodeId> voters,
     Set<NodeId> learners,
-    Map<NodeId, Copy> acknowledged) {
+    Map<NodeId, FollowerProgress> acknowledged) {
   /**
-   * What a node has of the metadata log.
+   * The replication progress of one node on the metadata log.
    *
-   * @param end end (exclusive) of what it has flushed
-   * @param heardMs monotonic time of its last acknowledgement. There is none while there is nothing
-   *     new to copy
-   * @param caughtUpMs monotonic time at which it last had the whole log; -1 if never
+   * @param end the flushed end offset (exclusive)
+   * @param heardMs the monotonic time of its last acknowledgment. No acknowledgments are sent while
+   *     there is nothing to replicate
+   * @param caughtUpMs the monotonic time at which it was last caught up, or -1 if never
    */
-  public record Copy(long end, long heardMs, long caughtUpMs) {}
+  public record FollowerProgress(long end, long heardMs, long caughtUpMs) {}
 
   public MetadataStatus {
     voters = List.copyOf(voters);

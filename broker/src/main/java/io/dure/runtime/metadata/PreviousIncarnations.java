@@ -1,6 +1,6 @@
 package io.dure.runtime.metadata;
 
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.NodeId;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.LogRecord;
@@ -18,56 +18,58 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Detects that a node was started with another data folder than it had before, or with an older
- * copy of it. Every process registers in the metadata log with an id of its own, and a data folder
- * remembers the processes that used it ({@link ReplicaStates}). So a process that is registered and
- * that the folder does not remember used another folder. Accessed only from the metadata loop, but
- * for {@link #onConnected}.
+ * Detects that a node was started with a different data directory than before, or with an older
+ * copy of it. Every process registers in the metadata log with a unique ID, and each data directory
+ * records the processes that used it ({@link ReplicaStates}). A registered process that is missing
+ * from the directory's history must therefore have used another directory. Accessed only from the
+ * metadata loop, except for {@link #onConnected}.
  */
 public final class PreviousIncarnations {
   private record Registered(UUID process, long at) {}
 
   /**
-   * @param covers the processes that were heard from until then
+   * A missing process that was reported to a peer.
+   *
+   * @param covers the processes seen up to that time
    */
-  private record Told(UUID missing, List<UUID> covers) {}
+  private record Reported(UUID missing, List<UUID> covers) {}
 
-  /** So many processes of a peer are kept; data folders remember more. */
-  private static final int MOST = 100;
+  /** The maximum number of processes tracked per peer. Data directories record more. */
+  private static final int MAX_PROCESSES = 100;
 
   private final NodeId self;
   private final ReplicaStates states;
   private Optional<Registered> last = Optional.empty();
 
   /**
-   * The last registration of each broker in the log as it was found at the start, committed or not.
-   * Until there is a leader, the image is that of the last snapshot and may be older. Also read by
-   * the threads that greet other nodes.
+   * The last registration of each broker in the log at startup, committed or not. Until a leader is
+   * elected, the image comes from the last snapshot and may be older. Also read by the threads that
+   * perform the peer handshake.
    */
   private final Map<NodeId, MetadataRecord.BrokerRegistered> found = new ConcurrentHashMap<>();
 
   /**
-   * The processes that each peer's data folder remembered when the peer connected. The last one is
-   * the one that connected, and may not have used the folder yet.
+   * The process history of each peer's data directory when the peer connected. The last entry is
+   * the connecting process, which may not have used the directory yet.
    */
-  private final Map<NodeId, List<UUID>> named = new ConcurrentHashMap<>();
+  private final Map<NodeId, List<UUID>> histories = new ConcurrentHashMap<>();
 
   /**
-   * The processes of each peer that were heard from, the newest last, without those that the folder
-   * of a later one remembers. They may not be registered: a voter votes before there is a leader to
+   * The processes seen for each peer, newest last, excluding those recorded in the directory of a
+   * later process. They may be unregistered, because a voter votes before there is a leader to
    * register it.
    */
-  private final Map<NodeId, List<UUID>> heard = new ConcurrentHashMap<>();
+  private final Map<NodeId, List<UUID>> seen = new ConcurrentHashMap<>();
 
-  /** What each peer was told last. */
-  private final Map<NodeId, Told> told = new ConcurrentHashMap<>();
+  /** The last report sent to each peer. */
+  private final Map<NodeId, Reported> reported = new ConcurrentHashMap<>();
 
   PreviousIncarnations(NodeId self, ReplicaStates states) {
     this.self = self;
     this.states = states;
   }
 
-  /** Takes records of the log that were found at the start. */
+  /** Scans records found in the log at startup. */
   void found(BatchSpan records) {
     for (LogRecord record : LogRecord.in(records.bytes())) {
       ByteBuffer value = record.value().orElseThrow();
@@ -79,59 +81,62 @@ public final class PreviousIncarnations {
   }
 
   /**
-   * A process of {@code node} that its data folder does not remember. To be called whenever the
-   * node connects to this one: the last process in the history is the one that does.
+   * Returns a process of {@code node} that is missing from its data directory's history. Must be
+   * called whenever the node connects to this one; the last process in the history is the
+   * connecting one.
    */
-  Optional<UUID> onConnected(ClusterImage image, NodeId node, DataFolderHistory dataFolderHistory) {
-    List<UUID> processes = dataFolderHistory.processes();
-    named.put(node, processes);
+  Optional<UUID> onConnected(
+      ClusterImage image, NodeId node, DataDirectoryHistory dataDirectoryHistory) {
+    List<UUID> processes = dataDirectoryHistory.processes();
+    histories.put(node, processes);
     forgetCovered(node, processes);
-    List<UUID> before = heard.getOrDefault(node, List.of());
+    List<UUID> before = seen.getOrDefault(node, List.of());
     Optional<UUID> missing =
-        missingOf(image, node, dataFolderHistory)
+        missingOf(image, node, dataDirectoryHistory)
             .or(() ->
                 before.stream()
                     .filter(
                         process -> !processes.contains(process) && image.broker(node).isPresent())
                     .findFirst());
-    missing.ifPresent(process -> told.put(node, new Told(process, before)));
+    missing.ifPresent(process -> reported.put(node, new Reported(process, before)));
     return missing;
   }
 
   /**
-   * A node that is told of one missing process counts its whole data folder as incomplete, and has
-   * it filled again. So once the folder remembers that process, the others before it are not missed
-   * any more.
+   * Stops tracking the processes covered by an earlier report. A node notified of one missing
+   * process marks its entire data directory incomplete and replicates it again, so once the
+   * directory records that process, the earlier ones no longer count as missing.
    */
   private void forgetCovered(NodeId node, List<UUID> remembered) {
-    Told last = told.get(node);
+    Reported last = reported.get(node);
     if (last != null && remembered.contains(last.missing())) {
-      told.remove(node);
-      heard.computeIfPresent(
+      reported.remove(node);
+      seen.computeIfPresent(
           node,
           (_, all) -> all.stream().filter(process -> !last.covers().contains(process)).toList());
     }
   }
 
-  /** A message of the peer says which process runs there. */
+  /** Records the running process that a peer's message identifies. */
   void onHeard(NodeId peer, UUID process) {
-    List<UUID> before = heard.getOrDefault(peer, List.of());
-    List<UUID> folder = named.get(peer);
-    if (folder != null && process.equals(folder.getLast()) && !before.contains(process)) {
+    List<UUID> before = seen.getOrDefault(peer, List.of());
+    List<UUID> directory = histories.get(peer);
+    if (directory != null && process.equals(directory.getLast()) && !before.contains(process)) {
       var now =
-          new ArrayList<>(before.subList(Math.max(0, before.size() - MOST + 1), before.size()));
-      now.removeAll(folder);
+          new ArrayList<>(
+              before.subList(Math.max(0, before.size() - MAX_PROCESSES + 1), before.size()));
+      now.removeAll(directory);
       now.add(process);
-      heard.put(peer, List.copyOf(now));
+      seen.put(peer, List.copyOf(now));
     }
   }
 
   /**
-   * As {@link #missing}. Uses the registration that was found in the log at the start if the image
-   * has no newer one.
+   * Like {@link #missing}, but uses the registration found in the log at startup if the image has
+   * no newer one.
    */
   private Optional<UUID> missingOf(
-      ClusterImage image, NodeId node, DataFolderHistory dataFolderHistory) {
+      ClusterImage image, NodeId node, DataDirectoryHistory dataDirectoryHistory) {
     Optional<MetadataRecord.BrokerRegistered> newer =
         Optional.ofNullable(found.get(node))
             .filter(registered ->
@@ -141,26 +146,31 @@ public final class PreviousIncarnations {
                         known -> known.incarnation().value() >= registered.incarnation().value())
                     .isEmpty());
     return newer.isEmpty()
-        ? missing(image, node, dataFolderHistory)
+        ? missing(image, node, dataDirectoryHistory)
         : newer
             .filter(MetadataRecord.BrokerRegistered::recordedInDirectory)
-            .filter(known -> dataFolderHistory.lack(known.process(), known.incarnation().value()))
+            .filter(known ->
+                dataDirectoryHistory.isMissing(known.process(), known.incarnation().value()))
             .map(MetadataRecord.BrokerRegistered::process);
   }
 
-  /** The registered process of {@code node} if the node's data folder does not remember it. */
+  /**
+   * Returns the registered process of {@code node} if it is missing from the history of the node's
+   * data directory.
+   */
   static Optional<UUID> missing(
-      ClusterImage image, NodeId node, DataFolderHistory dataFolderHistory) {
+      ClusterImage image, NodeId node, DataDirectoryHistory dataDirectoryHistory) {
     return image
         .broker(node)
         .filter(BrokerImage::recordedInDirectory)
-        .filter(known -> dataFolderHistory.lack(known.process(), known.incarnation().value()))
+        .filter(
+            known -> dataDirectoryHistory.isMissing(known.process(), known.incarnation().value()))
         .map(BrokerImage::process);
   }
 
-  /** Takes the registration in a snapshot, which replaces the log before it. */
+  /** Applies the registration in a snapshot, which replaces the preceding log. */
   void onSnapshot(ClusterImage image) {
-    heard.keySet().removeIf(node -> image.broker(node).isEmpty());
+    seen.keySet().removeIf(node -> image.broker(node).isEmpty());
     last =
         image
             .broker(self)
@@ -169,15 +179,16 @@ public final class PreviousIncarnations {
   }
 
   /**
-   * Takes the next committed record. Returns a process of this node that used another data folder,
-   * if the record shows that there was one.
+   * Applies the next committed record. Returns a process of this node that used a different data
+   * directory, if the record reveals one.
    */
   Optional<UUID> onRecord(MetadataRecord record) {
     switch (record) {
       case MetadataRecord.BrokerRegistered registered when registered.node().equals(self) -> {
         Optional<UUID> unknown =
-            last.filter(_ -> states.remembers(registered.process()))
-                .filter(before -> states.lives().lack(before.process(), before.at()))
+            last.filter(_ -> states.containsProcess(registered.process()))
+                .filter(
+                    before -> states.directoryHistory().isMissing(before.process(), before.at()))
                 .map(Registered::process);
         last =
             registered.recordedInDirectory()
@@ -187,8 +198,8 @@ public final class PreviousIncarnations {
         return unknown;
       }
       case MetadataRecord.BrokerRemoved(NodeId node) -> {
-        heard.remove(node); // it may return with another folder
-        told.remove(node);
+        seen.remove(node); // it may return with a different directory
+        reported.remove(node);
         if (node.equals(self)) {
           last = Optional.empty();
         }

@@ -15,13 +15,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The newest committed image, and the leader of the metadata log as far as this node knows. Written
- * by the metadata loop, read by all threads.
+ * The latest committed image and the last known leader of the metadata log. Written by the metadata
+ * loop and read by all threads.
  */
 final class PublishedMetadata implements MetadataView {
   /**
-   * A node that has reached no metadata leader for so long considers itself cut off from the
-   * majority.
+   * A node that has not reached a metadata leader for this long considers itself partitioned from
+   * the majority.
    */
   private static final long MINORITY_MS = 1_000;
 
@@ -34,7 +34,10 @@ final class PublishedMetadata implements MetadataView {
   private volatile boolean minority;
   private volatile OptionalLong inContactSinceMs = OptionalLong.empty();
 
-  /** After an unclean stop, this node's partitions when this process was registered. */
+  /**
+   * After an unclean shutdown, the partitions assigned to this node when this process was
+   * registered.
+   */
   private volatile Optional<Set<PartitionId>> assignedAtRegistration = Optional.empty();
 
   PublishedMetadata(LoopContext context, ClusterImage image) {
@@ -82,7 +85,10 @@ final class PublishedMetadata implements MetadataView {
     leaderSeenMs = context.clock().nowMs();
   }
 
-  /** Publishes a newer committed image, and the registration of this process if it has one. */
+  /**
+   * Publishes a newer committed image, and the registration of this process if the image contains
+   * it.
+   */
   void publish(ClusterImage newer) {
     image = newer;
     Optional<Incarnation> before = incarnation;

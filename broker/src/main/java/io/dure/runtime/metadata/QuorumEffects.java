@@ -21,9 +21,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Carries out the effects that the core of the metadata quorum returns: writes and truncates the
- * metadata log, sends messages, applies committed records, and starts and stops the controller.
- * Accessed only from the metadata loop.
+ * Executes the effects returned by the metadata quorum core: appends to and truncates the metadata
+ * log, sends messages, applies committed records, and starts and stops the controller. Accessed
+ * only from the metadata loop.
  */
 final class QuorumEffects {
   private final MetadataHost host;
@@ -52,12 +52,12 @@ final class QuorumEffects {
     this.highWatermark = groupCommitLog.log().startOffset();
   }
 
-  /** The epoch of the metadata log that this node leads; -1 if none. */
+  /** Returns the epoch in which this node leads the metadata log, or -1 if it is not the leader. */
   int ledEpoch() {
     return ledEpoch;
   }
 
-  /** The end (exclusive) of the records that this node knows to be committed. */
+  /** Returns the end offset (exclusive) of the records that this node knows to be committed. */
   long highWatermark() {
     return highWatermark;
   }
@@ -68,19 +68,19 @@ final class QuorumEffects {
           context.sender().send(e.to(), new PeerMessage.Quorum(e.message()));
       case QuorumEffect.Persist e -> persist(e.state());
       case QuorumEffect.OfReplica e -> run(e.effect());
-      case QuorumEffect.PeerHeard e -> host.processes().onPeerHeard(e.node());
+      case QuorumEffect.PeerResponded e -> host.processes().onPeerHeard(e.node());
       case QuorumEffect.WaitsForVoters e ->
           ElectionWaitLog.waiting(ElectionWaitLog.CONTROLLER, e.missing(), e.remainingMs());
       case QuorumEffect.WaitExpired e ->
           ElectionWaitLog.expired(ElectionWaitLog.CONTROLLER, e.missing());
-      case QuorumEffect.LeaderIs e -> host.onLeader(e.epoch(), e.leader());
+      case QuorumEffect.LeaderChanged e -> host.onLeader(e.epoch(), e.leader());
     }
   }
 
   private void persist(QuorumState state) {
     Runnable done = () -> host.onPersisted(state);
     if (state.joinedEpoch() >= 0 && state.joinedEpoch() == state.epoch()) {
-      host.committed().joining();
+      host.committed().onJoining();
       long held = groupCommitLog.durability().onJoining();
       context.states().persist(state, held, context.loop(), done);
     } else {
@@ -92,11 +92,11 @@ final class QuorumEffects {
     switch (effect) {
       case ReplicaEffect.Truncate e -> {
         groupCommitLog.truncateTo(e.end());
-        controller.onCut(e.end());
+        controller.onTruncated(e.end());
       }
       case ReplicaEffect.Reset e -> {
         groupCommitLog.resetTo(e.start(), e.producers());
-        controller.onCut(0);
+        controller.onTruncated(0);
       }
       case ReplicaEffect.Append e -> groupCommitLog.append(e.records());
       case ReplicaEffect.Send e -> {
@@ -109,7 +109,7 @@ final class QuorumEffects {
           host.onNext(
               new QuorumEvent.ForReplica(new ReplicaEvent.Sent(e.to(), e.epoch(), sendRecords(e))));
       case ReplicaEffect.Committed e -> onCommitted(e.highWatermark());
-      case ReplicaEffect.Leads e -> {
+      case ReplicaEffect.BecameLeader e -> {
         ledEpoch = e.epoch();
         host.followers().clear();
       }
@@ -120,14 +120,14 @@ final class QuorumEffects {
         controller.depose();
       }
       case ReplicaEffect.InSync _ -> {}
-      case ReplicaEffect.Persist _, ReplicaEffect.AnswerFence _ ->
-          Check.that(false, "the quorum keeps this to itself");
+      case ReplicaEffect.Persist _, ReplicaEffect.RespondToFence _ ->
+          Check.that(false, "this effect must be handled inside the quorum");
     }
   }
 
   /**
-   * Returns the end (exclusive) of the records that were sent. If they are corrupt, none are sent:
-   * the core asks again until a snapshot has replaced them.
+   * Sends records and returns their end offset (exclusive). Corrupt records are not sent; the core
+   * retries until a snapshot has replaced them.
    */
   private long sendRecords(ReplicaEffect.SendRecords wanted) {
     BatchSpan records;
@@ -164,7 +164,7 @@ final class QuorumEffects {
     long imageEnd = host.published().image().endOffset();
     Check.that(
         imageEnd == groupCommitLog.log().endOffset(),
-        "the image ends at %d and the log at %d when the epoch opens",
+        "the image ends at %d, but the log ends at %d when the epoch opens",
         imageEnd,
         groupCommitLog.log().endOffset());
     controller.activate(
@@ -174,6 +174,6 @@ final class QuorumEffects {
         .ifPresent(awaited ->
             controller.submit(
                 new ControllerEvent.QuorumWaited(Set.copyOf(awaited.voters()), awaited.sinceMs())));
-    host.processes().reportGone(quorum.patience());
+    host.processes().reportGone(quorum.timeoutFactor());
   }
 }

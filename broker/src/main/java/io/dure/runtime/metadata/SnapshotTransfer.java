@@ -15,39 +15,40 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Transfers metadata snapshots between nodes. A leader that tells a follower to reset its log to a
- * later start sends the newest snapshot first. The follower delays the reset until the snapshot is
- * durable. Accessed only from the metadata loop.
+ * Transfers metadata snapshots between nodes. Before a leader asks a follower to reset its log to a
+ * later start offset, it sends the newest snapshot. The follower defers the reset until the
+ * snapshot is durable. Accessed only from the metadata loop.
  */
 final class SnapshotTransfer {
-  private static final int PIECE_BYTES = 256 << 10;
+  private static final int CHUNK_BYTES = 256 << 10;
 
-  /** Bound of a snapshot that a node installs. */
+  /** The maximum size of a snapshot that a node installs. */
   private static final int MAX_BYTES = 512 << 20;
 
   /**
-   * Minimum time between two snapshots to the same node. Until then the node gets nothing and asks
-   * again.
+   * The minimum interval between two snapshots sent to the same node. Within this interval the node
+   * receives nothing and retries.
    */
   private static final long RESEND_MS = 2_000;
 
-  /** The part of a snapshot that has arrived. */
-  private record Arriving(NodeId from, int epoch, long end, int lastEpoch, ByteBuffer bytes) {}
+  /** A partially received snapshot. */
+  private record PartialSnapshot(
+      NodeId from, int epoch, long end, int lastEpoch, ByteBuffer bytes) {}
 
   /** A complete snapshot. */
-  record Arrived(Stored name, byte[] bytes, ClusterImage image) {}
+  record ReceivedSnapshot(Stored name, byte[] bytes, ClusterImage image) {}
 
   private final LoopContext context;
   private final MetadataSnapshots snapshots;
   private final Map<NodeId, Long> sentMs = new HashMap<>();
-  private Optional<Arriving> arriving = Optional.empty();
+  private Optional<PartialSnapshot> arriving = Optional.empty();
 
   SnapshotTransfer(LoopContext context, MetadataSnapshots snapshots) {
     this.context = context;
     this.snapshots = snapshots;
   }
 
-  /** Sends the newest snapshot, unless the node was sent one a short time ago. */
+  /** Sends the newest snapshot, unless one was sent to the node recently. */
   void send(NodeId to, int epoch) {
     List<Stored> all = snapshots.list();
     long nowMs = context.clock().nowMs();
@@ -58,8 +59,8 @@ final class SnapshotTransfer {
     sentMs.put(to, nowMs);
     Stored newest = all.getLast();
     ByteBuffer bytes = ByteBuffer.wrap(snapshots.read(newest));
-    for (int at = 0; at < bytes.capacity(); at += PIECE_BYTES) {
-      int size = Math.min(PIECE_BYTES, bytes.capacity() - at);
+    for (int at = 0; at < bytes.capacity(); at += CHUNK_BYTES) {
+      int size = Math.min(CHUNK_BYTES, bytes.capacity() - at);
       context
           .sender()
           .send(
@@ -79,14 +80,14 @@ final class SnapshotTransfer {
   }
 
   /**
-   * Takes a piece of a snapshot. Pieces arrive in order; if one is missing, the whole snapshot is
-   * dropped.
+   * Handles a snapshot chunk. Chunks arrive in order; if one is missing, the entire snapshot is
+   * discarded.
    */
-  Optional<Arrived> onPiece(NodeId from, PeerMessage.Snapshot piece) {
+  Optional<ReceivedSnapshot> onPiece(NodeId from, PeerMessage.Snapshot piece) {
     if (piece.position() == 0 && piece.totalBytes() <= MAX_BYTES) {
       arriving =
           Optional.of(
-              new Arriving(
+              new PartialSnapshot(
                   from,
                   piece.epoch(),
                   piece.end(),
@@ -96,7 +97,7 @@ final class SnapshotTransfer {
     if (arriving.isEmpty()) {
       return Optional.empty();
     }
-    Arriving now = arriving.get();
+    PartialSnapshot now = arriving.get();
     if (!now.from().equals(from)
         || now.end() != piece.end()
         || now.epoch() != piece.epoch()
@@ -113,12 +114,13 @@ final class SnapshotTransfer {
     try {
       byte[] bytes = now.bytes().array();
       ClusterImage image = ImageSnapshot.read(bytes);
-      return Optional.of(new Arrived(new Stored(now.end(), now.lastEpoch()), bytes, image));
+      return Optional.of(
+          new ReceivedSnapshot(new Stored(now.end(), now.lastEpoch()), bytes, image));
     } catch (MetadataFormatException e) {
       return Optional.empty();
     }
   }
 
-  /** A reset of the log that waits for a snapshot. */
+  /** A log reset that is waiting for a snapshot. */
   record DelayedReset(NodeId from, ReplicaMessage.ResetLog message) {}
 }

@@ -11,24 +11,24 @@ import io.dure.quorum.VoterSets;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.host.LoopContext;
-import io.dure.runtime.storage.PartitionFolders;
-import io.dure.runtime.storage.StrayFolders;
+import io.dure.runtime.storage.PartitionDirectories;
+import io.dure.runtime.storage.StrayDirectories;
 import java.util.List;
 
 /**
- * The metadata found in the data folder when the process starts.
+ * The metadata found in the data directory at startup.
  *
- * @param snapshot the image of the newest snapshot; empty if there is none
- * @param voters the voter sets that snapshot and log name, committed or not
+ * @param snapshot the image of the newest snapshot, or an empty image if there is no snapshot
+ * @param voters the voter sets in the snapshot and the log, committed or not
  */
 record StoredMetadata(OpenedLog opened, ClusterImage snapshot, VoterSets voters) {
   /**
-   * Opens the metadata log. A log that cannot be read, or whose beginning is covered by no
-   * snapshot, is set aside for people to look at, and everything is copied from the other nodes.
+   * Opens the metadata log. A log that is unreadable, or whose start is not covered by a snapshot,
+   * is set aside for inspection, and all metadata is replicated from the other nodes.
    */
   static StoredMetadata open(
       LoopContext context, MetadataSnapshots snapshots, PreviousIncarnations previousIncarnations) {
-    long leastEnd = context.states().leastEnd(PartitionId.METADATA);
+    long leastEnd = context.states().minEnd(PartitionId.METADATA);
     ClusterImage snapshot = snapshots.newest().orElse(ClusterImage.EMPTY);
     List<NodeId> founders = context.settings().voters();
     OpenedLog opened = openLog(context, leastEnd);
@@ -36,7 +36,8 @@ record StoredMetadata(OpenedLog opened, ClusterImage snapshot, VoterSets voters)
     try {
       if (snapshot.endOffset() < log.startOffset()) {
         throw new DiskException(
-            "the metadata log starts at %d, and the snapshot of what was before is missing or damaged"
+            ("the metadata log starts at offset %d, but the snapshot of the earlier records is"
+                    + " missing or corrupt")
                 .formatted(log.startOffset()));
       }
       mark(context);
@@ -45,13 +46,13 @@ record StoredMetadata(OpenedLog opened, ClusterImage snapshot, VoterSets voters)
           snapshot,
           VoterRecordReader.recovered(founders, snapshot, log, previousIncarnations::found));
     } catch (DiskException e) {
-      log.closeAsItIs();
-      if (e.passes() || e.unreadable().isPresent()) {
+      log.closeWithoutFlush();
+      if (e.isTransient() || e.unreadable().isPresent()) {
         throw e;
       }
-      StrayFolders.setAside(
+      StrayDirectories.setAside(
           context.disk(),
-          PartitionFolders.METADATA,
+          PartitionDirectories.METADATA,
           context.clock().plausibleWallMs(),
           String.valueOf(e.getMessage()));
     }
@@ -66,13 +67,14 @@ record StoredMetadata(OpenedLog opened, ClusterImage snapshot, VoterSets voters)
         .logOpener()
         .open(
             PartitionId.METADATA,
-            PartitionFolders.METADATA,
+            PartitionDirectories.METADATA,
             LogSettings.DEFAULT,
             new ReplicaState(stored.epoch(), stored.joinedEpoch()),
             leastEnd);
   }
 
   private static void mark(LoopContext context) {
-    PartitionFolders.mark(context.disk(), PartitionFolders.METADATA, PartitionId.METADATA.topic());
+    PartitionDirectories.mark(
+        context.disk(), PartitionDirectories.METADATA, PartitionId.METADATA.topic());
   }
 }

@@ -20,16 +20,16 @@ final class VoterRecordReader {
   private VoterRecordReader() {}
 
   /**
-   * The voter sets that this disk has, committed or not: that of the newest snapshot, or else the
-   * founders, and then those in the log.
+   * Returns the voter sets on this disk, committed or not: the set in the newest snapshot (or the
+   * founding voters), followed by the sets in the log.
    */
   static VoterSets recovered(List<NodeId> founders, ClusterImage snapshot, PartitionLog log) {
     return recovered(founders, snapshot, log, _ -> {});
   }
 
   /**
-   * As {@link #recovered(List, ClusterImage, PartitionLog)}; {@code spans} takes everything that is
-   * read.
+   * Like {@link #recovered(List, ClusterImage, PartitionLog)}, but also passes all batches read to
+   * {@code spans}.
    */
   static VoterSets recovered(
       List<NodeId> founders, ClusterImage snapshot, PartitionLog log, Consumer<BatchSpan> spans) {
@@ -45,19 +45,19 @@ final class VoterRecordReader {
   }
 
   /**
-   * The voters in a snapshot. A snapshot older than the first voter record has none; then they are
-   * the founders.
+   * Returns the voters in a snapshot, or the founding voters if the snapshot predates the first
+   * voter record.
    */
   static List<NodeId> named(ClusterImage snapshot, List<NodeId> founders) {
     return snapshot.voters().isEmpty() ? founders : snapshot.voters();
   }
 
-  /** The voter sets among copied batches. */
+  /** Returns the voter sets in replicated batches. */
   static List<VoterSets.Change> in(BatchSpan records) {
     var changes = new ArrayList<VoterSets.Change>();
     for (LogRecord record : LogRecord.in(records.bytes())) {
       ByteBuffer value = record.value().orElseThrow();
-      if (MetadataCodec.namesVoters(value)
+      if (MetadataCodec.changesVoters(value)
           && MetadataCodec.decode(value) instanceof MetadataRecord.VotersChanged named) {
         changes.add(new VoterSets.Change(record.offset(), named.voters()));
       }
@@ -65,7 +65,7 @@ final class VoterRecordReader {
     return changes;
   }
 
-  /** The voter sets among records that a leader appends from offset {@code base} on. */
+  /** Returns the voter sets in records that a leader appends starting at offset {@code base}. */
   static List<VoterSets.Change> in(List<MetadataRecord> records, long base) {
     var changes = new ArrayList<VoterSets.Change>();
     for (int i = 0; i < records.size(); i++) {

@@ -1,6 +1,6 @@
 /**
- * The metadata log on this node: its member of the quorum, snapshots, recovery, and the controller
- * while this node leads the quorum.
+ * The metadata log on this node: its quorum member, snapshots, recovery, and the controller while
+ * this node leads the quorum.
  */
 @NullMarked
 package io.dure.runtime.metadata;

@@ -20,7 +20,7 @@ import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaServices;
 import io.dure.runtime.settings.LogSettingsFactory;
 import io.dure.runtime.settings.NodeSettings;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.UnreadableFileRewrite;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,9 +31,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The replicas that the committed metadata assigns to this node, as far as one event loop owns
- * them: opens new ones, passes changes on, and deletes those that are assigned no longer. Accessed
- * only from that loop.
+ * Manages the replicas that the committed metadata assigns to this node and that one event loop
+ * owns: opens new replicas, applies changes, and deletes replicas that are no longer assigned.
+ * Accessed only from that loop.
  */
 final class AssignedReplicas {
   private static final long RETRY_MS = 1_000;
@@ -54,7 +54,9 @@ final class AssignedReplicas {
   private boolean closed;
 
   /**
-   * @param owned whether this loop owns a partition
+   * Creates an instance.
+   *
+   * @param owned tests whether this loop owns a partition
    */
   AssignedReplicas(
       ReplicaServices services,
@@ -70,44 +72,45 @@ final class AssignedReplicas {
     this.failed = new FailedReplicas(context, services.metadata());
     this.services = services;
     this.openQueue =
-        new ReplicaOpenQueue(context.loop(), context.settings().openedAtOnce(), this::openIfWanted);
+        new ReplicaOpenQueue(
+            context.loop(), context.settings().openBatchSize(), this::openIfWanted);
     this.removal =
         new ReplicaRemoval(
             context.disk(),
             context.states(),
             context.journal(),
-            context.folders(),
+            context.directories(),
             context.backgroundTasks(),
             context.loop());
   }
 
-  /** The replica; one that waits to be opened is opened now. */
+  /** Returns the replica, opening it immediately if it is queued. */
   Optional<ReplicaHost> host(PartitionId partition) {
     openQueue.openFirst(partition);
     return Optional.ofNullable(hosts.get(partition));
   }
 
-  /** The open replicas by their partitions. */
+  /** Returns the open replicas by partition. */
   Map<PartitionId, ReplicaHost> open() {
     return hosts;
   }
 
-  /** The replicas that wait to be opened. */
+  /** Returns the queue of replicas waiting to be opened. */
   ReplicaOpenQueue openQueue() {
     return openQueue;
   }
 
-  /** The replicas that the disk failed under. */
+  /** Returns the replicas that are offline after a disk failure. */
   FailedReplicas failed() {
     return failed;
   }
 
-  /** The newest committed image that was applied here. */
+  /** Returns the latest committed image applied on this loop. */
   ClusterImage image() {
     return image;
   }
 
-  /** The incarnation of this process; empty until it is registered. */
+  /** Returns the incarnation of this process, or empty until it is registered. */
   Optional<Incarnation> incarnation() {
     return incarnation;
   }
@@ -120,7 +123,7 @@ final class AssignedReplicas {
     ClusterImage older = incarnation.equals(before) ? image : ClusterImage.EMPTY;
     image = newer;
     if (before.isEmpty()) {
-      deleteUnassignedFolders(newer);
+      deleteUnassignedDirectories(newer);
     } else if (Identity.same(older, ClusterImage.EMPTY)) {
       // A delayed registration request can register this process again.
       hosts.values().forEach(host -> host.onRegistered(registered));
@@ -130,8 +133,8 @@ final class AssignedReplicas {
     }
     openQueue.begin();
     ClusterDelta delta = newer.changedSince(older);
-    delta.removedTopics().forEach(topic -> topic.partitions().forEach(this::dropIfHere));
-    // The settings in force for a topic depend on the brokers' settings, too.
+    delta.removedTopics().forEach(topic -> topic.partitions().forEach(this::dropIfPresent));
+    // The effective settings of a topic also depend on the broker settings.
     if (delta.brokerConfigsChanged()) {
       newer.topics().forEach(this::onTopic);
     } else {
@@ -140,8 +143,8 @@ final class AssignedReplicas {
   }
 
   /**
-   * Applies what differs from {@code older}: an election changes one partition of a topic that may
-   * have thousands.
+   * Applies only the partitions that differ from {@code older}, because an election changes one
+   * partition of a topic that may have thousands.
    */
   private void onChangedTopic(TopicImage topic, ClusterImage older) {
     List<PartitionImage> before =
@@ -160,12 +163,12 @@ final class AssignedReplicas {
   }
 
   /**
-   * Removes folders of partitions that were reassigned or deleted while this node was away. The
-   * image holds everything from before this node's registration, so a topic that it lacks is
-   * deleted. The folders of such topics are set aside nevertheless, in case the metadata is
+   * Removes the directories of partitions that were reassigned or deleted while this node was
+   * offline. The image contains everything before this node's registration, so a topic missing from
+   * it has been deleted. The directories of such topics are only set aside, in case the metadata is
    * incomplete.
    */
-  private void deleteUnassignedFolders(ClusterImage newer) {
+  private void deleteUnassignedDirectories(ClusterImage newer) {
     context
         .journal()
         .forgetIf(id ->
@@ -174,24 +177,26 @@ final class AssignedReplicas {
                     .partition(id)
                     .filter(partition -> partition.hasMember(context.settings().self()))
                     .isEmpty());
-    Set<String> wanted = new HashSet<>(Set.of(PartitionFolders.METADATA));
+    Set<String> wanted = new HashSet<>(Set.of(PartitionDirectories.METADATA));
     for (TopicImage topic : newer.topics()) {
       for (PartitionImage partition : topic.partitions()) {
         if (partition.hasMember(context.settings().self())) {
-          wanted.add(PartitionFolders.name(topic.name(), partition.id().index()));
+          wanted.add(PartitionDirectories.name(topic.name(), partition.id().index()));
         }
       }
     }
-    for (PartitionFolders.PartitionFolder partitionFolder :
-        PartitionFolders.allBut(wanted, context.disk())) {
-      if (!owned.test(partitionFolder.id())) {
+    for (PartitionDirectories.PartitionDirectory partitionDirectory :
+        PartitionDirectories.listExcept(wanted, context.disk())) {
+      if (!owned.test(partitionDirectory.id())) {
         continue;
       }
-      if (newer.topic(partitionFolder.id().topic()).isPresent()) {
-        removal.deleteUnopened(partitionFolder.folder(), partitionFolder.id());
+      if (newer.topic(partitionDirectory.id().topic()).isPresent()) {
+        removal.deleteUnopened(partitionDirectory.directory(), partitionDirectory.id());
       } else {
         removal.setAsideUnopened(
-            partitionFolder.folder(), partitionFolder.id(), context.clock().plausibleWallMs());
+            partitionDirectory.directory(),
+            partitionDirectory.id(),
+            context.clock().plausibleWallMs());
       }
     }
   }
@@ -202,24 +207,24 @@ final class AssignedReplicas {
 
   private LogSettings settingsOf(TopicImage topic) {
     NodeSettings node = context.settings();
-    TopicSettings inForce = TopicSettings.inForce(topic, image, node.self(), node.started());
+    TopicSettings effective = TopicSettings.effective(topic, image, node.self(), node.started());
     return LogSettingsFactory.withFormatsOf(
         image,
         LogSettingsFactory.topic(
-            inForce,
+            effective,
             topic.internal(),
-            inForce(
+            effective(
                 CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS,
                 Math.toIntExact(node.producerExpiryMs()))));
   }
 
   /**
-   * The value in force of a broker setting that may change while the broker runs.
+   * Returns the effective value of a dynamic broker setting.
    *
-   * @param started the value that the process was started with
+   * @param started the value at startup
    */
-  <T> T inForce(Setting<T> key, T started) {
-    return image.configs().inForce(context.settings().self(), key, started);
+  <T> T effective(Setting<T> key, T started) {
+    return image.configs().effective(context.settings().self(), key, started);
   }
 
   private void onPartition(TopicImage topic, PartitionImage partition, LogSettings settings) {
@@ -227,7 +232,7 @@ final class AssignedReplicas {
       return;
     }
     if (!partition.hasMember(context.settings().self())) {
-      dropIfHere(partition);
+      dropIfPresent(partition);
       return;
     }
     hostOf(topic, partition, settings)
@@ -246,20 +251,20 @@ final class AssignedReplicas {
   }
 
   /**
-   * Opens replicas again that the process had too many open files for, or that were closed to be
-   * recovered. Stops at the first that still cannot be opened.
+   * Reopens replicas that failed because of too many open files or were closed for recovery. Stops
+   * at the first replica that still cannot be opened.
    */
   void onTick(long nowMs) {
     if (nowMs < retryMs) {
       return;
     }
-    for (int i = 0; i < context.settings().openedAtOnce(); i++) {
+    for (int i = 0; i < context.settings().openBatchSize(); i++) {
       Optional<Partitions.Failure> next = failed.nextToRetry();
       if (next.isEmpty()) {
         return;
       }
       PartitionId partition = next.get().partition();
-      context.folders().release(next.get().folder(), partition);
+      context.directories().release(next.get().directory(), partition);
       newerTopicOf(partition).ifPresent(topic -> openIfWanted(partition, settingsOf(topic)));
       if (failed.contains(partition)) {
         retryMs = nowMs + RETRY_MS;
@@ -273,23 +278,23 @@ final class AssignedReplicas {
   }
 
   /**
-   * The replica, opened now if it was not. Empty if the disk failed under it, while the folder is
-   * still held by a deleted replica, and while other replicas are to be opened first.
+   * Returns the replica, opening it if necessary. Empty if its disk has failed, if its directory is
+   * still locked by a deleted replica, or if other replicas must be opened first.
    */
   private Optional<ReplicaHost> hostOf(
       TopicImage topic, PartitionImage partition, LogSettings settings) {
-    Optional<ReplicaHost> there = Optional.ofNullable(hosts.get(partition.id()));
-    if (there.isPresent() || failed.contains(partition.id())) {
-      return there;
+    Optional<ReplicaHost> existing = Optional.ofNullable(hosts.get(partition.id()));
+    if (existing.isPresent() || failed.contains(partition.id())) {
+      return existing;
     }
-    String folder = PartitionFolders.name(topic.name(), partition.id().index());
-    if (!openQueue.isDue(partition.id(), folder, settings)) {
-      return there;
+    String directory = PartitionDirectories.name(topic.name(), partition.id().index());
+    if (!openQueue.admitOrEnqueue(partition.id(), directory, settings)) {
+      return existing;
     }
-    if (!claim(folder, partition.id())) {
-      return there;
+    if (!claim(directory, partition.id())) {
+      return existing;
     }
-    Optional<ReplicaHost> opened = opened(folder, topic, partition, settings);
+    Optional<ReplicaHost> opened = opened(directory, topic, partition, settings);
     opened.ifPresent(host -> {
       hosts.put(partition.id(), host);
       producerMemory.onOpened(host.log().evictableProducers());
@@ -298,65 +303,66 @@ final class AssignedReplicas {
     return opened;
   }
 
-  private boolean claim(String folder, PartitionId partition) {
+  private boolean claim(String directory, PartitionId partition) {
     return context
-        .folders()
+        .directories()
         .claim(
-            folder,
+            directory,
             partition,
             context.loop(),
             () -> newerTopicOf(partition).ifPresent(this::onTopic));
   }
 
   /**
-   * Opens a replica. Returns nothing if the disk failed, or if the process has too many files open;
-   * in the latter case the replica is opened later. A full disk stops the node.
+   * Opens a replica. Returns empty if the disk failed or the process has too many open files; in
+   * the latter case opening is retried later. A full disk stops the node.
    */
   private Optional<ReplicaHost> opened(
-      String folder, TopicImage topic, PartitionImage partition, LogSettings settings) {
+      String directory, TopicImage topic, PartitionImage partition, LogSettings settings) {
     try {
       return Optional.of(
           UnreadableFileRewrite.opening(
-              context.disk(), () -> open(folder, topic, partition, settings)));
+              context.disk(), () -> open(directory, topic, partition, settings)));
     } catch (DiskException e) {
       if (e.isFull()) {
         throw e;
       }
       if (e.isOutOfFiles()) {
-        failed.addForNow(partition.id(), folder, String.valueOf(e.getMessage()));
+        failed.addTemporarily(partition.id(), directory, String.valueOf(e.getMessage()));
         return Optional.empty();
       }
-      failed.add(partition.id(), folder, String.valueOf(e.getMessage()));
+      failed.add(partition.id(), directory, String.valueOf(e.getMessage()));
       return Optional.empty();
     }
   }
 
   private ReplicaHost open(
-      String folder, TopicImage topic, PartitionImage partition, LogSettings settings) {
-    long leastEnd = context.states().leastEnd(partition.id());
-    PartitionFolders.clearForTopic(
-            context.disk(), folder, topic.id(), leastEnd > 0, context.clock().plausibleWallMs())
+      String directory, TopicImage topic, PartitionImage partition, LogSettings settings) {
+    long leastEnd = context.states().minEnd(partition.id());
+    PartitionDirectories.clearForTopic(
+            context.disk(), directory, topic.id(), leastEnd > 0, context.clock().plausibleWallMs())
         .map(old -> new PartitionId(old, partition.id().index()))
         .ifPresent(old -> context.states().forget(old, context.loop(), () -> {}));
     OpenedLog log =
         context
             .logOpener()
-            .open(partition.id(), folder, settings, context.states().of(partition.id()), leastEnd);
-    PartitionFolders.mark(context.disk(), folder, topic.id());
+            .open(
+                partition.id(), directory, settings, context.states().of(partition.id()), leastEnd);
+    PartitionDirectories.mark(context.disk(), directory, topic.id());
     return new ReplicaHost(partition, topic, incarnation.orElseThrow(), log, services, owner);
   }
 
   // ---- removal ----
 
-  private void dropIfHere(PartitionImage partition) {
+  private void dropIfPresent(PartitionImage partition) {
     openQueue
         .cancel(partition.id())
-        .ifPresent(folder -> removal.deleteUnopened(folder, partition.id()));
+        .ifPresent(directory -> removal.deleteUnopened(directory, partition.id()));
     ReplicaHost host = hosts.remove(partition.id());
     if (failed.contains(partition.id())) {
       failed
           .remove(partition.id())
-          .ifPresent(failure -> removal.delete(failure.folder(), failure.partition()));
+          .ifPresent(failure -> removal.delete(failure.directory(), failure.partition()));
     } else if (host != null) {
       drop(host);
     }
@@ -371,27 +377,31 @@ final class AssignedReplicas {
     }
     openQueue
         .cancelAll(id -> newer.partition(id).isEmpty())
-        .forEach((id, folder) -> removal.deleteUnopened(folder, id));
+        .forEach((id, directory) -> removal.deleteUnopened(directory, id));
     failed
         .removeIf(id -> newer.partition(id).isEmpty())
-        .forEach(failure -> context.folders().release(failure.folder(), failure.partition()));
+        .forEach(
+            failure -> context.directories().release(failure.directory(), failure.partition()));
   }
 
   private void drop(ReplicaHost host) {
     ticker.remove(host);
-    host.discard(() -> removal.delete(host.folder(), host.id()));
+    host.discard(() -> removal.delete(host.directory(), host.id()));
   }
 
-  /** Removes a replica that has closed itself. A caller may be iterating over the replicas. */
+  /**
+   * Removes a replica that has closed itself. Removal is deferred because a caller may be iterating
+   * over the replicas.
+   */
   void removeAtTurnEnd(ReplicaHost host) {
     ticker.remove(host);
     context.loop().atTurnEnd(() -> hosts.remove(host.id(), host));
   }
 
-  /** Closes all replicas, then runs {@code then}. Their files stay. */
+  /** Closes all replicas without deleting their files, then runs {@code then}. */
   void close(Runnable then) {
     closed = true;
-    // A clean stop must not make a replica look verified that no leader has matched.
+    // A clean shutdown must not make a replica appear verified if no leader has matched its log.
     boolean unverified =
         hosts.values().stream()
             .anyMatch(host -> host.assurance().isUnverified(host.id(), services.metadata()));
@@ -401,13 +411,13 @@ final class AssignedReplicas {
     var open = List.copyOf(hosts.values());
     hosts.clear();
     var left = new int[] {open.size() + 1};
-    Runnable oneLess =
+    Runnable countDown =
         () -> {
           if (--left[0] == 0) {
             then.run();
           }
         };
-    open.forEach(host -> host.close(oneLess));
-    oneLess.run();
+    open.forEach(host -> host.close(countDown));
+    countDown.run();
   }
 }

@@ -23,15 +23,18 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The coordinators that keep their state in partitions, by topic name. Tells them which partitions
- * this node leads. One object per event loop, accessed only from that loop.
+ * The coordinators that store their state in partitions, by topic name. Notifies them of the
+ * partitions that this node leads. There is one instance per event loop, accessed only from that
+ * loop.
  */
 public final class CoordinatorListeners {
   private final Map<String, LeadershipListener> byTopic;
-  private final Map<ReplicaHost, LeadershipListener> told = new HashMap<>();
+  private final Map<ReplicaHost, LeadershipListener> notified = new HashMap<>();
 
   /**
-   * @param byTopic shared by all loops
+   * Creates an instance.
+   *
+   * @param byTopic the listeners, shared by all loops
    */
   public CoordinatorListeners(ConcurrentHashMap<String, LeadershipListener> byTopic) {
     this.byTopic = byTopic;
@@ -39,38 +42,38 @@ public final class CoordinatorListeners {
 
   void opened(ReplicaHost host, int epoch, ProducerAdmission admission) {
     LeadershipListener listener = byTopic.get(host.topicName());
-    if (listener != null && told.putIfAbsent(host, listener) == null) {
+    if (listener != null && notified.putIfAbsent(host, listener) == null) {
       listener.opened(host.id(), epoch, new Led(host, admission, epoch));
     }
   }
 
   void resigned(ReplicaHost host, int epoch) {
-    LeadershipListener listener = told.remove(host);
+    LeadershipListener listener = notified.remove(host);
     if (listener != null) {
       listener.resigned(host.id(), epoch);
     }
   }
 
   void markerCommitted(ReplicaHost host, TxnMarker marker, long offset) {
-    LeadershipListener listener = told.get(host);
+    LeadershipListener listener = notified.get(host);
     if (listener != null) {
       listener.markerCommitted(host.id(), marker, offset);
     }
   }
 
   void tick(long nowMs) {
-    if (told.isEmpty()) {
+    if (notified.isEmpty()) {
       return;
     }
-    for (ReplicaHost host : List.copyOf(told.keySet())) {
-      LeadershipListener listener = told.get(host);
+    for (ReplicaHost host : List.copyOf(notified.keySet())) {
+      LeadershipListener listener = notified.get(host);
       if (listener != null) {
         listener.tick(host.id(), nowMs);
       }
     }
   }
 
-  /** A partition while this node leads {@code epoch}. */
+  /** A view of a partition that is valid while this node leads {@code epoch}. */
   private record Led(ReplicaHost host, ProducerAdmission admission, int epoch)
       implements LedPartition {
     @Override
@@ -110,10 +113,10 @@ public final class CoordinatorListeners {
     }
 
     @Override
-    public Optional<AppendOutcome.Refused> transactionalRefusal(
+    public Optional<AppendOutcome.Rejected> transactionalRejection(
         long producerId, short producerEpoch, VerificationGuard guard) {
       return new TransactionalAppends(host, admission)
-          .refusal(epoch, producerId, producerEpoch, guard);
+          .rejection(epoch, producerId, producerEpoch, guard);
     }
 
     @Override

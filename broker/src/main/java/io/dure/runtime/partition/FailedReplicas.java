@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas of one event loop that the disk failed under. They are out of use until the process
- * is started again, because it is unknown what their files hold. Two kinds are here only for a
- * while: replicas that could not be opened because the process had too many files open, and those
- * that are closed and opened again to recover a damaged log.
+ * The replicas of one event loop that are offline after a disk failure. They stay offline until the
+ * process restarts, because the state of their files is unknown. Two kinds are offline only
+ * temporarily: replicas that could not be opened because of too many open files, and replicas that
+ * are reopened to recover a corrupt log.
  *
- * <p>While the image names one of them as leader, this node keeps asking the controller for another
- * leader. Accessed only from the event loop.
+ * <p>While the image lists one of these replicas as leader, this node keeps requesting a new leader
+ * from the controller. Accessed only from the event loop.
  */
 final class FailedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(FailedReplicas.class);
@@ -42,45 +42,50 @@ final class FailedReplicas {
     this.metadata = metadata;
   }
 
-  void add(PartitionId partition, String folder, String reason) {
-    LOG.error(
-        "the replica in {} is out of use until this node is started again: {}", folder, reason);
-    failures.put(partition, new Partitions.Failure(partition, folder, reason));
+  void add(PartitionId partition, String directory, String reason) {
+    LOG.error("the replica in {} is offline until this broker is restarted: {}", directory, reason);
+    failures.put(partition, new Partitions.Failure(partition, directory, reason));
   }
 
-  /** Adds a replica that can be opened when the process has fewer files open. */
-  void addForNow(PartitionId partition, String folder, String reason) {
+  /** Adds a replica that can be opened once the process has fewer open files. */
+  void addTemporarily(PartitionId partition, String directory, String reason) {
     if (!retried.equals(Optional.of(partition))) {
-      LOG.error("the replica in {} is out of use for now: {}", folder, reason);
+      LOG.error("the replica in {} is temporarily offline: {}", directory, reason);
     }
-    failures.put(partition, new Partitions.Failure(partition, folder, reason));
+    failures.put(partition, new Partitions.Failure(partition, directory, reason));
     toRetry.add(partition);
   }
 
-  /** Adds a replica that is opened again once its log is closed, see {@link #retry}. */
-  void addDamaged(PartitionId partition, String folder, String reason) {
-    LOG.error("the log in {} is damaged and is recovered from there on: {}", folder, reason);
-    failures.put(partition, new Partitions.Failure(partition, folder, reason));
-  }
-
-  /** The replica is out of use until its directory is set aside; see {@link #retry}. */
-  void addSetAside(PartitionId partition, String folder, String reason) {
+  /** Adds a replica that is reopened once its log is closed, see {@link #retry}. */
+  void addDamaged(PartitionId partition, String directory, String reason) {
     LOG.error(
-        "acknowledged records of {} are lost: {}. This broker may hold the last copy, and sets its"
-            + " directory aside; copy it if you need these records",
-        folder,
+        "the log in {} is corrupt and will be recovered from the point of corruption: {}",
+        directory,
         reason);
-    failures.put(partition, new Partitions.Failure(partition, folder, reason));
+    failures.put(partition, new Partitions.Failure(partition, directory, reason));
   }
 
-  /** The replica can be opened, unless it was forgotten meanwhile. */
+  /** Adds a replica that is offline until its directory has been set aside; see {@link #retry}. */
+  void addSetAside(PartitionId partition, String directory, String reason) {
+    LOG.error(
+        "acknowledged records of {} have been lost: {}. This broker may have the last copy"
+            + " and is setting its directory aside; back it up if you need these records",
+        directory,
+        reason);
+    failures.put(partition, new Partitions.Failure(partition, directory, reason));
+  }
+
+  /** Allows the replica to be reopened, unless it has been removed in the meantime. */
   void retry(PartitionId partition) {
     if (failures.containsKey(partition)) {
       toRetry.add(partition);
     }
   }
 
-  /** Removes one of the replicas of {@link #addForNow}, for another attempt to open it. */
+  /**
+   * Removes one of the replicas added by {@link #addTemporarily}, so that opening it can be
+   * retried.
+   */
   Optional<Partitions.Failure> nextToRetry() {
     if (toRetry.isEmpty()) {
       return Optional.empty();
@@ -98,13 +103,13 @@ final class FailedReplicas {
     return Optional.ofNullable(failures.get(partition));
   }
 
-  /** Forgets a replica that is not assigned to this node any more. */
+  /** Removes a replica that is no longer assigned to this node. */
   Optional<Partitions.Failure> remove(PartitionId partition) {
     toRetry.remove(partition);
     return Optional.ofNullable(failures.remove(partition));
   }
 
-  /** Forgets the replicas of deleted topics, and returns them. */
+  /** Removes and returns the replicas of deleted topics. */
   List<Partitions.Failure> removeIf(Predicate<PartitionId> gone) {
     List<Partitions.Failure> removed =
         failures.values().stream().filter(failure -> gone.test(failure.partition())).toList();

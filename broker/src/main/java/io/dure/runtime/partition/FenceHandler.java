@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Handles the controller's fence requests for the replicas of one event loop. The answers of one
- * turn of the loop are sent in one message. Accessed only from that loop.
+ * Handles the controller's fence requests for the replicas of one event loop. All responses of one
+ * loop turn are sent in a single message. Accessed only from that loop.
  */
 final class FenceHandler {
   private final LoopContext context;
   private final AssignedReplicas assigned;
-  private final Map<FenceRequest, List<PeerMessage.FencedAt>> answers = new LinkedHashMap<>();
+  private final Map<FenceRequest, List<PeerMessage.FencedAt>> responses = new LinkedHashMap<>();
   private int newestController = -1;
 
   FenceHandler(LoopContext context, AssignedReplicas assigned) {
@@ -26,9 +26,9 @@ final class FenceHandler {
   }
 
   /**
-   * Fences the replicas. Unknown partitions are skipped, and the controller asks again. Requests of
-   * an older controller are ignored: that controller would not finish the election, and the current
-   * one would not notice it.
+   * Fences the replicas. Unknown partitions are skipped, and the controller retries them. Requests
+   * from an older controller are ignored, because that controller would not finish the election and
+   * the current one would be unaware of it.
    */
   void onFence(NodeId from, int controllerEpoch, List<PeerMessage.FenceOf> partitions) {
     if (controllerEpoch < newestController) {
@@ -41,7 +41,7 @@ final class FenceHandler {
       if (host != null) {
         host.onFence(request, each.epoch());
       } else if (assigned.failed().contains(each.partition())) {
-        refuse(request, each);
+        reject(request, each);
       } else {
         assigned
             .openQueue()
@@ -51,34 +51,34 @@ final class FenceHandler {
   }
 
   /**
-   * Tells an election that the disk has failed under the replica, so that it will never answer. A
-   * fence of the partition's current epoch is not answered: the controller sends it to find out
-   * whether the replica works, and takes silence for no.
+   * Reports to an election that the replica's disk has failed, so that the replica will never
+   * respond. A fence for the partition's current epoch gets no response: the controller uses it to
+   * probe the replica, and treats silence as failure.
    */
-  private void refuse(FenceRequest request, PeerMessage.FenceOf fence) {
+  private void reject(FenceRequest request, PeerMessage.FenceOf fence) {
     assigned
         .image()
         .partition(fence.partition())
         .filter(partition -> fence.epoch() > partition.epoch())
-        .ifPresent(partition -> answer(request, PeerMessage.FencedAt.diskFailed(partition.id())));
+        .ifPresent(partition -> respond(request, PeerMessage.FencedAt.diskFailed(partition.id())));
   }
 
-  void answer(FenceRequest request, PeerMessage.FencedAt answer) {
-    if (answers.isEmpty()) {
-      context.loop().atTurnEnd(this::sendAnswers);
+  void respond(FenceRequest request, PeerMessage.FencedAt response) {
+    if (responses.isEmpty()) {
+      context.loop().atTurnEnd(this::sendResponses);
     }
-    answers.computeIfAbsent(request, _ -> new ArrayList<>()).add(answer);
+    responses.computeIfAbsent(request, _ -> new ArrayList<>()).add(response);
   }
 
   /**
-   * Sends the answers that wait. To be called before a newer image is applied, as each answer
-   * describes a replica under the image whose end it carries.
+   * Sends the queued responses. Must be called before a newer image is applied, because each
+   * response describes a replica as of the image whose end offset it carries.
    */
-  void sendAnswers() {
+  void sendResponses() {
     assigned
         .incarnation()
         .ifPresent(incarnation ->
-            answers.forEach((request, fenced) ->
+            responses.forEach((request, fenced) ->
                 context
                     .sender()
                     .send(
@@ -88,6 +88,6 @@ final class FenceHandler {
                             incarnation,
                             assigned.image().endOffset(),
                             fenced))));
-    answers.clear();
+    responses.clear();
   }
 }

@@ -10,19 +10,22 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Tells the controller the size and write rate of the partitions that one event loop leads. It goes
- * through all partitions, some of them every second, and reports those that have changed clearly.
- * Accessed only from that loop.
+ * Reports the size and write rate of the partitions led by one event loop to the controller. It
+ * scans all partitions in rounds, a subset every second, and reports those that have changed
+ * significantly. Accessed only from that loop.
  *
- * <p>Reports are not acknowledged, and a new controller knows none. So all partitions are reported
- * in the 1st, 2nd, 4th, 8th, 16th and 32nd round under the same controller, and in every 32nd round
- * from then on. A lost report is repeated after as many rounds as the controller had been active,
- * or after 32.
+ * <p>Reports are not acknowledged, and a new controller starts without any. All partitions are
+ * therefore reported in the 1st, 2nd, 4th, 8th, 16th and 32nd round under the same controller, and
+ * in every 32nd round after that. A lost report is thus repeated after as many rounds as the
+ * controller had been active, and after at most 32.
  */
 final class LoadReporter {
   private static final long PERIOD_MS = 1_000;
 
-  /** With more partitions a round takes longer. A message about so many has 18 kB. */
+  /**
+   * The maximum number of partitions per period; with more partitions a round takes longer. A full
+   * message is 18 kB.
+   */
   private static final int MAX_PER_PERIOD = 500;
 
   private static final int MAX_ROUNDS_BETWEEN = 32;
@@ -30,7 +33,7 @@ final class LoadReporter {
   private final ReplicaServices services;
   private final Supplier<Collection<ReplicaHost>> hosts;
   private final long roundMs;
-  private final long everyMs;
+  private final long intervalMs;
   private List<ReplicaHost> round = List.of();
   private int roundAt;
   private int rounds;
@@ -38,23 +41,25 @@ final class LoadReporter {
   private long nextMs;
 
   /**
-   * @param roundMs duration of a round, unless there are too many partitions
+   * Creates the reporter.
+   *
+   * @param roundMs the duration of a round, unless there are too many partitions
    */
   LoadReporter(ReplicaServices services, Supplier<Collection<ReplicaHost>> hosts, long roundMs) {
     this.services = services;
     this.hosts = hosts;
     this.roundMs = roundMs;
-    this.everyMs = Math.min(PERIOD_MS, Math.max(1, roundMs / 10));
+    this.intervalMs = Math.min(PERIOD_MS, Math.max(1, roundMs / 10));
   }
 
   void onTick(long nowMs) {
     if (nowMs < nextMs) {
       return;
     }
-    nextMs = nowMs + everyMs;
+    nextMs = nowMs + intervalMs;
     beginRoundIfDue();
     var changed = new ArrayList<PeerMessage.LoadOf>();
-    int share = (int) (round.size() * everyMs / roundMs) + 1;
+    int share = (int) (round.size() * intervalMs / roundMs) + 1;
     int until = Math.min(round.size(), roundAt + Math.min(share, MAX_PER_PERIOD));
     for (; roundAt < until; roundAt++) {
       ReplicaHost host = round.get(roundAt);
@@ -92,7 +97,7 @@ final class LoadReporter {
       return;
     }
     long bytes = host.log().sizeBytes();
-    if (reportsAll() || load.isNews(bytes)) {
+    if (reportsAll() || load.hasChangedSignificantly(bytes)) {
       changed.add(new PeerMessage.LoadOf(host.id(), bytes, load.bytesPerSecond()));
       load.onReported(bytes);
     }

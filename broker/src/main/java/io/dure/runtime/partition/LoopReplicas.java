@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The replicas of one event loop, with everything that they share: passes images, messages of peers
- * and ticks on to them. Accessed only from that loop.
+ * The replicas of one event loop and their shared services. Dispatches images, peer messages and
+ * ticks to the replicas. Accessed only from that loop.
  */
 public final class LoopReplicas {
   private final LoopContext context;
@@ -48,8 +48,10 @@ public final class LoopReplicas {
   private boolean closed;
 
   /**
+   * Creates an instance.
+   *
    * @param loops the number of loops among which the node's partitions are divided
-   * @param owned whether this loop owns a partition
+   * @param owned tests whether this loop owns a partition
    */
   public LoopReplicas(
       LoopContext context,
@@ -115,18 +117,21 @@ public final class LoopReplicas {
   }
 
   long compactionCheckMs() {
-    return assigned.inForce(
+    return assigned.effective(
         StorageKeys.COMPACTION_CHECK_MS, context.settings().compactionCheckMs());
   }
 
   // ---- the replicas ----
 
-  /** The replica of a partition, opened now if it waits to be; empty if there is none. */
+  /**
+   * Returns the replica of a partition, opening it immediately if it is queued. Empty if there is
+   * no local replica.
+   */
   public Optional<ReplicaHost> host(PartitionId partition) {
     return assigned.host(partition);
   }
 
-  /** All open replicas. */
+  /** Returns all open replicas. */
   public Collection<ReplicaHost> hosts() {
     return assigned.open().values();
   }
@@ -140,18 +145,19 @@ public final class LoopReplicas {
   /**
    * Applies a committed image.
    *
-   * @param incarnation of this process; nothing happens until it is registered in the image
+   * @param incarnation the incarnation of this process; the image is ignored until the process is
+   *     registered
    */
   public void onImage(ClusterImage newer, Optional<Incarnation> incarnation) {
     if (closed || incarnation.isEmpty()) {
       return;
     }
-    fences.sendAnswers();
+    fences.sendResponses();
     assigned.onImage(newer, incarnation.get());
   }
 
   public void onReplication(NodeId from, PeerMessage.Replication message) {
-    assigned.openQueue().hurryIfFew(message.partition());
+    assigned.openQueue().tryOpenEarly(message.partition());
     ReplicaHost host = assigned.open().get(message.partition());
     if (host != null) {
       host.onMessage(from, message.message());
@@ -165,7 +171,7 @@ public final class LoopReplicas {
   public void onLogStart(NodeId from, PeerMessage.LogStart message) {
     ReplicaHost host = assigned.open().get(message.partition());
     if (host != null) {
-      host.start().onTold(from, message);
+      host.start().onLogStartReceived(from, message);
     }
   }
 
@@ -173,7 +179,10 @@ public final class LoopReplicas {
     hosts().forEach(host -> host.onPeerConnected(peer));
   }
 
-  /** The process of a peer has ended. Appends that cannot be committed without it fail now. */
+  /**
+   * Handles the exit of a peer's process. Appends that cannot be committed without that peer fail
+   * immediately.
+   */
   public void onPeerGone() {
     ticker.tickAllBusy(context.clock().nowMs());
   }
@@ -195,14 +204,14 @@ public final class LoopReplicas {
     context.loop().schedule(ReplicaServices.TICK_MS, this::tick);
   }
 
-  /** Closes all replicas, then runs {@code then}. Their files stay. */
+  /** Closes all replicas without deleting their files, then runs {@code then}. */
   public void close(Runnable then) {
     closed = true;
     ticker.clear();
     assigned.close(then);
   }
 
-  /** Passes what happens to a replica to the parts of the loop that it concerns. */
+  /** Dispatches replica events to the relevant components of the loop. */
   private final class Callbacks implements ReplicaHost.Owner {
     @Override
     public void onBusy(ReplicaHost host) {
@@ -231,7 +240,7 @@ public final class LoopReplicas {
 
     @Override
     public void onFenced(ReplicaHost.FenceRequest request, PeerMessage.FencedAt response) {
-      fences.answer(request, response);
+      fences.respond(request, response);
     }
 
     @Override
@@ -240,25 +249,25 @@ public final class LoopReplicas {
     }
 
     @Override
-    public void lookForDamage(ReplicaHost host, long offset) {
-      scrubber.lookAt(host, offset);
+    public void requestScrub(ReplicaHost host, long offset) {
+      scrubber.prioritize(host, offset);
     }
 
     @Override
     public void onFailed(ReplicaHost host, DiskException why) {
-      failed().add(host.id(), host.folder(), String.valueOf(why.getMessage()));
+      failed().add(host.id(), host.directory(), String.valueOf(why.getMessage()));
       assigned.removeAtTurnEnd(host);
     }
 
     @Override
     public void onDamaged(ReplicaHost host, DiskException why) {
-      failed().addDamaged(host.id(), host.folder(), String.valueOf(why.getMessage()));
+      failed().addDamaged(host.id(), host.directory(), String.valueOf(why.getMessage()));
       assigned.removeAtTurnEnd(host);
     }
 
     @Override
     public void onCommittedRecordsLost(ReplicaHost host, String reason) {
-      failed().addSetAside(host.id(), host.folder(), reason);
+      failed().addSetAside(host.id(), host.directory(), reason);
       assigned.removeAtTurnEnd(host);
     }
 

@@ -13,7 +13,7 @@ import io.dure.runtime.partition.append.TransactionalAppends;
 import io.dure.runtime.partition.read.PartitionReads;
 import io.dure.runtime.partition.replica.CommitWatchers;
 import io.dure.runtime.partition.replica.ReplicaHost;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,36 +25,41 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * {@link Partitions} over the event loops of one node: passes each call to the loop that owns the
- * partition. Callable from any thread.
+ * Implements {@link Partitions} over the event loops of one node by routing each call to the loop
+ * that owns the partition. Callable from any thread.
  */
 public final class PartitionRouter implements Partitions {
-  private final List<LoopReplicas> shards;
+  private final List<LoopReplicas> replicasByLoop;
   private final MetadataView metadata;
   private final ConcurrentHashMap<String, LeadershipListener> listeners;
 
   public PartitionRouter(
-      List<LoopReplicas> shards,
+      List<LoopReplicas> replicasByLoop,
       MetadataView metadata,
       ConcurrentHashMap<String, LeadershipListener> listeners) {
-    this.shards = shards;
+    this.replicasByLoop = replicasByLoop;
     this.metadata = metadata;
     this.listeners = listeners;
   }
 
-  /** The index of the loop that owns a partition. It depends on nothing but the arguments. */
+  /**
+   * Returns the index of the loop that owns a partition. The result depends only on the arguments.
+   */
   public static int loopOf(PartitionId partition, int loops) {
     return loops == 1 ? 0 : Math.floorMod((partition.hashCode() * 0x9E3779B9) >>> 7, loops);
   }
 
-  private LoopReplicas shardOf(PartitionId partition) {
-    return shards.get(loopOf(partition, shards.size()));
+  private LoopReplicas ownerOf(PartitionId partition) {
+    return replicasByLoop.get(loopOf(partition, replicasByLoop.size()));
   }
 
-  /** Runs {@code found} with this node's replica, or else {@code absent}, on the owning loop. */
+  /**
+   * Runs {@code found} with the local replica, or {@code absent} if there is no such replica, on
+   * the owning loop.
+   */
   private void onReplica(
       PartitionId partition, BiConsumer<LoopReplicas, ReplicaHost> found, Runnable absent) {
-    LoopReplicas loop = shardOf(partition);
+    LoopReplicas loop = ownerOf(partition);
     loop.loop()
         .run(() -> loop.host(partition).ifPresentOrElse(host -> found.accept(loop, host), absent));
   }
@@ -63,7 +68,7 @@ public final class PartitionRouter implements Partitions {
     return new TransactionalAppends(host, loop.producerAdmission());
   }
 
-  /** The leader that the image names. */
+  /** Returns the leader according to the image. */
   private Optional<Leadership> leaderOf(PartitionId partition) {
     return metadata
         .image()
@@ -71,7 +76,7 @@ public final class PartitionRouter implements Partitions {
         .flatMap(p -> p.leader().map(leader -> new Leadership(leader, p.epoch())));
   }
 
-  /** The error for a partition of which this node has no open replica. */
+  /** Returns the error for a partition that has no open replica on this node. */
   private WireError absent(PartitionId partition) {
     return metadata.image().partition(partition).isPresent()
         ? WireError.NOT_LEADER_OR_FOLLOWER
@@ -96,11 +101,14 @@ public final class PartitionRouter implements Partitions {
                     () ->
                         new PartitionAppends(host, loop.producerAdmission())
                             .append(batches, leaderEpoch, guard, deadlineMs, caller, done)),
-        () -> Loop.reply(caller, done, refusedAbsent(partition)));
+        () -> Loop.reply(caller, done, rejectedAbsent(partition)));
   }
 
-  private AppendOutcome.Refused refusedAbsent(PartitionId partition) {
-    return new AppendOutcome.Refused(absent(partition), "no replica here", leaderOf(partition));
+  private AppendOutcome.Rejected rejectedAbsent(PartitionId partition) {
+    return new AppendOutcome.Rejected(
+        absent(partition),
+        "this broker does not host a replica of the partition",
+        leaderOf(partition));
   }
 
   @Override
@@ -119,8 +127,10 @@ public final class PartitionRouter implements Partitions {
             Loop.reply(
                 caller,
                 done,
-                new Preparation.Refused(
-                    absent(partition), "no replica here", leaderOf(partition))));
+                new Preparation.Rejected(
+                    absent(partition),
+                    "this broker does not host a replica of the partition",
+                    leaderOf(partition))));
   }
 
   @Override
@@ -140,7 +150,7 @@ public final class PartitionRouter implements Partitions {
                     () ->
                         transactions(loop, host)
                             .appendMarker(marker, leaderEpoch, deadlineMs, caller, done)),
-        () -> Loop.reply(caller, done, refusedAbsent(partition)));
+        () -> Loop.reply(caller, done, rejectedAbsent(partition)));
   }
 
   @Override
@@ -152,36 +162,36 @@ public final class PartitionRouter implements Partitions {
           long wallMs = loop.context().clock().plausibleWallMs();
           Loop.reply(caller, done, new ProducersOutcome.Found(host.log().producerStates(wallMs)));
         },
-        () -> Loop.reply(caller, done, new ProducersOutcome.Refused(absent(partition))));
+        () -> Loop.reply(caller, done, new ProducersOutcome.Rejected(absent(partition))));
   }
 
   @Override
-  public void copies(Executor caller, Consumer<List<Copy>> done) {
+  public void listReplicas(Executor caller, Consumer<List<LocalReplica>> done) {
     gather(
         0,
         new ArrayList<>(),
-        (loop, found) -> loop.hosts().forEach(host -> found.add(copy(host))),
+        (loop, found) -> loop.hosts().forEach(host -> found.add(localReplica(host))),
         caller,
         done);
   }
 
-  private static Copy copy(ReplicaHost host) {
+  private static LocalReplica localReplica(ReplicaHost host) {
     long lag = Math.max(0, host.partition().highWatermark() - host.log().endOffset());
-    return new Copy(host.id(), host.log().sizeBytes(), lag);
+    return new LocalReplica(host.id(), host.log().sizeBytes(), lag);
   }
 
-  /** Collects results on one loop after the other, from {@code index} on. */
+  /** Collects results from each loop in turn, starting at {@code index}. */
   private <T> void gather(
       int index,
       List<T> found,
       BiConsumer<LoopReplicas, List<T>> collect,
       Executor caller,
       Consumer<List<T>> done) {
-    if (index == shards.size()) {
+    if (index == replicasByLoop.size()) {
       Loop.reply(caller, done, List.copyOf(found));
       return;
     }
-    LoopReplicas loop = shards.get(index);
+    LoopReplicas loop = replicasByLoop.get(index);
     loop.loop()
         .execute(() -> {
           collect.accept(loop, found);
@@ -197,13 +207,15 @@ public final class PartitionRouter implements Partitions {
   private static void addFailures(LoopReplicas loop, List<Failure> found) {
     loop.failed().all().forEach(found::add);
     for (ReplicaHost host : loop.hosts()) {
-      String directory = PartitionFolders.name(host.topicName(), host.id().index());
-      lacks(host).ifPresent(why -> found.add(new Failure(host.id(), directory, why)));
+      String directory = PartitionDirectories.name(host.topicName(), host.id().index());
+      missingRecordsReason(host)
+          .ifPresent(why -> found.add(new Failure(host.id(), directory, why)));
     }
   }
 
   @Override
-  public void holding(PartitionId partition, Executor caller, Consumer<Optional<Holding>> done) {
+  public void describeLog(
+      PartitionId partition, Executor caller, Consumer<Optional<LogSummary>> done) {
     onReplica(
         partition,
         (loop, host) -> Loop.reply(caller, done, Optional.of(holding(host))),
@@ -211,26 +223,27 @@ public final class PartitionRouter implements Partitions {
             Loop.reply(
                 caller,
                 done,
-                shardOf(partition).failed().find(partition).map(PartitionRouter::nothing)));
+                ownerOf(partition).failed().find(partition).map(PartitionRouter::offlineState)));
   }
 
-  private static Holding holding(ReplicaHost host) {
+  private static LogSummary holding(ReplicaHost host) {
     EpochHistory history = host.history();
-    return new Holding(
+    return new LogSummary(
         JoinedEpoch.last(host.replica().state().joinedEpoch()),
         history.lastEpoch(),
         host.log().startOffset(),
         history.end(),
         host.log().sizeBytes(),
-        lacks(host));
+        missingRecordsReason(host));
   }
 
-  /** The state of a replica that the disk failed under. */
-  private static Holding nothing(Failure failure) {
-    return new Holding(-1, -1, -1, -1, 0, Optional.of("its disk has failed: " + failure.reason()));
+  /** Returns the state of a replica whose disk has failed. */
+  private static LogSummary offlineState(Failure failure) {
+    return new LogSummary(
+        -1, -1, -1, -1, 0, Optional.of("its disk has failed: " + failure.reason()));
   }
 
-  private static Optional<String> lacks(ReplicaHost host) {
+  private static Optional<String> missingRecordsReason(ReplicaHost host) {
     return host.incomplete()
         .map(why -> "incomplete: " + why)
         .or(() ->
@@ -261,7 +274,7 @@ public final class PartitionRouter implements Partitions {
             Loop.reply(
                 caller,
                 done,
-                new ReadOutcome.Refused(absent(partition), leaderOf(partition), -1, -1)));
+                new ReadOutcome.Rejected(absent(partition), leaderOf(partition), -1, -1)));
   }
 
   @Override
@@ -277,7 +290,7 @@ public final class PartitionRouter implements Partitions {
   private void watch(ReplicaHost host, CommitWatchers.Entry entry) {
     if (entry.isDue(host.partition().highWatermark(), host.lastStable())
         || (!host.partition().leads()
-            && !host.clients().leaderChange().isOnForDeposed()
+            && !host.clients().leaderChange().isInProgressForDeposedLeader()
             && !metadata.isMinority())) {
       entry.wake();
     } else {
@@ -299,10 +312,10 @@ public final class PartitionRouter implements Partitions {
             host.start().delete(offset, deadlineMs, caller, done);
           } else {
             Loop.reply(
-                caller, done, new DeleteOutcome.Refused(WireError.NOT_LEADER_OR_FOLLOWER, -1));
+                caller, done, new DeleteOutcome.Rejected(WireError.NOT_LEADER_OR_FOLLOWER, -1));
           }
         },
-        () -> Loop.reply(caller, done, new DeleteOutcome.Refused(absent(partition), -1)));
+        () -> Loop.reply(caller, done, new DeleteOutcome.Rejected(absent(partition), -1)));
   }
 
   @Override
@@ -323,13 +336,13 @@ public final class PartitionRouter implements Partitions {
                 outcome -> Loop.reply(caller, done, outcome)),
         () ->
             Loop.reply(
-                caller, done, new LocateOutcome.Refused(absent(partition), leaderOf(partition))));
+                caller, done, new LocateOutcome.Rejected(absent(partition), leaderOf(partition))));
   }
 
   @Override
   public void listen(String topicName, LeadershipListener listener) {
     listeners.put(topicName, listener);
-    for (LoopReplicas loopReplicas : shards) {
+    for (LoopReplicas loopReplicas : replicasByLoop) {
       loopReplicas
           .loop()
           .run(() ->

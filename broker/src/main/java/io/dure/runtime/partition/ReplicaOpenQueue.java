@@ -11,74 +11,83 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Replicas that one event loop has still to open. Opening one takes a fraction of a millisecond,
- * but a new topic or a restarted node may have thousands. So the loop opens a few at a time and
- * does other work in between. A replica that is needed earlier is opened at once. Accessed only
- * from that loop.
+ * The replicas that one event loop has yet to open. Opening a replica takes a fraction of a
+ * millisecond, but a new topic or a restarted node may have thousands, so the loop opens them in
+ * small batches between other work. A replica that is needed earlier is opened immediately.
+ * Accessed only from that loop.
  */
 final class ReplicaOpenQueue {
   private static final long PAUSE_MS = 1;
 
   /**
-   * @param then runs when the replica is open
+   * A queued replica.
+   *
+   * @param then runs once the replica is open
    */
-  private record Waiting(String folder, LogSettings settings, Runnable then) {}
+  private record QueuedReplica(String directory, LogSettings settings, Runnable then) {}
 
   private final Loop loop;
-  private final int atOnce;
+  private final int batchSize;
   private final BiConsumer<PartitionId, LogSettings> open;
-  private final SequencedMap<PartitionId, Waiting> waiting = new LinkedHashMap<>();
+  private final SequencedMap<PartitionId, QueuedReplica> waiting = new LinkedHashMap<>();
   private int left;
   private int spare;
   private boolean scheduled;
 
   /**
-   * @param atOnce how many replicas are opened before the loop does other work
-   * @param open opens the replica, if it is still assigned to this node
+   * Creates the queue.
+   *
+   * @param batchSize the number of replicas opened before the loop does other work
+   * @param open opens the replica if it is still assigned to this node
    */
-  ReplicaOpenQueue(Loop loop, int atOnce, BiConsumer<PartitionId, LogSettings> open) {
+  ReplicaOpenQueue(Loop loop, int batchSize, BiConsumer<PartitionId, LogSettings> open) {
     this.loop = loop;
-    this.atOnce = atOnce;
+    this.batchSize = batchSize;
     this.open = open;
   }
 
-  /** To be called before a newer image is applied, which may assign more replicas. */
+  /**
+   * Starts a new batch. Must be called before a newer image, which may assign more replicas, is
+   * applied.
+   */
   void begin() {
     if (waiting.isEmpty()) {
-      left = atOnce;
-      spare = atOnce;
+      left = batchSize;
+      spare = batchSize;
     }
   }
 
   /**
-   * Whether the caller shall open the replica now. Otherwise it waits in the queue, and {@code
-   * open} is called in a later turn.
+   * Returns true if the caller should open the replica now. Otherwise queues the replica, and
+   * {@code open} is called in a later turn.
    */
-  boolean isDue(PartitionId partition, String folder, LogSettings settings) {
-    Waiting there = waiting.get(partition);
-    if (there == null && left > 0) {
+  boolean admitOrEnqueue(PartitionId partition, String directory, LogSettings settings) {
+    QueuedReplica queued = waiting.get(partition);
+    if (queued == null && left > 0) {
       left--;
       return true;
     }
-    waiting.put(partition, new Waiting(folder, settings, there == null ? () -> {} : there.then()));
+    waiting.put(
+        partition,
+        new QueuedReplica(directory, settings, queued == null ? () -> {} : queued.then()));
     schedule();
     return false;
   }
 
-  /** Opens the replica now if it waits in the queue. */
+  /** Opens the replica immediately if it is queued. */
   void openFirst(PartitionId partition) {
-    Waiting there = waiting.remove(partition);
-    if (there != null) {
+    QueuedReplica queued = waiting.remove(partition);
+    if (queued != null) {
       left++;
-      open(partition, there);
+      open(partition, queued);
     }
   }
 
   /**
-   * A message for the replica has arrived, and its sender would repeat it later. Opens the replica
-   * early, but no more replicas than are opened in their turn.
+   * Opens a queued replica early because a message for it has arrived, which the sender would
+   * otherwise have to retry. At most one extra batch is opened this way per regular batch.
    */
-  void hurryIfFew(PartitionId partition) {
+  void tryOpenEarly(PartitionId partition) {
     if (spare > 0 && waiting.containsKey(partition)) {
       spare--;
       openFirst(partition);
@@ -86,29 +95,28 @@ final class ReplicaOpenQueue {
   }
 
   /**
-   * Runs {@code then} when the replica is open, if it waits in the queue. It replaces an earlier
-   * {@code then}.
+   * Runs {@code then} once the replica is open, if it is queued. Replaces any earlier {@code then}.
    */
   void whenOpen(PartitionId partition, Runnable then) {
     waiting.computeIfPresent(
-        partition, (_, there) -> new Waiting(there.folder(), there.settings(), then));
+        partition, (_, queued) -> new QueuedReplica(queued.directory(), queued.settings(), then));
   }
 
-  /** Removes a replica that is not assigned any more. Returns its folder if it was in the queue. */
+  /** Removes a replica that is no longer assigned. Returns its directory if it was queued. */
   Optional<String> cancel(PartitionId partition) {
-    return Optional.ofNullable(waiting.remove(partition)).map(Waiting::folder);
+    return Optional.ofNullable(waiting.remove(partition)).map(QueuedReplica::directory);
   }
 
-  /** Removes all {@code unwanted} replicas from the queue, and returns their folders. */
+  /** Removes all {@code unwanted} replicas from the queue and returns their directories. */
   Map<PartitionId, String> cancelAll(Predicate<PartitionId> unwanted) {
-    Map<PartitionId, String> folders = new LinkedHashMap<>();
-    waiting.forEach((partition, there) -> {
+    Map<PartitionId, String> directories = new LinkedHashMap<>();
+    waiting.forEach((partition, queued) -> {
       if (unwanted.test(partition)) {
-        folders.put(partition, there.folder());
+        directories.put(partition, queued.directory());
       }
     });
-    waiting.keySet().removeAll(folders.keySet());
-    return folders;
+    waiting.keySet().removeAll(directories.keySet());
+    return directories;
   }
 
   boolean isEmpty() {
@@ -124,17 +132,17 @@ final class ReplicaOpenQueue {
 
   private void next() {
     scheduled = false;
-    left = atOnce;
-    spare = atOnce;
+    left = batchSize;
+    spare = batchSize;
     while (left > 0 && !waiting.isEmpty()) {
-      Map.Entry<PartitionId, Waiting> first = waiting.pollFirstEntry();
+      Map.Entry<PartitionId, QueuedReplica> first = waiting.pollFirstEntry();
       open(first.getKey(), first.getValue());
     }
     schedule();
   }
 
-  private void open(PartitionId partition, Waiting there) {
-    open.accept(partition, there.settings());
-    there.then().run();
+  private void open(PartitionId partition, QueuedReplica queued) {
+    open.accept(partition, queued.settings());
+    queued.then().run();
   }
 }

@@ -4,93 +4,100 @@ import io.dure.base.Disk;
 import io.dure.base.PartitionId;
 import io.dure.runtime.durability.Journal;
 import io.dure.runtime.loop.FlushQueue;
-import io.dure.runtime.storage.FolderLocks;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.DirectoryLocks;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.ReplicaStates;
-import io.dure.runtime.storage.StrayFolders;
+import io.dure.runtime.storage.StrayDirectories;
 import java.util.concurrent.Executor;
 
 /**
- * Deletes the files of replicas that one event loop has removed. It durably forgets the replica's
- * joined epoch before it deletes the log: otherwise a later copy would claim to hold records that
- * it does not have. The folder stays locked until it is renamed.
+ * Deletes the files of replicas that one event loop has removed. The replica's joined epoch is
+ * durably removed before its log is deleted; otherwise a later replica would claim records that it
+ * does not have. The directory stays locked until it is renamed.
  *
- * <p>Accessed only from that loop. Background tasks do the work on the disk, because thousands of
- * replicas may be deleted at once.
+ * <p>Accessed only from that loop. Disk I/O runs in background tasks, because thousands of replicas
+ * may be deleted at the same time.
  */
 public final class ReplicaRemoval {
   private final Disk disk;
   private final ReplicaStates states;
   private final Journal journal;
-  private final FolderLocks folders;
+  private final DirectoryLocks directories;
   private final FlushQueue backgroundTasks;
   private final Executor loop;
   private long count;
 
   /**
-   * @param backgroundTasks runs work that waits for the disk
+   * Creates an instance.
+   *
+   * @param backgroundTasks runs blocking disk I/O
    */
   public ReplicaRemoval(
       Disk disk,
       ReplicaStates states,
       Journal journal,
-      FolderLocks folders,
+      DirectoryLocks directories,
       FlushQueue backgroundTasks,
       Executor loop) {
     this.disk = disk;
     this.states = states;
     this.journal = journal;
-    this.folders = folders;
+    this.directories = directories;
     this.backgroundTasks = backgroundTasks;
     this.loop = loop;
   }
 
-  /** Deletes a replica that is closed and holds the lock of its folder. */
-  public void delete(String folder, PartitionId partition) {
-    String gone = PartitionFolders.retiredName(partition, count++);
-    states.forget(partition, loop, () -> retire(folder, partition, gone));
+  /** Deletes a closed replica that holds the lock on its directory. */
+  public void delete(String directory, PartitionId partition) {
+    String gone = PartitionDirectories.retiredName(partition, count++);
+    states.forget(partition, loop, () -> retire(directory, partition, gone));
   }
 
   /**
-   * Deletes a replica that this process has not opened. Does nothing if its folder is locked: then
-   * another topic uses it, or it is being deleted already.
+   * Deletes a replica that this process has not opened. Does nothing if its directory is locked,
+   * which means that another topic uses it or it is already being deleted.
    */
-  public void deleteUnopened(String folder, PartitionId partition) {
-    if (folders.claim(folder, partition, loop, () -> {})) {
-      delete(folder, partition);
+  public void deleteUnopened(String directory, PartitionId partition) {
+    if (directories.claim(directory, partition, loop, () -> {})) {
+      delete(directory, partition);
     }
   }
 
   /**
-   * As {@link #deleteUnopened}, for a partition that the metadata does not know. The folder is kept
-   * for some time.
+   * Like {@link #deleteUnopened}, for a partition that is not in the metadata. The directory is
+   * retained for some time.
    */
-  void setAsideUnopened(String folder, PartitionId partition, long wallMs) {
-    if (folders.claim(folder, partition, loop, () -> {})) {
+  void setAsideUnopened(String directory, PartitionId partition, long wallMs) {
+    if (directories.claim(directory, partition, loop, () -> {})) {
       states.forget(
           partition,
           loop,
           () ->
               backgroundTasks.submit(
                   () ->
-                      StrayFolders.trySetAside(disk, folder, wallMs, "no topic is known by its id"),
+                      StrayDirectories.trySetAside(
+                          disk,
+                          directory,
+                          wallMs,
+                          "its topic ID does not belong to any known topic"),
                   loop,
-                  () -> released(folder, partition)));
+                  () -> released(directory, partition)));
     }
   }
 
-  private void retire(String folder, PartitionId partition, String gone) {
+  private void retire(String directory, PartitionId partition, String gone) {
     backgroundTasks.submit(
-        () -> PartitionFolders.renameForDeletion(disk, folder, partition.topic(), gone),
+        () -> PartitionDirectories.renameForDeletion(disk, directory, partition.topic(), gone),
         loop,
         () -> {
-          released(folder, partition);
-          backgroundTasks.submit(() -> PartitionFolders.deleteRetired(disk, gone), loop, () -> {});
+          released(directory, partition);
+          backgroundTasks.submit(
+              () -> PartitionDirectories.deleteRetired(disk, gone), loop, () -> {});
         });
   }
 
-  private void released(String folder, PartitionId partition) {
+  private void released(String directory, PartitionId partition) {
     journal.forget(partition);
-    folders.release(folder, partition);
+    directories.release(directory, partition);
   }
 }

@@ -9,45 +9,50 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Ticks the replicas of one event loop: busy ones in every tick of the loop, idle ones about once a
- * second. Those that have settled are left alone for longer while all brokers are within reach, as
- * nothing else could concern them without an event. Accessed only from that loop.
+ * Ticks the replicas of one event loop: busy replicas on every loop tick, and idle replicas about
+ * once a second. Settled replicas are ticked less often while all brokers are reachable, because
+ * nothing else can affect them without an event. Accessed only from that loop.
  */
 final class ReplicaTicker {
-  /** An idle replica is ticked once in so many ticks of the loop. */
+  /** The number of loop ticks between two ticks of an idle replica. */
   private static final int IDLE_TICKS = 20;
 
-  /** Thousands are busy at once after a large topic was created, or a broker has died. */
+  /**
+   * The maximum number of busy replicas per tick. Thousands become busy after a large topic is
+   * created or a broker fails.
+   */
   private static final int BUSY_PER_TICK = 500;
 
   /**
-   * Replicas that release their resources in one tick. Each writes a few files, and thousands
-   * become idle together when a load ends.
+   * The maximum number of replicas that release their resources per tick. Each writes a few files,
+   * and thousands become idle together when a workload stops.
    */
-  private static final int RESTS_PER_TICK = 5;
+  private static final int RELEASES_PER_TICK = 5;
 
   /**
-   * All brokers have to be within reach for so long. Until then every replica has been ticked, and
-   * has told the controller who is in sync again.
+   * How long all brokers must be reachable before ticks are skipped. By then every replica has been
+   * ticked and has reported its ISR to the controller.
    */
-  private static final long CALM_AFTER_MS = 5_000;
+  private static final long STABLE_AFTER_MS = 5_000;
 
   private final Supplier<Collection<ReplicaHost>> hosts;
   private final BooleanSupplier allReachable;
   private final Set<ReplicaHost> busy = new LinkedHashSet<>();
   private List<ReplicaHost> round = List.of();
   private int roundAt;
-  private long calmFromMs;
+  private long stableFromMs;
 
   /**
-   * @param allReachable whether this node hears from all brokers of the cluster
+   * Creates the ticker.
+   *
+   * @param allReachable tests whether all brokers of the cluster are reachable from this node
    */
   ReplicaTicker(Supplier<Collection<ReplicaHost>> hosts, BooleanSupplier allReachable) {
     this.hosts = hosts;
     this.allReachable = allReachable;
   }
 
-  /** Something happened to the replica, so it is ticked at the full rate for a while. */
+  /** Marks a replica as busy, so that it is ticked at the full rate for a while. */
   void addBusy(ReplicaHost host) {
     busy.add(host);
   }
@@ -72,7 +77,7 @@ final class ReplicaTicker {
     }
   }
 
-  /** The ticked replicas move to the end of the set, so that all get their turn. */
+  /** Ticks a limited number of busy replicas and moves them to the end of the set for fairness. */
   private void tickSomeBusy(long nowMs) {
     for (ReplicaHost host : busy.stream().limit(BUSY_PER_TICK).toList()) {
       host.onTick(nowMs);
@@ -82,26 +87,29 @@ final class ReplicaTicker {
     }
   }
 
-  /** Goes through all replicas in about a second, whatever their number. */
+  /**
+   * Ticks a share of the idle replicas, so that all are visited in about a second regardless of
+   * their number.
+   */
   private void tickSomeIdle(long nowMs) {
     if (roundAt >= round.size()) {
       round = List.copyOf(hosts.get());
       roundAt = 0;
     }
     if (!allReachable.getAsBoolean()) {
-      calmFromMs = nowMs + CALM_AFTER_MS;
+      stableFromMs = nowMs + STABLE_AFTER_MS;
     }
-    boolean calm = nowMs >= calmFromMs;
+    boolean stable = nowMs >= stableFromMs;
     int until = Math.min(round.size(), roundAt + round.size() / IDLE_TICKS + 1);
-    int mayRest = RESTS_PER_TICK;
+    int releasesLeft = RELEASES_PER_TICK;
     for (; roundAt < until; roundAt++) {
       ReplicaHost host = round.get(roundAt);
-      boolean due = !calm || host.activity().isTickDue(nowMs);
+      boolean due = !stable || host.activity().isTickDue(nowMs);
       if (due && !busy.contains(host) && !host.isClosed()) {
         host.onTick(nowMs);
       }
-      if (mayRest > 0 && host.activity().releaseIdleResources(nowMs)) {
-        mayRest--;
+      if (releasesLeft > 0 && host.activity().releaseIdleResources(nowMs)) {
+        releasesLeft--;
       }
     }
   }

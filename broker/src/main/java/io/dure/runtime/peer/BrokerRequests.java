@@ -8,13 +8,13 @@ import java.util.function.Consumer;
 
 /**
  * Sends requests to the nodes of the cluster, including this one. Callable from any thread.
- * Deadlines are monotonic, and callbacks run through {@code caller}.
+ * Deadlines use the monotonic clock, and callbacks run on {@code caller}.
  */
 public interface BrokerRequests {
   /**
-   * Sends a request once. {@code done} gets the response, which is empty if the node has none.
-   * {@code lost} runs instead if the deadline passes, the node is unreachable or its process ends;
-   * the node may have executed the request nevertheless.
+   * Sends a request once. {@code done} receives the response, which is empty if the node has no
+   * result. {@code lost} runs instead if the deadline expires, the node is unreachable or its
+   * process exits; the node may still have executed the request.
    */
   <R> void request(
       NodeId to,
@@ -24,7 +24,7 @@ public interface BrokerRequests {
       Consumer<Optional<R>> done,
       Runnable lost);
 
-  /** For callers to which a lost response is the same as an empty one. */
+  /** Sends a request once, treating a lost response as an empty one. */
   default <R> void request(
       NodeId to,
       TypedRequest<R> request,
@@ -35,8 +35,8 @@ public interface BrokerRequests {
   }
 
   /**
-   * Sends a request to the active controller, and repeats it until a controller responds. The
-   * response is empty if the deadline passes first.
+   * Sends a request to the active controller, retrying until a controller responds. The response is
+   * empty if the deadline expires first.
    */
   <R> void requestController(
       TypedRequest<R> request, long deadlineMs, Executor caller, Consumer<Optional<R>> done);

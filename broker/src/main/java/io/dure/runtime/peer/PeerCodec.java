@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current version of the peer protocol: each message is its size (int32) and its {@link Schema}
- * encoding. A message that only a later release declares is skipped, as if it had been lost.
+ * The current version of the peer protocol: each message consists of its size (int32) and its
+ * {@link Schema} encoding. A message type that only a later release declares is skipped, as if the
+ * message had been lost.
  */
 public enum PeerCodec implements PeerProtocol {
   INSTANCE;
@@ -46,7 +47,7 @@ public enum PeerCodec implements PeerProtocol {
         message.verify();
         messages.add(message);
       } catch (MalformedData.UnknownType e) {
-        LOG.debug("skipping a message of a later release: {}", e.getMessage());
+        LOG.debug("skipping a message from a later release: {}", e.getMessage());
       }
     }
     return messages;

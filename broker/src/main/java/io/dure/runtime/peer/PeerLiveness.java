@@ -11,38 +11,42 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * When this node last received a message of each peer. Written by the event loops that read the
- * peers' connections, read by all threads.
+ * Tracks when this node last received a message from each peer. Written by the event loops that
+ * read the peer connections, and read by all threads.
  */
 public final class PeerLiveness {
   /**
-   * A peer is unreachable after so long a silence. The timeout is longer while all nodes are slow.
+   * The silence after which a peer is considered unreachable. The timeout is extended while all
+   * nodes are slow.
    */
   static final long SILENCE_MS = 1_000;
 
-  /** The timeout is doubled so often at most. */
-  private static final int DOUBLINGS = 3;
+  /** The maximum number of times that the timeout is doubled. */
+  private static final int MAX_DOUBLINGS = 3;
 
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   private static final class PeerState {
     private volatile long heardMs = NEVER;
 
-    /** Time of the last message before the peer's process ended. */
+    /** The time of the last message before the peer's process exited. */
     private volatile long heardBeforeMs = NEVER;
 
-    /** Since when the committed metadata counts the peer as live; {@link #NEVER} if it does not. */
+    /**
+     * The time since which the committed metadata lists the peer as live, or {@link #NEVER} if it
+     * does not.
+     */
     private volatile long liveSinceMs = NEVER;
 
     private volatile boolean diskLow;
     private final AdaptiveTimeout adaptiveTimeout =
-        new AdaptiveTimeout(SILENCE_MS, DOUBLINGS); // guarded by its own monitor
+        new AdaptiveTimeout(SILENCE_MS, MAX_DOUBLINGS); // guarded by its own monitor
 
     void heard(long nowMs) {
       long silenceMs = nowMs - heardMs;
       if (silenceMs > SILENCE_MS / 2 && isReachable(nowMs)) {
         synchronized (adaptiveTimeout) {
-          adaptiveTimeout.outlasted(silenceMs, nowMs);
+          adaptiveTimeout.recordNearMiss(silenceMs, nowMs);
         }
       }
       heardMs = nowMs;
@@ -53,7 +57,7 @@ public final class PeerLiveness {
       heardMs = NEVER;
     }
 
-    void counts(boolean live, long nowMs) {
+    void setLive(boolean live, long nowMs) {
       if (!live) {
         liveSinceMs = NEVER;
       } else if (liveSinceMs == NEVER) {
@@ -63,11 +67,11 @@ public final class PeerLiveness {
 
     boolean isReachable(long nowMs) {
       long silenceMs = nowMs - heardMs;
-      if (silenceMs <= SILENCE_MS || silenceMs > SILENCE_MS << DOUBLINGS) {
+      if (silenceMs <= SILENCE_MS || silenceMs > SILENCE_MS << MAX_DOUBLINGS) {
         return silenceMs <= SILENCE_MS;
       }
       synchronized (adaptiveTimeout) {
-        return silenceMs <= adaptiveTimeout.waitMs(nowMs);
+        return silenceMs <= adaptiveTimeout.timeoutMs(nowMs);
       }
     }
   }
@@ -93,7 +97,7 @@ public final class PeerLiveness {
     state(peer).diskLow = low;
   }
 
-  /** Whether the peer's last heartbeat said that its disk is nearly full. */
+  /** Returns true if the peer's last heartbeat reported that its disk is nearly full. */
   public boolean diskIsLow(NodeId peer) {
     PeerState state = peers.get(peer);
     return state != null && state.diskLow;
@@ -117,37 +121,38 @@ public final class PeerLiveness {
   }
 
   /**
-   * Time since the last message of another node. It is very long if the node's process has ended,
-   * or if the node never sent anything.
+   * Returns the time since the last message from another node. The value is very large if the
+   * node's process has exited or the node has never sent a message.
    */
   public long silenceMs(NodeId peer) {
     PeerState state = peers.get(peer);
     return clock.nowMs() - (state == null ? NEVER : state.heardMs);
   }
 
-  /** Takes over which peers the committed metadata counts as live. */
+  /** Updates the set of live peers from the committed metadata. */
   public void onImage(ClusterImage image) {
     long nowMs = clock.nowMs();
     for (BrokerImage broker : image.brokers()) {
-      state(broker.node()).counts(broker.live(), nowMs);
+      state(broker.node()).setLive(broker.live(), nowMs);
     }
   }
 
   /**
-   * Live peers of which this node receives nothing, and for how many milliseconds. The controller
-   * receives their heartbeats, so only the link from them to this node is broken.
+   * Returns the live peers from which this node receives no messages, with the duration in
+   * milliseconds. The controller receives their heartbeats, so only the link from them to this node
+   * is broken.
    */
-  public Map<NodeId, Long> unheard() {
+  public Map<NodeId, Long> silentPeers() {
     long nowMs = clock.nowMs();
-    Map<NodeId, Long> unheard = new TreeMap<>();
+    Map<NodeId, Long> silentPeers = new TreeMap<>();
     peers.forEach((peer, state) -> {
       long liveSinceMs = state.liveSinceMs;
       if (liveSinceMs != NEVER && !peer.equals(self) && !state.isReachable(nowMs)) {
         long heardMs = Math.max(state.heardMs, state.heardBeforeMs);
-        unheard.put(peer, nowMs - Math.max(heardMs, liveSinceMs));
+        silentPeers.put(peer, nowMs - Math.max(heardMs, liveSinceMs));
       }
     });
-    return unheard;
+    return silentPeers;
   }
 
   private PeerState state(NodeId peer) {

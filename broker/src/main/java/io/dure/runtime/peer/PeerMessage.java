@@ -19,21 +19,21 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Messages between nodes. Each node connects to every other one, so there is one connection per
- * direction. Messages of one connection keep their order. A connection that breaks may lose any
- * number of its last messages. Responses travel on the connection of the other direction.
+ * Messages between nodes. Each node connects to every other node, so there is one connection per
+ * direction. Messages on one connection are ordered. A broken connection may lose any number of its
+ * last messages. Responses are sent on the connection in the opposite direction.
  *
- * <p>These declarations are the wire format; see {@link io.dure.codec.Schema}.
+ * <p>These declarations define the wire format; see {@link io.dure.codec.Schema}.
  */
 public sealed interface PeerMessage {
-  /** Throws {@link MalformedData} if the fields of a received message contradict each other. */
+  /** Throws {@link MalformedData} if the fields of a received message are inconsistent. */
   default void verify() {}
 
-  /** Messages of brokers to the controller, which become events of its core. */
+  /** Messages from brokers to the controller, which become events of its core. */
   sealed interface ToController extends PeerMessage {}
 
   /**
-   * A replication message of one partition, or of the metadata log if it is {@link
+   * A replication message for one partition, or for the metadata log if the partition is {@link
    * PartitionId#METADATA}.
    */
   @Id(1)
@@ -54,8 +54,8 @@ public sealed interface PeerMessage {
   record Quorum(QuorumMessage message) implements PeerMessage {}
 
   /**
-   * A piece of the metadata snapshot that covers the log up to {@code end} (exclusive). Its last
-   * record is of {@code lastEpoch}.
+   * A chunk of the metadata snapshot that covers the log up to {@code end} (exclusive). {@code
+   * lastEpoch} is the epoch of its last record.
    */
   @Id(3)
   record Snapshot(
@@ -69,7 +69,7 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * Controller to broker: refuse older epochs of these partitions, and report the state of your
+   * Controller to broker: reject older epochs of these partitions and report the state of their
    * replicas.
    */
   @Id(4)
@@ -82,11 +82,11 @@ public sealed interface PeerMessage {
   record FenceOf(PartitionId partition, int epoch) {}
 
   /**
-   * Broker to controller: the fences in this list are durable on this broker.
+   * Broker to controller: the listed fences are durable on this broker.
    *
-   * @param incarnation of the process that answers
-   * @param imageEnd end (exclusive) of the metadata that the broker had applied when it answered
-   *     the first
+   * @param incarnation the incarnation of the responding process
+   * @param imageEnd the end offset (exclusive) of the metadata that the broker had applied when it
+   *     responded to the first fence
    */
   @Id(5)
   record Fenced(
@@ -98,11 +98,11 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * One replica's answer to the fence of a new epoch.
+   * One replica's response to the fence of a new epoch.
    *
-   * @param epoch {@link #DISK_FAILED} if the disk failed under the replica, so that it can never
-   *     answer; the other fields mean nothing then. An older controller takes this for an outdated
-   *     answer
+   * @param epoch {@link #DISK_FAILED} if the replica's disk has failed, so that it can never
+   *     respond; the other fields are then meaningless. An older controller treats this as a stale
+   *     response
    */
   record FencedAt(
       PartitionId partition,
@@ -111,7 +111,7 @@ public sealed interface PeerMessage {
       long start,
       long end,
       Assurance assurance) {
-    public static final int DISK_FAILED = ControllerEvent.FenceAnswer.DISK_FAILED;
+    public static final int DISK_FAILED = ControllerEvent.FenceResponse.DISK_FAILED;
 
     public static FencedAt diskFailed(PartitionId partition) {
       return new FencedAt(
@@ -119,7 +119,7 @@ public sealed interface PeerMessage {
     }
   }
 
-  /** Broker to controller: registers the process. Repeated until the registration is committed. */
+  /** Broker to controller: registers the process. Resent until the registration is committed. */
   @Id(6)
   record Register(
       NodeId node,
@@ -135,7 +135,7 @@ public sealed interface PeerMessage {
     }
   }
 
-  /** Leader to controller: the replicas that are in sync. */
+  /** Leader to controller: the current ISR. */
   @Id(7)
   record InSync(PartitionId partition, int epoch, Set<NodeId> replicas) implements ToController {
     public InSync {
@@ -143,13 +143,13 @@ public sealed interface PeerMessage {
     }
   }
 
-  /** Broker to controller: this process will end soon, so elect other leaders. */
+  /** Broker to controller: this process is shutting down, so new leaders should be elected. */
   @Id(8)
   record Stopping(Incarnation incarnation) implements ToController {}
 
   /**
-   * Leader to controller: size and write rate of these partitions. Repeated after clear changes,
-   * and now and then.
+   * Leader to controller: the size and write rate of these partitions. Resent after significant
+   * changes, and periodically.
    */
   @Id(9)
   record Loads(List<LoadOf> partitions) implements ToController {
@@ -167,10 +167,10 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * Size and write rate of one partition.
+   * The size and write rate of one partition.
    *
-   * @param bytes size of the leader's log
-   * @param bytesPerSecond recent average of the bytes written
+   * @param bytes the size of the leader's log
+   * @param bytesPerSecond the recent average write rate
    */
   record LoadOf(PartitionId partition, long bytes, long bytesPerSecond) {}
 
@@ -179,18 +179,20 @@ public sealed interface PeerMessage {
   record Opened(PartitionId partition, int epoch) implements ToController {}
 
   /**
-   * Broker to controller: the replica that was appointed for this epoch cannot lead, because its
-   * disk failed or it cannot reach its followers. Repeated until another replica leads or this one
-   * can.
+   * Broker to controller: the replica appointed for this epoch cannot lead, because its disk has
+   * failed or it cannot reach its followers. Resent until another replica is the leader or this one
+   * recovers.
    */
   @Id(11)
   record CannotLead(PartitionId partition, int epoch) implements ToController {}
 
   /**
-   * Leader to follower: the log starts at {@code start}; adopt it. Follower to leader: my log
-   * starts at {@code start}, and durably at {@code durableStart}.
+   * Leader to follower: adopt {@code start} as the log start offset. Follower to leader: the
+   * follower's log start offset is {@code start}, and its durable log start offset is {@code
+   * durableStart}.
    *
-   * @param epoch of the sender's replica; a message of an earlier epoch may be about another copy
+   * @param epoch the epoch of the sender's replica; a message from an earlier epoch may refer to a
+   *     previous replica
    */
   @Id(12)
   record LogStart(PartitionId partition, int epoch, long start, long durableStart)
@@ -201,8 +203,8 @@ public sealed interface PeerMessage {
   record ControllerRequest(long id, ByteBuffer request) implements PeerMessage {}
 
   /**
-   * Response to {@link ControllerRequest}: empty if this node is not the active controller, so that
-   * the sender has to try again later.
+   * The response to a {@link ControllerRequest}. Empty if this node is not the active controller,
+   * in which case the sender must retry later.
    */
   @Id(14)
   record ControllerResponse(long id, Optional<ByteBuffer> response) implements PeerMessage {}
@@ -210,18 +212,18 @@ public sealed interface PeerMessage {
   /**
    * Any node to any other: an encoded {@link io.dure.rpc.TypedRequest}.
    *
-   * @param life random id of the sending process
-   * @param id increases with each request of a process, so that a late one is detected
+   * @param life a random ID of the sending process
+   * @param id increases with each request of a process, so that delayed requests can be detected
    */
   @Id(15)
   record BrokerRequest(long life, long id, ByteBuffer request) implements PeerMessage {}
 
-  /** Response to {@link BrokerRequest}: empty if there is none. */
+  /** The response to a {@link BrokerRequest}. Empty if the node has no result. */
   @Id(16)
   record BrokerResponse(long id, Optional<ByteBuffer> response) implements PeerMessage {}
 
   /**
-   * Names the running process. It is the first message on every new connection. It is sent again
+   * Identifies the running process. This is the first message on every new connection. It is resent
    * after about 200 ms without other messages, and when {@code diskLow} changes.
    *
    * @param diskLow whether the sender's disk is nearly full

@@ -7,12 +7,12 @@ import java.util.List;
 public interface PeerProtocol {
   int version();
 
-  /** Encodes the content of one frame as buffers. Large ranges of records are not copied. */
+  /** Encodes the content of one frame as buffers. Large record ranges are not copied. */
   List<ByteBuffer> encode(List<PeerMessage> messages);
 
   /**
    * Decodes a frame, or throws {@link io.dure.codec.MalformedData}. Records are views of the frame,
-   * which must not change afterwards.
+   * which must not be modified afterwards.
    */
   List<PeerMessage> decode(ByteBuffer frame);
 }

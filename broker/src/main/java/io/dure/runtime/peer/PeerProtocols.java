@@ -10,7 +10,7 @@ import java.util.TreeMap;
 public final class PeerProtocols {
   private final NavigableMap<Integer, PeerProtocol> byVersion = new TreeMap<>();
 
-  /** The current version, and the earlier ones that are registered as services. */
+  /** Loads the current version and the earlier versions that are registered as services. */
   public PeerProtocols() {
     ServiceLoader.load(PeerProtocol.class, PeerProtocol.class.getClassLoader())
         .forEach(earlier -> byVersion.put(earlier.version(), earlier));
@@ -21,7 +21,7 @@ public final class PeerProtocols {
     return new Versions(byVersion.firstKey(), byVersion.lastKey());
   }
 
-  /** The highest version that both nodes support. Both compute the same one. */
+  /** Returns the highest version that both nodes support. Both nodes compute the same result. */
   public Optional<PeerProtocol> negotiate(Versions peer) {
     return Optional.ofNullable(byVersion.floorEntry(peer.max()))
         .filter(highest -> highest.getKey() >= peer.min())

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Collects the messages that one event loop sends to its peers within a turn, so that each peer
- * gets them in one frame. Messages to this node itself are delivered within the turn, in order with
+ * Batches the messages that one event loop sends to its peers within a turn, so that each peer
+ * receives them in one frame. Messages to this node are delivered within the turn, in order with
  * its other tasks. Accessed only from that loop.
  */
 public final class PeerSender {
@@ -22,7 +22,7 @@ public final class PeerSender {
   private final Outbox outbox;
   private final BiConsumer<NodeId, PeerMessage> toSelf;
   private final Map<NodeId, List<PeerMessage>> gathered = new HashMap<>();
-  // bytes of the records among the gathered messages
+  // record bytes in the batched messages
   private final Map<NodeId, Long> gatheredBytes = new HashMap<>();
   private final Set<NodeId> contacted = new HashSet<>();
   private boolean flushScheduled;
@@ -49,12 +49,12 @@ public final class PeerSender {
     }
   }
 
-  /** Whether less than {@code bound} bytes of records wait to be sent to the node. */
+  /** Returns true if fewer than {@code bound} bytes of records are queued for the node. */
   public boolean hasRoom(NodeId to, long bound) {
     return gatheredBytes.getOrDefault(to, 0L) + outbox.waitingBytes(to) < bound;
   }
 
-  /** Whether anything was sent to {@code peer} since the last call. */
+  /** Returns true if anything was sent to {@code peer} since the last call. */
   public boolean removeContacted(NodeId peer) {
     return contacted.remove(peer);
   }

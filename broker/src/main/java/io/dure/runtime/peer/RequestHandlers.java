@@ -11,7 +11,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The handler of each type of {@link TypedRequest} that arrives from a node. Thread-safe. */
+/**
+ * The registry of handlers for each type of {@link TypedRequest} received from a node. Thread-safe.
+ */
 public final class RequestHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(RequestHandlers.class);
 
@@ -19,15 +21,18 @@ public final class RequestHandlers {
   @FunctionalInterface
   public interface Handler<Q, R> {
     /**
-     * Runs on the metadata loop and must return soon. It must call {@code respond} exactly once, at
-     * any time and from any thread; with an empty value if this node has no response.
+     * Handles a request on the metadata loop, and must return quickly. It must call {@code respond}
+     * exactly once, at any time and from any thread, with an empty value if this node has no
+     * response.
      */
     void handle(Q request, Consumer<Optional<R>> respond);
   }
 
   private final Map<Class<?>, Handler<?, ?>> handlers = new ConcurrentHashMap<>();
 
-  /** Sets the handler of a type. Until then, its requests get an empty response. */
+  /**
+   * Registers the handler for a type. Until then, requests of that type receive an empty response.
+   */
   public <R, Q extends TypedRequest<R>> void register(Class<Q> type, Handler<Q, R> handler) {
     handlers.put(type, handler);
   }
@@ -42,14 +47,14 @@ public final class RequestHandlers {
     }
   }
 
-  /** As {@link #handle}, for an encoded request and response. */
+  /** Like {@link #handle}, for an encoded request and response. */
   public void handleEncoded(ByteBuffer bytes, Consumer<Optional<ByteBuffer>> respond) {
     TypedRequest<?> request;
     try {
       request = RequestCodec.decode(bytes);
     } catch (MalformedData e) {
       if (!(e instanceof MalformedData.UnknownType)) {
-        LOG.warn("a request of another node is malformed: {}", e.getMessage());
+        LOG.warn("received a malformed request from another broker: {}", e.getMessage());
       }
       respond.accept(Optional.empty());
       return;

@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Handles the Kafka requests of other nodes. The package {@code broker} implements it. */
+/** Handles Kafka requests from other nodes. Implemented by the {@code broker} package. */
 public interface RpcHandler {
-  /** As {@link RequestHandlers.Handler#handle}, with a request's bytes and a response's body. */
-  void handle(ByteBuffer request, Consumer<Optional<ByteBuffer>> answer);
+  /** Like {@link RequestHandlers.Handler#handle}, for raw request bytes and a response body. */
+  void handle(ByteBuffer request, Consumer<Optional<ByteBuffer>> response);
 
-  /** Makes this the handler of {@link PeerRequest.Kafka}. */
+  /** Registers this object as the handler for {@link PeerRequest.Kafka}. */
   default void registerWith(RequestHandlers handlers) {
     handlers.register(
         PeerRequest.Kafka.class,

@@ -1,14 +1,14 @@
 package io.dure.runtime.settings;
 
 /**
- * How a node uses its journal.
+ * The journal settings of a node.
  *
- * @param fileBytes size of one of its files, unless thousands of logs use it
- * @param leastAppends a log uses the journal from so many appends without a rest on; to begin and
- *     end that costs about as many flushes
- * @param entryBytes larger appends, and batches of more than half of it, are flushed in the log, as
- *     everything in the journal is written twice
+ * @param fileBytes the size of a journal file, unless thousands of logs use it
+ * @param minAppends the number of appends without an idle period after which a log uses the
+ *     journal; entering and leaving journal mode costs about as many flushes
+ * @param entryBytes the maximum entry size. Larger appends, and batches of more than half this
+ *     size, are flushed in the log instead, because journaled data is written twice
  */
-public record JournalSettings(long fileBytes, int leastAppends, int entryBytes) {
+public record JournalSettings(long fileBytes, int minAppends, int entryBytes) {
   public static final JournalSettings DEFAULT = new JournalSettings(32L << 20, 4, 128 << 10);
 }

@@ -9,17 +9,19 @@ import io.dure.metadata.Feature;
 import io.dure.metadata.TopicSettings;
 import java.util.List;
 
-/** Derives the settings of logs from those of their topic and node. */
+/** Derives log settings from topic and node settings. */
 public final class LogSettingsFactory {
   private LogSettingsFactory() {}
 
-  /** The settings with the file formats that the cluster's storage version allows. */
+  /** Returns the settings with the file formats that the cluster's storage version allows. */
   public static LogSettings withFormatsOf(ClusterImage image, LogSettings settings) {
     return settings.withRecordsEpochs(image.level(Feature.STORAGE_VERSION) >= 1);
   }
 
   /**
-   * @param internal whether the topic is one of the cluster's own
+   * Returns the log settings of a topic.
+   *
+   * @param internal whether the topic is internal
    */
   public static LogSettings topic(TopicSettings topic, boolean internal, long producerExpiryMs) {
     List<String> policies = topic.get(TopicKeys.CLEANUP_POLICY);
@@ -38,7 +40,7 @@ public final class LogSettingsFactory {
                 ? new Retention(
                     topic.get(TopicKeys.RETENTION_MS), topic.get(TopicKeys.RETENTION_BYTES))
                 : Retention.FOREVER)
-        .withCleaning(
+        .withCompaction(
             new CompactionSettings(
                 policies.contains("compact"),
                 topic.get(TopicKeys.MIN_CLEANABLE_DIRTY_RATIO),

@@ -12,30 +12,30 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * What a process of a node is started with.
+ * The startup settings of a node's process.
  *
- * @param process a new id for each process
- * @param endpoint address for clients and peers
- * @param voters of the metadata quorum; a node that is not among them joins as a learner
- * @param started defaults of topics' settings that this node was started with, by the broker's key
- *     ({@link io.dure.config.Settings#TOPIC_DEFAULTS})
- * @param waitingBytes per loop: bound of the bytes that this node appended as leader and that are
- *     not committed yet
- * @param snapshotRecords a metadata snapshot is written after so many committed records
- * @param retentionCheckMs period in which a partition's retention is applied
- * @param compactionCheckMs period in which a loop looks for a log to compact
- * @param producerExpiryMs a partition forgets an idempotent producer that was silent for so long
- * @param restMs a partition that was idle for so long frees the disk space reserved for appends,
- *     and moves its recovery point to its end
- * @param loadRoundMs period in which size and write rate of a partition are measured
- * @param openedAtOnce replicas that a loop opens before it does other work
- * @param diskReserveBytes free space below which producers' records are refused; negative: by the
- *     size of the volume
- * @param founding whether a voter with an empty data folder founds the cluster. Otherwise the
- *     cluster exists, and the voter has lost its data
- * @param scrubEveryMs period in which everything stored is read and verified; 0: never
+ * @param process an ID that is unique to each process
+ * @param endpoint the address for clients and peers
+ * @param voters the voters of the metadata quorum; any other node joins as a learner
+ * @param started the topic defaults that this node was started with, by broker key ({@link
+ *     io.dure.config.Settings#TOPIC_DEFAULTS})
+ * @param waitingBytes the per-loop limit on bytes appended as leader but not yet committed
+ * @param snapshotRecords the number of committed records between metadata snapshots
+ * @param retentionCheckMs the interval between retention checks of a partition
+ * @param compactionCheckMs the interval at which a loop checks for a log to compact
+ * @param producerExpiryMs the inactivity after which a partition expires an idempotent producer
+ * @param idleMs the idle time after which a partition frees the disk space reserved for appends and
+ *     advances its recovery point to the log end
+ * @param loadRoundMs the interval at which the size and write rate of a partition are measured
+ * @param openBatchSize the number of replicas that a loop opens before it does other work
+ * @param diskReserveBytes the free space below which produce requests are rejected; if negative, it
+ *     is derived from the volume size
+ * @param founding whether a voter with an empty data directory bootstraps the cluster. Otherwise
+ *     the cluster already exists and the voter has lost its data
+ * @param scrubIntervalMs the interval at which all stored data is read and verified; 0 disables
+ *     scrubbing
  * @param uncleanRestartWaitMs how long an election with a bare majority waits for another replica
- *     after an unclean stop; 0: not at all
+ *     after an unclean shutdown; 0 disables the wait
  * @param journal see {@link JournalSettings}
  * @param controllerOnly see {@link io.dure.metadata.NodeRoles}
  */
@@ -51,41 +51,44 @@ public record NodeSettings(
     long retentionCheckMs,
     long compactionCheckMs,
     long producerExpiryMs,
-    long restMs,
+    long idleMs,
     long loadRoundMs,
-    int openedAtOnce,
+    int openBatchSize,
     long diskReserveBytes,
     boolean founding,
-    long scrubEveryMs,
+    long scrubIntervalMs,
     long uncleanRestartWaitMs,
     JournalSettings journal,
     boolean controllerOnly) {
   public NodeSettings {
     voters = List.copyOf(voters);
     started = Map.copyOf(started);
-    Check.that(!voters.isEmpty(), "no voters");
+    Check.that(!voters.isEmpty(), "the voter list is empty");
   }
 
   /**
-   * With a shorter time, partitions that are written now and then would free and reserve space all
-   * the time. With a longer one, thousands of idle partitions would hold 64 KiB each.
+   * The default idle time. With a shorter time, partitions that are written occasionally would
+   * constantly free and reserve space. With a longer time, thousands of idle partitions would hold
+   * 64 KiB each.
    */
-  public static final long REST_MS = 30_000;
+  public static final long IDLE_MS = 30_000;
 
-  /** Balancing disks and traffic takes minutes anyway. */
+  /**
+   * The default load measurement interval. Balancing disks and traffic takes minutes in any case.
+   */
   public static final long LOAD_ROUND_MS = 10_000;
 
-  /** A week. */
-  public static final long SCRUB_EVERY_MS = StorageKeys.SCRUB_INTERVAL_MS.parsedDefault();
+  /** The default scrub interval, one week. */
+  public static final long SCRUB_INTERVAL_MS = StorageKeys.SCRUB_INTERVAL_MS.parsedDefault();
 
   /** Long enough for brokers that are restarted together, for example after a power failure. */
   public static final long UNCLEAN_RESTART_WAIT_MS =
       StorageKeys.UNCLEAN_RESTART_WAIT_MS.parsedDefault();
 
-  /** This takes some milliseconds. */
-  public static final int OPENED_AT_ONCE = 50;
+  /** The default number of replicas opened per batch, which takes a few milliseconds. */
+  public static final int OPEN_BATCH_SIZE = 50;
 
-  /** Settings with Kafka's defaults where Kafka has the setting. */
+  /** Returns default settings, using Kafka's defaults where Kafka has the same setting. */
   public static NodeSettings of(NodeId self, UUID process, Endpoint endpoint, List<NodeId> voters) {
     return new NodeSettings(
         self,
@@ -99,70 +102,70 @@ public record NodeSettings(
         300_000,
         15_000,
         86_400_000,
-        REST_MS,
+        IDLE_MS,
         LOAD_ROUND_MS,
-        OPENED_AT_ONCE,
+        OPEN_BATCH_SIZE,
         -1,
         true,
-        SCRUB_EVERY_MS,
+        SCRUB_INTERVAL_MS,
         UNCLEAN_RESTART_WAIT_MS,
         JournalSettings.DEFAULT,
         false);
   }
 
-  public NodeSettings withRack(Optional<String> wanted) {
-    return with(draft -> draft.rack = wanted);
+  public NodeSettings withRack(Optional<String> value) {
+    return with(draft -> draft.rack = value);
   }
 
-  /** These settings with one more of those that the node was started with. */
+  /** Returns a copy of these settings with an additional startup setting. */
   public NodeSettings withStarted(String brokerKey, String value) {
     Map<String, String> more = new HashMap<>(started);
     more.put(brokerKey, value);
     return with(draft -> draft.started = more);
   }
 
-  public NodeSettings withSnapshotRecords(int wanted) {
-    return with(draft -> draft.snapshotRecords = wanted);
+  public NodeSettings withSnapshotRecords(int value) {
+    return with(draft -> draft.snapshotRecords = value);
   }
 
-  public NodeSettings withRetentionCheckMs(long wanted) {
-    return with(draft -> draft.retentionCheckMs = wanted);
+  public NodeSettings withRetentionCheckMs(long value) {
+    return with(draft -> draft.retentionCheckMs = value);
   }
 
-  public NodeSettings withCompactionCheckMs(long wanted) {
-    return with(draft -> draft.compactionCheckMs = wanted);
+  public NodeSettings withCompactionCheckMs(long value) {
+    return with(draft -> draft.compactionCheckMs = value);
   }
 
-  public NodeSettings withDiskReserveBytes(long wanted) {
-    return with(draft -> draft.diskReserveBytes = wanted);
+  public NodeSettings withDiskReserveBytes(long value) {
+    return with(draft -> draft.diskReserveBytes = value);
   }
 
-  public NodeSettings withRestMs(long wanted) {
-    return with(draft -> draft.restMs = wanted);
+  public NodeSettings withIdleMs(long value) {
+    return with(draft -> draft.idleMs = value);
   }
 
-  public NodeSettings withLoadRoundMs(long wanted) {
-    return with(draft -> draft.loadRoundMs = wanted);
+  public NodeSettings withLoadRoundMs(long value) {
+    return with(draft -> draft.loadRoundMs = value);
   }
 
-  public NodeSettings withOpenedAtOnce(int wanted) {
-    return with(draft -> draft.openedAtOnce = wanted);
+  public NodeSettings withOpenBatchSize(int value) {
+    return with(draft -> draft.openBatchSize = value);
   }
 
-  public NodeSettings withScrubEveryMs(long wanted) {
-    return with(draft -> draft.scrubEveryMs = wanted);
+  public NodeSettings withScrubIntervalMs(long value) {
+    return with(draft -> draft.scrubIntervalMs = value);
   }
 
-  public NodeSettings withUncleanRestartWaitMs(long wanted) {
-    return with(draft -> draft.uncleanRestartWaitMs = wanted);
+  public NodeSettings withUncleanRestartWaitMs(long value) {
+    return with(draft -> draft.uncleanRestartWaitMs = value);
   }
 
-  public NodeSettings withJournal(JournalSettings wanted) {
-    return with(draft -> draft.journal = wanted);
+  public NodeSettings withJournal(JournalSettings value) {
+    return with(draft -> draft.journal = value);
   }
 
-  public NodeSettings withFounding(boolean wanted) {
-    return with(draft -> draft.founding = wanted);
+  public NodeSettings withFounding(boolean value) {
+    return with(draft -> draft.founding = value);
   }
 
   private NodeSettings with(Consumer<Draft> change) {
@@ -171,7 +174,7 @@ public record NodeSettings(
     return draft.settings();
   }
 
-  /** The values of settings that are being made from others. */
+  /** A mutable copy from which modified settings are built. */
   private static final class Draft {
     private NodeId self;
     private UUID process;
@@ -184,12 +187,12 @@ public record NodeSettings(
     private long retentionCheckMs;
     private long compactionCheckMs;
     private long producerExpiryMs;
-    private long restMs;
+    private long idleMs;
     private long loadRoundMs;
-    private int openedAtOnce;
+    private int openBatchSize;
     private long diskReserveBytes;
     private boolean founding;
-    private long scrubEveryMs;
+    private long scrubIntervalMs;
     private long uncleanRestartWaitMs;
     private JournalSettings journal;
     private boolean controllerOnly;
@@ -206,12 +209,12 @@ public record NodeSettings(
       retentionCheckMs = of.retentionCheckMs;
       compactionCheckMs = of.compactionCheckMs;
       producerExpiryMs = of.producerExpiryMs;
-      restMs = of.restMs;
+      idleMs = of.idleMs;
       loadRoundMs = of.loadRoundMs;
-      openedAtOnce = of.openedAtOnce;
+      openBatchSize = of.openBatchSize;
       diskReserveBytes = of.diskReserveBytes;
       founding = of.founding;
-      scrubEveryMs = of.scrubEveryMs;
+      scrubIntervalMs = of.scrubIntervalMs;
       uncleanRestartWaitMs = of.uncleanRestartWaitMs;
       journal = of.journal;
       controllerOnly = of.controllerOnly;
@@ -230,12 +233,12 @@ public record NodeSettings(
           retentionCheckMs,
           compactionCheckMs,
           producerExpiryMs,
-          restMs,
+          idleMs,
           loadRoundMs,
-          openedAtOnce,
+          openBatchSize,
           diskReserveBytes,
           founding,
-          scrubEveryMs,
+          scrubIntervalMs,
           uncleanRestartWaitMs,
           journal,
           controllerOnly);

@@ -1,4 +1,4 @@
-/** The settings that a node is started with, and the settings of its logs. */
+/** The startup settings of a node, and the settings of its logs. */
 @NullMarked
 package io.dure.runtime.settings;
 

@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A file in the root of the data directory that is replaced as a whole and then appended to. All
+ * A file in the root of the data directory that is replaced in full and then appended to. All
  * methods block; not thread-safe.
  */
 final class AppendFile {
-  /** The file is extended by so many zeros at a time, which makes flushes about twice as fast. */
+  /** The number of zero bytes preallocated at a time, which makes flushes about twice as fast. */
   private static final int FILL_BYTES = 64 << 10;
 
   private final Disk disk;
@@ -24,7 +24,7 @@ final class AppendFile {
     this.name = name;
   }
 
-  /** The whole content of a file; no bytes if it does not exist. */
+  /** Returns the entire content of a file, or an empty buffer if it does not exist. */
   static ByteBuffer contents(Disk disk, String name) {
     if (!disk.exists(name)) {
       return ByteBuffer.allocate(0);
@@ -36,17 +36,20 @@ final class AppendFile {
     }
   }
 
-  /** The position of the next append. */
+  /** Returns the position of the next append. */
   int end() {
     return end;
   }
 
-  /** Replaces the file atomically. That is durable once the caller has flushed the directory. */
+  /**
+   * Replaces the file atomically. The change is durable once the caller has flushed the directory.
+   */
   void replace(ByteBuffer bytes) {
     String next = name + ".next";
     if (disk.exists(next)) {
       disk.delete(next);
-      disk.flushFolder(""); // or a power cut could apply the rename below to this leftover
+      disk.flushDirectory(
+          ""); // otherwise a power loss could apply the rename below to this leftover file
     }
     try (DiskFile written = disk.open(next)) {
       written.write(0, bytes.duplicate());
@@ -59,7 +62,7 @@ final class AppendFile {
     filledTo = end;
   }
 
-  /** Appends without a flush, and returns the file to be flushed. */
+  /** Appends without flushing, and returns the file to flush. */
   DiskFile append(ByteBuffer bytes) {
     DiskFile open = file.orElseThrow();
     int newEnd = end + bytes.remaining();

@@ -8,9 +8,9 @@ import java.nio.channels.WritableByteChannel;
 import java.util.Optional;
 
 /**
- * A file whose whole blocks are written past the page cache (O_DIRECT), which takes less processor
- * time for bytes that nobody reads. Everything else goes through the page cache, as does all if the
- * file system refuses the option.
+ * A file whose full blocks are written bypassing the page cache (O_DIRECT), which uses less CPU for
+ * data that is never read back. All other I/O uses the page cache, as does everything if the file
+ * system rejects the option.
  */
 final class BlockFile implements DiskFile {
   private final DiskFile file;
@@ -18,9 +18,11 @@ final class BlockFile implements DiskFile {
   private Optional<FileChannel> direct;
 
   /**
-   * @param file the file through the page cache
-   * @param direct the same file past it; empty if the file system does not support that
-   * @param blockBytes block size of the file system
+   * Creates the file.
+   *
+   * @param file the file accessed through the page cache
+   * @param direct the same file opened for direct I/O; empty if the file system does not support it
+   * @param blockBytes the block size of the file system
    */
   BlockFile(DiskFile file, Optional<FileChannel> direct, int blockBytes) {
     this.file = file;
@@ -44,14 +46,17 @@ final class BlockFile implements DiskFile {
     }
   }
 
-  /** Some file systems accept the option and refuse to write later. */
+  /**
+   * Writes with direct I/O, and disables it on failure. Some file systems accept the option but
+   * reject writes later.
+   */
   private int writeDirect(FileChannel channel, long position, ByteBuffer source) {
     int before = source.remaining();
     try {
       while (source.hasRemaining() && (before - source.remaining()) % blockBytes == 0) {
         channel.write(source, position + before - source.remaining());
       }
-    } catch (IOException refused) {
+    } catch (IOException rejected) {
       closeDirect();
     }
     return before - source.remaining();
@@ -63,7 +68,7 @@ final class BlockFile implements DiskFile {
         direct.get().close();
       }
     } catch (IOException alreadyUseless) {
-      // Its writes were refused, so nothing depends on it.
+      // Its writes were rejected, so nothing depends on it.
     }
     direct = Optional.empty();
   }

@@ -8,15 +8,15 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code clean-shutdown}: written as the last step of an orderly shutdown, and removed by
- * the next start. Earlier releases leave it in place, but every process rewrites {@code
- * replica-states}, so the marker is valid only while that file is unchanged. That includes its
- * change time: a restored copy of a directory may have been followed by other processes, so its
- * stop does not count as clean. All methods block.
+ * The {@code clean-shutdown} file, which is written as the last step of a clean shutdown and
+ * removed at the next startup. Earlier releases leave it in place, but every process rewrites
+ * {@code replica-states}, so the marker is valid only while that file is unchanged. This includes
+ * its change time: other processes may have run after a backup of the directory was taken, so a
+ * restored directory is not considered cleanly shut down. All methods block.
  *
  * @param process the process that closed the data directory
- * @param statesBytes length of {@code replica-states} at that time
- * @param statesChecksum CRC-32C of that file
+ * @param statesBytes the length of {@code replica-states} at that time
+ * @param statesChecksum the CRC-32C of that file
  * @param statesChangeTimeNs see {@link Disk#changeTimeNs}
  */
 record CleanShutdownMarker(
@@ -32,12 +32,12 @@ record CleanShutdownMarker(
         process, states.remaining(), checksum(states), disk.changeTimeNs(StateFile.NAME));
   }
 
-  /** Whether {@code replica-states} is the very file that the process left. */
+  /** Returns true if {@code replica-states} is exactly the file that the process left. */
   boolean matches(Disk disk) {
     return disk.exists(StateFile.NAME) && equals(of(process, disk));
   }
 
-  /** Empty if the file is missing, torn or damaged. */
+  /** Reads the marker. Returns empty if the file is missing, torn or corrupt. */
   static Optional<CleanShutdownMarker> read(Disk disk) {
     ByteBuffer bytes = AppendFile.contents(disk, FILE);
     if (bytes.remaining() != BYTES
@@ -50,7 +50,7 @@ record CleanShutdownMarker(
         new CleanShutdownMarker(process, bytes.getLong(), bytes.getInt(), bytes.getLong()));
   }
 
-  /** Returns when the marker is durable. */
+  /** Writes the marker. It is durable on return. */
   void write(Disk disk) {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES).putInt(VERSION);
     bytes.putLong(process.getMostSignificantBits()).putLong(process.getLeastSignificantBits());
@@ -60,14 +60,14 @@ record CleanShutdownMarker(
       file.write(0, bytes.flip());
       file.flush();
     }
-    disk.flushFolder("");
+    disk.flushDirectory("");
   }
 
-  /** Returns when the removal is durable. */
+  /** Removes the marker. The removal is durable on return. */
   static void remove(Disk disk) {
     if (disk.exists(FILE)) {
       disk.delete(FILE);
-      disk.flushFolder("");
+      disk.flushDirectory("");
     }
   }
 

@@ -12,19 +12,19 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * A file that is read from the device in whole blocks (O_DIRECT), or through the page cache if the
- * file system does not support that. Some file systems accept the option and refuse to read later.
- * So a refused read is tried once more through the page cache before it counts as unreadable.
+ * A file that is read from the device in full blocks (O_DIRECT), or through the page cache if the
+ * file system does not support that. Some file systems accept the option but reject reads later, so
+ * a failed read is retried through the page cache before the file is considered unreadable.
  */
 final class DirectFile implements StoredFile {
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   private final Path path;
   private final int blockBytes;
 
   /**
-   * Has the memory for reads. When the JDK has to find memory that is aligned for O_DIRECT, it may
-   * never free what it had before.
+   * The memory for reads. If the JDK has to allocate aligned memory for O_DIRECT itself, it may
+   * never free its previous buffer.
    */
   private final Arena memory = Arena.ofShared();
 
@@ -40,7 +40,9 @@ final class DirectFile implements StoredFile {
   }
 
   /**
-   * @param blockBytes block size of the file system
+   * Opens a file.
+   *
+   * @param blockBytes the block size of the file system
    */
   static DirectFile open(Path path, int blockBytes) throws IOException {
     Optional<FileChannel> direct = channel(path, StandardOpenOption.READ);
@@ -51,7 +53,7 @@ final class DirectFile implements StoredFile {
         direct.isPresent());
   }
 
-  /** Opens a file past the page cache; empty if the file system does not support that. */
+  /** Opens a file for direct I/O. Returns empty if the file system does not support it. */
   static Optional<FileChannel> channel(Path path, OpenOption access) throws NoSuchFileException {
     try {
       return Optional.of(FileChannel.open(path, access, direct()));
@@ -63,8 +65,8 @@ final class DirectFile implements StoredFile {
   }
 
   /**
-   * The option is looked up by name, because the compiler warns of every other use of this JDK
-   * class, and warnings fail the build.
+   * Returns the direct I/O option. It is looked up by name, because the compiler warns about any
+   * other use of this JDK class, and warnings fail the build.
    */
   private static OpenOption direct() {
     try {
@@ -91,14 +93,14 @@ final class DirectFile implements StoredFile {
         sum += count;
       }
       return sum;
-    } catch (IOException refused) {
-      throw FileDisk.failed("read", path, refused);
+    } catch (IOException rejected) {
+      throw FileDisk.failed("read", path, rejected);
     }
   }
 
   private int readSome(long position, ByteBuffer target) throws IOException {
     int before = (int) (position % blockBytes);
-    int wanted = Math.min(target.remaining(), MOST_BYTES);
+    int wanted = Math.min(target.remaining(), MAX_BYTES);
     int upTo = (before + wanted + blockBytes - 1) / blockBytes * blockBytes;
     if (blocks.capacity() < upTo) {
       blocks = memory.allocate(upTo, blockBytes).asByteBuffer();
@@ -115,9 +117,9 @@ final class DirectFile implements StoredFile {
   private int readBlocks(long position, ByteBuffer target) throws IOException {
     try {
       return channel.read(target, position);
-    } catch (IOException refused) {
+    } catch (IOException rejected) {
       if (!direct) {
-        throw refused;
+        throw rejected;
       }
       FileChannel cached = throughCache(path);
       channel.close();
@@ -132,8 +134,8 @@ final class DirectFile implements StoredFile {
     memory.close();
     try {
       channel.close();
-    } catch (IOException refused) {
-      throw FileDisk.failed("close", path, refused);
+    } catch (IOException rejected) {
+      throw FileDisk.failed("close", path, rejected);
     }
   }
 }

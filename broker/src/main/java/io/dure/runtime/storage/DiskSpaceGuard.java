@@ -8,33 +8,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what may still be written to a node's disk. Below the reserve, producers' records are
- * refused; below half of it, records of other leaders are refused, too. The rest is for the
- * metadata, the coordinators' records, and for work that frees space. Each kind of write resumes
- * when there is a quarter more space than where it stopped.
+ * Decides which writes a node's disk still accepts. Below the reserve, produced records are
+ * rejected; below half of the reserve, records replicated from other leaders are rejected too. The
+ * remaining space is for the metadata, coordinator records and work that frees space. Each kind of
+ * write resumes once free space is 25% above the threshold at which it stopped.
  *
- * <p>Both are refused as well while the node uses its reserved file descriptors: a record may need
- * a new segment, and a replica that cannot write is out of use.
+ * <p>Both kinds are also rejected while the node is using its reserved file descriptors, because a
+ * record may require a new segment and a replica that cannot write goes offline.
  *
- * <p>Between two requests to the file system the guard subtracts the bytes that it is told of. Safe
- * to use from all threads.
+ * <p>Between file system queries the guard subtracts the bytes reported to it. Thread-safe.
  */
 public final class DiskSpaceGuard {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceGuard.class);
 
-  /** The free space is read at least so often while the size of the reserve is written. */
-  private static final int LOOKS = 16;
+  /** The minimum number of free space checks while an amount equal to the reserve is written. */
+  private static final int CHECKS_PER_RESERVE = 16;
 
   /**
-   * The reserve of file descriptors must be found complete so many times in a row, which takes some
-   * seconds.
+   * The number of consecutive checks that must find the file descriptor reserve complete, which
+   * takes a few seconds.
    */
-  static final int LOOKS_WITH_FILES = 25;
+  static final int DESCRIPTOR_RECOVERY_CHECKS = 25;
 
   private final Disk disk;
   private final long reserve;
 
-  /** False for a file system that reports no size, such as ramfs. It never counts as full. */
+  /**
+   * False for a file system that reports no size, such as ramfs. Such a file system is never
+   * considered full.
+   */
   private final boolean sized;
 
   private final AtomicLong freeBytes = new AtomicLong();
@@ -42,101 +44,109 @@ public final class DiskSpaceGuard {
   private volatile boolean low;
   private volatile boolean belowHalf;
   private volatile boolean outOfFiles;
-  private final AtomicInteger looksWithFiles = new AtomicInteger();
+  private final AtomicInteger descriptorChecksPassed = new AtomicInteger();
 
   /**
-   * @param wanted the reserve in bytes; negative: by the size of the volume
+   * Creates the guard.
+   *
+   * @param configuredReserve the reserve in bytes; if negative, it is derived from the volume size
    */
-  public DiskSpaceGuard(Disk disk, long wanted) {
+  public DiskSpaceGuard(Disk disk, long configuredReserve) {
     this.disk = disk;
     long totalBytes = disk.totalBytes();
     this.sized = totalBytes > 0;
-    this.reserve = DiskReserve.of(wanted, totalBytes);
+    this.reserve = DiskReserve.of(configuredReserve, totalBytes);
     refreshFreeSpace();
   }
 
   /**
-   * Reads the free space. To be called periodically, because other programs write to the disk, too.
+   * Reads the free space. Must be called periodically, because other programs also write to the
+   * disk.
    */
   public void refreshFreeSpace() {
-    countFiles();
+    checkDescriptors();
     long now = sized ? disk.usableBytes() : Long.MAX_VALUE;
     freeBytes.set(now);
-    // Without a reserve nothing depends on the exact value between two calls.
-    refreshBelow = reserve == 0 ? Long.MIN_VALUE : now - reserve / LOOKS;
+    // Without a reserve, nothing depends on the exact value between two calls.
+    refreshBelow = reserve == 0 ? Long.MIN_VALUE : now - reserve / CHECKS_PER_RESERVE;
     belowHalf = isBelow(now, reserve / 2, belowHalf);
     boolean below = isBelow(now, reserve, low);
     if (below && !low) {
-      refuseRecords(now);
+      rejectRecords(now);
     } else if (low && !below) {
       low = false;
-      LOG.warn("the disk has room again: {} bytes; records are taken", now);
+      LOG.warn("disk space is available again ({} bytes free); accepting records", now);
     }
   }
 
-  private void countFiles() {
+  private void checkDescriptors() {
     if (!disk.canOpenFiles()) {
-      looksWithFiles.set(0);
-      isShortOfFiles();
-    } else if (outOfFiles && looksWithFiles.incrementAndGet() >= LOOKS_WITH_FILES) {
+      descriptorChecksPassed.set(0);
+      checkOutOfFiles();
+    } else if (outOfFiles
+        && descriptorChecksPassed.incrementAndGet() >= DESCRIPTOR_RECOVERY_CHECKS) {
       outOfFiles = false;
-      LOG.warn("there are file descriptors again; records are taken");
+      LOG.warn("file descriptors are available again; accepting records");
     }
   }
 
-  private boolean isShortOfFiles() {
+  private boolean checkOutOfFiles() {
     if (!outOfFiles && !disk.canOpenFiles()) {
       outOfFiles = true;
       LOG.warn(
-          "this process has as many files and connections open as it may; records are refused until"
-              + " some are closed; raise the limit of open files (ulimit -n), or lower"
+          "this process has reached its limit of open files and connections; records are"
+              + " rejected until some are closed; raise the open file limit (ulimit -n) or lower"
               + " max.connections");
     }
     return outOfFiles;
   }
 
-  private void refuseRecords(long now) {
+  private void rejectRecords(long now) {
     low = true;
     LOG.warn(
-        "the disk is nearly full: {} bytes are left, {} are kept in reserve; producers' records are"
-            + " refused until there is room again",
+        "the disk is nearly full: {} bytes are free and {} are reserved; produce requests are"
+            + " rejected until space is available",
         now,
         reserve);
   }
 
   private static boolean isBelow(long now, long mark, boolean already) {
-    return now < (already ? DiskReserve.enoughAgain(mark) : mark);
+    return now < (already ? DiskReserve.resumeThreshold(mark) : mark);
   }
 
-  /** Subtracts bytes that were written, before the file system reports them. */
+  /** Subtracts written bytes before the file system reports them. */
   public void wrote(long bytes) {
     if (freeBytes.addAndGet(-bytes) < refreshBelow) {
       refreshFreeSpace();
     }
   }
 
-  /** Whether producers' records are refused. */
+  /** Returns true if produced records are being rejected. */
   public boolean isLow() {
     return low || outOfFiles;
   }
 
   /**
-   * Whether {@code bytes} of a producer may be written. If not, the disk counts as low from now on.
+   * Returns true if {@code bytes} of produced records may be written. Otherwise marks the disk as
+   * low on space.
    */
   public boolean acceptsRecords(long bytes) {
-    if (low || isShortOfFiles()) {
+    if (low || checkOutOfFiles()) {
       return false;
     }
     long now = freeBytes.get();
     boolean taken = now - bytes >= reserve;
     if (!taken) {
-      refuseRecords(now);
+      rejectRecords(now);
     }
     return taken;
   }
 
-  /** Whether {@code bytes} may be written that another node leads, or that free space later. */
+  /**
+   * Returns true if {@code bytes} may be written for replication from another leader, or for work
+   * that frees space later.
+   */
   public boolean acceptsReplication(long bytes) {
-    return !belowHalf && !isShortOfFiles() && freeBytes.get() - bytes >= reserve / 2;
+    return !belowHalf && !checkOutOfFiles() && freeBytes.get() - bytes >= reserve / 2;
   }
 }

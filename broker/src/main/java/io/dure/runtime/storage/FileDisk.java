@@ -9,11 +9,13 @@ import io.dure.runtime.loop.SystemErrorNumbers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -32,25 +34,26 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A data folder on a real file system. File names cannot lead out of it, and a lock file keeps
- * other processes away while it is open. Safe to use from several threads.
+ * A data directory on a real file system. File names cannot escape the directory, and a lock file
+ * excludes other processes while it is open. Thread-safe.
  */
 public final class FileDisk implements Disk, AutoCloseable {
   private static final String LOCK_NAME = ".lock";
   private static final SystemErrorNumbers ERRORS = new SystemErrorNumbers();
 
   /**
-   * If a file cannot be created although so many bytes are free, the cause is not the lack of
-   * bytes.
+   * If a file cannot be created although this many bytes are free, the cause is not a lack of
+   * space.
    */
-  private static final long SPACE_FOR_A_FILE = 1 << 20;
+  private static final long MIN_BYTES_FOR_NEW_FILE = 1 << 20;
 
-  private static final int USUAL_BLOCK_BYTES = 4_096;
+  private static final int DEFAULT_BLOCK_BYTES = 4_096;
 
   private final Path root;
   private final FileChannel lockChannel;
@@ -67,51 +70,56 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   /**
-   * Opens and locks {@code folder}, and creates it with mode 700 if necessary.
+   * Opens and locks {@code directory}, creating it with mode 700 if necessary.
    *
-   * @throws DiskException if it cannot be used, or another process uses it
+   * @throws DiskException if the directory cannot be used or is in use by another process
    */
-  public static FileDisk open(Path folder) {
-    Path root = folder.toAbsolutePath().normalize();
+  public static FileDisk open(Path directory) {
+    Path root = directory.toAbsolutePath().normalize();
     try {
-      makeDurably(root, ownerOnly(root));
+      createDurably(root, ownerOnly(root));
       FileChannel channel =
           FileChannel.open(
               root.resolve(LOCK_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       return new FileDisk(root, channel, lock(root, channel));
-    } catch (IOException refused) {
+    } catch (IOException rejected) {
       throw new DiskException(
-          "cannot use the data folder %s: %s; choose another with --data, or mend this one"
-              .formatted(root, reason(refused, root)),
-          refused);
+          ("cannot use the data directory %s: %s; fix the problem or choose another directory"
+                  + " with --data")
+              .formatted(root, reason(rejected, root)),
+          rejected);
     }
   }
 
-  /** Mode 700, where the file system has modes: the directory holds records and credentials. */
-  private static FileAttribute<?>[] ownerOnly(Path folder) {
-    return folder.getFileSystem().supportedFileAttributeViews().contains("posix")
+  /**
+   * Returns mode 700 if the file system supports modes, because the directory contains records and
+   * credentials.
+   */
+  private static FileAttribute<?>[] ownerOnly(Path directory) {
+    return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
         ? new FileAttribute<?>[] {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
         }
         : new FileAttribute<?>[0];
   }
 
-  /** Creates a directory with its parents, durably. The parents do not get the attributes. */
-  private static void makeDurably(Path folder, FileAttribute<?>... attributes) throws IOException {
-    if (Files.isDirectory(folder)) {
+  /** Durably creates a directory and its parents. The attributes are not applied to the parents. */
+  private static void createDurably(Path directory, FileAttribute<?>... attributes)
+      throws IOException {
+    if (Files.isDirectory(directory)) {
       return;
     }
-    Path parent = folder.getParent();
+    Path parent = directory.getParent();
     if (parent != null) {
-      makeDurably(parent);
+      createDurably(parent);
     }
-    Files.createDirectories(folder, attributes);
+    Files.createDirectories(directory, attributes);
     if (parent != null) {
       try (FileChannel names = FileChannel.open(parent, StandardOpenOption.READ)) {
         names.force(true);
-      } catch (AccessDeniedException mayOnlyWriteThere) {
-        // No right to read the parent folder: the file system makes the name durable some time
-        // later.
+      } catch (AccessDeniedException notReadable) {
+        // No permission to read the parent directory; the file system makes the entry durable
+        // eventually.
       }
     }
   }
@@ -132,9 +140,10 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   private static DiskException inUse(Path root, Exception cause) {
     return new DiskException(
-        "data folder "
+        "data directory "
             + root
-            + " is in use by another node; stop that one first, or name another folder with --data",
+            + " is in use by another broker; stop that broker or choose another directory with"
+            + " --data",
         cause);
   }
 
@@ -151,8 +160,8 @@ public final class FileDisk implements Disk, AutoCloseable {
                   StandardOpenOption.CREATE,
                   StandardOpenOption.READ,
                   StandardOpenOption.WRITE)));
-    } catch (IOException refused) {
-      throw failed("open", path, refused);
+    } catch (IOException rejected) {
+      throw failed("open", path, rejected);
     }
   }
 
@@ -162,9 +171,9 @@ public final class FileDisk implements Disk, AutoCloseable {
     DiskFile file = open(name);
     try {
       return new BlockFile(file, DirectFile.channel(path, StandardOpenOption.WRITE), blockBytes());
-    } catch (IOException refused) {
+    } catch (IOException rejected) {
       file.close();
-      throw failed("open", path, refused);
+      throw failed("open", path, rejected);
     }
   }
 
@@ -176,12 +185,15 @@ public final class FileDisk implements Disk, AutoCloseable {
       return Optional.of(withDescriptor(() -> DirectFile.open(path, block)));
     } catch (NoSuchFileException none) {
       return Optional.empty();
-    } catch (IOException refused) {
-      throw failed("open", path, refused);
+    } catch (IOException rejected) {
+      throw failed("open", path, rejected);
     }
   }
 
-  /** Block size of the file system. It is read once, because that reads all mounts. */
+  /**
+   * Returns the block size of the file system. The value is cached, because reading it scans all
+   * mounts.
+   */
   private int blockBytes() {
     if (blockBytes == 0) {
       blockBytes = blockBytesOf(root);
@@ -189,12 +201,15 @@ public final class FileDisk implements Disk, AutoCloseable {
     return blockBytes;
   }
 
-  /** Returns the usual size if the file system is not among the mounts, as in a chroot. */
+  /**
+   * Reads the block size. Returns the default size if the file system is not among the mounts, as
+   * in a chroot.
+   */
   static int blockBytesOf(Path path) {
     try {
       return (int) Files.getFileStore(path).getBlockSize();
     } catch (IOException | UnsupportedOperationException unknown) {
-      return USUAL_BLOCK_BYTES;
+      return DEFAULT_BLOCK_BYTES;
     }
   }
 
@@ -203,15 +218,16 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   /**
-   * Opens a file. If there is no free file descriptor, one of the reserved ones is closed first.
+   * Opens a file. If no file descriptor is available, one of the reserved descriptors is closed
+   * first.
    */
   private <T> T withDescriptor(Opening<T> opening) throws IOException {
     while (true) {
       try {
         return opening.open();
-      } catch (IOException refused) {
-        if (!ERRORS.isOutOfFiles(refused) || !reservedDescriptors.giveOne()) {
-          throw refused;
+      } catch (IOException rejected) {
+        if (!ERRORS.isOutOfFiles(rejected) || !reservedDescriptors.releaseOne()) {
+          throw rejected;
         }
       }
     }
@@ -219,7 +235,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   @Override
   public boolean canOpenFiles() {
-    return reservedDescriptors.isWhole();
+    return reservedDescriptors.ensureComplete();
   }
 
   @Override
@@ -229,8 +245,8 @@ public final class FileDisk implements Disk, AutoCloseable {
       // Other methods report a failure as "does not exist", or are slow for missing files.
       return path.getFileSystem().provider().readAttributesIfExists(path, BasicFileAttributes.class)
           != null;
-    } catch (IOException refused) {
-      throw failed("look at", path, refused);
+    } catch (IOException rejected) {
+      throw failed("read the attributes of", path, rejected);
     }
   }
 
@@ -239,15 +255,15 @@ public final class FileDisk implements Disk, AutoCloseable {
     Path path = resolve(name);
     try {
       return ((FileTime) Files.getAttribute(path, "unix:ctime")).to(TimeUnit.NANOSECONDS);
-    } catch (IOException refused) {
-      throw failed("look at", path, refused);
+    } catch (IOException rejected) {
+      throw failed("read the attributes of", path, rejected);
     }
   }
 
   @Override
   @SuppressWarnings("StreamResourceLeak") // closed below
-  public List<String> list(String folder) {
-    Path path = resolve(folder);
+  public List<String> list(String directory) {
+    Path path = resolve(directory);
     List<String> names = new ArrayList<>();
     try (DirectoryStream<Path> children = withDescriptor(() -> Files.newDirectoryStream(path))) {
       for (Path child : children) {
@@ -258,20 +274,20 @@ public final class FileDisk implements Disk, AutoCloseable {
       }
     } catch (NoSuchFileException | NotDirectoryException none) {
       return List.of();
-    } catch (IOException refused) {
-      throw failed("list", path, refused);
+    } catch (IOException rejected) {
+      throw failed("list", path, rejected);
     }
     Collections.sort(names);
     return names;
   }
 
   @Override
-  public void makeFolder(String folder) {
-    Path path = resolve(folder);
+  public void createDirectory(String directory) {
+    Path path = resolve(directory);
     try {
       Files.createDirectories(path);
-    } catch (IOException refused) {
-      throw failed("make folder", path, refused);
+    } catch (IOException rejected) {
+      throw failed("create directory", path, rejected);
     }
   }
 
@@ -281,8 +297,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     try {
       Files.move(
           source, resolve(to), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } catch (IOException refused) {
-      throw failed("rename to " + to, source, refused);
+    } catch (IOException rejected) {
+      throw failed("rename to " + to, source, rejected);
     }
   }
 
@@ -290,7 +306,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   public void delete(String name) {
     Path path = resolve(name);
     if (path.equals(root)) {
-      throw new DiskException("refused to delete the data folder " + root + " itself");
+      throw new DiskException("cannot delete the data directory " + root + " itself");
     }
     delete(path);
   }
@@ -305,23 +321,26 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
       }
       Files.deleteIfExists(path);
-    } catch (IOException refused) {
-      throw failed("delete", path, refused);
+    } catch (IOException rejected) {
+      throw failed("delete", path, rejected);
     }
   }
 
   @Override
-  public void flushFolder(String folder) {
-    Path path = resolve(folder);
+  public void flushDirectory(String directory) {
+    Path path = resolve(directory);
     try (FileChannel channel =
         withDescriptor(() -> FileChannel.open(path, StandardOpenOption.READ))) {
       channel.force(true);
-    } catch (IOException refused) {
-      throw failed("flush folder", path, refused);
+    } catch (IOException rejected) {
+      throw failed("flush directory", path, rejected);
     }
   }
 
-  /** The id of the machine's start; that of this process where the system does not tell one. */
+  /**
+   * Returns the kernel's boot ID, or an ID unique to this process if the system does not provide
+   * one.
+   */
   @Override
   public String bootId() {
     return bootId;
@@ -330,7 +349,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   private static String readBootId() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
-    } catch (IOException notTold) {
+    } catch (IOException unavailable) {
       return UUID.randomUUID().toString();
     }
   }
@@ -349,15 +368,15 @@ public final class FileDisk implements Disk, AutoCloseable {
     return root;
   }
 
-  /** Unlocks the folder for other processes. Open files stay open. */
+  /** Releases the lock on the directory. Open files stay open. */
   @Override
   public void close() {
     try {
       reservedDescriptors.close();
       lock.release();
       lockChannel.close();
-    } catch (IOException refused) {
-      throw failed("release", root, refused);
+    } catch (IOException rejected) {
+      throw failed("unlock", root, rejected);
     }
   }
 
@@ -369,10 +388,10 @@ public final class FileDisk implements Disk, AutoCloseable {
           && !path.equals(root.resolve(LOCK_NAME))) {
         return path;
       }
-    } catch (InvalidPathException strange) {
-      throw new DiskException("no file can have the name " + name, strange);
+    } catch (InvalidPathException invalid) {
+      throw new DiskException("invalid file name: " + name, invalid);
     }
-    throw new DiskException("name " + name + " leads out of the data folder " + root);
+    throw new DiskException("the file name " + name + " is outside the data directory " + root);
   }
 
   static DiskException failed(String what, Path path, IOException cause) {
@@ -390,54 +409,60 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   private static String reason(IOException cause, Path path) {
-    String message = String.valueOf(cause.getMessage());
-    String kind = cause.getClass().getSimpleName();
-    if (cause instanceof AccessDeniedException) {
-      return "this user (" + System.getProperty("user.name") + ") has no right to " + message;
-    }
-    if (cause instanceof FileAlreadyExistsException) {
-      return message + " is there and is no folder";
-    }
-    if (cause instanceof FileSystemException broken && broken.getReason() != null) {
-      message = broken.getReason();
-      kind = "IOException";
-    }
+    String message = describe(cause);
     if (ERRORS.isOutOfFiles(cause)) {
-      return message + "; raise the limit of open files (ulimit -n)";
+      return message + "; raise the open file limit (ulimit -n)";
     }
     if (ERRORS.isNoSpace(cause)) {
       return message + "; " + remedy(cause, path.resolveSibling("."));
     }
     if (ERRORS.isOverQuota(cause)) {
       return message
-          + "; free some space of this user, or raise its quota, and start the node again";
+          + "; free some of this user's disk space or raise the quota, then restart the broker";
     }
-    return kind.equals("IOException") ? message : kind + " " + message;
+    return message;
+  }
+
+  /** Describes an error in words. For some errors the JDK's message is only the file name. */
+  private static String describe(IOException cause) {
+    return switch (cause) {
+      case AccessDeniedException e ->
+          "permission denied for user %s: %s"
+              .formatted(System.getProperty("user.name"), e.getMessage());
+      case FileAlreadyExistsException e -> e.getMessage() + " exists but is not a directory";
+      case FileSystemException e when e.getReason() != null -> e.getReason();
+      case NoSuchFileException e -> "no such file or directory: " + e.getMessage();
+      case NotDirectoryException e -> "not a directory: " + e.getMessage();
+      case DirectoryNotEmptyException e -> "directory not empty: " + e.getMessage();
+      case ClosedChannelException _ -> "the file is closed";
+      default -> Objects.requireNonNullElse(cause.getMessage(), "I/O error");
+    };
   }
 
   /**
-   * The remedy to show to people. A file system may have free bytes and no free inode; then a file
-   * could not be created.
+   * Returns the hint for an out-of-space error. A file system may have free space but no free
+   * inodes, in which case files cannot be created.
    */
-  private static String remedy(IOException cause, Path folder) {
-    long usable = folder.toFile().getUsableSpace();
-    return cause instanceof FileSystemException && usable >= SPACE_FOR_A_FILE
-        ? "%d MiB are free, but no inodes for further files (df -i shows them); delete files on this file system, many small ones best, and start the node again"
+  private static String remedy(IOException cause, Path directory) {
+    long usable = directory.toFile().getUsableSpace();
+    return cause instanceof FileSystemException && usable >= MIN_BYTES_FOR_NEW_FILE
+        ? ("%d MiB are free, but no inodes are left (see df -i); delete files on this file"
+                + " system, preferably many small ones, then restart the broker")
             .formatted(usable >> 20)
-        : "free some space on this file system and start the node again";
+        : "free some space on this file system, then restart the broker";
   }
 
   /**
-   * A file of this disk. All reads and writes name their position, so that threads do not share a
-   * file position.
+   * A file on this disk. All reads and writes are positional, so that threads do not share a file
+   * position.
    */
   private record OpenFile(String name, Path path, FileChannel channel) implements DiskFile {
     @Override
     public long size() {
       try {
         return channel.size();
-      } catch (IOException refused) {
-        throw failed("ask the size of", path, refused);
+      } catch (IOException rejected) {
+        throw failed("get the size of", path, rejected);
       }
     }
 
@@ -448,8 +473,8 @@ public final class FileDisk implements Disk, AutoCloseable {
         while (source.hasRemaining()) {
           at += channel.write(source, at);
         }
-      } catch (IOException refused) {
-        throw failed("write to", path, refused);
+      } catch (IOException rejected) {
+        throw failed("write to", path, rejected);
       }
     }
 
@@ -465,10 +490,10 @@ public final class FileDisk implements Disk, AutoCloseable {
           sum += count;
         }
         return sum;
-      } catch (IOException refused) {
-        DiskException failed = failed("read", path, refused);
-        throw ERRORS.isOfDevice(refused)
-            ? DiskException.unreadable(name, String.valueOf(failed.getMessage()), refused)
+      } catch (IOException rejected) {
+        DiskException failed = failed("read", path, rejected);
+        throw ERRORS.isDeviceError(rejected)
+            ? DiskException.unreadable(name, String.valueOf(failed.getMessage()), rejected)
             : failed;
       }
     }
@@ -479,9 +504,9 @@ public final class FileDisk implements Disk, AutoCloseable {
         return target instanceof FileSink sink
             ? sink.transferFrom(channel, position, count)
             : channel.transferTo(position, count, target);
-      } catch (IOException refused) {
+      } catch (IOException rejected) {
         throw new UncheckedIOException(
-            "cannot send " + path + ": " + refused.getMessage(), refused);
+            "cannot send " + path + ": " + rejected.getMessage(), rejected);
       }
     }
 
@@ -494,8 +519,8 @@ public final class FileDisk implements Disk, AutoCloseable {
         } else if (size > now) {
           channel.write(ByteBuffer.allocate(1), size - 1);
         }
-      } catch (IOException refused) {
-        throw failed("resize", path, refused);
+      } catch (IOException rejected) {
+        throw failed("resize", path, rejected);
       }
     }
 
@@ -503,8 +528,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     public void flush() {
       try {
         channel.force(false);
-      } catch (IOException refused) {
-        throw failed("flush", path, refused);
+      } catch (IOException rejected) {
+        throw failed("flush", path, rejected);
       }
     }
 
@@ -512,8 +537,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     public void close() {
       try {
         channel.close();
-      } catch (IOException refused) {
-        throw failed("close", path, refused);
+      } catch (IOException rejected) {
+        throw failed("close", path, rejected);
       }
     }
   }

@@ -18,8 +18,8 @@ import java.util.zip.CRC32C;
 /**
  * Reads and writes version 1 of {@code replica-states}, for clusters whose {@code
  * dure.storage.version} is 0. The file is a sequence of rows with the fields of a replica's state.
- * Other entries use partition indexes that no partition has. Earlier releases keep such rows if
- * they are notes, and drop them if they are deletions.
+ * Other entries use reserved partition indexes. Earlier releases retain such rows if they are
+ * notes, and drop them if they are deletions.
  */
 final class LegacyStateFile implements StateFile {
   private static final int ROW_BYTES = 36;
@@ -39,10 +39,10 @@ final class LegacyStateFile implements StateFile {
   private static final int REGISTERED = Integer.MIN_VALUE + 3;
   private static final int CLOSED = Integer.MIN_VALUE + 5;
 
-  /** The first row. Its epoch is the number of rows that were written with it as a whole. */
+  /** The first row. Its epoch field is the number of rows that were written atomically with it. */
   private static final int SEAL = Integer.MIN_VALUE + 2;
 
-  /** The last row of a write. Its epoch is the position at which that write began. */
+  /** The last row of a write. Its epoch field is the position at which that write began. */
   private static final int WRITE_END = Integer.MIN_VALUE + 4;
 
   private record Row(UUID id, int index, int epoch, int joinedEpoch, int vote) {
@@ -70,8 +70,8 @@ final class LegacyStateFile implements StateFile {
   // ---- reading ----
 
   /**
-   * Reads all entries. The file ends with zeros, or within the last write if a power cut has torn
-   * it. Any other invalid row is damage, and is skipped.
+   * Reads all entries. The file ends with zeros, or within the last write if a power loss tore it.
+   * Any other invalid row is corrupt and is skipped.
    */
   static Contents read(Disk disk) {
     ByteBuffer bytes = AppendFile.contents(disk, NAME);
@@ -95,7 +95,9 @@ final class LegacyStateFile implements StateFile {
     return new Contents(entries, damaged || at < durableEnd, new LegacyStateFile(disk));
   }
 
-  /** Where the last known write began. Everything before it was durable by then. */
+  /**
+   * Returns the position at which the last known write began. All earlier data was durable by then.
+   */
   private static int lastWriteStart(ByteBuffer bytes) {
     for (int at = (bytes.limit() / ROW_BYTES - 1) * ROW_BYTES; at >= 0; at -= ROW_BYTES) {
       Optional<Row> end = row(bytes, at).filter(row -> row.index == WRITE_END);
@@ -161,7 +163,7 @@ final class LegacyStateFile implements StateFile {
     List<Row> rows = rowsOfWrite(snapshot, 0);
     rows.addFirst(new Row(NO_ID, SEAL, rows.size(), 0, DELETED));
     file.replace(encode(rows));
-    disk.flushFolder("");
+    disk.flushDirectory("");
   }
 
   @Override

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Work on the files of one log. If it fails, only that log fails and not the node. It runs where it
- * may wait for the disk, and the log's event loop checks for a failure afterwards.
+ * A task on the files of one log. A failure affects only that log, not the node. It runs on a
+ * thread that may block on disk I/O, and the log's event loop checks for a failure afterwards.
  */
 public final class LogFileTask implements Runnable {
   private final Runnable work;
@@ -18,7 +18,9 @@ public final class LogFileTask implements Runnable {
   }
 
   /**
-   * @param stopsNode selects the failures that stop the node nevertheless
+   * Creates the task.
+   *
+   * @param stopsNode selects the failures that do stop the node
    */
   public LogFileTask(Runnable work, Predicate<DiskException> stopsNode) {
     this.work = work;

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Version 2 of {@code replica-states}: two files with the same numbered writes. A write is
- * acknowledged, and the next one begins, only when it is durable in both. So whatever happens to
- * one file, the other one has every acknowledged write, and a write that both lack was never
+ * Version 2 of {@code replica-states}: two files with the same sequence of numbered writes. A write
+ * is acknowledged, and the next one begins, only when it is durable in both files. If one file is
+ * lost, the other therefore has every acknowledged write, and a write missing from both was never
  * acknowledged.
  */
 final class MirroredStateFile implements StateFile {
@@ -26,7 +26,9 @@ final class MirroredStateFile implements StateFile {
   private long sequence;
 
   /**
-   * @param sequence the highest one that either file has; 0 if there are none yet
+   * Creates an instance.
+   *
+   * @param sequence the highest sequence number in either file, or 0 if the files do not exist yet
    */
   MirroredStateFile(Disk disk, long sequence) {
     this.disk = disk;
@@ -35,7 +37,7 @@ final class MirroredStateFile implements StateFile {
     this.sequence = sequence;
   }
 
-  /** Reads both files; empty if the data directory is not on this version. */
+  /** Reads both files. Returns empty if the data directory does not use this version. */
   static Optional<Contents> read(Disk disk) {
     StateCopy first = StateCopy.parse(AppendFile.contents(disk, NAME));
     StateCopy second = StateCopy.parse(AppendFile.contents(disk, COPY_NAME));
@@ -52,7 +54,7 @@ final class MirroredStateFile implements StateFile {
     }
     if (firstUsable != secondUsable) {
       LOG.warn(
-          "{} is missing, damaged or out of date; using {} instead",
+          "{} is missing, corrupt or out of date; using {} instead",
           firstUsable ? COPY_NAME : NAME,
           firstUsable ? NAME : COPY_NAME);
     }
@@ -60,7 +62,10 @@ final class MirroredStateFile implements StateFile {
     return Optional.of(new Contents(longer.entries(), false, file));
   }
 
-  /** Only the newest write can have been interrupted, so an intact file has all before it. */
+  /**
+   * Returns true if the file is usable. Only the newest write can have been interrupted, so an
+   * intact file contains all earlier writes.
+   */
   private static boolean isUsable(StateCopy copy, long newestSequence) {
     return copy.wellFormed() && copy.sequence() >= newestSequence - 1;
   }
@@ -70,7 +75,7 @@ final class MirroredStateFile implements StateFile {
     ByteBuffer bytes = StateSector.encode(++sequence, 0, snapshot);
     second.replace(bytes);
     first.replace(bytes);
-    disk.flushFolder("");
+    disk.flushDirectory("");
   }
 
   @Override

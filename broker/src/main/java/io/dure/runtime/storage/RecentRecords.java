@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The newest records that a leader appended, kept in memory so that sending them to followers reads
- * no file. Followers that lag further behind get their records from the file. The size is bounded
- * per partition and, except for the newest batch, over all partitions of the event loop. Accessed
- * only from that loop.
+ * An in-memory cache of the newest records that a leader appended, so that they can be sent to
+ * followers without reading the file. Followers that lag further behind are served from the file.
+ * The size is limited per partition and, except for the newest batch, across all partitions of the
+ * event loop. Accessed only from that loop.
  */
 public final class RecentRecords {
-  /** Bound per partition. The oldest records are dropped first. */
+  /** The maximum size per partition. The oldest records are dropped first. */
   private static final int MAX_BYTES = 2 << 20;
 
   private static final BatchSpan[] NO_SPANS = {};
@@ -25,8 +25,8 @@ public final class RecentRecords {
   private int head;
   private int size;
   private long bytes;
-  // The last result that was merged from several spans. All followers of a partition ask for the
-  // same records.
+  // The last result merged from several spans. It is cached because all followers of a partition
+  // request the same records.
   private Optional<BatchSpan> merged = Optional.empty();
 
   public RecentRecords(ByteBudget loopBudget) {
@@ -43,13 +43,13 @@ public final class RecentRecords {
     ring[(head + size) & (ring.length - 1)] = span;
     size++;
     bytes += span.sizeBytes();
-    loopBudget.take(span.sizeBytes());
-    while (size > 1 && (bytes > MAX_BYTES || loopBudget.isOver())) {
+    loopBudget.acquire(span.sizeBytes());
+    while (size > 1 && (bytes > MAX_BYTES || loopBudget.isExceeded())) {
       dropOldest();
     }
   }
 
-  /** Drops the records before {@code end}, so that the garbage collector need not copy them. */
+  /** Drops the records below {@code end}, so that the garbage collector need not copy them. */
   public void dropBefore(long end) {
     while (size > 0 && at(0).end() <= end) {
       dropOldest();
@@ -61,7 +61,7 @@ public final class RecentRecords {
 
   private void dropOldest() {
     bytes -= at(0).sizeBytes();
-    loopBudget.giveBack(at(0).sizeBytes());
+    loopBudget.release(at(0).sizeBytes());
     ring[head] = NOTHING;
     head = (head + 1) & (ring.length - 1);
     size--;
@@ -74,20 +74,21 @@ public final class RecentRecords {
     ring = NO_SPANS;
     head = 0;
     size = 0;
-    loopBudget.giveBack(bytes);
+    loopBudget.release(bytes);
     bytes = 0;
     keepMerged(Optional.empty());
   }
 
   private void keepMerged(Optional<BatchSpan> now) {
-    merged.ifPresent(before -> loopBudget.giveBack(before.sizeBytes()));
+    merged.ifPresent(before -> loopBudget.release(before.sizeBytes()));
     merged = now;
-    merged.ifPresent(kept -> loopBudget.take(kept.sizeBytes()));
+    merged.ifPresent(kept -> loopBudget.acquire(kept.sizeBytes()));
   }
 
   /**
-   * Whole batches that begin exactly at {@code from} and end at or before {@code upTo}: at least
-   * one, and otherwise not more than {@code maxBytes}. Empty if they are not in memory.
+   * Returns complete batches that start exactly at {@code from} and end at or before {@code upTo}.
+   * The result has at least one batch, and otherwise at most {@code maxBytes}. Empty if the batches
+   * are not in memory.
    */
   public Optional<BatchSpan> read(long from, int maxBytes, long upTo) {
     int first = indexOf(from);
@@ -108,7 +109,7 @@ public final class RecentRecords {
     long end = at(last).end();
     if (merged.isEmpty() || merged.get().from() != from || merged.get().end() != end) {
       BatchSpan run = merge(first, last, total);
-      keepMerged(loopBudget.isOver() ? Optional.empty() : Optional.of(run));
+      keepMerged(loopBudget.isExceeded() ? Optional.empty() : Optional.of(run));
       return Optional.of(run);
     }
     return merged;

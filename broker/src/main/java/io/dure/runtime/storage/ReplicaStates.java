@@ -1,6 +1,6 @@
 package io.dure.runtime.storage;
 
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Disk;
 import io.dure.base.Incarnation;
 import io.dure.base.PartitionId;
@@ -16,16 +16,16 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 
 /**
- * The durable states of all replicas on this node and of its member of the metadata quorum, stored
- * together in {@code replica-states}. When thousands of partitions change their epoch at once, one
- * flush serves them all.
+ * The durable states of all replicas on this node and of its metadata quorum member, stored
+ * together in {@code replica-states}. When thousands of partitions change their epoch at the same
+ * time, a single flush covers them all.
  *
- * <p>The file also shows at the next start whether the data directory is the newest one: it stores
- * how far logs were durable, and which processes used the directory. If it is damaged beyond
- * repair, or older than what other nodes know of this node, all replicas here are incomplete.
+ * <p>The file is also used at startup to detect a stale data directory: it stores the durable end
+ * offset of each log and the processes that used the directory. If it is irreparably corrupt, or
+ * older than what other nodes have recorded about this node, all local replicas are incomplete.
  *
- * <p>Thread-safe. A method that takes {@code done} runs it through {@code owner} when the change is
- * durable; queries see the change at once.
+ * <p>Thread-safe. Methods with a {@code done} parameter run it on {@code owner} once the change is
+ * durable; queries see the change immediately.
  */
 public final class ReplicaStates {
   private final Disk disk;
@@ -62,10 +62,11 @@ public final class ReplicaStates {
   }
 
   /**
-   * The least end (exclusive) that the partition's log must have if its folder is the newest one.
-   * No later leader has the log truncated below it, as everything there is committed.
+   * Returns the minimum end offset (exclusive) that the partition's log must have if its directory
+   * is up to date. No later leader truncates the log below this offset, because all records below
+   * it are committed.
    */
-  public long leastEnd(PartitionId partition) {
+  public long minEnd(PartitionId partition) {
     return writer.read(table -> table.durableEnd(partition));
   }
 
@@ -77,13 +78,13 @@ public final class ReplicaStates {
     write(owner, done, new StateEntry.Replica(partition, state));
   }
 
-  /** Also stores that everything below {@code held} is durable in the log, and committed. */
+  /** Stores the state, and that the log is durable and committed below {@code durableEnd}. */
   public void persist(
-      PartitionId partition, ReplicaState state, long held, Executor owner, Runnable done) {
+      PartitionId partition, ReplicaState state, long durableEnd, Executor owner, Runnable done) {
     write(
         owner,
         done,
-        new StateEntry.DurableEnd(partition, held),
+        new StateEntry.DurableEnd(partition, durableEnd),
         new StateEntry.Replica(partition, state));
   }
 
@@ -91,17 +92,17 @@ public final class ReplicaStates {
     write(owner, done, new StateEntry.Quorum(state));
   }
 
-  /** Also stores that everything below {@code held} is durable in the log, and committed. */
-  public void persist(QuorumState state, long held, Executor owner, Runnable done) {
+  /** Stores the state, and that the log is durable and committed below {@code durableEnd}. */
+  public void persist(QuorumState state, long durableEnd, Executor owner, Runnable done) {
     write(
         owner,
         done,
-        new StateEntry.DurableEnd(PartitionId.METADATA, held),
+        new StateEntry.DurableEnd(PartitionId.METADATA, durableEnd),
         new StateEntry.Quorum(state));
   }
 
-  /** Stores that everything below {@code end} is durable in the partition's log, and committed. */
-  public void held(PartitionId partition, long end, Executor owner, Runnable done) {
+  /** Stores that the partition's log is durable and committed below {@code end}. */
+  public void storeDurableEnd(PartitionId partition, long end, Executor owner, Runnable done) {
     write(owner, done, new StateEntry.DurableEnd(partition, end));
   }
 
@@ -114,20 +115,20 @@ public final class ReplicaStates {
     writer.write(_ -> List.of(entries), owner, done);
   }
 
-  // ---- the processes that used the directory ----
+  // ---- directory history ----
 
-  /** Whether the process has used this data directory. */
-  public boolean remembers(UUID process) {
-    return writer.read(table -> table.remembers(process));
+  /** Returns true if the process has used this data directory. */
+  public boolean containsProcess(UUID process) {
+    return writer.read(table -> table.containsProcess(process));
   }
 
-  /** As {@link #lives()}, for a data directory that no node uses now. */
-  public static DataFolderHistory lives(Disk disk) {
+  /** Like {@link #directoryHistory()}, for a data directory that is not currently in use. */
+  public static DataDirectoryHistory directoryHistory(Disk disk) {
     return UnreadableFileRewrite.opening(
         disk, () -> StateTable.of(StateFile.read(disk).entries()).history());
   }
 
-  public DataFolderHistory lives() {
+  public DataDirectoryHistory directoryHistory() {
     return writer.read(StateTable::history);
   }
 
@@ -137,8 +138,9 @@ public final class ReplicaStates {
   }
 
   /**
-   * Marks all replicas as incomplete, because the node once ran as {@code process} with another
-   * directory or with a later state of this one. For replicas without an entry see {@link #settle}.
+   * Marks all replicas as incomplete, because the node previously ran as {@code process} with a
+   * different directory or with a later state of this one. For replicas without an entry, see
+   * {@link #markUnknownReplicasIncomplete}.
    */
   public void markIncomplete(UUID process, Executor owner, Runnable done) {
     writer.write(
@@ -151,7 +153,10 @@ public final class ReplicaStates {
         done);
   }
 
-  /** Whether replicas without an entry may be incomplete; see {@link #settle}. */
+  /**
+   * Returns true if replicas without an entry may be incomplete; see {@link
+   * #markUnknownReplicasIncomplete}.
+   */
   public boolean isInDoubt() {
     return writer.read(StateTable::isInDoubt);
   }
@@ -159,9 +164,10 @@ public final class ReplicaStates {
   /**
    * Marks the replicas without an entry as incomplete.
    *
-   * @param epochs all partitions that are assigned to this node, with their current epochs
+   * @param epochs all partitions assigned to this node, with their current epochs
    */
-  public void settle(Map<PartitionId, Integer> epochs, Executor owner, Runnable done) {
+  public void markUnknownReplicasIncomplete(
+      Map<PartitionId, Integer> epochs, Executor owner, Runnable done) {
     writer.write(
         table -> {
           List<StateEntry> entries = new ArrayList<>();
@@ -178,14 +184,17 @@ public final class ReplicaStates {
         done);
   }
 
-  // ---- the format ----
+  // ---- file format ----
 
-  /** Converts the file to version 2, which earlier releases cannot read. There is no way back. */
+  /**
+   * Converts the file to version 2, which earlier releases cannot read. The conversion is
+   * irreversible.
+   */
   public void upgrade() {
     writer.upgrade();
   }
 
-  /** Whether {@link #upgrade} was called in this process. */
+  /** Returns true if {@link #upgrade} was called in this process. */
   public boolean isUpgradeRequested() {
     return writer.isUpgradeRequested();
   }
@@ -193,21 +202,22 @@ public final class ReplicaStates {
   // ---- shutdown ----
 
   /**
-   * Whether the previous process that used this data directory flushed and closed all logs. Also
-   * true for a directory that no process has used.
+   * Returns true if the previous process that used this data directory flushed and closed all logs.
+   * Also true for a directory that has never been used.
    */
   public boolean stoppedCleanly() {
     return stoppedCleanly;
   }
 
-  /** Records that a log cannot be flushed, so that the shutdown of this process is not clean. */
+  /** Records that a log cannot be flushed, which makes the shutdown of this process unclean. */
   public void onLogFailed() {
     logsFlushed = false;
   }
 
   /**
-   * Records that this process closes before it has opened all logs. These remain as the previous
-   * process left them, so this shutdown is clean only if the previous one was.
+   * Records that this process is shutting down before it has opened all logs. The unopened logs
+   * remain as the previous process left them, so this shutdown is clean only if the previous one
+   * was.
    */
   public void onLogsLeftUnopened() {
     if (!stoppedCleanly) {
@@ -216,15 +226,15 @@ public final class ReplicaStates {
   }
 
   /**
-   * Writes the waiting changes and then the clean-shutdown marker, and runs {@code done} through
-   * {@code owner} when both are durable. To be called after all logs are closed.
+   * Writes the pending changes and then the clean-shutdown marker, and runs {@code done} on {@code
+   * owner} when both are durable. Must be called after all logs are closed.
    */
   public void close(Executor owner, Runnable done) {
     process.ifPresent(id -> write(Runnable::run, () -> {}, new StateEntry.Closed(id)));
     writer.close(() -> flushes.submitFirst(this::writeMarker, owner, done));
   }
 
-  /** Writes the waiting changes and closes the file, without recording a clean shutdown. */
+  /** Writes the pending changes and closes the file, without recording a clean shutdown. */
   public void close() {
     writer.close(() -> {});
   }

@@ -7,32 +7,37 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 
 /**
- * File descriptors that are held in reserve. When connections and segments have used up all others,
- * one of these is closed so that an urgent file can be opened, such as a folder for its flush. Safe
- * to use from several threads.
+ * A reserve of file descriptors. When connections and segments have exhausted all other
+ * descriptors, one of these is closed so that an urgent file can be opened, such as a directory
+ * that must be flushed. Thread-safe.
  */
 final class ReservedFileDescriptors implements AutoCloseable {
-  /** More than the threads that may need one at the same time. */
+  /**
+   * The size of the reserve, which exceeds the number of threads that may need a descriptor
+   * concurrently.
+   */
   static final int COUNT = 16;
 
-  private final Path folder;
+  private final Path directory;
   private final ArrayDeque<FileChannel> held =
       new ArrayDeque<>(COUNT); // guarded by its own monitor
   private volatile boolean complete;
 
   /**
-   * @param folder is opened for each reserved descriptor
+   * Creates the reserve.
+   *
+   * @param directory the directory that is opened for each reserved descriptor
    */
-  ReservedFileDescriptors(Path folder) {
-    this.folder = folder;
+  ReservedFileDescriptors(Path directory) {
+    this.directory = directory;
   }
 
   /**
-   * Whether the reserve is complete, after an attempt to open the missing descriptors. Once one was
-   * used, as many again must be free: otherwise the rest of the process would run out of them at
-   * once.
+   * Tries to reopen any missing descriptors and returns true if the reserve is complete. After the
+   * reserve was used, an equal number of additional descriptors must be free; otherwise the rest of
+   * the process would immediately run out again.
    */
-  boolean isWhole() {
+  boolean ensureComplete() {
     return complete || refill();
   }
 
@@ -40,7 +45,7 @@ final class ReservedFileDescriptors implements AutoCloseable {
     synchronized (held) {
       try {
         while (held.size() < 2 * COUNT) {
-          held.add(FileChannel.open(folder, StandardOpenOption.READ));
+          held.add(FileChannel.open(directory, StandardOpenOption.READ));
         }
         complete = true;
       } catch (IOException stillShort) {
@@ -61,8 +66,11 @@ final class ReservedFileDescriptors implements AutoCloseable {
     }
   }
 
-  /** Closes one, so that another file can be opened. Returns false if none is left. */
-  boolean giveOne() {
+  /**
+   * Closes one descriptor so that another file can be opened. Returns false if the reserve is
+   * empty.
+   */
+  boolean releaseOne() {
     synchronized (held) {
       complete = false;
       FileChannel one = held.poll();
@@ -75,8 +83,8 @@ final class ReservedFileDescriptors implements AutoCloseable {
 
   @Override
   public void close() {
-    while (giveOne()) {
-      // the next one
+    while (releaseOne()) {
+      // continue until the reserve is empty
     }
   }
 }

@@ -8,10 +8,10 @@ import java.util.stream.IntStream;
 /**
  * The content of one of the two files of version 2 of {@code replica-states}.
  *
- * @param entries of the snapshot and of the complete writes that follow it without a gap
- * @param sequence of the last of these writes; 0 if there is none
- * @param wellFormed whether there is a snapshot, and nothing follows the complete writes but zeros
- *     and parts of the next write. A power cut leaves a file well-formed
+ * @param entries the entries of the snapshot and of the contiguous complete writes that follow it
+ * @param sequence the sequence number of the last of these writes, or 0 if there are no writes
+ * @param wellFormed whether there is a snapshot and the complete writes are followed only by zeros
+ *     and parts of the next write. A power loss leaves a file well-formed
  * @param validSectors all valid sectors, including those after a gap
  */
 record StateCopy(
@@ -63,12 +63,15 @@ record StateCopy(
     return sectors.stream().flatMap(sector -> sector.entries().stream()).toList();
   }
 
-  /** The sequence of the newest write of which any sector is left; 0 if there is none. */
+  /**
+   * Returns the sequence number of the newest write with a surviving sector, or 0 if there is no
+   * such write.
+   */
   long newestSequence() {
     return validSectors.stream().mapToLong(sector -> sector.write().sequence()).max().orElse(0);
   }
 
-  /** All entries that can be read, with gaps where the file is damaged. */
+  /** Returns all readable entries, with gaps where the file is corrupt. */
   List<StateEntry> readableEntries() {
     return entriesOf(validSectors);
   }

@@ -5,33 +5,33 @@ import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaState;
 import java.util.UUID;
 
-/** One change to the {@link StateTable}, as {@code replica-states} stores it. */
+/** One change to the {@link StateTable}, as stored in {@code replica-states}. */
 sealed interface StateEntry {
   /** The state of a partition's replica. */
   record Replica(PartitionId partition, ReplicaState state) implements StateEntry {}
 
-  /** The state of this node's member of the metadata quorum. */
+  /** The state of this node's metadata quorum member. */
   record Quorum(QuorumState state) implements StateEntry {}
 
-  /** Everything below {@code end} is durable in the partition's log, and committed. */
+  /** Records that the partition's log is durable and committed below {@code end}. */
   record DurableEnd(PartitionId partition, long end) implements StateEntry {}
 
-  /** Removes the state and the durable end of a partition, or of the metadata log. */
+  /** Removes the state and the durable end offset of a partition or of the metadata log. */
   record Removed(PartitionId partition) implements StateEntry {}
 
   /**
    * A process of this node.
    *
-   * @param number orders the processes; a later one has a higher number
+   * @param number the sequence number of the process; later processes have higher numbers
    */
   record Started(UUID process, int number) implements StateEntry {}
 
-  /** The last entry of a process that shut down in order. */
+  /** The last entry of a process that shut down cleanly. */
   record Closed(UUID process) implements StateEntry {}
 
   /** The offset in the metadata log at which the newest process is registered. */
   record Registered(long offset) implements StateEntry {}
 
-  /** Whether incomplete replicas may exist that have no entry yet. */
+  /** Whether there may be incomplete replicas that have no entry yet. */
   record InDoubt(boolean value) implements StateEntry {}
 }

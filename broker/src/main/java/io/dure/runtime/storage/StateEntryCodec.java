@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The entries of version 2 of {@code replica-states}: one byte for the type, then its fields. */
+/**
+ * Encodes the entries of version 2 of {@code replica-states}: one type byte, followed by the
+ * fields.
+ */
 final class StateEntryCodec {
   /** The size of the largest entry. */
   static final int MAX_BYTES = 30;
@@ -47,7 +50,7 @@ final class StateEntryCodec {
     }
   }
 
-  /** Reads the next entry of bytes whose checksum is verified. */
+  /** Decodes the next entry from bytes whose checksum has been verified. */
   static StateEntry decode(ByteBuffer in) {
     byte type = in.get();
     return switch (type) {

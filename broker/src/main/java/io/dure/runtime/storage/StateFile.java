@@ -5,32 +5,32 @@ import io.dure.base.DiskFile;
 import java.util.List;
 
 /**
- * One version of the format of {@code replica-states}: a snapshot, followed by appended changes.
- * All methods block, and one thread at a time may call them.
+ * One version of the {@code replica-states} format: a snapshot followed by appended changes. All
+ * methods block and must be called by one thread at a time.
  */
 interface StateFile {
   String NAME = "replica-states";
 
   /**
-   * What a data directory holds.
+   * The state read from a data directory.
    *
    * @param damaged whether an entry that was durable may be missing
-   * @param file for further writes, of which the first must be a {@link #rewrite}
+   * @param file the file for further writes, the first of which must be a {@link #rewrite}
    */
   record Contents(List<StateEntry> entries, boolean damaged, StateFile file) {}
 
-  /** Reads the version that the data directory has. Writes nothing. */
+  /** Reads whichever version the data directory uses. Writes nothing. */
   static Contents read(Disk disk) {
     return MirroredStateFile.read(disk).orElseGet(() -> LegacyStateFile.read(disk));
   }
 
-  /** Replaces the content atomically; durable on return. */
+  /** Replaces the content atomically. The change is durable on return. */
   void rewrite(List<StateEntry> snapshot);
 
   /** Appends entries, which are durable once the caller has flushed all returned files. */
   List<DiskFile> append(List<StateEntry> entries);
 
-  /** Whether the file is several times as large as a snapshot of {@code liveEntries}. */
+  /** Returns true if the file is several times larger than a snapshot of {@code liveEntries}. */
   boolean needsRewrite(int liveEntries);
 
   void close();

@@ -10,51 +10,55 @@ import org.slf4j.LoggerFactory;
 /**
  * The result of opening {@code replica-states}.
  *
- * @param file has just been rewritten with the content of {@code table}
+ * @param file the file, which has just been rewritten with the content of {@code table}
  * @param stoppedCleanly see {@link ReplicaStates#stoppedCleanly}
  */
 record StateRecovery(StateTable table, StateFile file, boolean stoppedCleanly) {
   private static final Logger LOG = LoggerFactory.getLogger(StateRecovery.class);
 
   /**
-   * Reads the file and rewrites it, which repairs a damaged copy and keeps a torn write from
-   * reappearing. Blocks; safe to repeat after a crash at any point.
+   * Reads and rewrites the file, which repairs a corrupt copy and prevents a torn write from
+   * reappearing. This call blocks, and is safe to repeat after a crash at any point.
    *
-   * @param starting the new process of the node; empty for a tool that opens a stopped node's data
+   * @param starting the settings of the node's new process; empty for a tool that opens the data of
+   *     a stopped node
    */
   static StateRecovery run(Disk disk, Optional<NodeSettings> starting) {
     Optional<CleanShutdownMarker> marker = CleanShutdownMarker.read(disk);
     StateFile.Contents found = StateFile.read(disk);
     StateTable table = StateTable.of(found.entries());
     // The first entry is durable before the metadata log is created.
-    boolean lostAll = found.entries().isEmpty() && disk.exists(PartitionFolders.METADATA);
+    boolean lostAll = found.entries().isEmpty() && disk.exists(PartitionDirectories.METADATA);
     boolean lostEnd = marker.filter(it -> !table.reachesEndOf(it.process())).isPresent();
     boolean damaged = found.damaged() || lostAll || lostEnd;
     boolean closedInOrder = marker.filter(it -> it.matches(disk)).isPresent();
     boolean stoppedCleanly = !damaged && (closedInOrder || found.entries().isEmpty());
     if (damaged) {
       LOG.error(
-          "{} is damaged, so epochs and votes may be lost; the replicas on this node are incomplete"
-              + " and cannot vote until they have caught up",
+          "{} is corrupt, so epochs and votes may have been lost; the replicas on this broker"
+              + " are incomplete and cannot vote until they have caught up",
           StateFile.NAME);
       table.allIncomplete().forEach(table::apply);
     }
     starting.ifPresent(settings -> start(table, settings));
     found.file().rewrite(table.snapshot());
-    // The marker is evidence of damage, so it stays until the conclusion is durable.
+    // The marker is evidence of corruption, so it is kept until the result is durable.
     CleanShutdownMarker.remove(disk);
     return new StateRecovery(table, found.file(), stoppedCleanly);
   }
 
-  /** A founder of the cluster has not voted yet. Any other voter without a state has lost it. */
+  /**
+   * Records the new process. A founding voter without a quorum state has not voted yet; any other
+   * voter without one has lost it.
+   */
   private static void start(StateTable table, NodeSettings settings) {
     if (table.quorum().isEmpty()) {
       if (settings.founding()) {
         table.apply(new StateEntry.Quorum(QuorumState.INITIAL));
       } else if (settings.voters().contains(settings.self())) {
         LOG.warn(
-            "this data directory is empty, but node {} is a voter of a cluster: it cannot vote"
-                + " until it has caught up",
+            "the data directory is empty, but broker {} is a voter in an existing cluster; it"
+                + " cannot vote until it has caught up",
             settings.self().value());
         table.allIncomplete().forEach(table::apply);
       }

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * One sector of version 2 of {@code replica-states}. A write consists of whole sectors, and a
- * device writes a sector entirely or not at all. So a power cut leaves each sector of a write
- * either valid or zero, and never touches an earlier write.
+ * One sector of version 2 of {@code replica-states}. A write consists of full sectors, and a device
+ * writes each sector atomically. A power loss therefore leaves each sector of a write either valid
+ * or zero, and never affects an earlier write.
  */
 record StateSector(StateSector.Write write, List<StateEntry> entries) {
   static final int BYTES = 512;
@@ -45,7 +45,7 @@ record StateSector(StateSector.Write write, List<StateEntry> entries) {
     return bytes;
   }
 
-  /** Decodes the sector with this number in a file; empty if it is not valid. */
+  /** Decodes the sector with the given number in a file. Returns empty if it is invalid. */
   static Optional<StateSector> decode(ByteBuffer file, int number) {
     ByteBuffer in = file.slice(number * BYTES, BYTES);
     if (in.getInt() != MAGIC || in.getInt(CHECKSUM_AT) != checksum(in, number)) {
@@ -63,7 +63,10 @@ record StateSector(StateSector.Write write, List<StateEntry> entries) {
     return file.slice(number * BYTES, BYTES).equals(ByteBuffer.allocate(BYTES));
   }
 
-  /** Covers the sector's number, so that a sector in the wrong place is invalid. */
+  /**
+   * Returns the checksum of a sector. It covers the sector number, so that a misplaced sector is
+   * invalid.
+   */
   private static int checksum(ByteBuffer sector, int number) {
     var crc = new CRC32C();
     crc.update(ByteBuffer.allocate(4).putInt(0, number));

@@ -1,6 +1,6 @@
 package io.dure.runtime.storage;
 
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.PartitionId;
 import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaState;
@@ -16,7 +16,7 @@ import java.util.UUID;
 
 /** The result of applying {@link StateEntry state entries} in order. Not thread-safe. */
 final class StateTable {
-  /** Bound of the remembered processes; older ones are dropped. */
+  /** The maximum number of processes in the history; older processes are dropped. */
   private static final int MAX_PROCESSES = 1_000;
 
   private final Map<PartitionId, ReplicaState> replicas = new HashMap<>();
@@ -54,7 +54,7 @@ final class StateTable {
     }
   }
 
-  /** The entries from which an equal table is built. */
+  /** Returns the entries from which an equal table can be rebuilt. */
   List<StateEntry> snapshot() {
     List<StateEntry> entries = new ArrayList<>(size());
     replicas.forEach((partition, state) -> entries.add(new StateEntry.Replica(partition, state)));
@@ -69,7 +69,7 @@ final class StateTable {
     return entries;
   }
 
-  /** The approximate number of entries in a {@link #snapshot}. */
+  /** Returns the approximate number of entries in a {@link #snapshot}. */
   int size() {
     return replicas.size() + durableEnds.size() + processes.size();
   }
@@ -84,7 +84,9 @@ final class StateTable {
     return quorum;
   }
 
-  /** The stored durable end; 0 if there is none, or if the replica has no state. */
+  /**
+   * Returns the stored durable end offset, or 0 if no offset is stored or the replica has no state.
+   */
   long durableEnd(PartitionId partition) {
     boolean hasState =
         partition.equals(PartitionId.METADATA)
@@ -97,7 +99,7 @@ final class StateTable {
     return inDoubt;
   }
 
-  /** The entries that make every replica and the quorum member incomplete. */
+  /** Returns the entries that mark every replica and the quorum member as incomplete. */
   List<StateEntry> allIncomplete() {
     List<StateEntry> entries = new ArrayList<>();
     entries.add(new StateEntry.InDoubt(true));
@@ -109,7 +111,7 @@ final class StateTable {
 
   // ---- processes ----
 
-  /** Adds the newest process, and drops what is no longer needed of earlier ones. */
+  /** Adds the newest process, and drops obsolete entries of earlier processes. */
   void start(UUID process) {
     int number = newestNumber() + 1;
     List<UUID> earlier = history().processes();
@@ -118,11 +120,11 @@ final class StateTable {
     processes.put(process, number);
   }
 
-  boolean remembers(UUID process) {
+  boolean containsProcess(UUID process) {
     return processes.containsKey(process);
   }
 
-  /** Whether the table has the last entry of {@code process}, or a later process. */
+  /** Returns true if the table contains the last entry of {@code process}, or a later process. */
   boolean reachesEndOf(UUID process) {
     return closed.contains(process)
         || processes.getOrDefault(process, Integer.MAX_VALUE) < newestNumber();
@@ -132,8 +134,8 @@ final class StateTable {
     return processes.values().stream().max(Integer::compare).orElse(0);
   }
 
-  DataFolderHistory history() {
-    return new DataFolderHistory(
+  DataDirectoryHistory history() {
+    return new DataDirectoryHistory(
         processes.entrySet().stream()
             .sorted(Map.Entry.comparingByValue())
             .map(Map.Entry::getKey)

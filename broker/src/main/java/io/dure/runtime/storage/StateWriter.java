@@ -11,8 +11,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
- * Applies changes to the {@link StateTable} at once and makes them durable by group commit: all
- * changes that arrive during one write form the next one. Thread-safe.
+ * Applies changes to the {@link StateTable} immediately and makes them durable by group commit: all
+ * changes that arrive during one write form the next write. Thread-safe.
  */
 final class StateWriter {
   private record Change(List<StateEntry> entries, Executor owner, Runnable done) {}
@@ -24,11 +24,11 @@ final class StateWriter {
   // Guarded by the lock.
   private final StateTable table;
   private List<Change> waiting = new ArrayList<>(); // a replica persists one state at a time
-  private boolean underWay;
+  private boolean writeInProgress;
   private boolean closed;
   private Runnable afterClose = () -> {};
 
-  // Accessed only by the write that is under way.
+  // Accessed only by the write in progress.
   private final AtomicInteger unfinishedTasks = new AtomicInteger();
   private StateFile file;
   private List<Change> writing = List.of();
@@ -36,7 +36,9 @@ final class StateWriter {
   private volatile boolean upgradeRequested;
 
   /**
-   * @param file has the content of {@code table}
+   * Creates the writer.
+   *
+   * @param file a file with the content of {@code table}
    */
   StateWriter(Disk disk, FlushQueue flushes, StateTable table, StateFile file) {
     this.disk = disk;
@@ -56,8 +58,8 @@ final class StateWriter {
   }
 
   /**
-   * Applies the entries that {@code change} derives from the table, and runs {@code done} through
-   * {@code owner} when they are durable. Does nothing after {@link #close}.
+   * Applies the entries that {@code change} derives from the table, and runs {@code done} on {@code
+   * owner} when they are durable. Does nothing after {@link #close}.
    */
   void write(Function<StateTable, List<StateEntry>> change, Executor owner, Runnable done) {
     lock.lock();
@@ -68,17 +70,17 @@ final class StateWriter {
       List<StateEntry> entries = change.apply(table);
       entries.forEach(table::apply);
       waiting.add(new Change(entries, owner, done));
-      if (underWay) {
+      if (writeInProgress) {
         return;
       }
-      underWay = true;
+      writeInProgress = true;
     } finally {
       lock.unlock();
     }
     submit(this::writeWaiting);
   }
 
-  /** Converts the file to version 2, unless it has that version. */
+  /** Converts the file to version 2, unless it already uses that version. */
   void upgrade() {
     upgradeRequested = true;
     write(_ -> List.of(), Runnable::run, () -> {});
@@ -124,7 +126,10 @@ final class StateWriter {
     }
   }
 
-  /** The files are flushed concurrently, so that a second one adds little latency. */
+  /**
+   * Appends and flushes entries. The files are flushed concurrently, so that the second file adds
+   * little latency.
+   */
   private void append(List<StateEntry> entries) {
     if (!entries.isEmpty()) {
       List<DiskFile> files = file.append(entries);
@@ -141,7 +146,7 @@ final class StateWriter {
     lock.lock();
     try {
       more = !waiting.isEmpty();
-      underWay = more;
+      writeInProgress = more;
       last = closed && !more;
     } finally {
       lock.unlock();
@@ -157,14 +162,14 @@ final class StateWriter {
     }
   }
 
-  /** Accepts no more changes. Runs {@code then}, on any thread, when all are durable. */
+  /** Stops accepting changes. Runs {@code then}, on any thread, once all changes are durable. */
   void close(Runnable then) {
     boolean idle;
     lock.lock();
     try {
       closed = true;
       afterClose = then;
-      idle = !underWay;
+      idle = !writeInProgress;
     } finally {
       lock.unlock();
     }

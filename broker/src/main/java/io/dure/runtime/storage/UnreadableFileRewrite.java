@@ -12,10 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens files of which the device may refuse to read some blocks. Such a file is copied to another
- * place on the disk, with garbage in place of these blocks. Everything stored here has a checksum,
- * so the garbage is damage like any other, which is truncated or repaired from other replicas.
- * Nothing is written to the failed blocks. The old file is kept for people. Blocks; stateless.
+ * Opens files that may have unreadable blocks. Such a file is copied to a new location on the disk,
+ * with garbage in place of the unreadable blocks. All stored data has checksums, so the garbage is
+ * handled as ordinary corruption and is truncated or repaired from other replicas. Nothing is
+ * written to the failed blocks, and the old file is kept for inspection. Stateless; all methods
+ * block.
  */
 public final class UnreadableFileRewrite {
   private static final Logger LOG = LoggerFactory.getLogger(UnreadableFileRewrite.class);
@@ -24,22 +25,22 @@ public final class UnreadableFileRewrite {
   private static final String NEXT = ".salvaged";
 
   /**
-   * Ending of the old file. Such files in the folder of a log are deleted when the log is complete
+   * The suffix of the old file. Such files in a log directory are deleted once the log is complete
    * again.
    */
   private static final String OLD = ".damaged";
 
   /**
-   * No valid record, mark or number looks like this. Zeros would look like space that was never
-   * written.
+   * A fill byte that cannot form a valid record, mark or number. Zeros would look like unwritten
+   * space.
    */
   private static final byte GARBAGE = (byte) 0xA5;
 
   private UnreadableFileRewrite() {}
 
   /**
-   * Runs {@code open}, and copies each file that it cannot read before it runs again. {@code open}
-   * must be repeatable, as after a crash of the process.
+   * Runs {@code open}, salvaging each unreadable file and then retrying. {@code open} must be safe
+   * to repeat, as after a process crash.
    */
   public static <T> T opening(Disk disk, Supplier<T> open) {
     Set<String> salvaged = new HashSet<>();
@@ -51,13 +52,13 @@ public final class UnreadableFileRewrite {
         if (file.isEmpty() || !salvaged.add(file)) {
           throw e;
         }
-        LOG.error("{}; what can be read of it is written to another place", e.getMessage());
-        writeAnew(disk, file);
+        LOG.error("{}; copying the readable parts to a new file", e.getMessage());
+        salvage(disk, file);
       }
     }
   }
 
-  private static void writeAnew(Disk disk, String name) {
+  private static void salvage(Disk disk, String name) {
     String next = name + NEXT;
     disk.delete(next);
     try (DiskFile from = disk.open(name);
@@ -71,7 +72,7 @@ public final class UnreadableFileRewrite {
     disk.delete(name + OLD);
     disk.rename(name, name + OLD);
     disk.rename(next, name);
-    disk.flushFolder(name.substring(0, Math.max(0, name.lastIndexOf('/'))));
+    disk.flushDirectory(name.substring(0, Math.max(0, name.lastIndexOf('/'))));
   }
 
   private static ByteBuffer read(DiskFile from, long position, int size) {

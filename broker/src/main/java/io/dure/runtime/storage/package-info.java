@@ -1,6 +1,6 @@
 /**
- * The data folder: files, free space, the folders of partitions, and the file {@code
- * replica-states}.
+ * The data directory: files, free space, partition directories, and the {@code replica-states}
+ * file.
  */
 @NullMarked
 package io.dure.runtime.storage;

@@ -11,54 +11,55 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * Decides whether a member of a cluster accepts another broker, by the metadata and the clocks.
+ * Decides whether a cluster member accepts another broker, based on the metadata and the clocks.
  * Checks that need only the two hellos are in {@code net.ClusterMembershipCheck}.
  */
 public final class Admission {
   /**
-   * Clocks that differ by more are taken for not set. No safety rule depends on clocks, but record
-   * timestamps, retention and lookups by time do.
+   * The maximum clock skew; a larger skew suggests that a clock is not set. No safety rule depends
+   * on clocks, but record timestamps, retention and lookups by time do.
    */
-  private static final long CLOCKS_APART_MS = 60_000;
+  private static final long MAX_CLOCK_SKEW_MS = 60_000;
 
   private Admission() {}
 
   /**
-   * Returns why {@code peer} is refused, naming both brokers and what the operator can do; empty if
-   * it is accepted.
+   * Returns the reason for rejecting {@code peer}, or empty if it is accepted. The reason
+   * identifies both brokers and suggests a fix.
    *
-   * @param meta of the broker that decides
-   * @param image the metadata as that broker knows them
-   * @param wallMs the wall clock of that broker
+   * @param meta the identity of the deciding broker
+   * @param image that broker's metadata
+   * @param wallMs that broker's wall clock time
    */
-  public static Optional<String> objection(
+  public static Optional<String> rejection(
       MetaProperties meta, ClusterImage image, long wallMs, PeerHello peer) {
     NodeId self = meta.node();
     boolean isNew = peer.cluster().isEmpty();
     boolean isMember = image.broker(peer.node()).isPresent();
     Optional<FeatureMismatch> mismatch = FeatureMismatch.between(image.features(), peer.features());
     if (mismatch.isPresent()) {
-      return Optional.of(mismatch.get().told(peer.node(), peer.endpoint()));
+      return Optional.of(mismatch.get().message(peer.node(), peer.endpoint()));
     }
     if (isNew && !isMember && image.clusterId().isPresent()) {
-      return clockObjection(self, wallMs, peer);
+      return clockRejection(self, wallMs, peer);
     }
     return Optional.empty();
   }
 
   /**
-   * Refuses a new broker whose clock differs. A member is never refused for that, as its replicas
-   * are needed.
+   * Rejects a new broker whose clock is skewed. An existing member is never rejected for skew,
+   * because its replicas are needed.
    */
-  private static Optional<String> clockObjection(NodeId self, long wallMs, PeerHello peer) {
+  private static Optional<String> clockRejection(NodeId self, long wallMs, PeerHello peer) {
     long apartMs = Math.abs(peer.wallMs() - wallMs);
-    return apartMs <= CLOCKS_APART_MS
+    return apartMs <= MAX_CLOCK_SKEW_MS
         ? Optional.empty()
         : Optional.of(
-            "the clocks differ by %d s, more than %d s: that of node %d at %s says %s, that of node %d %s; set the clock that is wrong and start again"
+            ("clock skew of %d s exceeds the limit of %d s: the time on broker %d at %s is %s,"
+                    + " and on broker %d it is %s; correct the clock and restart the broker")
                 .formatted(
                     Duration.ofMillis(apartMs).toSeconds(),
-                    CLOCKS_APART_MS / 1000,
+                    MAX_CLOCK_SKEW_MS / 1000,
                     peer.node().value(),
                     peer.endpoint(),
                     time(peer.wallMs()),

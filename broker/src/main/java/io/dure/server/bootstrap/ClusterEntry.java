@@ -24,18 +24,18 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Takes a starting node into its cluster: connects to the other nodes, determines the voters, and
- * ends a start that cannot succeed. Confined to the main thread.
+ * Brings a starting node into its cluster: connects to the other nodes, determines the voters, and
+ * aborts a startup that cannot succeed. Confined to the main thread.
  */
 public final class ClusterEntry {
-  /** A step on the main thread. An exception ends the process. */
+  /** A task for the main thread. An exception terminates the process. */
   public interface Task {
     void run() throws ConfigException;
   }
 
-  /** The server, as far as the entry needs it. */
+  /** The server operations that this class needs. */
   public interface Host {
-    /** Runs the task on the main thread. Callable from any thread. */
+    /** Runs the task on the main thread. May be called from any thread. */
     void post(Task task);
 
     void dial(Endpoint address);
@@ -43,22 +43,22 @@ public final class ClusterEntry {
     /** Exchanges hellos with the peer again. */
     void greet(Endpoint address);
 
-    /** The peers that this node has a connection to. Callable from any thread. */
+    /** Returns the peers that this node is connected to. May be called from any thread. */
     Set<NodeId> connected();
 
-    /** Whether the node has started and can commit metadata without its peers. */
+    /** Returns whether the node has started and can commit metadata without its peers. */
     boolean isOnlyVoter();
 
     /**
-     * The voters are known. Called once.
+     * Opens the node. Called once, when the voters are known.
      *
-     * @param cluster the cluster that a peer has reported; empty if none has
+     * @param cluster the cluster ID reported by a peer, if any
      */
     void open(Optional<UUID> cluster, List<NodeId> voters);
   }
 
-  /** The parts that are used with Kafka's voter list. */
-  private record Listed(VoterMembership membership, VoterDiscovery discovery) {}
+  /** The components that are used when Kafka's voter list is configured. */
+  private record VoterListParts(VoterMembership membership, VoterDiscovery discovery) {}
 
   private static final int MAX_EARLY_PEERS = 1_000;
 
@@ -67,15 +67,15 @@ public final class ClusterEntry {
   private final Host host;
   private final List<Endpoint> addresses;
   private final VoterSource source;
-  private final Optional<Listed> listed;
+  private final Optional<VoterListParts> listed;
   private final OnlyVoterCheck onlyVoterCheck;
   private final StartRejections rejections = new StartRejections();
 
-  /** The data directory has belonged to a cluster before this start. */
+  /** Whether the data directory already belonged to a cluster at startup. */
   private final boolean returning;
 
-  /** Peers without a cluster that were met before this node had one. */
-  private final Map<NodeId, Endpoint> early = new HashMap<>();
+  /** Peers without a cluster ID that connected before this node had one. */
+  private final Map<NodeId, Endpoint> earlyPeers = new HashMap<>();
 
   /** Addresses that {@link #onHungUp} is probing. */
   private final Set<Endpoint> probing = new HashSet<>();
@@ -102,12 +102,12 @@ public final class ClusterEntry {
       var ofList = new VoterMembership(voters.get(), meta);
       var discovery = new VoterDiscovery(voters.get(), config, identity, listeners, clock);
       source = ofList;
-      listed = Optional.of(new Listed(ofList, discovery));
+      listed = Optional.of(new VoterListParts(ofList, discovery));
     } else {
       source = membership;
       listed = Optional.empty();
     }
-    if (!returning && voters.filter(list -> list.namesOthers(meta.node())).isPresent()) {
+    if (!returning && voters.filter(list -> list.listsOtherNodes(meta.node())).isPresent()) {
       BrokerCredentialsCheck.checkUsable(config.listeners().getFirst().name(), listeners.brokers());
     }
     if (!returning && identity.hello().founders().size() > 1) {
@@ -129,50 +129,55 @@ public final class ClusterEntry {
   /** Connects to the known addresses, and opens the node if its voters are known. */
   public void start() {
     addresses.forEach(host::dial);
-    listed.ifPresent(parts -> parts.discovery().start(new Located(parts)));
+    listed.ifPresent(parts -> parts.discovery().start(new LocatorResults(parts)));
     source.voters().ifPresent(voters -> host.open(Optional.empty(), voters));
   }
 
-  /** How long after the listeners have started {@link #onMembersAwaited} is due. */
+  /** Returns the delay between starting the listeners and calling {@link #onMemberWaitExpired}. */
   public long memberWaitMs() {
     return listed.filter(parts -> parts.discovery().isReachable()).isPresent()
         ? VoterMembership.ONLY_VOTER_WAIT_MS
         : 0;
   }
 
-  /** Lets a new only voter found its cluster, unless a member has connected meanwhile. */
-  public void onMembersAwaited() {
+  /** Allows a new sole voter to create its cluster, unless an existing member has connected. */
+  public void onMemberWaitExpired() {
     if (listed.isPresent() && listed.get().membership().onNoMemberConnected()) {
       host.open(Optional.empty(), source.voters().orElseThrow());
     }
   }
 
-  /** Takes the hello of a peer on the inter-broker listener, whichever side has connected. */
-  public void onMet(PeerHello peer) throws ConfigException {
+  /**
+   * Handles the hello of a peer on the inter-broker listener, regardless of which side opened the
+   * connection.
+   */
+  public void onHello(PeerHello peer) throws ConfigException {
     if (peer.cluster().isPresent()) {
       onlyVoterCheck.onMember(peer.node());
     } else {
-      if (!clusterAnnounced && early.size() < MAX_EARLY_PEERS) {
-        early.put(peer.node(), peer.endpoint());
+      if (!clusterAnnounced && earlyPeers.size() < MAX_EARLY_PEERS) {
+        earlyPeers.put(peer.node(), peer.endpoint());
       }
       if (listed.isPresent() && !peer.founders().isEmpty()) {
-        // Founders need connections in both directions, and this one may not be located yet.
+        // Founders need connections in both directions, and this peer may not have been located
+        // yet.
         host.dial(peer.endpoint());
       }
     }
-    if (source.onMet(peer)) {
+    if (source.onHello(peer)) {
       host.open(peer.cluster(), source.voters().orElseThrow());
     }
   }
 
   /**
-   * This node's hello names its cluster now. Nodes that wait to join it learn that from a hello.
+   * Called when this node's hello includes its cluster ID. Resends the hello to nodes that are
+   * waiting to join.
    */
   public void onClusterKnown() {
     clusterAnnounced = true;
-    identity.meta().voters().forEach(early::remove);
-    early.values().forEach(host::greet);
-    early.clear();
+    identity.meta().voters().forEach(earlyPeers::remove);
+    earlyPeers.values().forEach(host::greet);
+    earlyPeers.clear();
   }
 
   public void onAccepted(Endpoint address) {
@@ -187,7 +192,7 @@ public final class ClusterEntry {
     }
   }
 
-  /** Finds out, on another thread, whether a running server has closed the connection. */
+  /** Checks on another thread whether the connection was closed by a running server. */
   public void onHungUp(Endpoint address) {
     if (serving || !probing.add(address)) {
       return;
@@ -205,8 +210,8 @@ public final class ClusterEntry {
   }
 
   /**
-   * Throws if peers reject this node so that its start cannot succeed. A member of a cluster gives
-   * up only if most other members reject it and none accepts it.
+   * Throws if rejections by peers mean that startup cannot succeed. An existing member gives up
+   * only if a majority of the other members reject it and none accepts it.
    */
   public void checkRejections() throws ConfigException {
     boolean accepted = source.voters().isPresent() && !host.connected().isEmpty();
@@ -222,17 +227,17 @@ public final class ClusterEntry {
     listed.ifPresent(parts -> parts.discovery().onServing());
   }
 
-  /** Describes what the start waits for while the voters are unknown. */
+  /** Describes what startup is waiting for while the voters are unknown. */
   public String waitsFor() {
     return source.waitsFor();
   }
 
-  /** Moves the results of the locator to the main thread. */
-  private final class Located implements VoterLocator.Results {
-    private final Listed parts;
+  /** Forwards the results of the locator to the main thread. */
+  private final class LocatorResults implements VoterLocator.Results {
+    private final VoterListParts parts;
     private final Map<Voter, NodeId> nodes = new ConcurrentHashMap<>();
 
-    Located(Listed parts) {
+    LocatorResults(VoterListParts parts) {
       this.parts = parts;
     }
 
@@ -256,7 +261,7 @@ public final class ClusterEntry {
         boolean twin =
             peer.node().equals(identity.node())
                 && !peer.process().equals(identity.hello().process());
-        // The inter-broker handshake reports a node id that is used twice.
+        // The inter-broker handshake reports duplicate node IDs.
         if (!twin && parts.membership().onLocated(voter, peer.node())) {
           host.open(Optional.empty(), source.voters().orElseThrow());
         }

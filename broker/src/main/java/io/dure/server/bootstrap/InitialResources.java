@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the topics and users that the settings name, on a thread of its own. A failure is retried
- * for ten minutes, because the brokers that a topic needs may not have registered yet.
+ * Creates the topics and users specified in the settings, on a separate thread. Failures are
+ * retried for ten minutes, because the brokers that a topic needs may not have registered yet.
  */
 public final class InitialResources {
   private static final Logger log = LoggerFactory.getLogger(InitialResources.class);
@@ -35,7 +35,7 @@ public final class InitialResources {
   }
 
   /**
-   * Starts to create what is missing.
+   * Starts creating the missing topics and users.
    *
    * @param afterFirstAttempt called once, on any thread
    */
@@ -65,10 +65,12 @@ public final class InitialResources {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    failures.forEach((name, reason) -> log.error("{} was not created: {}", name, reason));
+    failures.forEach((name, reason) -> log.error("failed to create {}: {}", name, reason));
   }
 
-  /** Removes what has succeeded from {@code pending}, and returns why the rest has failed. */
+  /**
+   * Attempts each pending task, removes those that succeed, and returns the errors of the others.
+   */
   private static Map<String, String> attempt(Map<String, Supplier<Optional<String>>> pending) {
     var failures = new TreeMap<String, String>();
     pending.forEach((name, task) -> task.get().ifPresent(reason -> failures.put(name, reason)));

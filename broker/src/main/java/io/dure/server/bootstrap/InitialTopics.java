@@ -11,13 +11,13 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCon
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The topics that a broker creates when it starts. */
+/** Creates the topics that are configured to exist at startup. */
 final class InitialTopics {
   private static final int TIMEOUT_MS = 5_000;
 
   private InitialTopics() {}
 
-  /** Creates the topic unless it exists. Returns the reason of a failure. Blocks. */
+  /** Creates the topic unless it exists, and returns the error if that fails. Blocks. */
   static Optional<String> create(NodeClient client, NodeId self, InitialTopic topic) {
     var creatable =
         new CreatableTopic()
@@ -33,7 +33,7 @@ final class InitialTopics {
     var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
     request.topics().add(creatable);
     Optional<CreateTopicsResponseData> response =
-        client.ask(self, ApiKeys.CREATE_TOPICS, 7, request, 2L * TIMEOUT_MS);
+        client.send(self, ApiKeys.CREATE_TOPICS, 7, request, 2L * TIMEOUT_MS);
     if (response.isEmpty()) {
       return Optional.of("the request timed out");
     }
@@ -41,6 +41,6 @@ final class InitialTopics {
     return result.errorCode() == WireError.NONE.code()
             || result.errorCode() == WireError.TOPIC_ALREADY_EXISTS.code()
         ? Optional.empty()
-        : Optional.of(WireError.of(result.errorCode()) + ": " + result.errorMessage());
+        : Optional.of(WireError.of(result.errorCode()).describe(result.errorMessage()));
   }
 }

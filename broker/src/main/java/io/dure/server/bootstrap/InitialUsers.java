@@ -17,13 +17,13 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.U
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The SCRAM users that a broker creates when it starts. */
+/** Creates the SCRAM users that are configured to exist at startup. */
 final class InitialUsers {
   private static final long TIMEOUT_MS = 5_000;
 
   private InitialUsers() {}
 
-  /** Returns the passwords by user. */
+  /** Returns the passwords by user name. */
   static Map<String, String> read(Config config) throws ConfigException {
     var passwords = new LinkedHashMap<String, String>();
     for (String user :
@@ -32,26 +32,27 @@ final class InitialUsers {
       int colon = user.indexOf(':');
       if (colon < 1 || colon == user.length() - 1) {
         throw new ConfigException(
-            NodeKeys.CREATE_USERS.key() + " is invalid: use NAME:PASSWORD, with commas");
+            NodeKeys.CREATE_USERS.key()
+                + " is invalid: expected a comma-separated list of NAME:PASSWORD");
       }
       passwords.put(user.substring(0, colon), user.substring(colon + 1));
     }
     return passwords;
   }
 
-  /** Whether the user has credentials; empty if the cluster did not respond. Blocks. */
+  /** Returns whether the user has credentials, or empty if the cluster did not respond. Blocks. */
   private static Optional<Boolean> exists(NodeClient client, NodeId self, String user) {
     var request =
         new DescribeUserScramCredentialsRequestData()
             .setUsers(List.of(new UserName().setName(user)));
     Optional<DescribeUserScramCredentialsResponseData> response =
-        client.ask(self, ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, request, TIMEOUT_MS);
+        client.send(self, ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, request, TIMEOUT_MS);
     return response
         .filter(data -> data.errorCode() == WireError.NONE.code() && !data.results().isEmpty())
         .map(data -> !data.results().getFirst().credentialInfos().isEmpty());
   }
 
-  /** Creates the user unless it exists. Returns the reason of a failure. Blocks. */
+  /** Creates the user unless it exists, and returns the error if that fails. Blocks. */
   static Optional<String> create(NodeClient client, NodeId self, String user, String password) {
     Optional<Boolean> exists = exists(client, self, user);
     if (exists.isEmpty()) {

@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the voters of the metadata quorum that this broker belongs to. They are known from the data
- * folder, if the broker is alone, or if {@code --cluster} lists all ids. Otherwise founders learn
- * the ids from each other's hellos, and a broker that joins learns the voters from any member.
- * Confined to the main thread.
+ * Determines the voters of this broker's metadata quorum. They are known immediately if the data
+ * directory stores them, if the broker is standalone, or if {@code --cluster} lists all IDs.
+ * Otherwise founders learn the IDs from each other's hellos, and a joining broker learns the voters
+ * from any member. Confined to the main thread.
  */
 public final class Membership implements VoterSource {
   /** An entry of {@code --cluster}. */
@@ -30,7 +30,7 @@ public final class Membership implements VoterSource {
   private final List<Founder> founders;
   private final List<Endpoint> addresses;
   private final boolean joining;
-  private final Set<NodeId> met = new HashSet<>();
+  private final Set<NodeId> contacted = new HashSet<>();
   private Optional<List<NodeId>> voters;
 
   private Membership(
@@ -50,16 +50,16 @@ public final class Membership implements VoterSource {
     List<Founder> founders = founders(config.list(NodeKeys.CLUSTER));
     List<Endpoint> addresses = addresses(config, Optional.of(meta));
     boolean joining = config.isGiven(NodeKeys.JOIN);
-    Optional<List<NodeId>> known = known(founders, joining, meta, own);
+    Optional<List<NodeId>> knownVoters = knownVoters(founders, joining, meta, own);
     if (meta.voters().isEmpty() && founders.size() > 1) {
-      // The cluster may exist already and this broker may have lost its data: ask the other
+      // The cluster may already exist and this broker may have lost its data, so query the other
       // founders.
-      known = Optional.empty();
+      knownVoters = Optional.empty();
     }
-    return new Membership(meta.node(), founders, addresses, joining, known);
+    return new Membership(meta.node(), founders, addresses, joining, knownVoters);
   }
 
-  private static Optional<List<NodeId>> known(
+  private static Optional<List<NodeId>> knownVoters(
       List<Founder> founders, boolean joining, MetaProperties meta, Endpoint own)
       throws ConfigException {
     if (!meta.voters().isEmpty()) {
@@ -76,7 +76,8 @@ public final class Membership implements VoterSource {
       boolean isOwn = founder.address().equals(own);
       if (isOwn && founder.id().isPresent() && !founder.id().get().equals(meta.node())) {
         throw new ConfigException(
-            "--cluster lists %s as node %d, but this node, which listens there, is node %d"
+            ("--cluster lists %s as broker %d, but this broker listens on that address and has"
+                    + " ID %d")
                 .formatted(own, founder.id().get().value(), meta.node().value()));
       }
       founder.id().ifPresent(ids::add);
@@ -89,19 +90,19 @@ public final class Membership implements VoterSource {
     }
     if (!ids.contains(meta.node())) {
       throw new ConfigException(
-          "node %d is not among the founding members %s; to join a running cluster use --join"
+          "broker %d is not one of the founding members %s; use --join to join a running cluster"
               .formatted(meta.node().value(), ids));
     }
     return Optional.of(List.copyOf(ids));
   }
 
-  /** The addresses given with {@code --cluster}. */
+  /** Returns the addresses specified with {@code --cluster}. */
   public static List<Endpoint> founderAddresses(Config config) throws ConfigException {
     return founders(config.list(NodeKeys.CLUSTER)).stream().map(Founder::address).toList();
   }
 
-  /** The addresses given with {@code --join}. */
-  static List<Endpoint> joined(Config config) throws ConfigException {
+  /** Returns the addresses specified with {@code --join}. */
+  static List<Endpoint> joinAddresses(Config config) throws ConfigException {
     var members = new ArrayList<Endpoint>();
     for (String member : config.list(NodeKeys.JOIN)) {
       members.add(address("--join", member));
@@ -109,20 +110,21 @@ public final class Membership implements VoterSource {
     return members;
   }
 
-  /** The addresses at which other members may answer: those given, and those of the data folder. */
+  /** Returns the possible addresses of other members, from the settings and the data directory. */
   static List<Endpoint> addresses(Config config, Optional<MetaProperties> stored)
       throws ConfigException {
     var addresses = new ArrayList<>(founderAddresses(config));
-    addresses.addAll(joined(config));
+    addresses.addAll(joinAddresses(config));
     for (String member : stored.map(MetaProperties::members).orElse(List.of())) {
-      addresses.add(address("the data folder's members", member));
+      addresses.add(address("the member list in the data directory", member));
     }
     return addresses;
   }
 
   /**
-   * The addresses at which a new secure node may redeem its join token. It cannot ask the voters
-   * for their inter-broker addresses before it has a certificate, so it tries its own port.
+   * Returns the addresses at which a new secure node can redeem its join token. Without a
+   * certificate it cannot query the voters for their inter-broker addresses, so it assumes that
+   * they use the same port as it does.
    */
   public static List<Endpoint> tokenAddresses(Config config, Optional<MetaProperties> stored)
       throws ConfigException {
@@ -137,7 +139,10 @@ public final class Membership implements VoterSource {
     return addresses;
   }
 
-  /** The default node id: that of the only voter, the position in {@code --cluster}, else 1. */
+  /**
+   * Returns the default node ID: the ID of the only voter, or the position in {@code --cluster}, or
+   * else 1.
+   */
   static NodeId defaultId(Config config, Endpoint own) throws ConfigException {
     if (config.voters().isPresent()) {
       return config.voters().get().defaultId();
@@ -168,29 +173,30 @@ public final class Membership implements VoterSource {
     try {
       return Addresses.read(address);
     } catch (ConfigException e) {
-      throw new ConfigException("%s: %s is refused: %s".formatted(where, address, e.getMessage()));
+      throw new ConfigException(
+          "%s: invalid address %s: %s".formatted(where, address, e.getMessage()));
     }
   }
 
-  /** Addresses of possible members; may contain this broker's own. */
+  /** Returns the addresses of possible members, which may include this broker's own. */
   List<Endpoint> addresses() {
     return addresses;
   }
 
   /**
-   * The check for a start as the only voter.
+   * Returns the check to perform before starting as the only voter.
    *
    * @param own the addresses of this broker
    */
   OnlyVoterCheck onlyVoterCheck(Config config, List<Endpoint> own) throws ConfigException {
-    // A single founder is this broker, however its address is written.
+    // A single founder is always this broker, however its address is spelled.
     List<Endpoint> self = new ArrayList<>(own);
     if (founders.size() == 1) {
       self.add(founders.getFirst().address());
     }
     return new OnlyVoterCheck(
         addresses.stream().distinct().filter(address -> !self.contains(address)).toList(),
-        founders.size() > 1 || !self.containsAll(joined(config)));
+        founders.size() > 1 || !self.containsAll(joinAddresses(config)));
   }
 
   @Override
@@ -199,15 +205,20 @@ public final class Membership implements VoterSource {
   }
 
   @Override
-  public boolean onMet(PeerHello peer) throws ConfigException {
+  public boolean onHello(PeerHello peer) throws ConfigException {
     if (voters.isPresent()) {
       return false;
     }
     if (peer.cluster().isPresent() && !peer.voters().isEmpty()) {
       if (!joining && !peer.voters().contains(self)) {
         throw new ConfigException(
-            "the cluster of node %d at %s was founded by %s, without this node %d; use --join to join it"
-                .formatted(peer.node().value(), peer.endpoint(), peer.voters(), self.value()));
+            ("broker %d at %s belongs to a cluster whose founding members %s do not include"
+                    + " this broker (ID %d); use --join to join that cluster")
+                .formatted(
+                    peer.node().value(),
+                    peer.endpoint(),
+                    peer.voters().stream().map(NodeId::value).toList(),
+                    self.value()));
       }
       voters = Optional.of(peer.voters());
       return true;
@@ -215,17 +226,18 @@ public final class Membership implements VoterSource {
     if (joining || peer.founders().isEmpty()) {
       return false;
     }
-    met.add(peer.node());
+    contacted.add(peer.node());
     return completeByHellos();
   }
 
   private boolean completeByHellos() throws ConfigException {
-    var ids = new TreeSet<NodeId>(met);
+    var ids = new TreeSet<NodeId>(contacted);
     ids.add(self);
-    if (met.size() == founders.size()) {
+    if (contacted.size() == founders.size()) {
       throw new ConfigException(
-          "all %d addresses of --cluster belong to other nodes (%s): this node %d is not among them"
-              .formatted(founders.size(), met, self.value()));
+          ("all %d addresses in --cluster belong to other brokers (%s); the list must include"
+                  + " this broker (ID %d)")
+              .formatted(founders.size(), contacted, self.value()));
     }
     if (ids.size() < founders.size()) {
       return false;
@@ -242,7 +254,10 @@ public final class Membership implements VoterSource {
   @Override
   public String waitsFor() {
     return joining
-        ? "an answer of a member of the cluster, at " + addresses
-        : "all founding members to be there: of " + addresses + " it has met " + met;
+        ? "a response from a cluster member at " + addresses
+        : "all founding members to start; addresses: "
+            + addresses
+            + ", contacted so far: "
+            + contacted;
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.server.bootstrap;
 
 import io.dure.base.Endpoint;
+import io.dure.base.ErrorText;
 import io.dure.base.NodeId;
 import io.dure.config.ConfigException;
 import io.dure.metadata.Feature;
@@ -24,20 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reserves a node id for a broker that joins a cluster without {@code --node}: one more than the
- * largest id that a member knows, or the next one that the member has not given to another joining
- * broker. The reservation is a connection to the member with a hello under that id; the broker's
- * own peer connection replaces it. Confined to the main thread; blocks.
+ * Reserves a node ID for a broker that joins a cluster without {@code --node}. The ID is one more
+ * than the largest ID known to a member, or the next ID that the member has not reserved for
+ * another joining broker. The reservation is a connection to the member with a hello for that ID;
+ * the broker's own peer connection later replaces it. Confined to the main thread. Calls block.
  */
 final class NodeIdClaim {
   private static final Logger log = LoggerFactory.getLogger(NodeIdClaim.class);
   private static final int RETRY_MS = 500;
 
   /** A version of the Metadata API whose response header has no tagged fields. */
-  private static final short METADATA = 2;
+  private static final short METADATA_VERSION = 2;
 
-  /** After this many refusals in a row the cause is not the id. */
-  private static final int TRIES = 100;
+  /** After this many consecutive rejections, the ID is assumed not to be the cause. */
+  private static final int MAX_ATTEMPTS = 100;
 
   private final List<Endpoint> members;
   private final UUID process;
@@ -46,10 +47,10 @@ final class NodeIdClaim {
   private Optional<PeerSocket> claim = Optional.empty();
 
   /**
-   * @param members addresses of members of the cluster
-   * @param process the process id that the broker's later hellos have, which shows that they are of
-   *     the same broker
-   * @param security how brokers prove to each other that they are some
+   * @param members the addresses of cluster members
+   * @param process the process ID used in the broker's later hellos, which shows that they come
+   *     from the same broker
+   * @param security the settings with which brokers authenticate to each other
    */
   NodeIdClaim(List<Endpoint> members, UUID process, Endpoint own, BrokerSecurity security) {
     this.security = security;
@@ -59,8 +60,8 @@ final class NodeIdClaim {
   }
 
   /**
-   * Asks the members in turn until one has accepted an id. Waits without limit for members that are
-   * not running, and throws if most members reject this broker's credentials.
+   * Tries the members in turn until one accepts an ID. Waits indefinitely for members that are not
+   * running, and throws if a majority of the members reject this broker's credentials.
    */
   NodeId claim() throws ConfigException, InterruptedException {
     var rejections = new StartRejections();
@@ -68,13 +69,13 @@ final class NodeIdClaim {
       for (Endpoint member : members) {
         try {
           return claimFrom(member);
-        } catch (PeerHello.OtherVersion e) {
+        } catch (PeerHello.VersionMismatchException e) {
           throw new ConfigException(String.valueOf(e.getMessage()));
         } catch (PeerSocket.Rejected e) {
           rejections.onRejected(member, String.valueOf(e.getMessage()), nowMs());
         } catch (IOException e) {
           if (round % 20 == 0) {
-            log.info("{} gives no number yet: {}", member, e.toString());
+            log.info("cannot obtain a broker ID from {} yet: {}", member, ErrorText.of(e));
           }
         }
       }
@@ -87,23 +88,23 @@ final class NodeIdClaim {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
-  /** Closes the reservation: the broker has peer connections of its own now. */
+  /** Releases the reservation once the broker has its own peer connections. */
   void release() {
     claim.ifPresent(PeerSocket::close);
     claim = Optional.empty();
   }
 
   private NodeId claimFrom(Endpoint member) throws IOException, ConfigException {
-    int number = 1 + largestKnownTo(member);
-    String refusal = "";
-    for (int i = 0; i < TRIES; i++) {
+    int number = 1 + fetchLargestNodeId(member);
+    String rejection = "";
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
       NodeId wanted = new NodeId(number + i);
       PeerSocket socket = PeerSocket.connect(member, security);
       switch (greet(socket, wanted)) {
-        case PeerHello.Answer.Welcome(PeerHello by) -> {
+        case PeerHello.Response.Welcome(PeerHello by) -> {
           if (by.cluster().isEmpty()) {
             socket.close();
-            throw new IOException("it belongs to no cluster yet");
+            throw new IOException("that broker has not joined a cluster yet");
           }
           if (!by.voters().contains(wanted)) {
             claim = Optional.of(socket);
@@ -111,51 +112,53 @@ final class NodeIdClaim {
           }
           socket.close();
         }
-        case PeerHello.Answer.Refusal(String reason, PeerHello _) -> {
+        case PeerHello.Response.Rejection(String reason, PeerHello _) -> {
           socket.close();
-          refusal = reason;
+          rejection = reason;
         }
       }
     }
     throw new ConfigException(
-        "%s lets this node in under none of %d numbers: %s".formatted(member, TRIES, refusal));
+        "%s rejected all %d broker IDs that this broker requested: %s"
+            .formatted(member, MAX_ATTEMPTS, rejection));
   }
 
-  private PeerHello.Answer greet(PeerSocket socket, NodeId as) throws IOException {
+  private PeerHello.Response greet(PeerSocket socket, NodeId as) throws IOException {
     var hello =
         new PeerHello(as, process, Optional.empty(), own, List.of(), List.of())
-            .supporting(Feature.supported())
+            .withFeatures(Feature.supported())
             .at(System.currentTimeMillis());
     try {
       return socket.greet(hello);
-    } catch (IOException | PeerHello.OtherVersion e) {
+    } catch (IOException | PeerHello.VersionMismatchException e) {
       socket.close();
       throw e;
     }
   }
 
-  /** Returns the largest node id in a Metadata response of the member. */
-  private int largestKnownTo(Endpoint member) throws IOException {
-    var ask = new MetadataRequest(new MetadataRequestData().setTopics(List.of()), METADATA);
-    ByteBuffer body = ask.serializeWithHeader(new RequestHeader(ApiKeys.METADATA, METADATA, "", 0));
+  /** Returns the largest node ID in the member's Metadata response. */
+  private int fetchLargestNodeId(Endpoint member) throws IOException {
+    var ask = new MetadataRequest(new MetadataRequestData().setTopics(List.of()), METADATA_VERSION);
+    ByteBuffer body =
+        ask.serializeWithHeader(new RequestHeader(ApiKeys.METADATA, METADATA_VERSION, "", 0));
     try (PeerSocket socket = PeerSocket.connect(member, security)) {
-      ByteBuffer answer =
+      ByteBuffer response =
           socket.exchange(
               ByteBuffer.allocate(4 + body.remaining()).putInt(body.remaining()).put(body).flip());
-      answer.getInt(); // correlation id
-      return new MetadataResponseData(new ByteBufferAccessor(answer), METADATA)
+      response.getInt(); // correlation ID
+      return new MetadataResponseData(new ByteBufferAccessor(response), METADATA_VERSION)
           .brokers().stream().mapToInt(MetadataResponseBroker::nodeId).max().orElseThrow();
     } catch (EOFException e) {
       findReason(member);
       throw e;
     } catch (RuntimeException e) {
-      throw new IOException("it does not answer as a broker does: " + e, e);
+      throw new IOException("the response is not a valid Kafka Metadata response", e);
     }
   }
 
   /**
-   * Says hello only for the answer: a cluster with TLS closes connections without it, but tells
-   * nodes why.
+   * Sends a hello to find out why the connection was closed. A cluster that requires TLS closes
+   * plaintext connections, but reports the reason to other nodes.
    */
   private void findReason(Endpoint member) throws IOException {
     try (PeerSocket socket = PeerSocket.connect(member, security)) {

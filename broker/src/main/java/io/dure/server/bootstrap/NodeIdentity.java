@@ -1,6 +1,6 @@
 package io.dure.server.bootstrap;
 
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Disk;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
@@ -11,7 +11,7 @@ import io.dure.net.BrokerSecurity;
 import io.dure.runtime.Node;
 import io.dure.server.config.Config;
 import io.dure.server.config.VoterConfig;
-import io.dure.server.directory.DataFolder;
+import io.dure.server.directory.DataDirectory;
 import io.dure.server.directory.MetaProperties;
 import io.dure.wire.ListenerAddress;
 import io.dure.wire.PeerHello;
@@ -20,54 +20,56 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Who this broker is: its node id, cluster, voters and address. Stored in {@code meta.properties},
- * and told to other brokers in a {@link PeerHello}. Changed by the main thread; readable by all.
+ * The identity of this broker: its node ID, cluster, voters and address. It is stored in {@code
+ * meta.properties} and sent to other brokers in a {@link PeerHello}. Written by the main thread and
+ * readable by any thread.
  */
 public final class NodeIdentity {
   private final Disk disk;
   private final UUID process;
   private final List<String> founders;
   private final Optional<String> configuredClusterId;
-  private final DataFolderHistory dataFolderHistory;
+  private final DataDirectoryHistory dataDirectoryHistory;
   private Optional<NodeIdClaim> claim = Optional.empty();
   private volatile MetaProperties meta;
   private volatile PeerHello hello;
 
   /**
-   * Takes the node id from the data folder, from the settings, or from the cluster to be joined;
-   * the latter may take as long as no member answers.
+   * Obtains the node ID from the data directory, the settings, or the cluster being joined. The
+   * last case blocks until a member responds.
    *
-   * @param folder the path of the data folder, for messages
-   * @param process identifies this run of the broker
-   * @param security how brokers prove to each other that they are some
+   * @param directory the path of the data directory, for messages
+   * @param process the ID of this incarnation of the broker
+   * @param security the settings with which brokers authenticate to each other
    */
   public NodeIdentity(
-      Config config, Disk disk, String folder, UUID process, BrokerSecurity security)
+      Config config, Disk disk, String directory, UUID process, BrokerSecurity security)
       throws ConfigException, InterruptedException {
     this.disk = disk;
     this.process = process;
     this.configuredClusterId = config.clusterId();
     Endpoint listen = config.get(NodeKeys.LISTENERS);
-    meta = read(config, folder, listen, security);
+    meta = read(config, directory, listen, security);
     NodeId self = meta.node();
     founders =
         config.voters().map(list -> list.founders(self)).orElse(config.list(NodeKeys.CLUSTER));
-    dataFolderHistory = Node.lives(disk).and(process);
+    dataDirectoryHistory = Node.directoryHistory(disk).with(process);
     hello = helloFrom(listen);
   }
 
   private MetaProperties read(
-      Config config, String folder, Endpoint listen, BrokerSecurity security)
+      Config config, String directory, Endpoint listen, BrokerSecurity security)
       throws ConfigException, InterruptedException {
-    Optional<MetaProperties> found = DataFolder.owner(disk, folder);
+    Optional<MetaProperties> found = DataDirectory.owner(disk, directory);
     boolean controllerOnly = config.voters().filter(VoterConfig::isControllerOnly).isPresent();
     boolean given = config.isGiven(NodeKeys.NODE_ID);
     if (found.isPresent()) {
       NodeId owner = found.get().node();
       if (given && owner.value() != config.get(NodeKeys.NODE_ID)) {
         throw new ConfigException(
-            "the data folder %s belongs to node %d, but this node was started as node %d; leave --node away, or choose another folder with --data"
-                .formatted(folder, owner.value(), config.get(NodeKeys.NODE_ID)));
+            ("the data directory %s belongs to broker %d, but this broker was started with ID"
+                    + " %d; omit --node, or choose another directory with --data")
+                .formatted(directory, owner.value(), config.get(NodeKeys.NODE_ID)));
       }
       MetaProperties stored = found.get();
       if (stored.controllerOnly() && !controllerOnly) {
@@ -80,7 +82,7 @@ public final class NodeIdentity {
     if (given) {
       self = new NodeId(config.get(NodeKeys.NODE_ID));
     } else if (config.isGiven(NodeKeys.JOIN)) {
-      var free = new NodeIdClaim(Membership.joined(config), process, listen, security);
+      var free = new NodeIdClaim(Membership.joinAddresses(config), process, listen, security);
       self = free.claim();
       claim = Optional.of(free);
     } else {
@@ -92,9 +94,9 @@ public final class NodeIdentity {
 
   private PeerHello helloFrom(Endpoint address) {
     return new PeerHello(meta.node(), process, meta.cluster(), address, founders, meta.voters())
-        .supporting(Feature.supported())
-        .remembering(dataFolderHistory)
-        .configuredFor(configuredClusterId);
+        .withFeatures(Feature.supported())
+        .withHistory(dataDirectoryHistory)
+        .withConfiguredClusterId(configuredClusterId);
   }
 
   public NodeId node() {
@@ -109,19 +111,19 @@ public final class NodeIdentity {
     return hello;
   }
 
-  /** Where clients and other brokers reach this one. */
+  /** Returns the address at which clients and other brokers reach this broker. */
   public Endpoint address() {
     return hello.endpoint();
   }
 
   /**
-   * @param further listeners that are for clients alone
+   * @param further the client-only listeners
    */
   public void advertise(Endpoint address, List<ListenerAddress> further) {
-    hello = helloFrom(address).listeningAt(further);
+    hello = helloFrom(address).withListeners(further);
   }
 
-  /** Stores what is known of the cluster now; durable on return. */
+  /** Stores the current cluster information, which is durable on return. */
   public void store(MetaProperties now) {
     if (!now.equals(meta)) {
       meta = now;
@@ -130,7 +132,9 @@ public final class NodeIdentity {
     hello = hello.with(meta.cluster(), meta.voters());
   }
 
-  /** Ends the connection that reserved the node id while this broker had no other to its peers. */
+  /**
+   * Closes the connection that reserved the node ID until this broker had its own peer connections.
+   */
   public void releaseClaim() {
     claim.ifPresent(NodeIdClaim::release);
   }

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the node once it is opened: at once if it needs other voters, and after the {@link
- * OnlyVoterCheck} if it can commit alone. Confined to the main thread.
+ * Starts the node once it has been opened: immediately if it needs other voters, or after the
+ * {@link OnlyVoterCheck} if it can commit alone. Confined to the main thread.
  */
 public final class NodeStarter {
   private static final Logger log = LoggerFactory.getLogger(NodeStarter.class);
@@ -24,7 +24,7 @@ public final class NodeStarter {
     /** The node commits nothing without other voters, which detect an outdated directory. */
     record StartedWithPeers() implements State {}
 
-    /** The node has elected itself, as no peer objected. */
+    /** The node has elected itself because no peer reported its data directory as outdated. */
     record StartedAlone() implements State {}
   }
 
@@ -37,7 +37,9 @@ public final class NodeStarter {
     this.clock = clock;
   }
 
-  /** The node has read its data directory. Runs {@code start} now or in a later call. */
+  /**
+   * Called when the node has read its data directory. Runs {@code start} now or in a later call.
+   */
   public void onOpened(NodeId self, MetadataStatus metadata, Runnable start) {
     if (metadata.incomplete() || !metadata.voters().equals(List.of(self))) {
       state = new State.StartedWithPeers();
@@ -49,7 +51,10 @@ public final class NodeStarter {
     waitsFor().ifPresent(what -> log.info("waiting for {}", what));
   }
 
-  /** To be called after each response of a peer, and when the grace period has passed. */
+  /**
+   * Starts the node if the check allows it. Must be called after each peer response and when the
+   * grace period expires.
+   */
   public void startIfAllowed() {
     if (!(state instanceof State.Waiting(long sinceMs, Runnable start))
         || !check.mayStart(clock.nowMs() - sinceMs)) {
@@ -57,9 +62,9 @@ public final class NodeStarter {
     }
     if (check.isOutdated()) {
       log.warn(
-          "another broker knows a later state of this node, so it does not start as the only voter."
-              + " It serves when it has caught up with the cluster. If the cluster has no other"
-              + " voters, see dure recover-metadata --help");
+          "another broker has seen a newer state of this broker, so it will not start as the"
+              + " only voter. It will serve requests once it has caught up with the cluster. If the"
+              + " cluster has no other voters, see dure recover-metadata --help");
       state = new State.StartedWithPeers();
     } else {
       state = new State.StartedAlone();
@@ -67,17 +72,22 @@ public final class NodeStarter {
     start.run();
   }
 
-  /** Describes what delays the start of the opened node; empty if nothing does. */
+  /**
+   * Describes what is delaying the start of the opened node, or returns empty if there is no delay.
+   */
   public Optional<String> waitsFor() {
     return state instanceof State.Waiting ? Optional.of(check.describeWait()) : Optional.empty();
   }
 
-  /** Whether the node has started as the only voter. */
+  /** Returns whether the node has started as the only voter. */
   public boolean isAlone() {
     return state instanceof State.StartedAlone;
   }
 
-  /** Whether the node has started as the only voter, and a peer has objected too late. */
+  /**
+   * Returns whether a peer reported the data directory as outdated after the node had started as
+   * the only voter.
+   */
   public boolean hasDiverged() {
     return isAlone() && check.isOutdated();
   }

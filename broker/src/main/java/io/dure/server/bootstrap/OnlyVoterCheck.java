@@ -7,21 +7,23 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides when a broker may start whose data directory says that it is the only voter. Such a
- * broker needs no other node to commit records. If the directory is a copy from before the cluster
- * grew, it would acknowledge records at offsets that the cluster has already used. Only other
- * brokers can detect this: their response to a hello names a process that the directory lacks.
+ * Decides when a broker may start if its data directory lists it as the only voter. Such a broker
+ * needs no other node to commit records. If the directory is a backup from before the cluster grew,
+ * the broker would acknowledge records at offsets that the cluster has already used. Only other
+ * brokers can detect this: their response to a hello contains an incarnation that the directory
+ * does not record.
  *
  * <p>The broker starts when every known address has responded, or when one response shows that the
  * directory is outdated. Otherwise it starts after {@value #GRACE_MS} ms, but if {@code --cluster}
- * or {@code --join} name other brokers, not before a member of the cluster has responded. A timeout
- * cannot replace that response, as an unreachable cluster may be running. Addresses that are only
- * remembered do not block the start: they may belong to brokers that are permanently lost.
+ * or {@code --join} lists other brokers, not before a member of the cluster has responded. A
+ * timeout cannot replace that response, because an unreachable cluster may still be running.
+ * Addresses that come only from the data directory do not block startup: they may belong to brokers
+ * that are permanently lost.
  *
  * <p>Confined to the main thread.
  */
 public final class OnlyVoterCheck {
-  /** The wait for addresses whose response is not required. */
+  /** How long to wait for addresses whose response is optional. */
   public static final long GRACE_MS = 2_000;
 
   private final List<Endpoint> addresses;
@@ -31,25 +33,33 @@ public final class OnlyVoterCheck {
   private boolean outdated;
 
   /**
-   * @param addresses the distinct addresses of other brokers, given or remembered
-   * @param requiresMember whether {@code --cluster} or {@code --join} name another broker
+   * @param addresses the distinct addresses of other brokers, configured or stored
+   * @param requiresMember whether {@code --cluster} or {@code --join} lists another broker
    */
   OnlyVoterCheck(List<Endpoint> addresses, boolean requiresMember) {
     this.addresses = List.copyOf(addresses);
     this.requiresMember = requiresMember;
   }
 
-  /** The hello of {@code peer} shows that it belongs to the cluster, and so has its metadata. */
+  /**
+   * Called when the hello of {@code peer} shows that it belongs to the cluster and therefore has
+   * its metadata.
+   */
   void onMember(NodeId peer) {
     members.add(peer);
   }
 
-  /** {@code peer} has responded to this broker's hello. Follows {@link #onOutdated}, if any. */
+  /**
+   * Called when {@code peer} has responded to this broker's hello, after any call to {@link
+   * #onOutdated}.
+   */
   public void onResponse(NodeId peer) {
     responded.add(peer);
   }
 
-  /** A peer knows a process of this broker that did not use this data directory. */
+  /**
+   * Called when a peer has seen an incarnation of this broker that did not use this data directory.
+   */
   public void onOutdated() {
     outdated = true;
   }
@@ -58,7 +68,7 @@ public final class OnlyVoterCheck {
     return outdated;
   }
 
-  /** Whether the broker may start, {@code waitedMs} after it began to wait. */
+  /** Returns whether the broker may start after waiting for {@code waitedMs}. */
   boolean mayStart(long waitedMs) {
     if (outdated || responded.size() >= addresses.size()) {
       return true;
@@ -72,9 +82,10 @@ public final class OnlyVoterCheck {
     String response = "a response from " + addresses;
     return requiresMember
         ? response
-            + ": the data directory says that this node is the only voter, but it may be a copy from"
-            + " before the cluster grew. Start one of these brokers or repair the network. If this"
-            + " node really is the only voter, restart it without --cluster and --join"
-        : "%s for up to %d ms: this node is the only voter".formatted(response, GRACE_MS);
+            + ": the data directory lists this broker as the only voter, but it may be a backup"
+            + " from before the cluster grew. Start one of these brokers or repair the network."
+            + " If this broker really is the only voter, restart it without --cluster and"
+            + " --join"
+        : "%s for up to %d ms: this broker is the only voter".formatted(response, GRACE_MS);
   }
 }

@@ -22,14 +22,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A blocking connection to another node, for the few requests of a start. Not thread-safe. */
+/**
+ * A blocking connection to another node, for the few requests made during startup. Not thread-safe.
+ */
 final class PeerSocket implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PeerSocket.class);
   private static final int CONNECT_TIMEOUT_MS = 1_500;
   private static final int RESPONSE_TIMEOUT_MS = 3_000;
   private static final int MAX_RESPONSE_BYTES = 8 << 20;
 
-  /** The other node is running, but one of the two does not accept the other's credentials. */
+  /** Thrown if the other node is running but either side rejects the other's credentials. */
   static final class Rejected extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -40,8 +42,8 @@ final class PeerSocket implements AutoCloseable {
 
   private Socket socket = new Socket();
 
-  /** The other end has sent something, so it is not a proxy in front of a stopped node. */
-  private boolean heard;
+  /** Whether the remote end has sent data, which rules out a proxy in front of a stopped node. */
+  private boolean hasReceived;
 
   private final Endpoint address;
   private final long openedNs = System.nanoTime();
@@ -50,25 +52,25 @@ final class PeerSocket implements AutoCloseable {
     this.address = address;
   }
 
-  /** Connects, with the TLS handshake and the login that {@code security} requires. */
+  /** Connects and performs the TLS handshake and authentication that {@code security} requires. */
   static PeerSocket connect(Endpoint to, BrokerSecurity security) throws IOException {
     PeerSocket connection = open(to);
     Optional<Tls> tls = security.tls();
     try {
       if (tls.isPresent()) {
         connection.socket = tls.get().connect(connection.socket, to);
-        connection.heard = true;
+        connection.hasReceived = true;
       }
     } catch (IOException e) {
       connection.close();
       if (tls.filter(Tls::allowsPlaintext).isPresent()) {
         return open(to);
       }
-      throw connection.explained(classified(e));
+      throw connection.classifyClose(classifyTlsError(e));
     }
     try {
       if (security.account().isPresent()) {
-        connection.logIn(new OutgoingLogin(security.account().get()));
+        connection.authenticate(new OutgoingLogin(security.account().get()));
       }
       return connection;
     } catch (IOException e) {
@@ -89,24 +91,25 @@ final class PeerSocket implements AutoCloseable {
     }
   }
 
-  private static IOException classified(IOException e) {
+  private static IOException classifyTlsError(IOException e) {
     return e instanceof SSLException tls && PeerRejections.isRejection(tls)
         ? new Rejected(PeerRejections.ofHandshake(tls))
         : e;
   }
 
-  /** Turns a connection that a running server has closed at once into a rejection. */
-  private IOException explained(IOException e) {
+  /** Converts the error to a rejection if a running server closed the connection immediately. */
+  private IOException classifyClose(IOException e) {
     boolean atOnce =
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNs) < PeerRejections.AT_ONCE_MS;
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNs)
+            < PeerRejections.IMMEDIATE_CLOSE_MS;
     return !(e instanceof Rejected) && atOnce && isServerRunning(address)
         ? new Rejected(PeerRejections.OTHER_PROTOCOL)
         : e;
   }
 
   /**
-   * Sends ApiVersions in plaintext. A server responds, or holds the request while it starts; a
-   * proxy in front of a stopped server closes the connection.
+   * Checks for a running server by sending ApiVersions in plaintext. A server responds, or holds
+   * the request during startup; a proxy in front of a stopped server closes the connection.
    */
   static boolean isServerRunning(Endpoint address) {
     ByteBuffer body =
@@ -121,7 +124,7 @@ final class PeerSocket implements AutoCloseable {
   }
 
   private boolean keepsOpen(ByteBuffer request) throws IOException {
-    socket.setSoTimeout(2 * PeerRejections.AT_ONCE_MS);
+    socket.setSoTimeout(2 * PeerRejections.IMMEDIATE_CLOSE_MS);
     try {
       return exchange(request).hasRemaining();
     } catch (SocketTimeoutException e) {
@@ -129,17 +132,17 @@ final class PeerSocket implements AutoCloseable {
     }
   }
 
-  private void logIn(OutgoingLogin login) throws IOException {
+  private void authenticate(OutgoingLogin login) throws IOException {
     OutgoingLogin.Step next = login.begin();
     while (next instanceof OutgoingLogin.Step.Send(ByteBuffer frame)) {
       try {
-        next = login.onAnswer(exchange(frame));
+        next = login.onResponse(exchange(frame));
       } catch (EOFException e) {
-        throw heard ? new Rejected(PeerRejections.LOGIN_CLOSED) : explained(e);
+        throw hasReceived ? new Rejected(PeerRejections.LOGIN_CLOSED) : classifyClose(e);
       }
-      heard = true;
+      hasReceived = true;
     }
-    if (next instanceof OutgoingLogin.Step.Refused(String reason)) {
+    if (next instanceof OutgoingLogin.Step.Rejected(String reason)) {
       throw new Rejected(reason);
     }
   }
@@ -147,19 +150,19 @@ final class PeerSocket implements AutoCloseable {
   /**
    * Sends a hello and returns the response.
    *
-   * @throws PeerHello.OtherVersion if the node rejects it without identifying itself
+   * @throws PeerHello.VersionMismatchException if the node rejects it without identifying itself
    */
-  PeerHello.Answer greet(PeerHello hello) throws IOException {
+  PeerHello.Response greet(PeerHello hello) throws IOException {
     try {
-      return PeerHello.readAnswer(exchange(hello.requestFrame()));
+      return PeerHello.readResponse(exchange(hello.requestFrame()));
     } catch (EOFException e) {
-      throw heard
+      throw hasReceived
           ? new Rejected(PeerRejections.NOT_A_BROKER)
-          : explained(new EOFException("the connection was closed without a response"));
-    } catch (PeerHello.OtherVersion e) {
+          : classifyClose(new EOFException("the connection was closed without a response"));
+    } catch (PeerHello.VersionMismatchException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw new IOException("the response is not that of a Dure node: " + e, e);
+      throw new IOException("the response is not from a Dure broker", e);
     }
   }
 
@@ -173,13 +176,13 @@ final class PeerSocket implements AutoCloseable {
       var in = new DataInputStream(socket.getInputStream());
       int bytes = in.readInt();
       if (bytes < 0 || bytes > MAX_RESPONSE_BYTES) {
-        throw new IOException("a response of " + bytes + " bytes");
+        throw new IOException("invalid response size of " + bytes + " bytes");
       }
       var body = new byte[bytes];
       in.readFully(body);
       return ByteBuffer.wrap(body);
     } catch (SSLException e) {
-      throw classified(e);
+      throw classifyTlsError(e);
     }
   }
 
@@ -188,7 +191,7 @@ final class PeerSocket implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      log.debug("closing a connection to another node", e);
+      log.debug("failed to close a connection to another broker", e);
     }
   }
 }

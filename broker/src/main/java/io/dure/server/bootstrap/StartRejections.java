@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Tracks the peers that reject this node's credentials while it starts, and decides when waiting
- * cannot help. A rejection counts until a connection to that address succeeds, because the peer may
+ * Tracks the peers that reject this node's credentials during startup, and decides when to stop
+ * waiting. A rejection counts until a connection to that address succeeds, because the peer may
  * have exited for the same reason. Holds one entry per dialed address. Not thread-safe.
  */
 final class StartRejections {
-  /** A peer that is starting or stopping may reject connections for a moment. */
+  /** A peer that is starting or stopping may reject connections briefly. */
   static final long GRACE_MS = 5_000;
 
   private static final int MIN_ATTEMPTS = 3;
@@ -33,7 +33,7 @@ final class StartRejections {
     rejections.remove(address);
   }
 
-  /** Throws with the reasons if at least {@code fatal} addresses have lasting rejections. */
+  /** Throws with the reasons if at least {@code fatal} addresses persistently reject this node. */
   void check(int fatal, long nowMs) throws ConfigException {
     List<Map.Entry<Endpoint, Rejection>> lasting =
         rejections.entrySet().stream()
@@ -44,7 +44,7 @@ final class StartRejections {
       throw new ConfigException(
           lasting.stream()
               .map(each ->
-                  "cannot connect to the node at %s: %s"
+                  "cannot connect to the broker at %s: %s"
                       .formatted(each.getKey(), each.getValue().reason()))
               .collect(Collectors.joining("\n")));
     }

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets nodes find each other through Kafka's voter list: opens the controller listener of a voter,
- * and runs the {@link VoterLocator}. A node that can start without them only logs their failures.
- * Confined to the main thread.
+ * Discovers other nodes through Kafka's voter list: opens the controller listener of a voter and
+ * runs the {@link VoterLocator}. If the node can start without them, their failures are only
+ * logged. Confined to the main thread.
  */
 final class VoterDiscovery {
   private static final Logger log = LoggerFactory.getLogger(VoterDiscovery.class);
@@ -37,7 +37,7 @@ final class VoterDiscovery {
   private final ServerListeners listeners;
   private final Clock clock;
 
-  /** The security of the voter addresses; empty if its settings are invalid. */
+  /** The security settings for the voter addresses, or empty if they are invalid. */
   private Optional<BrokerSecurity> security = Optional.empty();
 
   private Optional<ControllerListener> listener = Optional.empty();
@@ -68,10 +68,11 @@ final class VoterDiscovery {
       }
       reachable = address.isPresent();
     } catch (ConfigException e) {
-      if (identity.meta().voters().isEmpty() && voters.namesOthers(identity.node())) {
+      if (identity.meta().voters().isEmpty() && voters.listsOtherNodes(identity.node())) {
         throw e;
       }
-      log.warn("new nodes cannot find this node through {}: {}", voters.key(), e.getMessage());
+      log.warn(
+          "new brokers cannot discover this broker through {}: {}", voters.key(), e.getMessage());
     }
   }
 
@@ -81,7 +82,8 @@ final class VoterDiscovery {
       return ControllerListener.bind(address, loops, clock, controllers, identity.hello());
     } catch (IOException | RuntimeException e) {
       throw new ConfigException(
-          "cannot open the controller listener at %s: %s; correct listeners and %s, or stop the process that uses this address"
+          ("cannot open the controller listener on %s: %s; correct listeners and %s, or stop"
+                  + " the process that is using this address")
               .formatted(address, e.getMessage(), voters.key()));
     }
   }
@@ -99,14 +101,17 @@ final class VoterDiscovery {
     settings.get().checkAgainst(interBroker());
     ListenerConfig controller = settings.get().read(voters.voters().getFirst().address());
     BrokerSecurity controllers =
-        listeners.ofControllers(controller, new NodeUsers(Optional::empty), clock);
-    if (voters.namesOthers(identity.node())) {
+        listeners.controllerSecurity(controller, new NodeUsers(Optional::empty), clock);
+    if (voters.listsOtherNodes(identity.node())) {
       BrokerCredentialsCheck.checkUsable(controller.name(), controllers);
     }
     return controllers;
   }
 
-  /** The address of this node's controller listener: as configured, or else its voter address. */
+  /**
+   * Returns the address of this node's controller listener: the configured one, or else its voter
+   * address.
+   */
   private Optional<Endpoint> ownAddress() {
     String host = interBroker().address().host();
     return voters
@@ -119,19 +124,19 @@ final class VoterDiscovery {
                 .map(own -> host.equals("0.0.0.0") ? new Endpoint(host, own.port()) : own));
   }
 
-  /** Whether other nodes can find this one at a voter address. */
+  /** Returns whether other nodes can reach this node at a voter address. */
   boolean isReachable() {
     return reachable;
   }
 
-  /** Accepts connections and begins to locate the voters. The event loops must be running. */
+  /** Starts accepting connections and locating the voters. The event loops must be running. */
   void start(VoterLocator.Results results) {
     listener.ifPresent(ControllerListener::start);
     if (isSeparateCluster()) {
       log.warn(
-          "{} lists {}, but the data directory belongs to a cluster of this node alone, so this node"
-              + " DOES NOT JOIN the other nodes. To form one cluster, keep the directory of one"
-              + " voter, and start all other nodes with empty directories",
+          "{} lists {}, but the data directory belongs to a single-broker cluster, so this"
+              + " broker WILL NOT JOIN the other brokers. To form one cluster, keep the data"
+              + " directory of one voter and start all other brokers with empty directories",
           voters.key(),
           voters.voters());
       return;
@@ -139,11 +144,14 @@ final class VoterDiscovery {
     security.ifPresent(controllers -> locate(controllers, results));
   }
 
-  /** Earlier releases founded a cluster of one from some voter lists. */
+  /**
+   * Returns whether this node forms a separate single-node cluster, as earlier releases created for
+   * some voter lists.
+   */
   private boolean isSeparateCluster() {
     MetaProperties meta = identity.meta();
     NodeId self = meta.node();
-    boolean mayBeOnlyVoter = voters.voters().size() == 1 && voters.mayFound(self);
+    boolean mayBeOnlyVoter = voters.voters().size() == 1 && voters.mayBeFounder(self);
     return meta.voters().equals(List.of(self)) && meta.members().isEmpty() && !mayBeOnlyVoter;
   }
 
@@ -164,14 +172,16 @@ final class VoterDiscovery {
         .forEach(started::locate);
   }
 
-  /** Throws if this node cannot connect to the voter, which has responded with {@code peer}. */
+  /** Throws if this node cannot connect to the voter that responded with {@code peer}. */
   void checkConnectable(Voter voter, PeerHello peer) throws ConfigException {
     if (peer.process().equals(identity.hello().process())) {
       return;
     }
     if (peer.endpoint().equals(identity.address())) {
       throw new ConfigException(
-          "node %d and this node both advertise %s for the inter-broker listener %s; give each node an address in advertised.listeners at which the others reach it"
+          ("broker %d and this broker both advertise %s for the inter-broker listener %s; set"
+                  + " advertised.listeners on each broker to an address at which the others can reach"
+                  + " it")
               .formatted(peer.node().value(), peer.endpoint(), interBroker().name()));
     }
     String protocol =
@@ -181,7 +191,9 @@ final class VoterDiscovery {
         && !protocol.equals(interBroker().protocol())
         && !mixed) {
       throw new ConfigException(
-          "controller %s has only a %s listener, but the inter-broker listener %s uses %s. All nodes of a cluster connect to each other with the same protocol; use %s for the controller listener as well"
+          ("controller %s has only a %s listener, but the inter-broker listener %s uses %s."
+                  + " All brokers in a cluster must connect to each other with the same protocol; use"
+                  + " %s for the controller listener as well")
               .formatted(
                   voter,
                   protocol,
@@ -191,7 +203,7 @@ final class VoterDiscovery {
     }
   }
 
-  /** Stops locating voters: the metadata has their addresses now. */
+  /** Stops locating voters, since the metadata now has their addresses. */
   void onServing() {
     locator.ifPresent(VoterLocator::stop);
   }

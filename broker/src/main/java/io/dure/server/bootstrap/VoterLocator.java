@@ -1,6 +1,7 @@
 package io.dure.server.bootstrap;
 
 import io.dure.base.Endpoint;
+import io.dure.base.ErrorText;
 import io.dure.net.BrokerSecurity;
 import io.dure.server.config.VoterConfig.Voter;
 import io.dure.wire.PeerHello;
@@ -15,25 +16,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests the inter-broker address of each voter at its voter address, repeatedly until it is
- * stopped. The response grants nothing: the node then connects to that address with the security of
- * the inter-broker listener. Uses one virtual thread per voter. Safe for all threads.
+ * Repeatedly requests the inter-broker address of each voter from its voter address, until stopped.
+ * The response grants no access: the node then connects to that address with the security settings
+ * of the inter-broker listener. Uses one virtual thread per voter. Thread-safe.
  */
 final class VoterLocator {
   private static final Logger log = LoggerFactory.getLogger(VoterLocator.class);
   private static final long RETRY_MS = 200;
 
-  /** The pause after a response. A voter may restart at another inter-broker address. */
+  /**
+   * The delay before repeating a successful request. A voter may restart with a different
+   * inter-broker address.
+   */
   private static final long REPEAT_MS = 1_000;
 
   /** Receives the results, on the locator's threads. */
   interface Results {
-    /** Whether the voter still has to be located. */
+    /** Returns whether the voter still has to be located. */
     boolean isWanted(Voter voter);
 
     void onLocated(Voter voter, PeerHello peer);
 
-    /** The voter is running, but the credentials or protocols do not match. */
+    /** Called if the voter is running but the credentials or protocols do not match. */
     void onRejected(Voter voter, String reason);
 
     void onUnreachable(Voter voter, String reason);
@@ -47,8 +51,8 @@ final class VoterLocator {
   private volatile boolean stopped;
 
   /**
-   * @param controllers the security of the voter addresses
-   * @param brokers the security of the inter-broker listener
+   * @param controllers the security settings for the voter addresses
+   * @param brokers the security settings of the inter-broker listener
    * @param ofEarlierReleases see {@code VoterConfig#ofEarlierReleases}
    */
   VoterLocator(
@@ -82,19 +86,20 @@ final class VoterLocator {
     }
   }
 
-  /** Returns the pause before the next attempt, in milliseconds. */
+  /** Tries to locate the voter, and returns the delay before the next attempt in milliseconds. */
   private long attempt(Voter voter) {
     try {
       results.onLocated(voter, greet(voter.address(), controllers));
       return REPEAT_MS;
-    } catch (PeerSocket.Rejected | PeerHello.OtherVersion e) {
+    } catch (PeerSocket.Rejected | PeerHello.VersionMismatchException e) {
       results.onRejected(voter, String.valueOf(e.getMessage()));
       return REPEAT_MS;
     } catch (IOException e) {
       Optional<PeerHello> earlier =
           e instanceof ConnectException ? findEarlierRelease(voter) : Optional.empty();
       earlier.ifPresentOrElse(
-          peer -> results.onLocated(voter, peer), () -> results.onUnreachable(voter, e.toString()));
+          peer -> results.onLocated(voter, peer),
+          () -> results.onUnreachable(voter, ErrorText.of(e)));
       return earlier.isPresent() ? REPEAT_MS : RETRY_MS;
     }
   }
@@ -111,8 +116,9 @@ final class VoterLocator {
         try {
           return Optional.of(greet(earlier.address(), brokers))
               .filter(peer -> Set.copyOf(peer.founders()).equals(founders));
-        } catch (IOException | PeerHello.OtherVersion e) {
-          log.debug("no node of an earlier release at {}: {}", earlier.address(), e.toString());
+        } catch (IOException | PeerHello.VersionMismatchException e) {
+          log.debug(
+              "no broker of an earlier release at {}: {}", earlier.address(), ErrorText.of(e));
         }
       }
     }
@@ -121,13 +127,13 @@ final class VoterLocator {
 
   /**
    * Returns the hello of the node at the address. A controller listener always rejects the
-   * connection, with the hello; an inter-broker listener may accept it.
+   * connection but includes its hello; an inter-broker listener may accept it.
    */
   private PeerHello greet(Endpoint address, BrokerSecurity security) throws IOException {
     try (PeerSocket socket = PeerSocket.connect(address, security)) {
       return switch (socket.greet(hello.get())) {
-        case PeerHello.Answer.Welcome(PeerHello peer) -> peer;
-        case PeerHello.Answer.Refusal(String _, PeerHello peer) -> peer;
+        case PeerHello.Response.Welcome(PeerHello peer) -> peer;
+        case PeerHello.Response.Rejection(String _, PeerHello peer) -> peer;
       };
     }
   }

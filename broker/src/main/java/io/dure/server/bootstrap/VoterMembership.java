@@ -16,24 +16,25 @@ import java.util.TreeSet;
 
 /**
  * Determines the voters of a node that is configured with Kafka's voter list. A new node joins the
- * cluster of the first member that it meets. If there is none, the listed voters found a cluster
- * once each has met all the others on the inter-broker listener. Confined to the main thread.
+ * cluster of the first member that it contacts. If there is no such member, the listed voters
+ * create a cluster once each has contacted all the others on the inter-broker listener. Confined to
+ * the main thread.
  */
 final class VoterMembership implements VoterSource {
   /**
-   * How long a new only voter waits before it founds a cluster. It may have lost its data
-   * directory; the other members then connect to it within this time.
+   * How long a new sole voter waits before it creates a cluster. If it has merely lost its data
+   * directory, the other members connect to it within this time.
    */
   static final long ONLY_VOTER_WAIT_MS = 1_500;
 
   private final VoterConfig config;
   private final NodeId self;
 
-  /** The node id of each entry, as listed or as reported at its address. */
+  /** The node ID of each entry, as listed or as reported at its address. */
   private final Map<Voter, NodeId> ids = new HashMap<>();
 
   private final Map<Voter, String> failures = new HashMap<>();
-  private final Set<NodeId> met = new HashSet<>();
+  private final Set<NodeId> contacted = new HashSet<>();
   private boolean waitedForMembers;
   private Optional<List<NodeId>> voters;
 
@@ -54,7 +55,7 @@ final class VoterMembership implements VoterSource {
   }
 
   @Override
-  public boolean onMet(PeerHello peer) throws ConfigException {
+  public boolean onHello(PeerHello peer) throws ConfigException {
     if (voters.isPresent()) {
       return false;
     }
@@ -64,12 +65,15 @@ final class VoterMembership implements VoterSource {
       return true;
     }
     if (!peer.founders().isEmpty()) {
-      met.add(peer.node());
+      contacted.add(peer.node());
     }
-    return foundIfComplete();
+    return formClusterIfComplete();
   }
 
-  /** Two new founders compare their lists in the handshake; this covers a founded cluster. */
+  /**
+   * Compares the voter list with that of an existing cluster's member. Two new founders compare
+   * their lists in the handshake instead.
+   */
   private void checkSameList(PeerHello member) throws ConfigException {
     List<String> own = config.founders(self);
     List<String> other = member.founders();
@@ -80,14 +84,16 @@ final class VoterMembership implements VoterSource {
             && other.stream().noneMatch(entry -> entry.contains(":"));
     if (comparable && !Set.copyOf(own).equals(Set.copyOf(other))) {
       throw new ConfigException(
-          "%s lists the nodes %s here, but %s on node %d at %s; give all nodes the same list, or set process.roles=broker and that list to join its cluster"
+          ("%s lists the voters %s on this broker, but %s on broker %d at %s; use the same"
+                  + " list on all brokers, or join that cluster by setting its list and"
+                  + " process.roles=broker")
               .formatted(config.key(), own, other, member.node().value(), member.endpoint()));
     }
   }
 
   /**
-   * Takes the node id that was reported at a voter address. Returns true if the voters are known
-   * now and were not before.
+   * Records the node ID reported at a voter address. Returns true if the voters have just become
+   * known.
    */
   boolean onLocated(Voter voter, NodeId node) throws ConfigException {
     if (voters.isPresent()) {
@@ -96,16 +102,18 @@ final class VoterMembership implements VoterSource {
     failures.remove(voter);
     if (voter.id().filter(listed -> !listed.equals(node)).isPresent()) {
       throw new ConfigException(
-          "%s lists %s, but node %d listens at that address; correct the list or the node.id of that node"
+          ("%s lists %s, but broker %d listens on that address; correct the list or the"
+                  + " node.id of that broker")
               .formatted(config.key(), voter, node.value()));
     }
     ids.put(voter, node);
     if (Set.copyOf(ids.values()).size() < ids.size()) {
       throw new ConfigException(
-          "node %d responds at two addresses of %s; list each node once, and give each its own node.id"
+          ("broker %d responds at two addresses in %s; list each broker once and give each a"
+                  + " unique node.id")
               .formatted(node.value(), config.key()));
     }
-    return foundIfComplete();
+    return formClusterIfComplete();
   }
 
   /** Records why a voter address did not respond, for {@link #waitsFor}. */
@@ -114,21 +122,21 @@ final class VoterMembership implements VoterSource {
   }
 
   /**
-   * Ends the wait of an only voter for members of an existing cluster. Returns true if the voters
-   * are known now and were not before.
+   * Ends a sole voter's wait for members of an existing cluster. Returns true if the voters have
+   * just become known.
    */
   boolean onNoMemberConnected() {
     waitedForMembers = true;
-    return voters.isEmpty() && foundIfComplete();
+    return voters.isEmpty() && formClusterIfComplete();
   }
 
-  private boolean foundIfComplete() {
+  private boolean formClusterIfComplete() {
     var founders = new TreeSet<>(ids.values());
     boolean complete =
-        config.mayFound(self)
+        config.mayBeFounder(self)
             && ids.size() == config.voters().size()
             && founders.contains(self)
-            && founders.stream().allMatch(node -> node.equals(self) || met.contains(node))
+            && founders.stream().allMatch(node -> node.equals(self) || contacted.contains(node))
             && (founders.size() > 1 || waitedForMembers);
     if (complete) {
       voters = Optional.of(List.copyOf(founders));
@@ -138,14 +146,14 @@ final class VoterMembership implements VoterSource {
 
   @Override
   public int fatalRejections() {
-    return voters.isEmpty() && config.mayFound(self) ? 1 : config.voters().size() / 2 + 1;
+    return voters.isEmpty() && config.mayBeFounder(self) ? 1 : config.voters().size() / 2 + 1;
   }
 
   @Override
   public String waitsFor() {
     List<String> missing =
         config.voters().stream()
-            .filter(voter -> !self.equals(ids.get(voter)) && !met.contains(ids.get(voter)))
+            .filter(voter -> !self.equals(ids.get(voter)) && !contacted.contains(ids.get(voter)))
             .map(voter ->
                 "%s (%s)"
                     .formatted(

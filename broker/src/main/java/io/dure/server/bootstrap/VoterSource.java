@@ -8,18 +8,18 @@ import java.util.Optional;
 
 /** Determines the founding voters of this node's cluster. Confined to the main thread. */
 interface VoterSource {
-  /** The founding voters; empty until they are known. */
+  /** Returns the founding voters, or empty if they are not known yet. */
   Optional<List<NodeId>> voters();
 
-  /** Takes the hello of a peer. Returns true if the voters are known now and were not before. */
-  boolean onMet(PeerHello peer) throws ConfigException;
+  /** Handles the hello of a peer. Returns true if the voters have just become known. */
+  boolean onHello(PeerHello peer) throws ConfigException;
 
   /**
-   * How many addresses must reject a new node before its start cannot succeed: one for a founder,
-   * which needs all other founders, and most of them for a node that joins.
+   * Returns how many addresses must reject a new node for its startup to fail: one for a founder,
+   * which needs all other founders, and a majority for a joining node.
    */
   int fatalRejections();
 
-  /** Describes what the start waits for. */
+  /** Describes what startup is waiting for. */
   String waitsFor();
 }

@@ -18,7 +18,10 @@ final class AddressAliases {
 
   private AddressAliases() {}
 
-  /** Replaces the aliases that have an effect, and adds the default listener if there is none. */
+  /**
+   * Replaces the aliases that have an effect, and adds the default listener if no listener is
+   * configured.
+   */
   static void apply(Map<String, String> settings, Map<String, String> defaults)
       throws ConfigException {
     if (!settings.containsKey(LISTENERS)) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The address that clients and other brokers are told to use for this one. */
+/** Determines the address that this broker advertises to clients and other brokers. */
 public final class AdvertisedAddress {
   private static final Logger LOG = LoggerFactory.getLogger(AdvertisedAddress.class);
   private static final List<String> WILDCARDS = List.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
@@ -29,19 +29,22 @@ public final class AdvertisedAddress {
   }
 
   /**
-   * True if clients are told the address that they connected to: this broker listens on all
-   * addresses of its machine, and the settings prefer none.
+   * Returns whether each client is given the address that it connected to. This applies if the
+   * listener binds all interfaces and has no advertised address.
    */
   public static boolean followsClient(ListenerConfig listener) {
     return listener.advertised().isEmpty() && isWildcard(listener.address());
   }
 
-  /** The canonical name of this machine; one of its addresses if the name does not resolve. */
-  static String machineName() {
+  /**
+   * Returns the canonical host name of this machine, or one of its addresses if the name does not
+   * resolve.
+   */
+  static String hostName() {
     try {
       return InetAddress.getLocalHost().getCanonicalHostName();
-    } catch (IOException nameless) {
-      LOG.debug("this machine's name does not resolve", nameless);
+    } catch (IOException e) {
+      LOG.debug("cannot resolve the local host name", e);
       return find();
     }
   }
@@ -53,7 +56,9 @@ public final class AdvertisedAddress {
         .filter(address ->
             address.port() != listener.address().port() || !LOOPBACK.contains(address.host()))
         .map(address ->
-            "clients cannot reach the advertised address %s: listeners is not set, so this node listens on %s only. Set listeners=PLAINTEXT://:%d to accept connections on all interfaces"
+            ("clients cannot reach the advertised address %s: listeners is not set, so this"
+                    + " broker listens only on %s. Set listeners=PLAINTEXT://:%d to accept connections"
+                    + " on all interfaces")
                 .formatted(address, listener.address(), address.port()));
   }
 
@@ -62,26 +67,26 @@ public final class AdvertisedAddress {
   }
 
   /**
-   * The address of this machine's host name. Many systems resolve that to loopback: then an address
-   * that other machines can reach, if there is one.
+   * Returns the address of the local host name. Many systems resolve it to loopback; in that case
+   * an address that other machines can reach is preferred.
    */
   private static String find() {
-    return named().or(AdvertisedAddress::onTheNetwork).orElse("127.0.0.1");
+    return hostNameAddress().or(AdvertisedAddress::interfaceAddress).orElse("127.0.0.1");
   }
 
-  private static Optional<String> named() {
+  private static Optional<String> hostNameAddress() {
     try {
-      InetAddress named = InetAddress.getLocalHost();
-      return Optional.of(named)
+      InetAddress hostNameAddress = InetAddress.getLocalHost();
+      return Optional.of(hostNameAddress)
           .filter(AdvertisedAddress::isReachable)
           .map(InetAddress::getHostAddress);
-    } catch (IOException nameless) {
-      LOG.debug("this machine's name stands for no address", nameless);
+    } catch (IOException e) {
+      LOG.debug("cannot resolve the local host name", e);
       return Optional.empty();
     }
   }
 
-  private static Optional<String> onTheNetwork() {
+  private static Optional<String> interfaceAddress() {
     try {
       return NetworkInterface.networkInterfaces()
           .filter(AdvertisedAddress::isUp)
@@ -89,8 +94,8 @@ public final class AdvertisedAddress {
           .filter(address -> address instanceof Inet4Address && isReachable(address))
           .map(InetAddress::getHostAddress)
           .findFirst();
-    } catch (IOException unreadable) {
-      LOG.debug("the network's interfaces cannot be listed", unreadable);
+    } catch (IOException e) {
+      LOG.debug("cannot list the network interfaces", e);
       return Optional.empty();
     }
   }
@@ -98,7 +103,7 @@ public final class AdvertisedAddress {
   private static boolean isUp(NetworkInterface each) {
     try {
       return each.isUp() && !each.isLoopback() && !each.isPointToPoint();
-    } catch (IOException goneMeanwhile) {
+    } catch (IOException e) {
       return false;
     }
   }

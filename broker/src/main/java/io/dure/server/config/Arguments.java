@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Parses the command line of {@code dure start} to settings. Flags are short names of settings, and
- * win over the file given with {@code --config}.
+ * Parses the command line of {@code dure start} into settings. Options are short names for
+ * settings, and take precedence over the file specified with {@code --config}.
  */
 public final class Arguments {
   static final String HELP =
@@ -23,22 +23,23 @@ public final class Arguments {
                         [--secure] [--token TOKEN|FILE]
                         [--console HOST:PORT|off] [--config FILE] [--env] [-c key=value ...]
 
-      Runs one broker in this process. Without any flag: a cluster of one, at 127.0.0.1:9092, data in ./dure-data.
+      Run one broker in this process. With no options, start a single-broker cluster on 127.0.0.1:9092
+      with the data directory ./dure-data.
 
-        --node ID        this node's number in the cluster; who joins gets a free one, which its data folder keeps
-        --listen         where it listens, for clients and for the other nodes; SSL://HOST:PORT with TLS
-        --advertise      the address that clients and other nodes are told to use
-        --data DIR       where it keeps all it stores
-        --cluster        the founding members, the same list on each: HOST:PORT or ID@HOST:PORT
-        --join           members of a running cluster that this node joins
-        --secure         makes a secure cluster: TLS, logins and access lists, with a user admin; see docs/security.md
-        --token          lets this node into a secure cluster: what ./dure token prints there, or a file with it
-        --console        where its console, /metrics and /health are served
-        --config FILE    settings, key=value on each line
-        --env            settings from variables, too: DURE_NUM_PARTITIONS, or KAFKA_… and KAFKA_CFG_… as Kafka's images have
-        -c key=value     one setting; Kafka's names where the meaning is Kafka's
+        --node ID        the broker ID; by default a joining broker gets an unused ID, stored in its data directory
+        --listen         the address to listen on for clients and other brokers; SSL://HOST:PORT enables TLS
+        --advertise      the address advertised to clients and other brokers
+        --data DIR       the data directory
+        --cluster        the founding members, as HOST:PORT or ID@HOST:PORT; use the same list on each
+        --join           join the running cluster that these brokers belong to
+        --secure         enable TLS, authentication and ACLs, and create the user admin; see docs/security.md
+        --token          the token for joining a secure cluster, as printed by ./dure token, or a file containing it
+        --console        the address of the web console, /metrics and /health
+        --config FILE    read settings from a file, one key=value per line
+        --env            also read environment variables: DURE_NUM_PARTITIONS, or KAFKA_… and KAFKA_CFG_… as in Kafka images
+        -c key=value     set one setting; settings that Kafka also has use Kafka's names
         --defaults FILE, --default key=value
-                         settings that apply only if no other setting decides the same; the container image uses them
+                         defaults that any other setting overrides; used by the container image
 
       Settings:
       """;
@@ -55,7 +56,7 @@ public final class Arguments {
           "--token", SecurityKeys.JOIN_TOKEN.key(),
           "--console", NodeKeys.CONSOLE.key());
 
-  /** The character that the JVM puts for each byte that the locale cannot decode. */
+  /** The character that the JVM substitutes for each byte that the locale cannot decode. */
   private static final char UNREADABLE = '\ufffd';
 
   private static final String ENVIRONMENT = "--env";
@@ -66,7 +67,7 @@ public final class Arguments {
 
   private Arguments() {}
 
-  public static boolean asksForHelp(List<String> args) {
+  public static boolean isHelpRequested(List<String> args) {
     return args.contains("--help") || args.contains("-h");
   }
 
@@ -90,7 +91,7 @@ public final class Arguments {
   }
 
   /**
-   * @param variables of the environment, which count only with {@code --env}
+   * @param variables the environment variables, which are used only with {@code --env}
    */
   public static Map<String, String> settings(List<String> args, Map<String, String> variables)
       throws ConfigException {
@@ -98,8 +99,8 @@ public final class Arguments {
       if (arg.indexOf(UNREADABLE) >= 0) {
         throw new ConfigException(
             arg
-                + " has letters that cannot be read here; set a locale for them, for example"
-                + " LC_ALL=C.UTF-8");
+                + " contains characters that the current locale cannot decode; set a suitable"
+                + " locale, for example LC_ALL=C.UTF-8");
       }
     }
     boolean environment = false;
@@ -108,15 +109,16 @@ public final class Arguments {
       String flag = args.get(i);
       int equals = flag.startsWith("--") ? flag.indexOf('=') : -1;
       if (equals > 0) {
-        arguments.take(flag.substring(0, equals), flag.substring(equals + 1));
+        arguments.applyOption(flag.substring(0, equals), flag.substring(equals + 1));
       } else if (flag.equals("--secure")) {
-        arguments.take(flag, "true");
+        arguments.applyOption(flag, "true");
       } else if (flag.equals(ENVIRONMENT)) {
         environment = true;
       } else if (i + 1 < args.size()) {
-        arguments.take(flag, args.get(++i));
+        arguments.applyOption(flag, args.get(++i));
       } else {
-        throw new ConfigException(flag + " needs a value, or is not known; see dure start --help");
+        throw new ConfigException(
+            flag + " is an unknown option or requires a value; see dure start --help");
       }
     }
     var sources =
@@ -130,7 +132,7 @@ public final class Arguments {
     return all;
   }
 
-  private void take(String flag, String value) throws ConfigException {
+  private void applyOption(String flag, String value) throws ConfigException {
     String key = FLAGS.get(flag);
     if (key != null) {
       fromFlags.put(key, value);
@@ -143,7 +145,7 @@ public final class Arguments {
     } else if (flag.equals("--config")) {
       fromFile.putAll(read(flag, value));
     } else {
-      throw new ConfigException("unknown flag " + flag + "; see dure start --help");
+      throw new ConfigException("unknown option " + flag + "; see dure start --help");
     }
   }
 
@@ -159,13 +161,13 @@ public final class Arguments {
       throws ConfigException {
     int equals = pair.indexOf('=');
     if (equals < 1) {
-      throw new ConfigException(flag + " " + pair + " is refused: it takes key=value");
+      throw new ConfigException(flag + " " + pair + " is invalid: expected key=value");
     }
     String key = pair.substring(0, equals).trim();
     Optional<String> similar = UnusedSettings.similar(key);
     if (similar.isPresent()) {
       throw new ConfigException(
-          "%s %s is refused: there is no setting %s; did you mean %s?"
+          "%s %s is invalid: unknown setting %s; did you mean %s?"
               .formatted(flag, pair, key, similar.get()));
     }
     into.put(key, pair.substring(equals + 1));

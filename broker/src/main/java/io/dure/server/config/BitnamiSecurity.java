@@ -20,17 +20,18 @@ import java.util.stream.Stream;
 
 /**
  * Derives users and certificates from the variables and mounted files of Bitnami's image. Explicit
- * settings win, as they do there. The image's well-known default passwords are never used.
+ * settings take precedence, as they do in that image. The image's well-known default passwords are
+ * never used.
  */
 final class BitnamiSecurity {
-  private static final Pattern OF_LOGINS =
+  private static final Pattern SASL_VARIABLES =
       Pattern.compile(
           "KAFKA_(CLIENT_(USERS|PASSWORDS)|(INTER_BROKER|CONTROLLER|BROKER)_(USER|PASSWORD))(_FILE)?");
-  private static final Pattern OF_TLS =
+  private static final Pattern TLS_VARIABLES =
       Pattern.compile("KAFKA_(TLS_.*|CERTIFICATE_PASSWORD(_FILE)?)");
 
   /** Variables that configure the client files of Kafka's own tools. */
-  private static final Pattern OF_TOOLS =
+  private static final Pattern TOOL_VARIABLES =
       Pattern.compile("KAFKA_CLIENT_(LISTENER_NAME|SASL_MECHANISM)");
 
   private static final String MECHANISMS = SaslKeys.ENABLED_MECHANISMS.key();
@@ -44,7 +45,8 @@ final class BitnamiSecurity {
   }
 
   static boolean reads(String name) {
-    return Stream.of(OF_LOGINS, OF_TLS, OF_TOOLS).anyMatch(each -> each.matcher(name).matches());
+    return Stream.of(SASL_VARIABLES, TLS_VARIABLES, TOOL_VARIABLES)
+        .anyMatch(each -> each.matcher(name).matches());
   }
 
   void apply(Map<String, String> settings) throws ConfigException {
@@ -57,23 +59,23 @@ final class BitnamiSecurity {
     }
     var listeners = new KafkaListeners(VoterSettings.prepare(settings));
     List<Listener> all = new ArrayList<>(listeners.all());
-    all.addAll(listeners.leftOut());
-    List<Listener> sasl = all.stream().filter(each -> each.protocol().hasLogins()).toList();
+    all.addAll(listeners.unopened());
+    List<Listener> sasl = all.stream().filter(each -> each.protocol().hasSasl()).toList();
     List<Listener> tls = all.stream().filter(each -> each.protocol().hasTls()).toList();
-    boolean hasUsers = isGiven(OF_LOGINS, sasl, "SASL_PLAINTEXT or SASL_SSL");
+    boolean hasUsers = isGiven(SASL_VARIABLES, sasl, "SASL_PLAINTEXT or SASL_SSL");
     Optional<Path> jaasFile = mounted(JAAS_FILE).filter(_ -> !sasl.isEmpty());
     if (hasUsers || jaasFile.isPresent()) {
       settings.putIfAbsent(MECHANISMS, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
       jaasFile.ifPresent(file -> settings.putIfAbsent(JaasFile.KEY, file.toString()));
       addUsers(settings, listeners, jaasFile.isPresent() ? List.of() : sasl);
     }
-    if (isGiven(OF_TLS, tls, "SSL or SASL_SSL") || (hasStore && !tls.isEmpty())) {
+    if (isGiven(TLS_VARIABLES, tls, "SSL or SASL_SSL") || (hasStore && !tls.isEmpty())) {
       addStores(settings);
       addClientAuth(settings, tls);
     }
   }
 
-  /** Whether any of the variables is set. Rejects them if there is no listener for them. */
+  /** Returns whether any of the variables is set. Throws if no listener would use them. */
   private boolean isGiven(Pattern variables, List<Listener> listeners, String protocols)
       throws ConfigException {
     List<String> given =
@@ -86,7 +88,10 @@ final class BitnamiSecurity {
     return !given.isEmpty();
   }
 
-  /** {@code NAME_FILE} names a file with the value, and wins over {@code NAME}. */
+  /**
+   * Returns the value of a variable. {@code NAME_FILE} specifies a file that contains the value,
+   * and takes precedence over {@code NAME}.
+   */
   private Optional<String> value(String name) throws ConfigException {
     Optional<String> file = image.get(name + "_FILE");
     return file.isPresent()
@@ -116,10 +121,10 @@ final class BitnamiSecurity {
         users("KAFKA_INTER_BROKER_USER", "KAFKA_INTER_BROKER_PASSWORD", "user");
     Map<String, String> controllers =
         users("KAFKA_CONTROLLER_USER", "KAFKA_CONTROLLER_PASSWORD", "controller_user");
-    List<String> ofControllers =
+    List<String> controllerListeners =
         SettingValues.items(settings.getOrDefault("controller.listener.names", ""));
     for (Listener listener : sasl) {
-      if (ofControllers.stream().anyMatch(listener.name()::equalsIgnoreCase)) {
+      if (controllerListeners.stream().anyMatch(listener.name()::equalsIgnoreCase)) {
         String mechanism = settings.getOrDefault("sasl.mechanism.controller.protocol", "PLAIN");
         settings.putIfAbsent(listener.prefix() + MECHANISMS, mechanism);
         addModules(settings, listener, controllers, Map.of());
@@ -163,7 +168,7 @@ final class BitnamiSecurity {
     }
   }
 
-  /** Returns passwords by user; empty if neither variable is set. */
+  /** Returns the passwords by user name, or an empty map if neither variable is set. */
   private Map<String, String> users(String usersName, String passwordsName, String defaultUser)
       throws ConfigException {
     Optional<String> users = value(usersName);
@@ -177,7 +182,7 @@ final class BitnamiSecurity {
     List<String> secrets = passwords.map(text -> split(text, lists)).orElse(List.of());
     if (names.size() != secrets.size()) {
       throw new ConfigException(
-          "%s must have one password for each user of %s; there is no default password"
+          "%s must contain one password for each user in %s; there is no default password"
               .formatted(passwordsName, usersName));
     }
     for (int i = 0; i < names.size(); i++) {
@@ -238,7 +243,7 @@ final class BitnamiSecurity {
       throws ConfigException {
     String key = TlsKeys.CLIENT_AUTH.key();
     Optional<String> general = value("KAFKA_TLS_CLIENT_AUTH");
-    if (general.isPresent() || tls.stream().anyMatch(each -> !each.protocol().hasLogins())) {
+    if (general.isPresent() || tls.stream().anyMatch(each -> !each.protocol().hasSasl())) {
       settings.putIfAbsent(key, general.orElse("required").toLowerCase(Locale.ROOT));
     }
     for (Listener listener : tls) {

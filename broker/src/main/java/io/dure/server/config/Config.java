@@ -23,25 +23,26 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The settings that this broker was started with. Every value is checked; keys without effect are
- * reported or refused. Immutable.
+ * The startup settings of this broker. Every value is validated, and keys that have no effect are
+ * reported or rejected. Immutable.
  */
 public final class Config {
   private final Map<String, String> given;
   private final Map<String, Object> values;
   private final Map<String, String> topicDefaults;
-  private final List<String> withoutEffect;
+  private final List<String> ignoredKeys;
   private final List<String> notices;
   private final List<ListenerConfig> listeners;
   private final Optional<VoterConfig> voters;
 
-  /** A Kafka setting that gives, in a larger unit, the value of a setting in milliseconds. */
+  /** A Kafka setting that expresses a millisecond setting in a larger unit. */
   private record LargerUnit(String inMs, long unitMs) {}
 
   private static final Map<String, LargerUnit> LARGER_UNITS = largerUnits();
 
   private static Map<String, LargerUnit> largerUnits() {
-    var largerUnits = new LinkedHashMap<String, LargerUnit>(); // smaller units first: they win
+    var largerUnits =
+        new LinkedHashMap<String, LargerUnit>(); // smaller units first, as they take precedence
     largerUnits.put("log.retention.minutes", new LargerUnit("log.retention.ms", 60_000));
     largerUnits.put("log.retention.hours", new LargerUnit("log.retention.ms", 3_600_000));
     largerUnits.put("log.roll.hours", new LargerUnit("log.roll.ms", 3_600_000));
@@ -53,7 +54,7 @@ public final class Config {
       Map<String, String> given,
       Map<String, Object> values,
       Map<String, String> topicDefaults,
-      List<String> withoutEffect,
+      List<String> ignoredKeys,
       List<String> notices,
       List<ListenerConfig> listeners,
       Optional<VoterConfig> voters) {
@@ -62,11 +63,11 @@ public final class Config {
     this.topicDefaults = Map.copyOf(topicDefaults);
     this.given = Map.copyOf(given);
     this.values = Map.copyOf(values);
-    this.withoutEffect = List.copyOf(withoutEffect);
+    this.ignoredKeys = List.copyOf(ignoredKeys);
     this.notices = List.copyOf(notices);
   }
 
-  /** Checks all settings and throws at the first invalid one. */
+  /** Validates all settings and throws on the first invalid one. */
   public static Config of(Map<String, String> written) throws ConfigException {
     List<String> notices = new ArrayList<>();
     Map<String, String> asGiven =
@@ -84,14 +85,14 @@ public final class Config {
     listeners.getFirst().tls().ifPresent(tls -> given.putAll(tls.ssl()));
     var rest = new HashMap<>(asGiven);
     rest.keySet().removeAll(read);
-    kafka.leftOut().forEach(each -> rest.keySet().removeIf(key -> key.startsWith(each.prefix())));
+    kafka.unopened().forEach(each -> rest.keySet().removeIf(key -> key.startsWith(each.prefix())));
     values.put(NodeKeys.LISTENERS.key(), listeners.getFirst().address());
     listeners
         .getFirst()
         .advertised()
         .ifPresent(address -> values.put(NodeKeys.ADVERTISED_LISTENERS.key(), address));
     for (Setting<?> setting : Settings.STARTUP) {
-      if (isOfListeners(setting)) {
+      if (isListenerSetting(setting)) {
         continue;
       }
       String value = given.get(setting.key());
@@ -108,27 +109,28 @@ public final class Config {
     raiseDefaultHeartbeat(given, values);
     rest.keySet().removeAll(LARGER_UNITS.keySet());
     Settings.TOPIC_DEFAULTS.forEach(setting -> rest.remove(setting.key()));
-    List<String> withoutEffect = List.of();
+    List<String> ignoredKeys = List.of();
     if (!asGiven.containsKey(NodeKeys.LISTENERS.key())) {
       AdvertisedAddress.unreachableByDefault(listeners.getFirst()).ifPresent(notices::add);
     }
-    if (voters.isEmpty() && !kafka.leftOut().isEmpty()) {
+    if (voters.isEmpty() && !kafka.unopened().isEmpty()) {
       notices.add(
-          "listeners not opened, as controllers use the one of brokers: " + text(kafka.leftOut()));
+          "not opening these listeners, because controllers use the inter-broker listener: "
+              + text(kafka.unopened()));
     }
     if (!rest.isEmpty()) {
       var unused = new UnusedSettings(rest, kafka.all());
-      withoutEffect = unused.keys();
-      unused.lines().forEach(line -> notices.add("settings without effect here: " + line));
+      ignoredKeys = unused.keys();
+      unused.lines().forEach(line -> notices.add("ignoring settings that have no effect: " + line));
     }
     var config =
-        new Config(given, values, topicDefaults(given), withoutEffect, notices, listeners, voters);
-    config.checkTogether();
+        new Config(given, values, topicDefaults(given), ignoredKeys, notices, listeners, voters);
+    config.checkConsistency();
     return config;
   }
 
-  /** Settings that {@link ListenerSettings} reads, for each listener anew. */
-  private static boolean isOfListeners(Setting<?> setting) {
+  /** Returns whether {@link ListenerSettings} reads this setting separately for each listener. */
+  private static boolean isListenerSetting(Setting<?> setting) {
     return setting.equals(NodeKeys.LISTENERS)
         || setting.equals(NodeKeys.ADVERTISED_LISTENERS)
         || TlsKeys.KEYS.settings().contains(setting)
@@ -136,14 +138,14 @@ public final class Config {
         || OAuthKeys.KEYS.settings().contains(setting);
   }
 
-  /** False for a setting of ACLs that is given without an authorizer. */
+  /** Returns false for an ACL setting if no authorizer is configured. */
   private static boolean hasEffect(Setting<?> setting, Map<String, String> given) {
-    boolean isOfAcls =
+    boolean isAclSetting =
         setting.equals(SecurityKeys.SUPER_USERS) || setting.equals(SecurityKeys.ALLOW_EVERYONE);
-    return !isOfAcls || !given.getOrDefault(SecurityKeys.AUTHORIZER.key(), "").isBlank();
+    return !isAclSetting || !given.getOrDefault(SecurityKeys.AUTHORIZER.key(), "").isBlank();
   }
 
-  /** The default on this machine. */
+  /** Returns the default value on this machine. */
   static String defaultOf(Setting<?> setting) {
     return setting.equals(NetworkKeys.LOOPS)
         ? Integer.toString(Math.max(1, Runtime.getRuntime().availableProcessors() / 2))
@@ -158,7 +160,7 @@ public final class Config {
 
   /**
    * Raises the default heartbeat interval to the configured minimum. Kafka's default is higher than
-   * ours, so files written for Kafka may have a minimum above ours.
+   * Dure's, so a file written for Kafka may set a minimum above Dure's default.
    */
   private static void raiseDefaultHeartbeat(Map<String, String> given, Map<String, Object> values) {
     if (!given.containsKey(CoordinatorKeys.CONSUMER_HEARTBEAT_MS.key())) {
@@ -175,9 +177,9 @@ public final class Config {
     for (Setting<?> key : Settings.TOPIC_DEFAULTS) {
       Optional<String> value = valueInMs(given, key.key());
       if (value.isPresent()) {
-        Optional<String> refusal = key.rejection(value.get());
-        if (refusal.isPresent()) {
-          throw new ConfigException(refusal.get());
+        Optional<String> rejection = key.rejection(value.get());
+        if (rejection.isPresent()) {
+          throw new ConfigException(rejection.get());
         }
         defaults.put(key.key(), value.get());
       }
@@ -186,8 +188,8 @@ public final class Config {
   }
 
   /**
-   * Returns the value in milliseconds. As in Kafka, a setting in milliseconds wins over one in
-   * minutes, and that over one in hours.
+   * Returns the value in milliseconds. As in Kafka, milliseconds take precedence over minutes, and
+   * minutes over hours.
    */
   private static Optional<String> valueInMs(Map<String, String> given, String key)
       throws ConfigException {
@@ -197,24 +199,24 @@ public final class Config {
     for (Map.Entry<String, LargerUnit> larger : LARGER_UNITS.entrySet()) {
       String value = given.get(larger.getKey());
       if (value != null && larger.getValue().inMs().equals(key)) {
-        long number = readWhole(larger.getKey(), value);
+        long number = parseInt(larger.getKey(), value);
         return Optional.of(Long.toString(number < 0 ? -1 : number * larger.getValue().unitMs()));
       }
     }
     return Optional.empty();
   }
 
-  private static long readWhole(String key, String value) throws ConfigException {
+  private static long parseInt(String key, String value) throws ConfigException {
     try {
       return Integer.parseInt(value.strip());
     } catch (NumberFormatException e) {
       throw new ConfigException(
-          "%s=%s is refused: not a whole number of at most %d"
+          "%s=%s is invalid: expected an integer of at most %d"
               .formatted(key, value, Integer.MAX_VALUE));
     }
   }
 
-  private void checkTogether() throws ConfigException {
+  private void checkConsistency() throws ConfigException {
     checkOrder(CoordinatorKeys.GROUP_MIN_SESSION_MS, CoordinatorKeys.GROUP_MAX_SESSION_MS);
     checkOrder(CoordinatorKeys.CONSUMER_MIN_SESSION_MS, CoordinatorKeys.CONSUMER_SESSION_MS);
     checkOrder(CoordinatorKeys.CONSUMER_SESSION_MS, CoordinatorKeys.CONSUMER_MAX_SESSION_MS);
@@ -222,21 +224,23 @@ public final class Config {
     checkOrder(CoordinatorKeys.CONSUMER_HEARTBEAT_MS, CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS);
     if (get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS) >= get(CoordinatorKeys.CONSUMER_SESSION_MS)) {
       throw new ConfigException(
-          "group.consumer.heartbeat.interval.ms=%d is refused: it must be less than group.consumer.session.timeout.ms (%d)"
+          ("group.consumer.heartbeat.interval.ms=%d is invalid: it must be less than"
+                  + " group.consumer.session.timeout.ms (%d)")
               .formatted(
                   get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS),
                   get(CoordinatorKeys.CONSUMER_SESSION_MS)));
     }
     if (isGiven(NodeKeys.CLUSTER) && isGiven(NodeKeys.JOIN)) {
       throw new ConfigException(
-          "--cluster and --join exclude each other: a node founds a cluster or joins one");
+          "--cluster and --join are mutually exclusive: use --cluster to create a cluster, or"
+              + " --join to join one");
     }
   }
 
   private void checkOrder(Setting<Integer> least, Setting<Integer> most) throws ConfigException {
     if (get(most) < get(least)) {
       throw new ConfigException(
-          "%s=%d is refused: it must be at least %s (%d)"
+          "%s=%d is invalid: it must be at least %s (%d)"
               .formatted(most.key(), get(most), least.key(), get(least)));
     }
   }
@@ -245,8 +249,8 @@ public final class Config {
     return given.containsKey(setting.key());
   }
 
-  /** Returns the value given, or the default. Throws if the setting has neither. */
-  @SuppressWarnings("unchecked") // read by the setting's own reader
+  /** Returns the configured value or the default. Throws if the setting has neither. */
+  @SuppressWarnings("unchecked") // the value was parsed by this setting's reader
   public <T> T get(Setting<T> setting) {
     return (T)
         Objects.requireNonNull(values.get(setting.key()), () -> "no value for " + setting.key());
@@ -256,7 +260,7 @@ public final class Config {
     return isGiven(setting) ? get(setting) : List.of();
   }
 
-  /** The rules for ACLs; empty if ACLs are disabled. */
+  /** Returns the authorizer, or empty if ACLs are disabled. */
   public Optional<Authorizer> authorizer() {
     return SecurityKeys.AUTHORIZER.get(given)
         ? Optional.of(
@@ -264,22 +268,24 @@ public final class Config {
         : Optional.empty();
   }
 
-  /** The listeners to be opened; the first one is for brokers, too. */
+  /** Returns the listeners to open. The first is also the inter-broker listener. */
   public List<ListenerConfig> listeners() {
     return listeners;
   }
 
-  /** Kafka's voter list; empty if there is none, or if --cluster or --join is given. */
+  /**
+   * Returns Kafka's voter list, or empty if it is not set or if --cluster or --join is specified.
+   */
   public Optional<VoterConfig> voters() {
     return voters;
   }
 
-  /** The setting {@code cluster.id}, or CLUSTER_ID of Kafka's images. */
+  /** Returns the setting {@code cluster.id}, or CLUSTER_ID of Kafka's images. */
   public Optional<String> clusterId() throws ConfigException {
     return VoterSettings.clusterId(given);
   }
 
-  /** The value as text: as given, or the default; nothing for a password. */
+  /** Returns the configured or default value as text, or an empty string for a password. */
   public String textOf(Setting<?> setting) {
     if (setting.type().code() == ValueType.Code.PASSWORD) {
       return "";
@@ -294,20 +300,22 @@ public final class Config {
     return given.getOrDefault(setting.key(), standard);
   }
 
-  /** The defaults of topic settings that were given, by the broker's key. */
+  /**
+   * Returns the configured defaults for topic settings, keyed by the name of the broker setting.
+   */
   public Map<String, String> topicDefaults() {
     return topicDefaults;
   }
 
   /**
-   * Keys that were given and have no effect: other settings of Kafka, and mistyped ones. Without
-   * those whose value is Kafka's default.
+   * Returns the configured keys that have no effect: unsupported Kafka settings and mistyped names.
+   * Keys that are set to Kafka's default are omitted.
    */
-  public List<String> withoutEffect() {
-    return withoutEffect;
+  public List<String> ignoredKeys() {
+    return ignoredKeys;
   }
 
-  /** Lines to log at the start about settings without effect. */
+  /** Returns the warnings to log at startup about settings that have no effect. */
   public List<String> notices() {
     return notices;
   }

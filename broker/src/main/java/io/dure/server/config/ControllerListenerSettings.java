@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The settings of the first listener in {@code controller.listener.names}. Voters accept
- * connections with them, and all nodes connect to voters with them.
+ * The settings of the first listener in {@code controller.listener.names}. Voters use them to
+ * accept connections, and all nodes use them to connect to voters.
  *
- * @param address empty if {@code listeners} does not have this listener
+ * @param address empty if {@code listeners} does not include this listener
  * @param given all settings of the node
  */
 public record ControllerListenerSettings(
@@ -29,11 +29,11 @@ public record ControllerListenerSettings(
     given = Map.copyOf(given);
   }
 
-  /** The keys that have an effect on this listener. */
+  /** Returns the keys that affect this listener. */
   Set<String> keys() {
     Set<String> keys = new HashSet<>();
     given.keySet().stream().filter(key -> key.startsWith(prefix())).forEach(keys::add);
-    if (protocol.hasLogins()) {
+    if (protocol.hasSasl()) {
       keys.add(MECHANISM);
       keys.add(SaslKeys.ENABLED_MECHANISMS.key());
     }
@@ -69,7 +69,7 @@ public record ControllerListenerSettings(
    */
   public void checkAgainst(ListenerConfig interBroker) throws ConfigException {
     boolean open = interBroker.tls().isEmpty() && interBroker.logins().isEmpty();
-    if ((protocol.hasTls() && interBroker.tls().isEmpty()) || (protocol.hasLogins() && open)) {
+    if ((protocol.hasTls() && interBroker.tls().isEmpty()) || (protocol.hasSasl() && open)) {
       throw new ConfigException(
           "the controller listener %s uses %s, but the metadata is replicated over the inter-broker listener %s, which uses %s; secure that listener as well"
               .formatted(name, protocol, interBroker.name(), interBroker.protocol()));

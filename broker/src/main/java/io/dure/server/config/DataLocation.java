@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 
-/** Decides where the data directory is, from all of Kafka's settings that concern it. */
+/** Determines the data directory from all Kafka settings that affect it. */
 final class DataLocation {
   private static final String LOG_DIRS = NodeKeys.LOG_DIRS.key();
   private static final String LOG_DIR = "log.dir";
@@ -23,7 +23,7 @@ final class DataLocation {
   /**
    * Sets {@code log.dirs}, unless its built-in default applies.
    *
-   * @param overridden whether a flag or a variable has set {@code log.dirs}
+   * @param overridden whether an option or an environment variable has set {@code log.dirs}
    */
   static void apply(Map<String, String> settings, Map<String, String> defaults, boolean overridden)
       throws ConfigException {
@@ -40,27 +40,31 @@ final class DataLocation {
     String metadata = Optional.ofNullable(settings.remove(METADATA_DIR)).orElse("");
     if (!metadata.isEmpty() && !absolute(metadata).equals(directory(settings))) {
       throw new ConfigException(
-          "%s=%s is rejected: a node keeps metadata and records in one directory, %s; remove this setting, or set log.dirs to the same directory"
+          ("%s=%s is not supported: a broker stores metadata and records in one directory, %s;"
+                  + " remove this setting, or set log.dirs to the same directory")
               .formatted(METADATA_DIR, metadata, directory(settings)));
     }
     if (!settings.getOrDefault(CORDONED, "").isEmpty()) {
       throw new ConfigException(
           CORDONED
-              + " is rejected: a node has one data directory; to move replicas off it, decommission"
-              + " the broker");
+              + " is not supported: a broker has one data directory; to move replicas off it,"
+              + " decommission the broker");
     }
   }
 
   /**
-   * Earlier releases ignored {@code log.dir} and a container's mounted {@code server.properties},
-   * and stored their data in the default directory.
+   * Throws if existing data would be left behind. Earlier releases ignored {@code log.dir} and a
+   * container's mounted {@code server.properties}, and stored their data in the default directory.
    */
   private static void rejectIfAbandoned(String key, Path chosen, Path usual)
       throws ConfigException {
     if (!Files.exists(chosen.resolve(MetaProperties.NAME))
         && Files.exists(usual.resolve(MetaProperties.NAME))) {
       throw new ConfigException(
-          "%1$s=%2$s has no data, but the default directory %3$s has: an earlier release may have ignored this setting. To keep that data, move the contents of %3$s to %2$s, or start with --data %3$s. To start empty, use --data %2$s (in a container, DURE_LOG_DIRS is --data)"
+          ("%1$s=%2$s contains no data, but the default directory %3$s does; an earlier"
+                  + " release may have ignored this setting. To keep that data, move the contents of"
+                  + " %3$s to %2$s, or start with --data %3$s. To start with an empty directory, use"
+                  + " --data %2$s (in a container, set DURE_LOG_DIRS instead of --data)")
               .formatted(key, chosen, usual));
     }
   }
@@ -78,8 +82,8 @@ final class DataLocation {
     String directory = NodeKeys.LOG_DIRS.read(settings);
     if (directory.contains(",") && !Files.isDirectory(Path.of(directory))) {
       String reason =
-          "a node keeps its data in one folder; for several disks make them one volume, or start a"
-              + " node on each";
+          "a broker has one data directory; to use several disks, combine them into one"
+              + " volume or start a broker on each";
       throw NodeKeys.LOG_DIRS.type().rejected(LOG_DIRS, directory, reason);
     }
     return directory;
@@ -92,13 +96,13 @@ final class DataLocation {
   /**
    * The identity of the node that has used a data directory.
    *
-   * @param hasPeers whether the node knows other brokers
+   * @param hasPeers whether the directory lists other brokers
    */
   record Owner(String nodeId, boolean hasPeers) {}
 
   /**
-   * Reads the directory without locking it. Empty also if the directory is unreadable or not
-   * Dure's, which the node reports when it opens it.
+   * Reads the owner without locking the directory. Also returns empty if the directory is
+   * unreadable or was not written by Dure; the node reports that when it opens the directory.
    */
   static Optional<Owner> owner(Map<String, String> settings) throws ConfigException {
     var meta = new Properties();

@@ -19,16 +19,19 @@ import java.util.regex.Pattern;
  * {@link ImageVariables} and {@link BitnamiSecurity} read the variables that are not settings.
  */
 public final class EnvironmentSettings {
-  /** Names the file that the broker writes for a health check when it is ready. */
+  /**
+   * The variable that specifies the file which the broker writes for a health check when it is
+   * ready.
+   */
   public static final String READY_FILE = "DURE_READY_FILE";
 
-  private static final String OWN = "DURE_";
+  private static final String DURE_PREFIX = "DURE_";
   private static final String KAFKA = "KAFKA_";
   private static final String BITNAMI = "KAFKA_CFG_";
-  private static final String OF_LISTENER = "listener.name.";
+  private static final String LISTENER_PREFIX = "listener.name.";
 
-  /** Variables of the launcher, and of Kafka's scripts. */
-  private static final Set<String> OTHERS =
+  /** Variables used by the launcher and by Kafka's scripts. */
+  private static final Set<String> NON_SETTINGS =
       Set.of(
           "DURE_AOT",
           "DURE_HOME",
@@ -47,26 +50,29 @@ public final class EnvironmentSettings {
           "KAFKA_OPTS",
           "KAFKA_VERSION");
 
-  private static final List<String> OTHER_BEGINNINGS =
+  private static final List<String> NON_SETTING_PREFIXES =
       List.of("KAFKA_JMX_", "KAFKA_JVM_", "KAFKA_LOG4J_", "KAFKA_TOOLS_");
 
-  /** Kubernetes gives every container the addresses of services: KAFKA_PORT=tcp://10.0.0.7:9092. */
-  private static final Pattern OF_SERVICES =
+  /**
+   * Variables that Kubernetes sets in every container for service addresses, such as
+   * KAFKA_PORT=tcp://10.0.0.7:9092.
+   */
+  private static final Pattern SERVICE_VARIABLES =
       Pattern.compile(
           "(DURE|KAFKA)_(.*_)?(SERVICE_(HOST|PORT).*|PORT_\\d+_.*|PORT=(tcp|udp|sctp)://.*)");
 
   private EnvironmentSettings() {}
 
-  /** Own variables win over those of other images. */
+  /** Returns the settings. {@code DURE_} variables take precedence over those of other images. */
   static Map<String, String> read(Map<String, String> variables) throws ConfigException {
     var settings = new HashMap<String, String>();
-    for (String beginning : List.of(KAFKA, BITNAMI, OWN)) {
+    for (String prefix : List.of(KAFKA, BITNAMI, DURE_PREFIX)) {
       for (Map.Entry<String, String> variable : new TreeMap<>(variables).entrySet()) {
         String name = variable.getKey();
-        if (name.startsWith(beginning)
-            && !(beginning.equals(KAFKA) && name.startsWith(BITNAMI))
+        if (name.startsWith(prefix)
+            && !(prefix.equals(KAFKA) && name.startsWith(BITNAMI))
             && isSetting(name, variable.getValue())) {
-          settings.put(key(name.substring(beginning.length())), variable.getValue());
+          settings.put(key(name.substring(prefix.length())), variable.getValue());
         }
       }
     }
@@ -75,16 +81,19 @@ public final class EnvironmentSettings {
   }
 
   private static boolean isSetting(String name, String value) {
-    // An empty variable counts as not given, except where the empty value turns a check off.
+    // An empty variable is treated as unset, except where an empty value disables a check.
     return (!value.isBlank() || name.endsWith("_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM"))
-        && !OTHERS.contains(name)
+        && !NON_SETTINGS.contains(name)
         && !ImageVariables.reads(name)
         && !BitnamiSecurity.reads(name)
-        && !OF_SERVICES.matcher(name + "=" + value).matches()
-        && OTHER_BEGINNINGS.stream().noneMatch(name::startsWith);
+        && !SERVICE_VARIABLES.matcher(name + "=" + value).matches()
+        && NON_SETTING_PREFIXES.stream().noneMatch(name::startsWith);
   }
 
-  /** Kafka's images write a dot as one underscore, an underscore as two, and a dash as three. */
+  /**
+   * Converts a variable name to a key. Kafka's images encode a dot as one underscore, an underscore
+   * as two, and a dash as three.
+   */
   private static String key(String name) {
     return name.toLowerCase(Locale.ROOT).replace('_', '.').replace("...", "-").replace("..", "_");
   }
@@ -101,8 +110,9 @@ public final class EnvironmentSettings {
             .map(name -> name.strip().toLowerCase(Locale.ROOT))
             .toList();
     for (String key : keys) {
-      String rest = key.startsWith(OF_LISTENER) ? key.substring(OF_LISTENER.length()) : key;
-      String matched = key.startsWith(OF_LISTENER) ? OF_LISTENER + withListener(rest, names) : key;
+      String rest = key.startsWith(LISTENER_PREFIX) ? key.substring(LISTENER_PREFIX.length()) : key;
+      String matched =
+          key.startsWith(LISTENER_PREFIX) ? LISTENER_PREFIX + withListener(rest, names) : key;
       String corrected = matched.replaceFirst("scram[-_.]sha[-_.](?=256|512)", "scram-sha-");
       if (!corrected.equals(key)) {
         Optional.ofNullable(settings.remove(key))
@@ -111,7 +121,10 @@ public final class EnvironmentSettings {
     }
   }
 
-  /** The longest name that fits wins; among equally long ones, that which is spelled exactly. */
+  /**
+   * Corrects the listener name at the start of the key. The longest matching name is used; ties go
+   * to the exact spelling.
+   */
   private static String withListener(String key, List<String> listeners) {
     return listeners.stream()
         .filter(name -> !name.isEmpty() && dotted(key).startsWith(dotted(name) + "."))

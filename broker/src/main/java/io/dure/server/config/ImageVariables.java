@@ -1,5 +1,6 @@
 package io.dure.server.config;
 
+import io.dure.base.ErrorText;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import java.io.IOException;
@@ -14,19 +15,22 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Does what the start scripts of Kafka's images do with variables that are not settings. */
+/** Handles the variables that are not settings, as the startup scripts of Kafka's images do. */
 final class ImageVariables {
-  /** A prefix for the fixed directories of the images, which lets them run outside a container. */
+  /** A prefix for the images' fixed directories, so that they can be used outside a container. */
   static final String ROOT = "DURE_IMAGE_ROOT";
 
   private static final String ADVERTISED = "KAFKA_ADVERTISED_LISTENERS";
   private static final String TOPICS = "KAFKA_CREATE_TOPICS";
   private static final String SEPARATOR = "KAFKA_CREATE_TOPICS_SEPARATOR";
 
-  /** Bitnami's list of founders: {@code ID@HOST:PORT:DIRECTORY-ID}, with commas. */
+  /** Bitnami's comma-separated list of founders, each as {@code ID@HOST:PORT:DIRECTORY-ID}. */
   private static final String INITIAL_CONTROLLERS = "KAFKA_INITIAL_CONTROLLERS";
 
-  /** Variables that name a file in {@code /etc/kafka/secrets}: a store, or a password. */
+  /**
+   * Variables that specify a file in {@code /etc/kafka/secrets}: a key store, a trust store or a
+   * password.
+   */
   private static final Map<String, String> SECRETS =
       Map.of(
           "KAFKA_SSL_KEYSTORE_FILENAME", "ssl.keystore.location",
@@ -37,7 +41,9 @@ final class ImageVariables {
 
   private static final List<String> CLUSTER_IDS = List.of("CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID");
 
-  /** Variables of the images that decide an address or a member and are not supported. */
+  /**
+   * Unsupported image variables that determine an address or a member, each with its replacement.
+   */
   private static final Map<String, String> UNSUPPORTED =
       Map.of(
           "KAFKA_ADVERTISED_HOST", "KAFKA_ADVERTISED_LISTENERS",
@@ -64,12 +70,12 @@ final class ImageVariables {
         || Set.of(TOPICS, SEPARATOR, INITIAL_CONTROLLERS).contains(name);
   }
 
-  /** Returns the value; empty if the variable is not set or blank. */
+  /** Returns the value, or empty if the variable is unset or blank. */
   Optional<String> get(String name) {
     return Optional.ofNullable(variables.get(name)).map(String::trim).filter(v -> !v.isEmpty());
   }
 
-  /** Whether the environment is a source of settings. */
+  /** Returns whether the environment is a source of settings. */
   boolean isUsed() {
     return !variables.isEmpty();
   }
@@ -78,12 +84,12 @@ final class ImageVariables {
     return variables.keySet().stream().filter(name -> get(name).isPresent()).toList();
   }
 
-  /** Returns a fixed path of the images. */
+  /** Resolves one of the images' fixed paths. */
   Path path(String absolute) {
     return Path.of(get(ROOT).orElse("") + absolute);
   }
 
-  /** Returns the settings that variables give under other names. */
+  /** Returns the settings that variables provide under other names. */
   Map<String, String> settings() throws ConfigException {
     rejectUnsupported();
     var settings = new HashMap<String, String>();
@@ -110,12 +116,17 @@ final class ImageVariables {
       }
       if (name.startsWith("KAFKA_") && get(name).orElse("").matches("(?s).*_\\{\\w+_COMMAND}.*")) {
         throw new ConfigException(
-            name + " has a placeholder for a command that is not set; set it, or write the value");
+            name
+                + " contains a placeholder for a command that is not set; set the command, or"
+                + " replace the placeholder with a value");
       }
     }
   }
 
-  /** Each character of the separator separates, as in the shell's {@code IFS}. */
+  /**
+   * Replaces the separators with commas. Each character is a separator, as in the shell's {@code
+   * IFS}.
+   */
   private String withCommas(String topics) {
     String separators = variables.getOrDefault(SEPARATOR, "").replace("$'\\n'", "\n");
     String list = topics;
@@ -126,8 +137,9 @@ final class ImageVariables {
   }
 
   /**
-   * Without listeners, the Apache and Confluent images listen on the advertised ports of all
-   * interfaces. A default that names a protocol is an operator's choice, and stays.
+   * Derives the listeners if they are not set. The Apache and Confluent images then listen on the
+   * advertised ports on all interfaces. A default that specifies a protocol was chosen by an
+   * operator and is kept.
    */
   void deriveListeners(Map<String, String> settings, Map<String, String> defaults) {
     String listeners = NodeKeys.LISTENERS.key();
@@ -142,7 +154,8 @@ final class ImageVariables {
 
   /**
    * Applies the files in {@code /etc/kafka/secrets}. The images do so only if the name of an
-   * advertised listener ends in SSL, and then override the settings; otherwise the settings win.
+   * advertised listener ends in SSL, in which case the files override the settings; otherwise the
+   * settings take precedence.
    */
   void addSecrets(Map<String, String> settings) throws ConfigException {
     boolean override = get(ADVERTISED).orElse("").contains("SSL://");
@@ -155,7 +168,7 @@ final class ImageVariables {
     }
   }
 
-  /** Returns the path of a file that a variable names. */
+  /** Returns the path of a file that a variable refers to. Throws if it is not readable. */
   static String existing(String variable, Path file) throws ConfigException {
     if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
       throw new ConfigException(
@@ -165,12 +178,13 @@ final class ImageVariables {
     return file.toString();
   }
 
-  /** Returns the trimmed text of a file that a variable names. */
+  /** Returns the trimmed contents of a file that a variable refers to. */
   static String content(String variable, Path file) throws ConfigException {
     try {
       return Files.readString(Path.of(existing(variable, file))).trim();
     } catch (IOException e) {
-      throw new ConfigException("%s: cannot read %s as text: %s".formatted(variable, file, e));
+      throw new ConfigException(
+          "%s: cannot read %s as text: %s".formatted(variable, file, ErrorText.of(e)));
     }
   }
 }

@@ -17,7 +17,7 @@ import javax.security.auth.login.Configuration;
 
 /** Reads a listener's users from the {@code KafkaServer} section of a JAAS file. */
 final class JaasFile {
-  /** The setting that names the file. It has the name of Java's system property. */
+  /** The setting that specifies the file. It has the same name as the Java system property. */
   static final String KEY = ClientSettings.JAAS_FILE;
 
   private static final String SECTION = "KafkaServer";
@@ -25,8 +25,8 @@ final class JaasFile {
   private JaasFile() {}
 
   /**
-   * Returns the login module of each mechanism, in the notation of {@code sasl.jaas.config}. The
-   * section {@code LISTENER.KafkaServer} wins over {@code KafkaServer}.
+   * Returns the login module of each mechanism, in the syntax of {@code sasl.jaas.config}. The
+   * section {@code LISTENER.KafkaServer} takes precedence over {@code KafkaServer}.
    */
   static Map<Mechanism, String> read(String file, String listener) throws ConfigException {
     Configuration sections = load(file);
@@ -36,7 +36,7 @@ final class JaasFile {
       modules = sections.getAppConfigurationEntry(SECTION);
     }
     if (modules == null) {
-      throw rejected(file, "it has neither a section %s nor %s".formatted(SECTION, own));
+      throw rejected(file, "it has no section named %s or %s".formatted(SECTION, own));
     }
     var texts = new EnumMap<Mechanism, String>(Mechanism.class);
     for (AppConfigurationEntry module : modules) {
@@ -49,7 +49,8 @@ final class JaasFile {
     if (texts.isEmpty()) {
       throw rejected(
           file,
-          "it names %s, but only Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule are supported"
+          ("it specifies %s, but only Kafka's PlainLoginModule, ScramLoginModule and"
+                  + " OAuthBearerLoginModule are supported")
               .formatted(modules[0].getLoginModuleName()));
     }
     return texts;
@@ -59,13 +60,14 @@ final class JaasFile {
     try {
       Path path = file.startsWith("file:") ? Path.of(URI.create(file)) : Path.of(file);
       if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
-        throw rejected(file, "it does not exist, or this user may not read it");
+        throw rejected(file, "it does not exist or is not readable by this user");
       }
       return Configuration.getInstance("JavaLoginConfig", new URIParameter(path.toUri()));
     } catch (NoSuchAlgorithmException | IllegalArgumentException e) {
-      // The parser's message can quote a password.
+      // The parser's message may contain a password.
       throw rejected(
-          file, "check its syntax: values are quoted, and modules and sections end with ';'");
+          file,
+          "invalid syntax; values must be quoted, and modules and sections must end with ';'");
     }
   }
 

@@ -15,19 +15,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads Kafka's named listeners ({@code INTERNAL://:9092,EXTERNAL://:9093}): which there are, what
- * protects each, and which one brokers use. Listeners for controllers are not opened if there are
- * others, as every broker can be the controller.
+ * Parses Kafka's named listeners ({@code INTERNAL://:9092,EXTERNAL://:9093}), their security
+ * protocols, and the choice of the inter-broker listener. Controller listeners are not opened if
+ * there are other listeners, because any broker can be the controller.
  */
 public final class KafkaListeners {
   private static final String PROTOCOLS = "listener.security.protocol.map";
   private static final String CONTROLLERS = "controller.listener.names";
 
-  /** Settings that say which listener brokers use; by its name, or by that or its protocol. */
-  private static final List<String> BETWEEN_BROKERS =
+  /** The settings that select the inter-broker listener, by name or by protocol. */
+  private static final List<String> INTER_BROKER_KEYS =
       List.of("inter.broker.listener.name", "security.inter.broker.protocol");
 
-  /** Kafka's names for what protects a listener. */
+  /** Kafka's security protocols. */
   public enum Protocol {
     PLAINTEXT(false, false),
     SSL(true, false),
@@ -35,28 +35,28 @@ public final class KafkaListeners {
     SASL_SSL(true, true);
 
     private final boolean tls;
-    private final boolean logins;
+    private final boolean sasl;
 
-    Protocol(boolean tls, boolean logins) {
+    Protocol(boolean tls, boolean sasl) {
       this.tls = tls;
-      this.logins = logins;
+      this.sasl = sasl;
     }
 
     boolean hasTls() {
       return tls;
     }
 
-    boolean hasLogins() {
-      return logins;
+    boolean hasSasl() {
+      return sasl;
     }
   }
 
-  /** An address as it is given, and as it is read. */
+  /** An address as configured and as parsed. */
   private record Address(String text, Endpoint endpoint) {}
 
   /**
-   * @param text as it is given
-   * @param advertised the address that clients are told; empty if none is given
+   * @param text the listener as configured
+   * @param advertised the address advertised to clients, if configured
    */
   record Listener(
       String name,
@@ -64,7 +64,7 @@ public final class KafkaListeners {
       String text,
       Endpoint address,
       Optional<Endpoint> advertised) {
-    /** What the settings for this listener alone begin with. */
+    /** Returns the prefix of the settings that are specific to this listener. */
     String prefix() {
       return "listener.name." + name.toLowerCase(Locale.ROOT) + ".";
     }
@@ -79,7 +79,7 @@ public final class KafkaListeners {
   private final Map<String, Protocol> protocols;
   private final Set<String> controllers;
   private final List<Listener> listeners = new ArrayList<>();
-  private final List<Listener> leftOut = new ArrayList<>();
+  private final List<Listener> unopened = new ArrayList<>();
 
   KafkaListeners(Map<String, String> given) throws ConfigException {
     this.given = given;
@@ -88,7 +88,7 @@ public final class KafkaListeners {
     Map<String, Address> advertised = addresses(NodeKeys.ADVERTISED_LISTENERS);
     for (Map.Entry<String, Address> each : addresses(NodeKeys.LISTENERS).entrySet()) {
       String name = each.getKey();
-      (controllers.contains(name) ? leftOut : listeners)
+      (controllers.contains(name) ? unopened : listeners)
           .add(
               new Listener(
                   name,
@@ -98,16 +98,16 @@ public final class KafkaListeners {
                   Optional.ofNullable(advertised.remove(name)).map(Address::endpoint)));
     }
     if (listeners.isEmpty()) {
-      listeners.add(leftOut.removeFirst());
+      listeners.add(unopened.removeFirst());
     }
     advertised.keySet().removeAll(controllers);
     Optional<Endpoint> unnamed = Optional.ofNullable(advertised.remove("")).map(Address::endpoint);
     if (!advertised.isEmpty()) {
-      throw refused(
+      throw invalid(
           NodeKeys.ADVERTISED_LISTENERS.key(),
-          "there is no listener " + String.join(", ", advertised.keySet()));
+          "no listener is named " + String.join(", ", advertised.keySet()));
     }
-    Listener main = betweenBrokers();
+    Listener main = interBrokerListener();
     listeners.remove(main);
     listeners.addFirst(
         new Listener(
@@ -119,23 +119,24 @@ public final class KafkaListeners {
     checkControllers(main);
   }
 
-  /** The listeners to be opened; the first one is for brokers, too. */
+  /** Returns the listeners to open. The first is also the inter-broker listener. */
   List<Listener> all() {
     return listeners;
   }
 
-  /** Listeners for controllers that are not opened. */
-  List<Listener> leftOut() {
-    return leftOut;
+  /** Returns the controller listeners that are not opened. */
+  List<Listener> unopened() {
+    return unopened;
   }
 
   // ---- names and addresses
 
   /**
-   * The addresses by name, in order; one without a name is called PLAINTEXT, or nothing if told.
+   * Returns the addresses by listener name, in order. An unnamed listener is called PLAINTEXT; an
+   * unnamed advertised address has an empty name.
    */
   private Map<String, Address> addresses(Setting<Endpoint> setting) throws ConfigException {
-    boolean told = setting.equals(NodeKeys.ADVERTISED_LISTENERS);
+    boolean isAdvertised = setting.equals(NodeKeys.ADVERTISED_LISTENERS);
     String value = given.getOrDefault(setting.key(), setting.defaultValue());
     var addresses = new LinkedHashMap<String, Address>();
     for (String item : value.split(",", -1)) {
@@ -144,33 +145,37 @@ public final class KafkaListeners {
       }
       int colon = item.indexOf("://");
       String name = colon < 0 ? "" : item.substring(0, colon).strip().toUpperCase(Locale.ROOT);
-      if (name.isEmpty() && !told) {
+      if (name.isEmpty() && !isAdvertised) {
         name = Protocol.PLAINTEXT.name();
       }
       Endpoint address = setting.read(colon < 0 ? item : item.substring(colon + 3));
-      if (told) {
+      if (isAdvertised) {
         address = advertised(name, item, address);
       }
       if (addresses.put(name, new Address(item.strip(), address)) != null) {
-        throw refused(
+        throw invalid(
             setting.key(),
-            "it has two addresses of one name; name them, and say in %s what protects each"
+            ("two addresses have the same listener name; give each a unique name and map it to"
+                    + " a security protocol in %s")
                 .formatted(PROTOCOLS));
       }
     }
-    if (addresses.isEmpty() && !told) {
-      throw refused(setting.key(), "at least one listener is required");
+    if (addresses.isEmpty() && !isAdvertised) {
+      throw invalid(setting.key(), "at least one listener is required");
     }
     return addresses;
   }
 
-  /** As in Kafka, an empty host is this machine's name, and a wildcard is not an address. */
+  /**
+   * Resolves an advertised address. As in Kafka, an empty host means the local host name, and a
+   * wildcard is rejected.
+   */
   private Endpoint advertised(String name, String item, Endpoint address) throws ConfigException {
     if (item.strip().matches("(.*://)?:\\d+")) {
-      return new Endpoint(AdvertisedAddress.machineName(), address.port());
+      return new Endpoint(AdvertisedAddress.hostName(), address.port());
     }
     if (AdvertisedAddress.isWildcard(address) && !controllers.contains(name)) {
-      throw refused(
+      throw invalid(
           NodeKeys.ADVERTISED_LISTENERS.key(),
           "clients cannot connect to %s; advertise a host name or an address of this machine"
               .formatted(address.host()));
@@ -187,9 +192,10 @@ public final class KafkaListeners {
     if (controllers.contains(listener)) {
       return Protocol.PLAINTEXT; // as in Kafka
     }
-    throw refused(
+    throw invalid(
         NodeKeys.LISTENERS.key(),
-        "%s does not say what %s is; write PLAINTEXT://HOST:PORT or SSL://HOST:PORT"
+        ("%s has no security protocol for listener %s; add one, or use PLAINTEXT://HOST:PORT"
+                + " or SSL://HOST:PORT")
             .formatted(PROTOCOLS, listener));
   }
 
@@ -209,7 +215,8 @@ public final class KafkaListeners {
       Optional<Protocol> protocol = protocol(item.substring(colon + 1).strip());
       if (colon < 1 || protocol.isEmpty()) {
         throw new ConfigException(
-            "%s=%s is refused: it takes NAME:PROTOCOL, with commas; a protocol is PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"
+            ("%s=%s is invalid: expected a comma-separated list of NAME:PROTOCOL, where"
+                    + " PROTOCOL is PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL")
                 .formatted(PROTOCOLS, map));
       }
       protocols.put(item.substring(0, colon).strip(), protocol.get());
@@ -221,20 +228,25 @@ public final class KafkaListeners {
     return SettingValues.items(value.toUpperCase(Locale.ROOT));
   }
 
-  // ---- brokers
+  // ---- inter-broker listener
 
-  /** The listener that brokers use: as told, else PLAINTEXT as in Kafka, else the first one. */
-  private Listener betweenBrokers() throws ConfigException {
+  /**
+   * Returns the inter-broker listener: the configured one, or else PLAINTEXT as in Kafka, or else
+   * the first.
+   */
+  private Listener interBrokerListener() throws ConfigException {
     Optional<Listener> chosen = Optional.empty();
-    for (String key : BETWEEN_BROKERS) {
+    for (String key : INTER_BROKER_KEYS) {
       String wanted = given.getOrDefault(key, "").strip().toUpperCase(Locale.ROOT);
       if (wanted.isEmpty()) {
         continue;
       }
-      Listener found = find(wanted).orElseThrow(() -> refused(key, noSuch(wanted)));
+      Listener found = find(wanted).orElseThrow(() -> invalid(key, unknownListenerMessage(wanted)));
       if (chosen.isPresent() && !chosen.get().equals(found)) {
-        throw refused(
-            key, BETWEEN_BROKERS.getFirst() + " names another one; leave one of them out");
+        throw invalid(
+            key,
+            INTER_BROKER_KEYS.getFirst()
+                + " selects a different listener; set only one of the two");
       }
       chosen = Optional.of(found);
     }
@@ -251,28 +263,34 @@ public final class KafkaListeners {
                 .findFirst());
   }
 
-  private String noSuch(String wanted) {
-    return "there is no listener %s; write listeners=%s://HOST:PORT or, where the command line names the address, --listen %s://HOST:PORT"
+  private String unknownListenerMessage(String wanted) {
+    return ("no listener is named %s; set listeners=%s://HOST:PORT or, if the address is on the"
+            + " command line, use --listen %s://HOST:PORT")
         .formatted(wanted, wanted, wanted);
   }
 
-  /** Controllers use the listener of brokers, which has to protect them as well as asked for. */
+  /**
+   * Checks that the inter-broker listener, which controllers use, is at least as secure as the
+   * controller listeners.
+   */
   private void checkControllers(Listener main) throws ConfigException {
-    for (Listener each : leftOut) {
+    for (Listener each : unopened) {
       boolean lessSafe =
           (each.protocol().hasTls() && !main.protocol().hasTls())
-              || (each.protocol().hasLogins() && main.protocol() == Protocol.PLAINTEXT);
+              || (each.protocol().hasSasl() && main.protocol() == Protocol.PLAINTEXT);
       if (lessSafe) {
-        throw refused(
+        throw invalid(
             NodeKeys.LISTENERS.key(),
-            "controllers are to use %s, but they use the listener of brokers here, %s, which is %s; protect that one, and name it with %s"
+            ("the controller listener requires %s, but controllers use the inter-broker"
+                    + " listener %s, which uses %s; secure that listener, or select a secure one with"
+                    + " %s")
                 .formatted(
-                    each.protocol(), main.name(), main.protocol(), BETWEEN_BROKERS.getFirst()));
+                    each.protocol(), main.name(), main.protocol(), INTER_BROKER_KEYS.getFirst()));
       }
     }
   }
 
-  private ConfigException refused(String key, String reason) {
-    return new ConfigException("%s=%s is refused: %s".formatted(key, given.get(key), reason));
+  private ConfigException invalid(String key, String reason) {
+    return new ConfigException("%s=%s is invalid: %s".formatted(key, given.get(key), reason));
   }
 }

@@ -9,8 +9,8 @@ import java.util.Properties;
 import java.util.Set;
 
 /**
- * The broker settings of Apache Kafka and their defaults, from a file recorded with a real Kafka.
- * Read only when a key is given that this broker does not have.
+ * The broker settings of Apache Kafka and their defaults, from a file recorded with a real Kafka
+ * broker. Loaded only if a key is configured that Dure does not have.
  */
 final class KafkaSettings {
   private static final String FILE = "kafka-settings.properties";
@@ -36,18 +36,18 @@ final class KafkaSettings {
     return defaults.containsKey(key);
   }
 
-  /** Returns the default; empty if Kafka has no such setting or it has no default. */
+  /** Returns the default, or empty if Kafka has no such setting or it has no default. */
   Optional<String> defaultOf(String key) {
     return Optional.ofNullable(defaults.getProperty(key)).filter(value -> !value.isEmpty());
   }
 
-  /** True if the value changes nothing in Kafka: it is blank or the default. */
+  /** Returns whether the value is blank or the default, and so has no effect in Kafka. */
   boolean isDefault(String key, String value) {
     return value.isBlank()
-        || defaultOf(key).filter(each -> plain(each).equals(plain(value))).isPresent();
+        || defaultOf(key).filter(each -> normalize(each).equals(normalize(value))).isPresent();
   }
 
-  private static String plain(String value) {
+  private static String normalize(String value) {
     return value.replace(" ", "").toLowerCase(Locale.ROOT);
   }
 }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Limits Kafka's sizes, counts and intervals to the ranges that this broker supports, so that a
- * file with a value that Kafka accepts starts a broker. Each change is reported.
+ * Clamps Kafka's sizes, counts and intervals to the ranges that this broker supports, so that any
+ * value that Kafka accepts allows the broker to start. Each change is reported.
  */
 final class LimitedSettings {
   private LimitedSettings() {}
@@ -32,7 +32,7 @@ final class LimitedSettings {
       }
       ValueType.Bounds bounds = setting.type().bounds().get();
       long nearest = Math.clamp(value, bounds.min(), bounds.max());
-      // Zero and negative values have meanings of their own.
+      // Zero and negative values have special meanings.
       if (value > 0 && nearest != value && new KafkaSettings().has(setting.key())) {
         limited.put(setting.key(), Long.toString(nearest));
         notices.accept(

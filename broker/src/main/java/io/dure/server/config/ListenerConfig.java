@@ -6,12 +6,12 @@ import io.dure.net.tls.TlsSettings;
 import java.util.Optional;
 
 /**
- * One listener of this broker.
+ * The configuration of one listener.
  *
- * @param protocol what clients have to set as {@code security.protocol}
- * @param advertised the address that clients are told; empty if none is given
+ * @param protocol the value that clients must use for {@code security.protocol}
+ * @param advertised the address advertised to clients, if configured
  * @param tls empty if connections are not encrypted
- * @param logins empty if clients do not log in
+ * @param logins empty if clients do not authenticate with SASL
  */
 public record ListenerConfig(
     String name,

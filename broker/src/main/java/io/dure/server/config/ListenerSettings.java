@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads the settings of one listener. Those for it alone, {@code listener.name.NAME.KEY}, win over
- * those for all listeners.
+ * Reads the settings of one listener. Listener-specific settings, {@code listener.name.NAME.KEY},
+ * take precedence over general ones.
  */
 final class ListenerSettings {
   private final Map<String, String> given;
@@ -27,7 +27,7 @@ final class ListenerSettings {
   }
 
   /**
-   * @param used gets the keys that have an effect
+   * @param used receives the keys that have an effect
    */
   static ListenerConfig read(
       Map<String, String> given, KafkaListeners.Listener listener, Set<String> used)
@@ -40,14 +40,14 @@ final class ListenerSettings {
             listener.address(),
             listener.advertised(),
             listener.protocol().hasTls() ? Optional.of(settings.tls()) : Optional.empty(),
-            listener.protocol().hasLogins()
+            listener.protocol().hasSasl()
                 ? Optional.of(LoginServerSettings.read(settings))
                 : Optional.empty());
     used.addAll(settings.used);
     return config;
   }
 
-  /** Returns the value of this listener alone, without its defaults. */
+  /** Returns the listener-specific value, without falling back to the general setting. */
   private Optional<String> own(String key) {
     String name = listener.prefix() + key;
     used.add(name);
@@ -59,7 +59,10 @@ final class ListenerSettings {
     return own(key).or(() -> Optional.ofNullable(given.get(key)));
   }
 
-  /** Like {@link #text(String)}; a value for the mechanism wins over one for the listener. */
+  /**
+   * Like {@link #text(String)}, but a value for the mechanism takes precedence over one for the
+   * listener.
+   */
   Optional<String> text(Mechanism mechanism, String key) {
     Optional<String> general = text(key);
     return own(mechanism.saslName().toLowerCase(Locale.ROOT) + "." + key).or(() -> general);
@@ -69,7 +72,7 @@ final class ListenerSettings {
     return listener.name();
   }
 
-  /** Returns the value that was given, or the default. */
+  /** Returns the configured value or the default. */
   <T> T get(Setting<T> setting) throws ConfigException {
     return setting.read(text(setting.key()).orElse(setting.defaultValue()));
   }
@@ -77,9 +80,11 @@ final class ListenerSettings {
   private TlsSettings tls() throws ConfigException {
     var ssl = new HashMap<String, String>();
     for (Setting<?> setting : TlsKeys.KEYS.settings()) {
-      // As in Kafka: who logs in needs a certificate only if this listener alone asks for one.
-      boolean forItAlone = setting.equals(TlsKeys.CLIENT_AUTH) && listener.protocol().hasLogins();
-      Optional<String> value = forItAlone ? own(setting.key()) : text(setting.key());
+      // As in Kafka, a SASL listener requires client certificates only through its
+      // listener-specific setting.
+      boolean listenerSpecificOnly =
+          setting.equals(TlsKeys.CLIENT_AUTH) && listener.protocol().hasSasl();
+      Optional<String> value = listenerSpecificOnly ? own(setting.key()) : text(setting.key());
       if (value.isPresent() && !setting.equals(TlsKeys.ALLOW_PLAINTEXT)) {
         setting.read(value.get());
         ssl.put(setting.key(), value.get());

@@ -16,14 +16,20 @@ import java.util.Optional;
 
 /** Reads the SASL settings of one listener. */
 final class LoginServerSettings {
-  /** Kafka's setting for connections to controllers, which are those between brokers here. */
+  /**
+   * Kafka's mechanism setting for controller connections, which in Dure are inter-broker
+   * connections.
+   */
   private static final String CONTROLLER_MECHANISM = "sasl.mechanism.controller.protocol";
 
   private static final String TOKEN_HANDLER = "oauthbearer.sasl.server.callback.handler.class";
-  private static final String TOKEN_HANDLER_OF_KAFKA = ".OAuthBearerValidatorCallbackHandler";
+  private static final String KAFKA_TOKEN_HANDLER = ".OAuthBearerValidatorCallbackHandler";
 
-  /** Without these, the broker would accept tokens of other issuers or for other audiences. */
-  private static final List<Setting<?>> NEEDED_FOR_TOKENS =
+  /**
+   * Without these settings the broker would accept tokens from other issuers or for other
+   * audiences.
+   */
+  private static final List<Setting<?>> REQUIRED_OAUTH_SETTINGS =
       List.of(OAuthKeys.KEYS_URL, OAuthKeys.ISSUER, OAuthKeys.AUDIENCE);
 
   private LoginServerSettings() {}
@@ -49,9 +55,9 @@ final class LoginServerSettings {
           });
     }
     Optional<String> betweenBrokers = settings.get(SaslKeys.MECHANISM_BETWEEN_BROKERS);
-    Optional<String> ofControllers = settings.text(CONTROLLER_MECHANISM);
-    if (betweenBrokers.isEmpty() && ofControllers.isPresent()) {
-      betweenBrokers = Optional.of(SaslKeys.readBrokerMechanism(ofControllers.get()));
+    Optional<String> controllerMechanism = settings.text(CONTROLLER_MECHANISM);
+    if (betweenBrokers.isEmpty() && controllerMechanism.isPresent()) {
+      betweenBrokers = Optional.of(SaslKeys.readBrokerMechanism(controllerMechanism.get()));
     }
     boolean withTokens = mechanisms.contains(Mechanism.OAUTHBEARER);
     if (withTokens) {
@@ -67,7 +73,7 @@ final class LoginServerSettings {
         settings.get(SaslKeys.FAILURE_DELAY_MS));
   }
 
-  /** A listener has one session lifetime: the shortest that any of its mechanisms has. */
+  /** Returns the session lifetime of the listener, which is the shortest among its mechanisms. */
   private static long maxSessionMs(ListenerSettings settings, List<Mechanism> mechanisms)
       throws ConfigException {
     List<Long> limits = new ArrayList<>();
@@ -80,13 +86,14 @@ final class LoginServerSettings {
   }
 
   /**
-   * Kafka needs this class to be named, as it would accept tokens without a signature otherwise.
+   * Accepts only Kafka's own validator class. Kafka needs this setting because it otherwise accepts
+   * unsigned tokens.
    */
   private static void checkTokenHandler(ListenerSettings settings) throws ConfigException {
     Optional<String> handler = settings.text(TOKEN_HANDLER);
-    if (handler.isPresent() && !handler.get().strip().endsWith(TOKEN_HANDLER_OF_KAFKA)) {
+    if (handler.isPresent() && !handler.get().strip().endsWith(KAFKA_TOKEN_HANDLER)) {
       throw new ConfigException(
-          "%s=%s is refused: classes of one's own are not loaded"
+          "%s=%s is not supported: custom classes cannot be loaded"
               .formatted(TOKEN_HANDLER, handler.get()));
     }
   }
@@ -101,9 +108,9 @@ final class LoginServerSettings {
     for (Setting<?> setting : OAuthKeys.KEYS.settings()) {
       String value =
           settings.text(Mechanism.OAUTHBEARER, setting.key()).orElse(setting.defaultValue());
-      if (value.isBlank() && NEEDED_FOR_TOKENS.contains(setting)) {
+      if (value.isBlank() && REQUIRED_OAUTH_SETTINGS.contains(setting)) {
         throw new ConfigException(
-            "sasl.enabled.mechanisms has OAUTHBEARER, which needs %s: %s"
+            "sasl.enabled.mechanisms includes OAUTHBEARER, which requires %s: %s"
                 .formatted(setting.key(), setting.text()));
       }
       setting.read(value);

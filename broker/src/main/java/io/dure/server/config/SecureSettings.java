@@ -2,15 +2,16 @@ package io.dure.server.config;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.base.ErrorText;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.SaslKeys;
 import io.dure.config.SecurityKeys;
 import io.dure.config.TlsKeys;
 import io.dure.pki.AdminFiles;
-import io.dure.pki.ClusterAuthority;
+import io.dure.pki.ClusterCa;
 import io.dure.pki.JoinToken;
-import io.dure.pki.SecurityFolder;
+import io.dure.pki.SecurityDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,27 +22,31 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The settings {@code secure} and {@code join.token}, and the settings of Kafka that follow from
- * them: a secure node uses the certificates in its data folder.
+ * Handles the settings {@code secure} and {@code join.token}, and derives the Kafka settings that
+ * they imply. A secure node uses the certificates in its data directory.
  */
 public final class SecureSettings {
   static final String TOKEN_VARIABLE = "DURE_JOIN_TOKEN";
   private static final String PROTOCOL = "SASL_SSL://";
   private static final List<String> NOT_ENCRYPTED = List.of("PLAINTEXT://", "SASL_PLAINTEXT://");
 
-  /** Whom access lists never restrict: the admin, and the nodes by their certificates. */
+  /**
+   * The principals that ACLs never restrict: the admin user, and the nodes, identified by their
+   * certificates.
+   */
   private static final String SUPER_USERS =
-      "User:%s;User:%s".formatted(AdminFiles.ADMIN, ClusterAuthority.NODE_NAME);
+      "User:%s;User:%s".formatted(AdminFiles.ADMIN, ClusterCa.NODE_NAME);
 
-  private static final List<String> OWN_CERTIFICATES = List.of("ssl.keystore.", "ssl.truststore.");
+  private static final List<String> CUSTOM_CERTIFICATE_PREFIXES =
+      List.of("ssl.keystore.", "ssl.truststore.");
 
   private SecureSettings() {}
 
   /**
-   * Returns the settings as given, and those that follow from them if the node is to be secure, or
-   * is so by its data folder.
+   * Returns the given settings, plus the implied ones if secure mode is requested or the data
+   * directory is already secure.
    *
-   * @param variables of the environment
+   * @param variables the environment variables
    */
   public static Map<String, String> complete(
       Map<String, String> given, Map<String, String> variables) throws ConfigException {
@@ -51,11 +56,11 @@ public final class SecureSettings {
     }
     boolean hasToken = !all.getOrDefault(SecurityKeys.JOIN_TOKEN.key(), "").isBlank();
     boolean wanted = SecurityKeys.SECURE.read(all);
-    SecurityFolder folder = SecurityFolder.in(Path.of(DataLocation.read(all)));
-    if (!wanted && !hasToken && !folder.exists()) {
+    SecurityDirectory directory = SecurityDirectory.in(Path.of(DataLocation.read(all)));
+    if (!wanted && !hasToken && !directory.exists()) {
       return all;
     }
-    refuseContradictions(all, folder, wanted, hasToken);
+    rejectContradictions(all, directory, wanted, hasToken);
     all.put(SecurityKeys.SECURE.key(), "true");
     all.put(
         NodeKeys.LISTENERS.key(),
@@ -64,59 +69,64 @@ public final class SecureSettings {
     all.putIfAbsent(SecurityKeys.AUTHORIZER.key(), SecurityKeys.STANDARD_AUTHORIZER);
     all.merge(
         SecurityKeys.SUPER_USERS.key(),
-        SUPER_USERS + (isOpenToo(all) ? ";User:ANONYMOUS" : ""),
+        SUPER_USERS + (allowsPlaintext(all) ? ";User:ANONYMOUS" : ""),
         (own, more) -> own + ";" + more);
     all.put("ssl.keystore.type", "PEM");
-    all.put("ssl.keystore.location", folder.nodeCertificate().toString());
+    all.put("ssl.keystore.location", directory.nodeCertificate().toString());
     all.put("ssl.truststore.type", "PEM");
-    all.put("ssl.truststore.location", folder.authorityCertificate().toString());
-    // The authority signs certificates of this cluster's nodes only, whatever their addresses.
+    all.put("ssl.truststore.location", directory.caCertificate().toString());
+    // The CA signs certificates only for this cluster's nodes, whatever their addresses.
     all.put("ssl.endpoint.identification.algorithm", "");
     return all;
   }
 
   /**
-   * Whether a cluster is on its way from open to secure: until that ends, who neither encrypts nor
-   * logs in goes on as before.
+   * Returns whether the cluster is migrating to secure mode. Until the migration ends,
+   * unauthenticated plaintext clients keep their access.
    */
-  private static boolean isOpenToo(Map<String, String> given) throws ConfigException {
+  private static boolean allowsPlaintext(Map<String, String> given) throws ConfigException {
     return TlsKeys.ALLOW_PLAINTEXT.read(given);
   }
 
-  private static void refuseContradictions(
-      Map<String, String> given, SecurityFolder folder, boolean wanted, boolean hasToken)
+  private static void rejectContradictions(
+      Map<String, String> given, SecurityDirectory directory, boolean wanted, boolean hasToken)
       throws ConfigException {
     if (given.containsKey(SecurityKeys.SECURE.key()) && !wanted) {
       throw new ConfigException(
-          "secure=%s is refused: this node %s; leave it out"
+          "secure=%s is invalid: this broker %s; remove the setting"
               .formatted(
                   given.get(SecurityKeys.SECURE.key()),
-                  folder.exists() ? "is secure by its data folder" : "has a join token"));
+                  directory.exists()
+                      ? "has a data directory that was created in secure mode"
+                      : "has a join token"));
     }
-    if (given.containsKey(NodeKeys.JOIN.key()) && !hasToken && !folder.exists()) {
+    if (given.containsKey(NodeKeys.JOIN.key()) && !hasToken && !directory.exists()) {
       throw new ConfigException(
-          "--secure makes a new cluster; to join a secure one give its token instead: --token,"
-              + " printed by "
+          "--secure creates a new cluster; to join a secure cluster, use --token with the"
+              + " token printed by "
               + DURE
-              + " token on a node of that cluster");
+              + " token on one of its brokers");
     }
     for (String key : given.keySet()) {
-      if (OWN_CERTIFICATES.stream().anyMatch(key::startsWith)) {
+      if (CUSTOM_CERTIFICATE_PREFIXES.stream().anyMatch(key::startsWith)) {
         throw new ConfigException(
-            "%s is refused: a secure node makes its certificates itself (%s); for certificates of your own leave out --secure and --token, and see docs/security.md"
-                .formatted(key, folder.nodeCertificate()));
+            ("%s cannot be used in secure mode: the broker generates its own certificates"
+                    + " (%s); to use your own certificates, omit --secure and --token and see"
+                    + " docs/tls.md")
+                .formatted(key, directory.nodeCertificate()));
       }
     }
   }
 
-  /** The same listeners; those without a protocol get one with TLS and logins. */
+  /** Returns the listeners, with SASL_SSL added to those that specify no protocol. */
   private static String secured(String listeners) throws ConfigException {
     var secured = new ArrayList<String>();
     for (String each : listeners.split(",")) {
       String listener = each.strip();
       if (NOT_ENCRYPTED.stream().anyMatch(listener::startsWith)) {
         throw new ConfigException(
-            "listeners=%s is refused: a secure node takes encrypted connections only; write HOST:PORT"
+            ("listeners=%s is invalid: a secure broker accepts only encrypted connections; use"
+                    + " HOST:PORT without a protocol")
                 .formatted(listeners));
       }
       secured.add(listener.contains("://") ? listener : PROTOCOL + listener);
@@ -129,13 +139,14 @@ public final class SecureSettings {
     for (ListenerConfig listener : config.listeners()) {
       if (listener.tls().isEmpty()) {
         throw new ConfigException(
-            "listener %s uses %s, but a secure node takes encrypted connections only; map it to SASL_SSL in listener.security.protocol.map"
+            ("listener %s uses %s, but a secure broker accepts only encrypted connections; map"
+                    + " it to SASL_SSL in listener.security.protocol.map")
                 .formatted(listener.name(), listener.protocol()));
       }
     }
   }
 
-  /** The token that was given, itself or in a file; empty if there is none. */
+  /** Returns the join token, specified directly or as a file, or empty if none is configured. */
   public static Optional<JoinToken> token(Config config) throws ConfigException {
     String given =
         config.isGiven(SecurityKeys.JOIN_TOKEN) ? config.get(SecurityKeys.JOIN_TOKEN) : "";
@@ -147,15 +158,15 @@ public final class SecureSettings {
       try {
         token = JoinToken.read(Files.readString(Path.of(given)));
       } catch (IOException e) {
-        throw new ConfigException("cannot read the join token: " + e);
+        throw new ConfigException("cannot read the join token: " + ErrorText.of(e));
       }
     }
     if (token.isEmpty()) {
       throw new ConfigException(
-          "what --token gives is neither a whole join token nor a file with one; "
+          "the value of --token is neither a complete join token nor a file that contains"
+              + " one; to get a token, run "
               + DURE
-              + " token"
-              + " prints one on a node of the cluster");
+              + " token on a broker of the cluster");
     }
     return token;
   }

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The places that settings come from, each of which wins over the preceding ones. A default also
- * yields to an older name of its setting, such as {@code log.dir} or {@code port}.
+ * The sources of settings, in increasing order of precedence. A default is also overridden by a
+ * legacy name of its setting, such as {@code log.dir} or {@code port}.
  *
  * @param variables the environment if it is a source of settings ({@code --env}), otherwise empty
  */
@@ -28,7 +28,7 @@ record SettingSources(
   Map<String, String> combine(Map<String, String> environment) throws ConfigException {
     var image = new ImageVariables(variables);
     var written = new HashMap<>(defaults);
-    // These two are added last, if no other setting has decided them.
+    // These two defaults are applied last, if no other setting determines them.
     written.keySet().removeAll(Set.of(NodeKeys.LISTENERS.key(), NodeKeys.LOG_DIRS.key()));
     Optional.ofNullable(System.getProperty(JaasFile.KEY))
         .ifPresent(file -> written.put(JaasFile.KEY, file));

@@ -16,26 +16,24 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Settings that were given and have no effect: other settings of Kafka, and mistyped ones. Settings
- * that would protect the cluster are refused; the others are reported once, with advice.
+ * Configured settings that have no effect: unsupported Kafka settings and mistyped names. Security
+ * settings are rejected; the others are reported once, with advice.
  */
 final class UnusedSettings {
   private static final String MEMBERS =
-      "name the founding members with cluster (--cluster), or members of a running cluster with"
-          + " join (--join)";
+      "list the founding members with cluster (--cluster), or members of a running cluster"
+          + " with join (--join)";
   private static final String MEMBERS_GIVEN =
       "cluster (--cluster) or join (--join) takes precedence";
   private static final String NO_ROLES =
-      "without a voter list, every node is broker and controller";
-  private static final String OWN_TOPICS =
-      "the cluster's own topics have three copies as soon as there are three brokers, and a"
-          + " majority of them acknowledges";
+      "without a voter list, every broker has both the broker and controller roles";
+  private static final String INTERNAL_TOPICS =
+      "internal topics have three replicas once the cluster has three brokers, and writes"
+          + " are acknowledged by a majority";
   private static final String DEFAULT_QUOTAS =
-      "quotas are set while the brokers run, those for everybody with"
-          + " "
-          + DURE
-          + " quota set --user '*'";
-  private static final String NOT_TIERED = "all records stay on the brokers' own disks";
+      "quotas are set at runtime; set the default quota with " + DURE + " quota set --user '*'";
+  private static final String NOT_TIERED =
+      "tiered storage is not supported; all records stay on the brokers' local disks";
 
   private static final Map<String, String> ADVICE =
       Map.ofEntries(
@@ -45,14 +43,14 @@ final class UnusedSettings {
           Map.entry("controller.quorum.bootstrap.servers", MEMBERS_GIVEN),
           Map.entry(
               "zookeeper.connect",
-              "brokers do not find each other through ZooKeeper; for a cluster of several, "
+              "brokers do not discover each other through ZooKeeper; for a multi-broker cluster, "
                   + MEMBERS),
           Map.entry(
               "allow.everyone.if.no.acl.found",
-              "access lists are off (authorizer.class.name): everybody may do everything"),
+              "ACLs are disabled (authorizer.class.name), so all operations are allowed"),
           Map.entry(
               "broker.id",
-              "the node keeps the id that node.id or its existing data directory specifies; remove"
+              "the broker keeps the ID from node.id or its existing data directory; remove"
                   + " broker.id, or start with an empty data directory to apply it"),
           Map.entry("log.dir", "log.dirs takes precedence"),
           Map.entry("host.name", "listeners takes precedence"),
@@ -60,59 +58,65 @@ final class UnusedSettings {
           Map.entry("advertised.host.name", "advertised.listeners takes precedence"),
           Map.entry("advertised.port", "advertised.listeners takes precedence"),
           Map.entry(JaasFile.KEY, "no listener uses SASL"),
-          Map.entry("offsets.topic.replication.factor", OWN_TOPICS),
-          Map.entry("transaction.state.log.replication.factor", OWN_TOPICS),
-          Map.entry("transaction.state.log.min.isr", OWN_TOPICS),
+          Map.entry("offsets.topic.replication.factor", INTERNAL_TOPICS),
+          Map.entry("transaction.state.log.replication.factor", INTERNAL_TOPICS),
+          Map.entry("transaction.state.log.min.isr", INTERNAL_TOPICS),
           Map.entry(
               "auto.leader.rebalance.enable",
-              "leaders stay where they are with balance.enable=false"),
+              "use balance.enable=false to disable automatic leader balancing"),
           Map.entry(
               "log.cleaner.enable", "topics with cleanup.policy=compact are always compacted"),
-          Map.entry("max.connections.per.ip", "max.connections limits all clients together"),
           Map.entry(
-              "max.connections.per.ip.overrides", "max.connections limits all clients together"),
-          Map.entry("max.connection.creation.rate", "max.connections limits all clients together"),
-          Map.entry("client.quota.callback.class", "quotas are Kafka's own"),
-          Map.entry("controller.quota.window.num", "quota.window.num is for every quota"),
+              "max.connections.per.ip",
+              "use max.connections, which limits the total number of client connections"),
+          Map.entry(
+              "max.connections.per.ip.overrides",
+              "use max.connections, which limits the total number of client connections"),
+          Map.entry(
+              "max.connection.creation.rate",
+              "use max.connections, which limits the total number of client connections"),
+          Map.entry("client.quota.callback.class", "only Kafka's built-in quotas are supported"),
+          Map.entry("controller.quota.window.num", "quota.window.num applies to all quotas"),
           Map.entry(
               "controller.quota.window.size.seconds",
-              "quota.window.size.seconds is for every quota"),
+              "quota.window.size.seconds applies to all quotas"),
           Map.entry("quota.producer.default", DEFAULT_QUOTAS),
           Map.entry("quota.consumer.default", DEFAULT_QUOTAS),
           Map.entry("remote.log.storage.system.enable", NOT_TIERED),
-          Map.entry("metric.reporters", "the console's port serves /metrics"),
-          Map.entry("kafka.metrics.reporters", "the console's port serves /metrics"));
+          Map.entry("metric.reporters", "metrics are served at /metrics on the console port"),
+          Map.entry(
+              "kafka.metrics.reporters", "metrics are served at /metrics on the console port"));
 
   private final KafkaSettings kafka = new KafkaSettings();
   private final List<String> keys = new ArrayList<>();
   private final TreeMap<String, List<String>> byAdvice = new TreeMap<>();
 
   /**
-   * @param rest settings that no other part of the broker has read
+   * @param rest the settings that no other component has read
    */
   UnusedSettings(Map<String, String> rest, List<KafkaListeners.Listener> listeners)
       throws ConfigException {
-    var protective = new RefusedSettings(listeners);
-    List<String> refused = new ArrayList<>();
+    var protective = new RejectedSettings(listeners);
+    List<String> rejected = new ArrayList<>();
     for (Map.Entry<String, String> setting : new TreeMap<>(rest).entrySet()) {
       String key = setting.getKey();
-      if (isNamedElsewhere(key) || kafka.isDefault(key, setting.getValue())) {
+      if (isListenerSetting(key) || kafka.isDefault(key, setting.getValue())) {
         continue;
       }
-      if (protective.has(key, setting.getValue())) {
-        refused.add(key);
+      if (protective.isRejected(key, setting.getValue())) {
+        rejected.add(key);
       } else {
         keys.add(key);
         byAdvice.computeIfAbsent(advice(key), _ -> new ArrayList<>()).add(key);
       }
     }
-    if (!refused.isEmpty()) {
-      throw new ConfigException(protective.refusal(refused));
+    if (!rejected.isEmpty()) {
+      throw new ConfigException(protective.rejection(rejected));
     }
   }
 
-  /** Settings that {@link KafkaListeners} reads and checks. */
-  private static boolean isNamedElsewhere(String key) {
+  /** Returns whether {@link KafkaListeners} reads and validates this setting. */
+  private static boolean isListenerSetting(String key) {
     return key.equals("listener.security.protocol.map")
         || key.equals("inter.broker.listener.name")
         || key.equals("security.inter.broker.protocol");
@@ -123,45 +127,48 @@ final class UnusedSettings {
     if (known != null) {
       return known;
     }
-    if (RefusedSettings.isForClients(key)) {
-      return "a client's setting, which a broker does not use";
+    if (RejectedSettings.isForClients(key)) {
+      return "client setting, not used by the broker";
     }
     if (Settings.find(Scope.BROKER, key).isPresent()) {
-      return "set while brokers run: " + DURE + " config set broker all KEY=VALUE";
+      return "dynamic setting; set it at runtime with " + DURE + " config set broker all KEY=VALUE";
     }
     if (kafka.has(key) || key.startsWith("zookeeper.")) {
-      return "nothing to do, this node manages without";
+      return "not needed by Dure; no action is required";
     }
     return similar(kafka, key)
-        .map(name -> "not known; did you mean " + name + "?")
-        .orElse("not known here");
+        .map(name -> "unknown setting; did you mean " + name + "?")
+        .orElse("unknown setting");
   }
 
-  /** The keys, sorted. */
+  /** Returns the keys, sorted. */
   List<String> keys() {
     return keys;
   }
 
-  /** Lines to log, one for all keys with the same advice. */
+  /** Returns the lines to log. Keys with the same advice share a line. */
   List<String> lines() {
     return byAdvice.entrySet().stream()
         .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
         .toList();
   }
 
-  /** Returns the setting with the most similar name, if {@code key} is neither ours nor Kafka's. */
+  /**
+   * Returns the setting with the most similar name, if {@code key} is neither a Dure nor a Kafka
+   * setting.
+   */
   static Optional<String> similar(String key) {
-    return isOurs(key) ? Optional.empty() : similar(new KafkaSettings(), key);
+    return isDureSetting(key) ? Optional.empty() : similar(new KafkaSettings(), key);
   }
 
   private static Optional<String> similar(KafkaSettings kafka, String key) {
-    if (kafka.has(key) || ADVICE.containsKey(key) || isOurs(key)) {
+    if (kafka.has(key) || ADVICE.containsKey(key) || isDureSetting(key)) {
       return Optional.empty();
     }
-    Optional<String> ofTopics =
+    Optional<String> topicSynonym =
         Settings.find(Scope.TOPIC, key).flatMap(Setting::synonym).map(Setting::key);
-    if (ofTopics.isPresent()) {
-      return ofTopics;
+    if (topicSynonym.isPresent()) {
+      return topicSynonym;
     }
     Set<String> names = new HashSet<>(kafka.names());
     Settings.of(Scope.NODE).forEach(setting -> names.add(setting.key()));
@@ -169,7 +176,7 @@ final class UnusedSettings {
     return SimilarName.of(key, names);
   }
 
-  private static boolean isOurs(String key) {
+  private static boolean isDureSetting(String key) {
     return Settings.find(Scope.NODE, key).isPresent()
         || Settings.find(Scope.BROKER, key).isPresent();
   }

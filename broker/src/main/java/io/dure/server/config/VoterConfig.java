@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The controller quorum as Kafka's settings describe it.
+ * The controller quorum as described by Kafka's settings.
  *
  * @param key the setting that lists the voters, for messages
- * @param voters all with an id, or all without
- * @param roles of this node; empty if {@code process.roles} is not given
- * @param listener empty if {@code controller.listener.names} is not given
+ * @param voters the voters; either all or none of them have an ID
+ * @param roles the roles of this node; empty if {@code process.roles} is not set
+ * @param listener empty if {@code controller.listener.names} is not set
  */
 public record VoterConfig(
     String key,
@@ -59,8 +59,8 @@ public record VoterConfig(
   }
 
   /**
-   * The entry that is known to be this node's. An address without an id may also be this node's
-   * under another name, which only a connection to it shows.
+   * Returns the entry that is known to be this node. An address without an ID may also be this node
+   * under another name, which can be detected only by connecting to it.
    */
   public Optional<Voter> entryOf(NodeId self) {
     return voters.stream()
@@ -83,38 +83,38 @@ public record VoterConfig(
         || listener.flatMap(ControllerListenerSettings::advertised).equals(Optional.of(address));
   }
 
-  /** Whether this node may be a founder. Any other node joins the cluster of the voters. */
-  public boolean mayFound(NodeId self) {
+  /** Returns whether this node may be a founder. Any other node joins the voters' cluster. */
+  public boolean mayBeFounder(NodeId self) {
     return hasIds() ? entryOf(self).isPresent() : !isBrokerOnly();
   }
 
-  /** Whether the list names a node that is not known to be this one. */
-  public boolean namesOthers(NodeId self) {
+  /** Returns whether the list contains a node that is not known to be this node. */
+  public boolean listsOtherNodes(NodeId self) {
     return voters.size() > 1 || entryOf(self).isEmpty();
   }
 
   /**
-   * The founders as this node states them in its hello. Nodes may know a voter by different host
-   * names, so a voter with an id is stated by its id alone.
+   * Returns the founders as this node lists them in its hello. Nodes may use different host names
+   * for a voter, so a voter with an ID is listed by ID only.
    */
   public List<String> founders(NodeId self) {
-    return mayFound(self)
+    return mayBeFounder(self)
         ? voters.stream()
             .map(voter -> voter.id().map(id -> "" + id.value()).orElse(voter.toString()))
             .toList()
         : List.of();
   }
 
-  /** The node id of a new node without {@code node.id}. */
+  /** Returns the node ID for a new node without {@code node.id}. */
   public NodeId defaultId() throws ConfigException {
     if (voters.size() > 1 || isBrokerOnly()) {
       throw new ConfigException(
-          "%s describes a cluster of several nodes; give each node its own node.id".formatted(key));
+          "%s describes a multi-broker cluster; give each broker a unique node.id".formatted(key));
     }
     return voters.getFirst().id().orElse(new NodeId(1));
   }
 
-  /** Rejects roles of a new node that contradict the voter list, as Kafka does. */
+  /** Rejects a new node whose roles contradict the voter list, as Kafka does. */
   public void checkRoles(NodeId self) throws ConfigException {
     if (!hasIds()) {
       return;
@@ -122,20 +122,22 @@ public record VoterConfig(
     boolean listed = entryOf(self).isPresent();
     if (listed && isBrokerOnly()) {
       throw new ConfigException(
-          "node %d has process.roles=broker, but %s lists it; add the role controller, or choose another node.id"
+          ("broker %d has process.roles=broker but is listed in %s; add the controller role,"
+                  + " or choose another node.id")
               .formatted(self.value(), key));
     }
     if (!listed && roles.contains(Role.CONTROLLER)) {
       throw new ConfigException(
-          "node %d has the role controller, but %s lists only %s; correct node.id or the list, or set process.roles=broker to join these voters"
+          ("broker %d has the controller role, but %s lists only %s; correct node.id or the"
+                  + " list, or set process.roles=broker to join these voters")
               .formatted(self.value(), key, voters));
     }
   }
 
   /**
-   * The addresses at which nodes of earlier releases expect each other: the host of each voter,
-   * with the port of this node's inter-broker listener. Such nodes do not listen at their voter
-   * address. Empty unless there are several voters, each on its own host.
+   * Returns the addresses at which nodes of earlier releases expect each other: the host of each
+   * voter, with the port of this node's inter-broker listener. Such nodes do not listen on their
+   * voter address. The list is empty unless there are several voters, each on a different host.
    */
   public List<Voter> ofEarlierReleases(int interBrokerPort) {
     long hosts = voters.stream().map(voter -> voter.address().host()).distinct().count();

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Reads Kafka's settings of the controller quorum into a {@link VoterConfig}. They apply unless
- * {@code --cluster} or {@code --join} is given.
+ * Reads Kafka's controller quorum settings into a {@link VoterConfig}. They apply unless {@code
+ * --cluster} or {@code --join} is specified.
  */
 public final class VoterSettings {
   public static final String VOTERS = "controller.quorum.voters";
@@ -69,7 +69,7 @@ public final class VoterSettings {
   }
 
   /**
-   * Returns the quorum that the settings describe; empty if they describe none.
+   * Returns the quorum that the settings describe, if any.
    *
    * @param used receives the keys that have an effect
    */
@@ -95,7 +95,7 @@ public final class VoterSettings {
     return Optional.of(new VoterConfig(key, voters, roles, listener));
   }
 
-  /** Returns the cluster id of the settings, which all nodes of a cluster must have in common. */
+  /** Returns the configured cluster ID, which must be the same on all nodes of a cluster. */
   static Optional<String> clusterId(Map<String, String> given) throws ConfigException {
     String id = given.getOrDefault(CLUSTER_ID, "").strip();
     if (id.length() > MAX_CLUSTER_ID_CHARS) {
@@ -109,7 +109,7 @@ public final class VoterSettings {
       Map<String, String> given, KafkaListeners listeners, String name, Set<String> used)
       throws ConfigException {
     Optional<KafkaListeners.Listener> own =
-        Stream.concat(listeners.leftOut().stream(), listeners.all().stream())
+        Stream.concat(listeners.unopened().stream(), listeners.all().stream())
             .filter(each -> each.name().equals(name))
             .findFirst();
     var listener =
@@ -130,10 +130,10 @@ public final class VoterSettings {
         Voter voter = voter(entry);
         if (voter.id().isPresent() != key.equals(VOTERS)) {
           throw new ConfigException(
-              "the format is " + (key.equals(VOTERS) ? "ID@HOST:PORT" : "HOST:PORT"));
+              "expected " + (key.equals(VOTERS) ? "ID@HOST:PORT" : "HOST:PORT"));
         }
         if (voters.stream().anyMatch(voter::conflictsWith)) {
-          throw new ConfigException("its id or address is listed twice");
+          throw new ConfigException("duplicate ID or address");
         }
         voters.add(voter);
       } catch (ConfigException e) {
@@ -159,7 +159,7 @@ public final class VoterSettings {
         roles.add(Role.valueOf(role));
       } catch (IllegalArgumentException e) {
         throw new ConfigException(
-            "%s=%s is invalid: the roles are broker and controller"
+            "%s=%s is invalid: the valid roles are broker and controller"
                 .formatted(ROLES, given.get(ROLES)));
       }
     }

@@ -12,10 +12,10 @@ final class ZooKeeperSettings {
   private static final String BROKER_ID = "broker.id";
   private static final String NODE_ID = NodeKeys.NODE_ID.key();
 
-  /** Kafka's value for an id that is generated. */
+  /** The value with which Kafka requests a generated ID. */
   private static final String GENERATED = "-1";
 
-  /** Settings that require other brokers if they are above 1. */
+  /** Settings that require more than one broker if their value is greater than 1. */
   private static final List<String> REPLICA_COUNTS =
       List.of(
           "default.replication.factor",
@@ -27,10 +27,11 @@ final class ZooKeeperSettings {
   private ZooKeeperSettings() {}
 
   /**
-   * Replaces {@code broker.id} with {@code node.id}. If it cannot be applied and the node may start
-   * all the same, it stays in the settings and is reported as unused.
+   * Replaces {@code broker.id} with {@code node.id}. If it cannot be applied but the node can still
+   * start, it remains in the settings and is reported as unused.
    *
-   * @param overridden whether {@code --node} or {@code DURE_NODE_ID} is given, which always win
+   * @param overridden whether {@code --node} or {@code DURE_NODE_ID} is set; these always take
+   *     precedence
    */
   static void applyBrokerId(Map<String, String> settings, boolean overridden)
       throws ConfigException {
@@ -54,16 +55,19 @@ final class ZooKeeperSettings {
       settings.remove(BROKER_ID);
       settings.put(NODE_ID, Integer.toString(id));
     } else if (!owner.get().equals(new DataLocation.Owner("1", false))) {
-      // A single broker 1 is what earlier releases created whatever broker.id said; it continues.
+      // Earlier releases created a single broker 1 regardless of broker.id, so that case still
+      // starts.
       throw new ConfigException(
-          "broker.id=%1$d is rejected: the data directory %2$s belongs to node %3$s (earlier releases ignored broker.id). Set broker.id=%3$s to keep its data, or choose another directory with log.dirs"
+          ("broker.id=%1$d is invalid: the data directory %2$s belongs to broker %3$s (earlier"
+                  + " releases ignored broker.id). Set broker.id=%3$s to keep its data, or choose"
+                  + " another directory with log.dirs")
               .formatted(id, DataLocation.directory(settings), owner.get().nodeId()));
     }
   }
 
-  /** Rejects a file that expects to find other brokers through ZooKeeper. */
+  /** Rejects a configuration that relies on ZooKeeper to discover other brokers. */
   static void rejectCluster(Map<String, String> settings) throws ConfigException {
-    boolean namesMembers =
+    boolean listsMembers =
         List.of(
                 NodeKeys.CLUSTER.key(),
                 NodeKeys.JOIN.key(),
@@ -72,14 +76,17 @@ final class ZooKeeperSettings {
                 VoterSettings.BOOTSTRAP_SERVERS)
             .stream()
             .anyMatch(key -> !settings.getOrDefault(key, "").isEmpty());
-    if (settings.getOrDefault("zookeeper.connect", "").isEmpty() || namesMembers) {
+    if (settings.getOrDefault("zookeeper.connect", "").isEmpty() || listsMembers) {
       return;
     }
     Optional<String> evidence = evidenceOfPeers(settings);
     if (evidence.isPresent()
         && DataLocation.owner(settings).filter(DataLocation.Owner::hasPeers).isEmpty()) {
       throw new ConfigException(
-          "zookeeper.connect is rejected: %s requires several brokers, and brokers do not find each other through ZooKeeper. List them on each broker with cluster=ID@HOST:PORT,... (--cluster, DURE_CLUSTER). For a single broker, remove zookeeper.connect"
+          ("zookeeper.connect is not supported: %s requires several brokers, and brokers do"
+                  + " not discover each other through ZooKeeper. List them on each broker with"
+                  + " cluster=ID@HOST:PORT,... (--cluster, DURE_CLUSTER). For a single broker, remove"
+                  + " zookeeper.connect")
               .formatted(evidence.get()));
     }
   }
@@ -96,7 +103,7 @@ final class ZooKeeperSettings {
         .read(settings.getOrDefault(NodeKeys.CREATE_TOPICS.key(), ""))
         .stream()
         .filter(topic -> topic.replicas() > 1)
-        .map(topic -> "the topic " + topic.name() + " of " + NodeKeys.CREATE_TOPICS.key())
+        .map(topic -> "the topic " + topic.name() + " in " + NodeKeys.CREATE_TOPICS.key())
         .findFirst();
   }
 }

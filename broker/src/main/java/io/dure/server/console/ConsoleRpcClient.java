@@ -13,11 +13,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the requests of this broker's console, and passes requests of all consoles to it. */
+/** Sends requests for this broker's console, and dispatches incoming console requests to it. */
 public final class ConsoleRpcClient {
   private static final Logger log = LoggerFactory.getLogger(ConsoleRpcClient.class);
 
-  private static final long ANSWER_WITHIN_MS = 2_000;
+  private static final long REQUEST_TIMEOUT_MS = 2_000;
   private static final int MAX_CONCURRENT = 32;
 
   private final Executor threads;
@@ -25,7 +25,7 @@ public final class ConsoleRpcClient {
   private volatile Optional<NodeClient> client = Optional.empty();
 
   /**
-   * @param threads run the console's handlers, which may block
+   * @param threads runs the console's handlers, which may block
    */
   public ConsoleRpcClient(Executor threads) {
     this.threads = threads;
@@ -36,17 +36,21 @@ public final class ConsoleRpcClient {
     client = Optional.of(nodes);
   }
 
-  /** Empty until {@link #connect}. */
+  /** Returns the client, or empty before {@link #connect} is called. */
   public Optional<NodeClient> client() {
     return client;
   }
 
-  /** Blocks. Empty if there is no response in time, or the broker does not know the request. */
+  /**
+   * Sends a request and blocks for the response. Returns empty on a timeout, or if the broker does
+   * not support the request.
+   */
   <R> Optional<R> request(NodeId to, TypedRequest<R> request) {
-    return client.flatMap(nodes -> nodes.request(to, request, ANSWER_WITHIN_MS));
+    return client.flatMap(nodes -> nodes.request(to, request, REQUEST_TIMEOUT_MS));
   }
 
-  @SuppressWarnings("unchecked") // the console handles every request with its own response type
+  @SuppressWarnings(
+      "unchecked") // the console responds to each request with that request's response type
   public void registerWith(RequestHandlers handlers, Console console) {
     for (Class<?> type : ConsoleRequest.class.getPermittedSubclasses()) {
       handlers.register(
@@ -67,7 +71,7 @@ public final class ConsoleRpcClient {
     try {
       response = console.handle(request);
     } catch (RuntimeException e) {
-      log.error("a console's request failed: {}", request, e);
+      log.error("failed to handle console request {}", request, e);
     } finally {
       permits.release();
       respond.accept(response);

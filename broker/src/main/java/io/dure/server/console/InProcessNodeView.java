@@ -38,8 +38,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * The state of this broker for its console. Works from the start of the process, when there is no
- * {@link Node} yet. Safe for all threads.
+ * Provides the state of this broker to its console. It is usable from process start, before the
+ * {@link Node} exists. Thread-safe.
  */
 public final class InProcessNodeView implements NodeView {
   private final NodeId self;
@@ -50,12 +50,12 @@ public final class InProcessNodeView implements NodeView {
   private final Flusher flusher;
   private final PeerLinks peers;
   private final ConsoleRpcClient consoleRpc;
-  private final File folder;
+  private final File directory;
   private final Optional<Tls> tls;
   private final Clock clock;
 
-  // The last values that the event loops returned. If a loop does not answer in time they are used
-  // again: a counter that fell to zero would look like a restart.
+  // The last values returned by the event loops. They are reused if a loop does not respond in
+  // time, because a counter that dropped to zero would look like a restart.
   private final Map<EventLoop, RequestMetrics> lastTraffic = new ConcurrentHashMap<>();
   private volatile PartitionMetrics lastPartitions = PartitionMetrics.none();
 
@@ -68,7 +68,7 @@ public final class InProcessNodeView implements NodeView {
       Flusher flusher,
       PeerLinks peers,
       ConsoleRpcClient consoleRpc,
-      File folder,
+      File directory,
       Optional<Tls> tls,
       Clock clock) {
     this.tls = tls;
@@ -80,7 +80,7 @@ public final class InProcessNodeView implements NodeView {
     this.flusher = flusher;
     this.peers = peers;
     this.consoleRpc = consoleRpc;
-    this.folder = folder;
+    this.directory = directory;
     this.clock = clock;
   }
 
@@ -98,37 +98,39 @@ public final class InProcessNodeView implements NodeView {
   public List<String> waitsFor() {
     Optional<Node> here = node.get();
     if (here.isEmpty()) {
-      return List.of("the members named in --cluster or --join have not all been heard yet");
+      return List.of("not all members listed in --cluster or --join have responded yet");
     }
     List<String> missing = new ArrayList<>();
     MetadataStatus status = here.get().metadata();
-    if (leaderInReach(here.get()).isEmpty()) {
+    if (reachableLeader(here.get()).isEmpty()) {
       missing.add(
-          "no leader of the metadata log is in reach; a majority of nodes %s is needed for one"
+          "no metadata leader is reachable; electing one requires a majority of voters %s"
               .formatted(numbers(status.voters())));
       long reachable = status.voters().stream().filter(here.get()::reachable).count();
       if (reachable > status.voters().size() / 2 && reachable < status.voters().size()) {
         missing.add(
-            "a majority is reachable; after an unclean stop it waits up to"
-                + " unclean.restart.wait.ms for another node");
+            "a majority is reachable, but after an unclean shutdown it waits up to"
+                + " unclean.restart.wait.ms for another broker");
       }
     }
     if (!here.get().isServing()) {
-      missing.add("this node is not registered with the controller yet");
+      missing.add("this broker has not registered with the controller yet");
     }
     long applied = here.get().image().endOffset();
     if (status.highWatermark() > applied) {
       missing.add(
-          "%d committed metadata records are not applied yet"
+          "%d committed metadata records have not been applied yet"
               .formatted(status.highWatermark() - applied));
     }
     long assignedReplicas = assignedReplicas(here.get().image());
-    // An event loop that does not answer in time says nothing about its replicas.
-    askPartitions(here.get())
+    // If an event loop does not respond in time, the state of its replicas is unknown.
+    queryPartitions(here.get())
         .map(numbers -> numbers.replicas() + failures().size())
         .filter(held -> held < assignedReplicas)
         .ifPresent(held ->
-            missing.add("%d of %d replicas are open yet".formatted(held, assignedReplicas)));
+            missing.add(
+                "only %d of %d replicas have been opened so far"
+                    .formatted(held, assignedReplicas)));
     return missing;
   }
 
@@ -146,14 +148,14 @@ public final class InProcessNodeView implements NodeView {
 
   @Override
   public Optional<Quorum> quorum() {
-    return node.get().map(here -> quorum(here.metadata(), leaderInReach(here)));
+    return node.get().map(here -> quorum(here.metadata(), reachableLeader(here)));
   }
 
   /**
-   * The leader of the metadata log, if this broker is connected to it. A follower keeps the last
-   * leader until there is another, also if that one is dead.
+   * Returns the leader of the metadata log, if this broker is connected to it. A follower remembers
+   * the last leader until a new one is elected, even if it has failed.
    */
-  private static Optional<NodeId> leaderInReach(Node here) {
+  private static Optional<NodeId> reachableLeader(Node here) {
     return here.metadata().leader().filter(here::reachable);
   }
 
@@ -188,20 +190,20 @@ public final class InProcessNodeView implements NodeView {
   }
 
   @Override
-  public NodeMetrics reading() {
+  public NodeMetrics metrics() {
     RequestMetrics requestMetrics = RequestMetrics.none();
     int tasks = 0;
     for (int i = 0; i < loops.size(); i++) {
       EventLoop loop = loops.get(i);
       SocketLoop sockets = socketLoops.get(i);
       tasks += loop.posted();
-      LoopQuery.<RequestMetrics>ask(done ->
+      LoopQuery.<RequestMetrics>run(done ->
               loop.execute(() -> {
                 RequestMetrics copy = RequestMetrics.none();
                 copy.add(sockets.traffic());
                 done.accept(copy);
               }))
-          .ifPresent(answer -> lastTraffic.put(loop, answer));
+          .ifPresent(response -> lastTraffic.put(loop, response));
       Optional.ofNullable(lastTraffic.get(loop)).ifPresent(requestMetrics::add);
     }
     PartitionMetrics partitions = partitions();
@@ -213,14 +215,14 @@ public final class InProcessNodeView implements NodeView {
         partitions.replicas(),
         partitions.records(),
         partitions.bytes(),
-        partitions.refused(),
+        partitions.rejected(),
         partitions.readBytes(),
         new NodeMetrics.Scrub(
             partitions.scrub().readBytes(),
             partitions.scrub().damages(),
-            partitions.scrub().mended()),
+            partitions.scrub().repaired()),
         partitions.commits(),
-        flusher.took(),
+        flusher.latencies(),
         flusher.waiting(),
         tasks,
         peerBytes());
@@ -234,13 +236,13 @@ public final class InProcessNodeView implements NodeView {
 
   private PartitionMetrics partitions() {
     node.get()
-        .flatMap(InProcessNodeView::askPartitions)
-        .ifPresent(answer -> lastPartitions = answer);
+        .flatMap(InProcessNodeView::queryPartitions)
+        .ifPresent(response -> lastPartitions = response);
     return lastPartitions;
   }
 
-  private static Optional<PartitionMetrics> askPartitions(Node here) {
-    return LoopQuery.ask(done -> here.numbers(Runnable::run, done));
+  private static Optional<PartitionMetrics> queryPartitions(Node here) {
+    return LoopQuery.run(done -> here.collectMetrics(Runnable::run, done));
   }
 
   private long peerBytes() {
@@ -252,15 +254,15 @@ public final class InProcessNodeView implements NodeView {
   }
 
   @Override
-  public List<Copy> copies() {
+  public List<LocalReplica> replicas() {
     return node
         .get()
         .flatMap(here ->
-            LoopQuery.<List<io.dure.runtime.partition.api.Partitions.Copy>>ask(
-                done -> here.partitions().copies(Runnable::run, done)))
+            LoopQuery.<List<io.dure.runtime.partition.api.Partitions.LocalReplica>>run(
+                done -> here.partitions().listReplicas(Runnable::run, done)))
         .orElse(List.of())
         .stream()
-        .map(each -> new Copy(each.partition(), each.sizeBytes(), each.lag()))
+        .map(each -> new LocalReplica(each.partition(), each.sizeBytes(), each.lag()))
         .toList();
   }
 
@@ -270,7 +272,7 @@ public final class InProcessNodeView implements NodeView {
         .get()
         .map(ApiHandlers::telemetry)
         .flatMap(telemetry ->
-            LoopQuery.<List<ClientReport>>ask(done -> telemetry.reports(filter, most, done)))
+            LoopQuery.<List<ClientReport>>run(done -> telemetry.reports(filter, most, done)))
         .orElse(List.of())
         .stream()
         .map(InProcessNodeView::client)
@@ -346,11 +348,11 @@ public final class InProcessNodeView implements NodeView {
     return node
         .get()
         .flatMap(here ->
-            LoopQuery.<List<io.dure.runtime.partition.api.Partitions.Failure>>ask(
+            LoopQuery.<List<io.dure.runtime.partition.api.Partitions.Failure>>run(
                 done -> here.partitions().failures(Runnable::run, done)))
         .orElse(List.of())
         .stream()
-        .map(io.dure.runtime.partition.api.Partitions.Failure::folder)
+        .map(io.dure.runtime.partition.api.Partitions.Failure::directory)
         .sorted()
         .toList();
   }
@@ -358,9 +360,9 @@ public final class InProcessNodeView implements NodeView {
   @Override
   public Disk disk() {
     return new Disk(
-        folder.getPath(),
-        folder.getTotalSpace(),
-        folder.getUsableSpace(),
+        directory.getPath(),
+        directory.getTotalSpace(),
+        directory.getUsableSpace(),
         node.get().filter(Node::diskIsLow).isPresent());
   }
 
@@ -370,7 +372,7 @@ public final class InProcessNodeView implements NodeView {
   }
 
   @Override
-  public Optional<Long> certificateEndsMs() {
+  public Optional<Long> certificateExpiryMs() {
     return tls.map(Tls::expiresMs);
   }
 

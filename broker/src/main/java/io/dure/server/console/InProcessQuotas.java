@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Counts what users do in the console together with what their Kafka clients do on this broker.
+ * Charges console activity to the same quotas as the user's Kafka clients on this broker.
  *
- * @param handlers empty until the node takes requests
+ * @param handlers empty until the node accepts requests
  */
 record InProcessQuotas(Supplier<Optional<ApiHandlers>> handlers) implements UserQuotas {
   @Override

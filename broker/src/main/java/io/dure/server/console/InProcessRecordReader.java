@@ -7,7 +7,7 @@ import io.dure.log.segment.LogSlice;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.PartitionPage.Ends;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Reads records of the partitions that this broker leads, for the console. Blocks; safe for all
- * threads.
+ * Reads records for the console from the partitions that this broker leads. Calls block.
+ * Thread-safe.
  */
 public final class InProcessRecordReader implements LocalRecordReader {
   // Positions of attributes and timestamps in a batch header (magic 2).
@@ -33,12 +33,12 @@ public final class InProcessRecordReader implements LocalRecordReader {
   private static final int LOG_APPEND_TIME = 0x08;
 
   /**
-   * Reads at the same time; each may decompress a record of {@value BatchRecords#MAX_RECORD_BYTES}
-   * bytes.
+   * The maximum number of concurrent reads. Each may decompress a record of {@value
+   * BatchRecords#MAX_RECORD_BYTES} bytes.
    */
-  private static final int LOOKS_AT_A_TIME = 4;
+  private static final int MAX_CONCURRENT_READS = 4;
 
-  private final Semaphore looks = new Semaphore(LOOKS_AT_A_TIME, true);
+  private final Semaphore readPermits = new Semaphore(MAX_CONCURRENT_READS, true);
   private final Supplier<Optional<Partitions>> partitions;
 
   public InProcessRecordReader(Supplier<Optional<Partitions>> partitions) {
@@ -67,14 +67,15 @@ public final class InProcessRecordReader implements LocalRecordReader {
   }
 
   @Override
-  public Look look(
-      PartitionId partition, Stretch stretch, boolean fromEnd, int most, Consumer<Entry> reader) {
-    looks.acquireUninterruptibly();
+  public ReadResult readLocal(
+      PartitionId partition, Range range, boolean fromEnd, int most, Consumer<Entry> reader) {
+    readPermits.acquireUninterruptibly();
     try {
-      var look = new RecordRangeReader(request -> read(partition, request), stretch, most, reader);
-      return fromEnd ? look.atEnd() : look.atStart();
+      var readLocal =
+          new RecordRangeReader(request -> read(partition, request), range, most, reader);
+      return fromEnd ? readLocal.atEnd() : readLocal.atStart();
     } finally {
-      looks.release();
+      readPermits.release();
     }
   }
 
@@ -107,7 +108,8 @@ public final class InProcessRecordReader implements LocalRecordReader {
   }
 
   /**
-   * The timestamp of the first record in a batch. That is close enough, and needs no decompression.
+   * Returns the timestamp of the first record in a batch, which is accurate enough and needs no
+   * decompression.
    */
   private static long timeOf(LogSlice slice) {
     if (slice.sizeBytes() < TIMES_END) {
@@ -132,11 +134,11 @@ public final class InProcessRecordReader implements LocalRecordReader {
                 : Optional.empty());
   }
 
-  private interface Question<T> {
-    void ask(Partitions all, Consumer<T> done);
+  private interface Request<T> {
+    void run(Partitions all, Consumer<T> done);
   }
 
-  private <T> Optional<T> waitFor(Question<T> question) {
-    return partitions.get().flatMap(all -> LoopQuery.<T>ask(done -> question.ask(all, done)));
+  private <T> Optional<T> waitFor(Request<T> request) {
+    return partitions.get().flatMap(all -> LoopQuery.<T>run(done -> request.run(all, done)));
   }
 }

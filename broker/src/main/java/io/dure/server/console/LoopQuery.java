@@ -8,27 +8,29 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Blocks a thread until an event loop has answered a query. For threads of the console; an event
+ * Blocks a thread until an event loop has responded to a query. For console threads only; an event
  * loop must never block.
  */
 final class LoopQuery {
-  private static final long WAIT_MS = 2_000;
+  private static final long TIMEOUT_MS = 2_000;
 
   private LoopQuery() {}
 
-  /** Returns the answer; empty if there is none within {@value #WAIT_MS} ms. */
-  static <T> Optional<T> ask(Consumer<Consumer<T>> question) {
-    var answer = new CompletableFuture<T>();
-    question.accept(answer::complete);
+  /**
+   * Returns the result of the query, or empty if it does not arrive within {@value #TIMEOUT_MS} ms.
+   */
+  static <T> Optional<T> run(Consumer<Consumer<T>> request) {
+    var response = new CompletableFuture<T>();
+    request.accept(response::complete);
     try {
-      return Optional.of(answer.get(WAIT_MS, TimeUnit.MILLISECONDS));
+      return Optional.of(response.get(TIMEOUT_MS, TimeUnit.MILLISECONDS));
     } catch (TimeoutException e) {
       return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("a loop could not be asked", e);
+      throw new IllegalStateException("the event loop query failed", e);
     }
   }
 }

@@ -3,7 +3,7 @@ package io.dure.server.console;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.request.Access;
 import io.dure.console.login.Accounts;
-import io.dure.console.login.Rights;
+import io.dure.console.login.Permissions;
 import io.dure.net.login.UserPasswords;
 import io.dure.net.tls.Tls;
 import io.dure.security.AclOperation;
@@ -15,11 +15,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The users of the cluster for the console: they log in with the passwords that the broker's port
- * takes, and may do what they may do as Kafka clients. Callable from any thread.
+ * The cluster's users as seen by the console. They log in with their SASL passwords and have the
+ * same permissions as their Kafka clients. Thread-safe.
  *
- * @param certificates those that are logins at the broker's port; empty if none are
- * @param handlers empty until the node takes requests
+ * @param certificates the TLS settings if client certificates authenticate users on the broker's
+ *     port, otherwise empty
+ * @param handlers empty until the node accepts requests
  */
 public record NodeAccounts(
     UserPasswords passwords,
@@ -48,13 +49,17 @@ public record NodeAccounts(
   }
 
   @Override
-  public Rights rights(String principal, String host) {
-    return hasAuthorizer ? new OfVisitor(principal, host, handlers) : Rights.ALL;
+  public Permissions permissions(String principal, String host) {
+    return hasAuthorizer ? new UserPermissions(principal, host, handlers) : Permissions.ALL;
   }
 
-  /** The rights are looked up at each question, so that a change counts at once. */
-  private record OfVisitor(String principal, String host, Supplier<Optional<ApiHandlers>> handlers)
-      implements Rights {
+  /**
+   * A user's permissions. They are looked up for each check, so that ACL changes take effect
+   * immediately.
+   */
+  private record UserPermissions(
+      String principal, String host, Supplier<Optional<ApiHandlers>> handlers)
+      implements Permissions {
     @Override
     public boolean allows(AclOperation operation, ResourceType type, String name) {
       return access(operation, type).allows(operation, type, name);
@@ -62,7 +67,7 @@ public record NodeAccounts(
 
     @Override
     public boolean shows(AclOperation operation, ResourceType type, String name) {
-      return access(operation, type).shows(operation, type, name);
+      return access(operation, type).allowsQuietly(operation, type, name);
     }
 
     @Override
@@ -74,10 +79,10 @@ public record NodeAccounts(
       return handlers
           .get()
           .flatMap(apis -> apis.authorization().of(api(operation, type), principal, host))
-          .orElseThrow(Rights.Unknown::new);
+          .orElseThrow(Permissions.Unknown::new);
     }
 
-    /** The request by which a Kafka client does the same, for the log of denials. */
+    /** Returns the equivalent Kafka API, for the log of denied requests. */
     private static ApiKeys api(AclOperation operation, ResourceType type) {
       return switch (operation) {
         case READ -> ApiKeys.FETCH;

@@ -5,17 +5,20 @@ import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.console.records.LocalRecordReader.Visible;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome.Found;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** Passes the decompressed records of an offset range to a reader, until there are enough. */
+/** Passes the decompressed records of an offset range to a reader, up to a limit. */
 final class ShownRecords implements RecordWalk.Reader {
-  /** Time limit, in nanoseconds: a compressed MiB can hold GiBs of repeated data. */
-  private static final long UNPACKING_NS = 800_000_000;
+  /**
+   * The decompression time limit, in nanoseconds. One compressed MiB can expand to GiBs of repeated
+   * data.
+   */
+  private static final long DECOMPRESSION_LIMIT_NS = 800_000_000;
 
-  private final Stretch part;
+  private final Range part;
   private final int most;
   private final Found found;
   private final Consumer<Entry> reader;
@@ -23,12 +26,12 @@ final class ShownRecords implements RecordWalk.Reader {
   private int count;
   private long next;
   private long seenTo;
-  private boolean whole = true;
+  private boolean complete = true;
 
   /**
-   * @param most the number of records to pass on; {@link Integer#MAX_VALUE} for all
+   * @param most the number of records to pass on, or {@link Integer#MAX_VALUE} for all
    */
-  ShownRecords(Stretch part, int most, Found found, Consumer<Entry> reader) {
+  ShownRecords(Range part, int most, Found found, Consumer<Entry> reader) {
     this.part = part;
     this.most = most;
     this.found = found;
@@ -42,7 +45,7 @@ final class ShownRecords implements RecordWalk.Reader {
     if (record.offset() >= part.to()) {
       return false;
     }
-    if (System.nanoTime() - startedNs > UNPACKING_NS) {
+    if (System.nanoTime() - startedNs > DECOMPRESSION_LIMIT_NS) {
       return giveUp();
     }
     if (record.offset() < part.from()) {
@@ -58,32 +61,32 @@ final class ShownRecords implements RecordWalk.Reader {
   }
 
   /**
-   * Ends at the time limit. A caller that reads forward can continue behind the last record passed
-   * on; for any other the result is incomplete.
+   * Stops at the time limit. A caller that reads forward can continue after the last record passed
+   * on; for other callers the result is incomplete.
    */
   private boolean giveUp() {
     if (most < Integer.MAX_VALUE && count > 0) {
       seenTo = next;
     } else {
-      whole = false;
+      complete = false;
     }
     return false;
   }
 
   @Override
   public boolean unreadable(long from, long to) {
-    whole = whole && (to <= part.from() || from >= part.to());
+    complete = complete && (to <= part.from() || from >= part.to());
     return to < part.to();
   }
 
-  /** The offsets that were read completely. */
-  Stretch seen() {
-    return new Stretch(part.from(), seenTo);
+  /** Returns the range of offsets that was read completely. */
+  Range seen() {
+    return new Range(part.from(), seenTo);
   }
 
-  /** True if no record of the range was skipped. */
-  boolean isWhole() {
-    return whole;
+  /** Returns whether no record in the range was skipped. */
+  boolean isComplete() {
+    return complete;
   }
 
   private Entry entry(LogRecord record) {

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The audit log: {@code audit.log} in the data folder, one line for each operation, only appended
- * to. Safe for all threads.
+ * The audit log: the append-only file {@code audit.log} in the data directory, with one line per
+ * operation. Thread-safe.
  */
 public final class AuditFile implements Audit {
   private static final Logger log = LoggerFactory.getLogger(AuditFile.class);
@@ -28,9 +28,9 @@ public final class AuditFile implements Audit {
   }
 
   @Override
-  public synchronized void note(String who, String what) {
-    // Client ids are free text: control characters in them must not start another line.
-    String entry = PrintableText.escape("%s: %s".formatted(who, what));
+  public synchronized void write(String actor, String action) {
+    // Client IDs are arbitrary text, so their control characters must not start a new line.
+    String entry = PrintableText.escape("%s: %s".formatted(actor, action));
     log.warn("audit: {}", entry);
     String line = "%s %s\n".formatted(Instant.ofEpochMilli(clock.wallMs()), entry);
     boolean fresh = !disk.exists(NAME);
@@ -39,7 +39,7 @@ public final class AuditFile implements Audit {
       file.flush();
     }
     if (fresh) {
-      disk.flushFolder("");
+      disk.flushDirectory("");
     }
   }
 }

@@ -16,14 +16,14 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The identity of the broker that a data folder belongs to, stored in {@code meta.properties}. The
- * file has Kafka's name, and Kafka's keys where they exist.
+ * The identity of the broker that a data directory belongs to, stored in {@code meta.properties}.
+ * The file uses Kafka's file name, and Kafka's keys where they exist.
  *
  * @param cluster empty until the cluster is formed
- * @param voters of the metadata quorum; empty until they are known
- * @param members addresses of the other brokers, for the next start
- * @param version of the data directory's format: 2 once it may hold files of storage version 2, so
- *     that earlier releases reject it
+ * @param voters the voters of the metadata quorum; empty until they are known
+ * @param members the addresses of the other brokers, for the next startup
+ * @param version the format version of the data directory: 2 once it may contain files of storage
+ *     version 2, so that earlier releases reject it
  * @param controllerOnly whether the node has run with {@code process.roles=controller} since the
  *     directory was created. Earlier releases ignore this key and place replicas on such a node.
  */
@@ -35,7 +35,7 @@ public record MetaProperties(
     int version,
     boolean controllerOnly) {
   public static final String NAME = "meta.properties";
-  static final String FRESH = "meta.properties.new";
+  static final String TEMP_NAME = "meta.properties.new";
   private static final List<String> VERSIONS = List.of("1", "2");
   private static final int MAX_BYTES = 1 << 20;
 
@@ -44,17 +44,17 @@ public record MetaProperties(
     members = List.copyOf(members);
   }
 
-  /** The identity of a data directory of version 1, which every release reads. */
+  /** Creates the identity of a version 1 data directory, which every release can read. */
   public MetaProperties(
       NodeId node, Optional<UUID> cluster, List<NodeId> voters, List<String> members) {
     this(node, cluster, voters, members, 1, false);
   }
 
   /**
-   * Reads the file; empty if there is none.
+   * Reads the file, or returns empty if it does not exist.
    *
-   * @param path of the folder, for messages
-   * @throws ConfigException if the file has another format or is damaged
+   * @param path the path of the directory, for messages
+   * @throws ConfigException if the file has an unsupported format or is damaged
    */
   public static Optional<MetaProperties> read(Disk disk, String path) throws ConfigException {
     if (!disk.exists(NAME)) {
@@ -78,18 +78,26 @@ public record MetaProperties(
 
   private static ConfigException damaged(String path, Exception e) {
     return new ConfigException(
-        "%s in the data folder %s is damaged (%s); bring it back from a copy, or choose another folder with --data"
-            .formatted(NAME, path, e.getMessage()));
+        ("%s in the data directory %s is damaged (%s); restore it from a backup, or choose"
+                + " another directory with --data")
+            .formatted(
+                NAME,
+                path,
+                e instanceof NumberFormatException
+                    ? "a broker ID is not a number"
+                    : e.getMessage()));
   }
 
   /**
-   * Refuses the file of an Apache Kafka, which has a cluster id and no voters, and other versions.
+   * Rejects unsupported versions, and Apache Kafka's file, which has a cluster ID but no voters.
    */
   private static void checkFormat(Properties properties, String path) throws ConfigException {
     String version = properties.getProperty("version", "none");
     if (!properties.containsKey("voters") && properties.containsKey("cluster.id")) {
       throw new ConfigException(
-          "the data folder %s is Apache Kafka's (cluster %s, node %s), which Dure cannot go on with; choose another folder with --data and copy the topics through clients"
+          ("the data directory %s was written by Apache Kafka (cluster %s, broker %s), and"
+                  + " Dure cannot read it; choose another directory with --data and copy the topics"
+                  + " with Kafka clients")
               .formatted(
                   path,
                   properties.getProperty("cluster.id"),
@@ -97,7 +105,8 @@ public record MetaProperties(
     }
     if (!VERSIONS.contains(version)) {
       throw new ConfigException(
-          "the data folder %s is of format %s, but this release reads format %s; start the release that wrote it, or choose another folder with --data"
+          ("the data directory %s has format version %s, but this release supports version %s;"
+                  + " start the release that wrote it, or choose another directory with --data")
               .formatted(path, version, String.join(" or ", VERSIONS)));
     }
   }
@@ -105,7 +114,7 @@ public record MetaProperties(
   private static MetaProperties parse(Properties properties) {
     String node = properties.getProperty("node.id");
     if (node == null) {
-      throw new IllegalArgumentException("it names no node.id");
+      throw new IllegalArgumentException("node.id is missing");
     }
     List<NodeId> voters = new ArrayList<>();
     for (String id : items(properties, "voters")) {
@@ -126,7 +135,7 @@ public record MetaProperties(
     return value.isEmpty() ? List.of() : List.of(value.split(","));
   }
 
-  /** Replaces the file atomically; durable on return. */
+  /** Replaces the file atomically. The change is durable on return. */
   public void write(Disk disk) {
     String text =
         "version=%d\nnode.id=%d\ncluster.id=%s\nvoters=%s\nmembers=%s\n%s"
@@ -137,13 +146,13 @@ public record MetaProperties(
                 voters.stream().map(id -> "" + id.value()).collect(Collectors.joining(",")),
                 String.join(",", members),
                 controllerOnly ? "process.roles=controller\n" : "");
-    disk.delete(FRESH);
-    try (DiskFile file = disk.open(FRESH)) {
+    disk.delete(TEMP_NAME);
+    try (DiskFile file = disk.open(TEMP_NAME)) {
       file.write(0, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
       file.flush();
     }
-    disk.rename(FRESH, NAME);
-    disk.flushFolder("");
+    disk.rename(TEMP_NAME, NAME);
+    disk.flushDirectory("");
   }
 
   public MetaProperties withVoters(List<NodeId> known) {

@@ -1,7 +1,7 @@
 package io.dure.server.listener;
 
 import io.dure.config.ConfigException;
-import io.dure.net.BrokerRights;
+import io.dure.net.BrokerAuthorizer;
 import io.dure.net.BrokerSecurity;
 import io.dure.net.tls.Tls;
 import io.dure.wire.Request;
@@ -11,18 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Rejects, at the start, credentials that no other node would accept from this one. */
+/** Fails startup if no other node would accept this node's credentials. */
 public final class BrokerCredentialsCheck {
   private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
   private static final String ANY_USAGE = "2.5.29.37.0";
 
   private BrokerCredentialsCheck() {}
 
-  /** Throws if this node cannot authenticate to other nodes at the listener. */
+  /** Throws if this node cannot authenticate to other nodes on the listener. */
   public static void checkUsable(String listener, BrokerSecurity security) throws ConfigException {
-    if (!security.canProve()) {
+    if (!security.canAuthenticate()) {
       throw new ConfigException(
-          "the listener of brokers, %s, asks for logins, and this node has none for the other nodes: give the username and password of the brokers with listener.name.NAME.MECHANISM.sasl.jaas.config, the same ones on every node"
+          ("the inter-broker listener %s requires SASL authentication, but this broker has no"
+                  + " credentials for connecting to other brokers; set the same username and password"
+                  + " on every broker with listener.name.NAME.MECHANISM.sasl.jaas.config")
               .formatted(listener));
     }
     List<List<X509Certificate>> chains = security.tls().map(Tls::ownChains).orElse(List.of());
@@ -30,7 +32,10 @@ public final class BrokerCredentialsCheck {
         && !chains.isEmpty()
         && chains.stream().noneMatch(chain -> allowsClientAuth(chain.getFirst()))) {
       throw new ConfigException(
-          "the certificate %s of listener %s lacks the extended key usage clientAuth. Nodes authenticate to each other with their certificates, even with ssl.client.auth=none; issue it with extendedKeyUsage=serverAuth,clientAuth, or use SASL_SSL between the nodes"
+          ("the certificate %s of listener %s lacks the extended key usage clientAuth. Brokers"
+                  + " authenticate to each other with their certificates, even with"
+                  + " ssl.client.auth=none; issue the certificate with"
+                  + " extendedKeyUsage=serverAuth,clientAuth, or use SASL_SSL between brokers")
               .formatted(chains.getFirst().getFirst().getSubjectX500Principal(), listener));
     }
   }
@@ -45,18 +50,20 @@ public final class BrokerCredentialsCheck {
   }
 
   /**
-   * Throws if the authorizer denies this node to act as a broker. For founders only: a new cluster
-   * has no ACLs, so {@code super.users} decides.
+   * Throws if the authorizer does not allow this node to act as a broker. For founders only: a new
+   * cluster has no ACLs, so {@code super.users} decides.
    */
   public static void checkAuthorized(BrokerSecurity security) throws ConfigException {
-    Optional<BrokerRights> rights = security.rights();
+    Optional<BrokerAuthorizer> permissions = security.permissions();
     List<String> principals = principals(security);
-    if (rights.isPresent()
+    if (permissions.isPresent()
         && !principals.isEmpty()
         && principals.stream()
-            .allMatch(each -> rights.get().mayBeBroker(each, "") == BrokerRights.Answer.NO)) {
+            .allMatch(each ->
+                permissions.get().mayBeBroker(each, "") == BrokerAuthorizer.Decision.DENIED)) {
       throw new ConfigException(
-          "this node connects to the other nodes as %s, which the authorizer does not allow to act as a broker; add the principal of each node to super.users on every node"
+          ("this broker connects to other brokers as %s, which is not authorized to act as a"
+                  + " broker; add the principal of each broker to super.users on every broker")
               .formatted(principals.getFirst()));
     }
   }

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The maximum number of client connections: {@code max.connections}, or less where the process may
- * not open enough files. Each connection and each open segment takes a file descriptor. Confined to
- * the main thread.
+ * The maximum number of client connections: {@code max.connections}, or fewer if the open file
+ * limit of the process is too low. Each connection and each open segment uses a file descriptor.
+ * Confined to the main thread.
  */
 public final class ConnectionLimit {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
@@ -23,22 +23,25 @@ public final class ConnectionLimit {
   private long lastLogged = -1;
 
   /**
-   * @param openFiles the limit of open files; empty if there is none or it is not known
+   * @param openFiles the open file limit; empty if it is unlimited or unknown
    */
   ConnectionLimit(OptionalLong openFiles) {
     this.openFiles = openFiles;
   }
 
-  /** Uses the limit of this process, if the system has {@code /proc}. */
+  /** Creates an instance with the limit of this process, if the system has {@code /proc}. */
   public static ConnectionLimit ofThisProcess() {
     try {
       return new ConnectionLimit(openFiles(Files.readAllLines(Path.of("/proc/self/limits"))));
-    } catch (IOException otherSystem) {
+    } catch (IOException e) {
       return new ConnectionLimit(OptionalLong.empty());
     }
   }
 
-  /** Returns the soft limit from the lines of {@code /proc/self/limits}; empty if there is none. */
+  /**
+   * Returns the soft limit from the lines of {@code /proc/self/limits}, or empty if there is no
+   * limit.
+   */
   static OptionalLong openFiles(List<String> limits) {
     return limits.stream()
         .map(OPEN_FILES::matcher)
@@ -48,8 +51,8 @@ public final class ConnectionLimit {
   }
 
   /**
-   * Returns {@code wanted}, or two thirds of the open files if that is less: the rest is left to
-   * segments. Logs a lower result once for each value. {@link Integer#MAX_VALUE}, Kafka's default,
+   * Returns {@code wanted}, capped at two thirds of the open file limit; the rest is reserved for
+   * segments. A reduction is logged once per value. {@link Integer#MAX_VALUE}, Kafka's default,
    * means as many as possible and is not logged.
    */
   public int limitFor(int wanted) {
@@ -64,7 +67,9 @@ public final class ConnectionLimit {
     if (lastLogged != wanted && wanted != Integer.MAX_VALUE) {
       lastLogged = wanted;
       LOG.warn(
-          "max.connections is {}, but this process may have {} files open, and segments need some: {} connections are taken at a time; raise the limit (ulimit -n, or LimitNOFILE= of systemd), or set max.connections to {} or less",
+          "max.connections is {}, but the open file limit is {} and log segments also need"
+              + " file descriptors, so at most {} connections are accepted; raise the limit (ulimit"
+              + " -n, or LimitNOFILE= in systemd), or set max.connections to {} or less",
           wanted,
           limit,
           most,

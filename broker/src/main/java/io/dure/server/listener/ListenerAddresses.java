@@ -12,50 +12,50 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells clients the addresses of the listener by which they came. Those of the listener that
- * brokers use are in the metadata; the others are told from broker to broker in their hellos. Safe
- * for all threads.
+ * Provides each client with the broker addresses for the listener that it connected to.
+ * Inter-broker listener addresses are in the metadata; brokers exchange the others in their hellos.
+ * Thread-safe.
  */
 public final class ListenerAddresses implements ClientAddresses {
   /**
    * A listener of this node.
    *
-   * @param bound where it listens
-   * @param followsClient whether each client is told the address that it used itself
+   * @param bound the address that it is bound to
+   * @param followsClient whether each client is given the address that it connected to
    */
-  record Own(ListenerAddress told, Endpoint bound, boolean followsClient) {}
+  record LocalListener(ListenerAddress advertised, Endpoint bound, boolean followsClient) {}
 
   private final NodeId self;
-  private final List<Own> own;
-  private final Map<NodeId, List<ListenerAddress>> ofPeers = new ConcurrentHashMap<>();
+  private final List<LocalListener> own;
+  private final Map<NodeId, List<ListenerAddress>> peerListeners = new ConcurrentHashMap<>();
 
   /**
-   * @param own the listeners of this node; the first one is for brokers, too
+   * @param own the listeners of this node; the first is also the inter-broker listener
    */
-  ListenerAddresses(NodeId self, List<Own> own) {
+  ListenerAddresses(NodeId self, List<LocalListener> own) {
     this.self = self;
     this.own = List.copyOf(own);
   }
 
-  /** The address at which other brokers reach this one. */
+  /** Returns the address at which other brokers reach this broker. */
   public Endpoint main() {
-    return own.getFirst().told().address();
+    return own.getFirst().advertised().address();
   }
 
-  /** The listeners that are for clients alone. */
-  public List<ListenerAddress> further() {
-    return own.stream().skip(1).map(Own::told).toList();
+  /** Returns the client-only listeners. */
+  public List<ListenerAddress> clientListeners() {
+    return own.stream().skip(1).map(LocalListener::advertised).toList();
   }
 
-  public void met(PeerHello peer) {
-    if (!peer.furtherListeners().equals(ofPeers.getOrDefault(peer.node(), List.of()))) {
-      ofPeers.put(peer.node(), peer.furtherListeners());
+  public void onHello(PeerHello peer) {
+    if (!peer.furtherListeners().equals(peerListeners.getOrDefault(peer.node(), List.of()))) {
+      peerListeners.put(peer.node(), peer.furtherListeners());
     }
   }
 
   @Override
   public Optional<Endpoint> of(BrokerImage broker, Endpoint arrivedAt) {
-    Own listener = find(arrivedAt);
+    LocalListener listener = find(arrivedAt);
     if (broker.node().equals(self) && !arrivedAt.host().isEmpty() && listener.followsClient()) {
       return Optional.of(arrivedAt);
     }
@@ -63,18 +63,18 @@ public final class ListenerAddresses implements ClientAddresses {
       return Optional.of(broker.endpoint());
     }
     return broker.node().equals(self)
-        ? Optional.of(listener.told().address())
-        : ofPeers.getOrDefault(broker.node(), List.of()).stream()
-            .filter(each -> each.name().equals(listener.told().name()))
+        ? Optional.of(listener.advertised().address())
+        : peerListeners.getOrDefault(broker.node(), List.of()).stream()
+            .filter(each -> each.name().equals(listener.advertised().name()))
             .map(ListenerAddress::address)
             .findFirst();
   }
 
-  private Own find(Endpoint arrivedAt) {
+  private LocalListener find(Endpoint arrivedAt) {
     if (own.size() == 1) {
       return own.getFirst();
     }
-    List<Own> samePort =
+    List<LocalListener> samePort =
         own.stream().filter(each -> each.bound().port() == arrivedAt.port()).toList();
     return samePort.stream()
         .filter(each -> each.bound().host().equals(arrivedAt.host()))

@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Maps the store settings of each listener to its certificates. Safe for all threads. */
+/**
+ * Maps the key store and trust store settings of each listener to its certificates. Thread-safe.
+ */
 public final class ListenerStores implements TlsStores {
   private record Store(String value, Tls certificates) {}
 
@@ -44,7 +46,7 @@ public final class ListenerStores implements TlsStores {
   public void reload(String key) throws GeneralSecurityException {
     Store store = bySetting.get(key.toLowerCase(Locale.ROOT));
     if (store != null) {
-      store.certificates().takeUp();
+      store.certificates().reloadNow();
       afterReload.run();
     }
   }

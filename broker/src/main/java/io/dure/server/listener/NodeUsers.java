@@ -3,7 +3,7 @@ package io.dure.server.listener;
 import io.dure.base.Identity;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.CredentialsImage;
-import io.dure.net.BrokerRights;
+import io.dure.net.BrokerAuthorizer;
 import io.dure.net.login.StoredPasswords;
 import io.dure.runtime.Node;
 import io.dure.security.AclOperation;
@@ -18,8 +18,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * What the metadata of this node say of users, for its connections. They exist before the node
- * does, and then know nothing. Callable from any thread.
+ * Provides the users in this node's metadata to its connections. Connections can exist before the
+ * node does, in which case no users are known. Thread-safe.
  */
 public final class NodeUsers implements StoredPasswords {
   private final Supplier<Optional<Node>> node;
@@ -58,21 +58,24 @@ public final class NodeUsers implements StoredPasswords {
   }
 
   @Override
-  public boolean areKnown() {
+  public boolean isLoaded() {
     return node.get().filter(Node::hasCaughtUp).isPresent();
   }
 
-  /** Whom the access lists allow to act as a broker: who may do CLUSTER_ACTION. */
-  BrokerRights brokers(Authorizer authorizer) {
+  /**
+   * Returns the check of whether a principal may act as a broker, which requires the CLUSTER_ACTION
+   * permission.
+   */
+  BrokerAuthorizer brokers(Authorizer authorizer) {
     return (principal, host) ->
         switch (authorizer
-            .rightsOf(principal, host, image().acls())
+            .permissionsOf(principal, host, image().acls())
             .decide(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)) {
-          case Decision.SuperUser _ -> BrokerRights.Answer.YES;
+          case Decision.SuperUser _ -> BrokerAuthorizer.Decision.ALLOWED;
           case Decision.ByAcl rule ->
-              rule.allowed() ? BrokerRights.Answer.YES : BrokerRights.Answer.NO;
+              rule.allowed() ? BrokerAuthorizer.Decision.ALLOWED : BrokerAuthorizer.Decision.DENIED;
           case Decision.ByDefault(boolean allowed) ->
-              allowed ? BrokerRights.Answer.UNSAID : BrokerRights.Answer.NO;
+              allowed ? BrokerAuthorizer.Decision.NO_ACL : BrokerAuthorizer.Decision.DENIED;
         };
   }
 }

@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The listeners of this broker, with the certificates and users that secure them. The first one is
- * for brokers, too. Confined to the main thread.
+ * The listeners of this broker, with the certificates and users that secure them. The first is also
+ * the inter-broker listener. Confined to the main thread.
  */
 public final class ServerListeners {
   private final List<ListenerConfig> configs;
@@ -39,17 +39,17 @@ public final class ServerListeners {
   private final BrokerSecurity brokers;
   private final UserPasswords passwords;
 
-  /** Listeners with the same settings share them. */
-  private final Map<TlsSettings, Tls> ofBrokers = new HashMap<>();
+  /** TLS contexts by settings, shared among listeners with the same settings. */
+  private final Map<TlsSettings, Tls> interBrokerTls = new HashMap<>();
 
-  private final Map<TlsSettings, Tls> ofClients = new HashMap<>();
+  private final Map<TlsSettings, Tls> clientTls = new HashMap<>();
 
   /** The certificates of each listener that has TLS. */
   private final Map<ListenerConfig, Tls> secured = new HashMap<>();
 
   private final List<Listener> open = new ArrayList<>();
 
-  /** Reads the certificates and the users in the settings. Opens nothing yet. */
+  /** Reads the certificates and users in the settings. Does not open any port. */
   public ServerListeners(Config config, NodeUsers users, Clock clock) throws ConfigException {
     configs = config.listeners();
     for (ListenerConfig each : configs) {
@@ -69,11 +69,12 @@ public final class ServerListeners {
   }
 
   /** Reads the certificates and the users of the controller listener. */
-  public BrokerSecurity ofControllers(ListenerConfig listener, NodeUsers users, Clock clock)
+  public BrokerSecurity controllerSecurity(ListenerConfig listener, NodeUsers users, Clock clock)
       throws ConfigException {
     boolean unsecured = listener.tls().isEmpty() && listener.logins().isEmpty();
     return new BrokerSecurity(
-        security(listener, users, clock, true), unsecured ? Optional.empty() : brokers.rights());
+        security(listener, users, clock, true),
+        unsecured ? Optional.empty() : brokers.permissions());
   }
 
   private ListenerSecurity security(
@@ -84,7 +85,7 @@ public final class ServerListeners {
       if (listener.tls().isPresent()) {
         TlsSettings settings = listener.tls().get();
         Map<TlsSettings, Tls> shared =
-            forBrokers || ofBrokers.containsKey(settings) ? ofBrokers : ofClients;
+            forBrokers || interBrokerTls.containsKey(settings) ? interBrokerTls : clientTls;
         Tls certificates = shared.get(settings);
         if (certificates == null) {
           certificates = Tls.of(settings, forBrokers);
@@ -101,46 +102,49 @@ public final class ServerListeners {
       return new ListenerSecurity(tls, logins, forBrokers);
     } catch (GeneralSecurityException e) {
       throw new ConfigException(
-          "listener %s cannot be opened with %s: %s"
+          "cannot open listener %s with protocol %s: %s"
               .formatted(listener.name(), listener.protocol(), e.getMessage()));
     }
   }
 
-  /** How brokers prove to each other that they are some. */
+  /** Returns the settings with which brokers authenticate to each other. */
   public BrokerSecurity brokers() {
     return brokers;
   }
 
-  /** The certificates of the listener that brokers use; empty if it has no TLS. */
+  /** Returns the certificates of the inter-broker listener, or empty if it does not use TLS. */
   public Optional<Tls> tls() {
     return securities.getFirst().tls();
   }
 
-  /** Whether clients log in with a password at one of the listeners. */
-  public boolean haveLogins() {
+  /** Returns whether any listener authenticates clients with SASL. */
+  public boolean hasSaslListener() {
     return securities.stream().anyMatch(each -> each.logins().isPresent());
   }
 
-  /** The users who may log in, at the first listener where one can. */
+  /** Returns the users of the first SASL listener. */
   public UserPasswords passwords() {
     return passwords;
   }
 
-  /** The certificates by which clients are known at the listener of brokers; empty if by none. */
+  /**
+   * Returns the TLS settings with which the inter-broker listener identifies clients by
+   * certificate, or empty if it does not.
+   */
   public Optional<Tls> loginCertificates() {
     return tls().filter(_ -> securities.getFirst().logins().isEmpty());
   }
 
   /**
-   * Addresses beyond this machine at which everybody may do everything.
+   * Returns the non-loopback addresses at which any client has unrestricted access.
    *
-   * @param hasAccessLists whether access lists say who may do what
+   * @param hasAcls whether ACLs are enabled
    */
-  public List<String> openToAll(boolean hasAccessLists) {
+  public List<String> unprotectedAddresses(boolean hasAcls) {
     List<String> addresses = new ArrayList<>();
     for (int i = 0; i < configs.size(); i++) {
       Endpoint address = configs.get(i).address();
-      if (!hasAccessLists && securities.get(i).admitsStrangers() && !isLoopback(address)) {
+      if (!hasAcls && securities.get(i).allowsAnonymous() && !isLoopback(address)) {
         addresses.add(address.toString());
       }
     }
@@ -152,17 +156,19 @@ public final class ServerListeners {
     return resolved != null && resolved.isLoopbackAddress();
   }
 
-  /** The certificates of all listeners. */
+  /** Returns the certificates of all listeners. */
   public List<Tls> certificates() {
     return secured.values().stream().distinct().toList();
   }
 
-  /** The certificates of each listener that has TLS. */
+  /** Returns the certificates of each listener that uses TLS. */
   public Map<ListenerConfig, Tls> secured() {
     return Map.copyOf(secured);
   }
 
-  /** Binds all addresses. The system queues connections until {@link #start}. */
+  /**
+   * Binds all addresses. The operating system queues connections until {@link #start} is called.
+   */
   public void bind(List<SocketLoop> loops, PeerLinks peers) throws ConfigException {
     for (int i = 0; i < configs.size(); i++) {
       Endpoint address = configs.get(i).address();
@@ -171,20 +177,21 @@ public final class ServerListeners {
       } catch (IOException | RuntimeException e) {
         open.forEach(each -> each.close(""));
         throw new ConfigException(
-            "cannot listen on %s: %s; choose another address with --listen, or stop what uses this one"
+            ("cannot listen on %s: %s; choose another address with --listen, or stop the"
+                    + " process that is using it")
                 .formatted(address, e.getMessage()));
       }
     }
   }
 
-  /** The addresses that clients are told. The listeners must be bound. */
+  /** Returns the addresses advertised to clients. The listeners must be bound. */
   public ListenerAddresses addresses(NodeId self) {
-    List<ListenerAddresses.Own> own = new ArrayList<>();
+    List<ListenerAddresses.LocalListener> own = new ArrayList<>();
     for (int i = 0; i < configs.size(); i++) {
       ListenerConfig config = configs.get(i);
       Endpoint bound = open.get(i).address();
       own.add(
-          new ListenerAddresses.Own(
+          new ListenerAddresses.LocalListener(
               new ListenerAddress(config.name(), AdvertisedAddress.of(config, bound.port())),
               bound,
               AdvertisedAddress.followsClient(config)));
@@ -196,13 +203,13 @@ public final class ServerListeners {
     open.forEach(Listener::start);
   }
 
-  /** Passes requests on from now on, also those that waited. */
+  /** Starts dispatching requests, including those that were held back. */
   public void serve(RequestSink requests) {
     open.getFirst().open(requests);
   }
 
-  /** Sets the maximum number of client connections, to all listeners together. */
-  public void allow(int connections) {
-    open.getFirst().allow(connections);
+  /** Sets the maximum number of client connections across all listeners. */
+  public void setMaxConnections(int connections) {
+    open.getFirst().setMaxConnections(connections);
   }
 }

@@ -22,18 +22,18 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.Scra
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The user {@code admin} in the cluster, changed by the requests that clients make. */
+/** Manages the cluster's {@code admin} user through ordinary client requests. */
 public final class AdminAccount {
   private static final int ITERATIONS = 8_192;
   private static final int SALT_BITS = 130;
-  private static final long ANSWER_MS = 5_000;
+  private static final long TIMEOUT_MS = 5_000;
 
   private final NodeClient client;
   private final Cluster cluster;
   private final String bootstrap;
 
   /**
-   * @param bootstrap where clients connect first: HOST:PORT, with commas
+   * @param bootstrap the bootstrap servers, as a comma-separated list of HOST:PORT
    */
   public AdminAccount(NodeClient client, Cluster cluster, String bootstrap) {
     this.client = client;
@@ -46,8 +46,9 @@ public final class AdminAccount {
   }
 
   /**
-   * Whether the password of a new cluster may be set: {@code admin} has none yet, or has this one
-   * already, perhaps for one mechanism only. The node must have caught up with the metadata.
+   * Returns whether the initial password of a new cluster may be set: {@code admin} has no password
+   * yet, or already has this one, possibly for only one mechanism. The node must have caught up
+   * with the metadata.
    */
   boolean acceptsInitial(String password) {
     return cluster.image().credentials().of(AdminFiles.ADMIN).entrySet().stream()
@@ -61,7 +62,7 @@ public final class AdminAccount {
     return stored.equals(ScramKeys.credential(mechanism, salt, salted, stored.iterations()));
   }
 
-  /** Returns why the cluster did not take the password; empty if it did. Blocks. */
+  /** Sets the password, and returns the error if the cluster rejects it. Blocks. */
   Optional<String> setPassword(String password) {
     return setPassword(client, cluster.self(), AdminFiles.ADMIN, password);
   }
@@ -70,10 +71,11 @@ public final class AdminAccount {
   public static Optional<String> setPassword(
       NodeClient client, NodeId self, String user, String password) {
     for (ScramMechanism mechanism : ScramMechanism.values()) {
-      // One request for each: Kafka refuses two credentials of one user in the same request.
-      Optional<String> refusal = store(client, self, credential(user, mechanism, password));
-      if (refusal.isPresent()) {
-        return refusal;
+      // Send one request per mechanism, because Kafka rejects two credentials for the same user in
+      // one request.
+      Optional<String> rejection = store(client, self, credential(user, mechanism, password));
+      if (rejection.isPresent()) {
+        return rejection;
       }
     }
     return Optional.empty();
@@ -82,20 +84,20 @@ public final class AdminAccount {
   private static Optional<String> store(
       NodeClient client, NodeId self, ScramCredentialUpsertion credential) {
     var request = new AlterUserScramCredentialsRequestData().setUpsertions(List.of(credential));
-    Optional<AlterUserScramCredentialsResponseData> answer =
-        client.ask(self, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, request, ANSWER_MS);
-    if (answer.isEmpty()) {
-      return Optional.of("no answer in time");
+    Optional<AlterUserScramCredentialsResponseData> response =
+        client.send(self, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, request, TIMEOUT_MS);
+    if (response.isEmpty()) {
+      return Optional.of("the request timed out");
     }
-    var result = answer.get().results().getFirst();
+    var result = response.get().results().getFirst();
     return result.errorCode() == WireError.NONE.code()
         ? Optional.empty()
-        : Optional.of(WireError.of(result.errorCode()) + ", " + result.errorMessage());
+        : Optional.of(WireError.of(result.errorCode()).describe(result.errorMessage()));
   }
 
   private static ScramCredentialUpsertion credential(
       String user, ScramMechanism mechanism, String password) {
-    // Text, like the salts of all other users.
+    // The salt is text, like the salts of all other users.
     byte[] salt =
         new BigInteger(SALT_BITS, new SecureRandom())
             .toString(Character.MAX_RADIX)
@@ -125,7 +127,7 @@ public final class AdminAccount {
           .generateSecret(new PBEKeySpec(password.toCharArray(), salt, iterations, bits))
           .getEncoded();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has the hash functions of SCRAM", e);
+      throw new IllegalStateException("the JDK does not provide the SCRAM hash functions", e);
     }
   }
 }

@@ -3,10 +3,11 @@ package io.dure.server.secure;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.Endpoint;
+import io.dure.base.ErrorText;
 import io.dure.config.ConfigException;
-import io.dure.pki.Authorities;
 import io.dure.pki.FingerprintTrust;
 import io.dure.pki.JoinToken;
+import io.dure.pki.TrustedCas;
 import io.dure.wire.JoinRequest;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -21,22 +22,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets the cluster's certificate authorities from a member, for a new node with a join token. The
- * token goes to nodes of the cluster that made it only. Confined to the main thread; blocks.
+ * Fetches the cluster's CAs from a member, for a new node with a join token. The token is sent only
+ * to nodes of the cluster that created it. Confined to the main thread. Calls block.
  */
 final class JoinClient {
   private static final Logger log = LoggerFactory.getLogger(JoinClient.class);
-  private static final int CONNECT_MS = 1_500;
-  private static final int ANSWER_MS = 10_000;
+  private static final int CONNECT_TIMEOUT_MS = 1_500;
+  private static final int RESPONSE_TIMEOUT_MS = 10_000;
   private static final int RETRY_MS = 200;
-  private static final int LOGGED_EVERY = 50;
-  private static final int MAX_ANSWER_BYTES = 1 << 16;
+  private static final int LOG_EVERY_ROUNDS = 50;
+  private static final int MAX_RESPONSE_BYTES = 1 << 16;
 
   private final JoinToken token;
   private final List<Endpoint> members;
 
   /**
-   * @param members addresses of members; others among them do no harm
+   * @param members the addresses of members; addresses of non-members are harmless
    */
   JoinClient(JoinToken token, List<Endpoint> members) {
     this.token = token;
@@ -44,25 +45,25 @@ final class JoinClient {
   }
 
   /**
-   * Asks the members in turn until one has answered. Waits without limit, as other new nodes do for
-   * their members.
+   * Tries the members in turn until one responds. Like any other new node, it waits indefinitely.
    */
-  Authorities fetch() throws ConfigException, GeneralSecurityException, InterruptedException {
+  TrustedCas fetch() throws ConfigException, GeneralSecurityException, InterruptedException {
     SSLSocketFactory tls = FingerprintTrust.sockets(token);
     for (int round = 0; ; round++) {
       for (Endpoint member : members) {
         try {
-          return Authorities.read(ask(member, tls));
+          return TrustedCas.read(request(member, tls));
         } catch (IOException e) {
-          if (FingerprintTrust.isUnknownAuthority(e)) {
+          if (FingerprintTrust.isUnknownCa(e)) {
             throw new ConfigException(
-                ("the node at %s does not belong to the cluster that made this join token; make one on a node of its cluster ("
+                ("the broker at %s does not belong to the cluster that created this join"
+                        + " token; create a token on a broker of that cluster ("
                         + DURE
-                        + " token), or name another address with --join")
+                        + " token), or specify another address with --join")
                     .formatted(member));
           }
-          if (round % LOGGED_EVERY == 0) {
-            log.info("{} does not let this node in yet: {}", member, e.toString());
+          if (round % LOG_EVERY_ROUNDS == 0) {
+            log.info("cannot join through {} yet: {}", member, ErrorText.of(e));
           }
         }
       }
@@ -70,24 +71,28 @@ final class JoinClient {
     }
   }
 
-  private String ask(Endpoint member, SSLSocketFactory tls) throws IOException, ConfigException {
+  private String request(Endpoint member, SSLSocketFactory tls)
+      throws IOException, ConfigException {
     try (var plain = new Socket()) {
-      plain.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_MS);
-      plain.setSoTimeout(ANSWER_MS);
+      plain.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_TIMEOUT_MS);
+      plain.setSoTimeout(RESPONSE_TIMEOUT_MS);
       try (var socket = (SSLSocket) tls.createSocket(plain, member.host(), member.port(), true)) {
         socket.startHandshake();
         socket.getOutputStream().write(JoinRequest.requestFrame(token.text()).array());
-        return switch (JoinRequest.readAnswer(receive(socket))) {
-          case JoinRequest.Answer.Accepted(String authority) -> authority;
-          case JoinRequest.Answer.Undecided _ ->
+        return switch (JoinRequest.readResponse(receive(socket))) {
+          case JoinRequest.Response.Accepted(String authority) -> authority;
+          case JoinRequest.Response.Undecided _ ->
               throw new IOException(
-                  "it cannot check the token without a controller; its log has the remedy");
-          case JoinRequest.Answer.Refused _ ->
+                  "that broker cannot verify the token without a controller; see its log for"
+                      + " a solution");
+          case JoinRequest.Response.Rejected _ ->
               throw new ConfigException(
-                  ("the node at %s does not take join token %s, which ends at %s and may have been revoked or used up (that node's log has the reason); make another on a node of the cluster: "
+                  ("the broker at %s rejected join token %s (expiry time %s); it may have"
+                          + " expired, been revoked or been used up, and that broker's log has the"
+                          + " reason. Create a new token on a broker of the cluster: "
                           + DURE
                           + " token")
-                      .formatted(member, token.id(), token.end()));
+                      .formatted(member, token.id(), token.expiry()));
         };
       }
     }
@@ -96,8 +101,8 @@ final class JoinClient {
   private static ByteBuffer receive(Socket socket) throws IOException {
     var in = new DataInputStream(socket.getInputStream());
     int bytes = in.readInt();
-    if ((bytes != 0 && bytes < Integer.BYTES) || bytes > MAX_ANSWER_BYTES) {
-      throw new IOException("an answer of " + bytes + " bytes");
+    if ((bytes != 0 && bytes < Integer.BYTES) || bytes > MAX_RESPONSE_BYTES) {
+      throw new IOException("invalid response size of " + bytes + " bytes");
     }
     var body = new byte[bytes];
     in.readFully(body);

@@ -11,21 +11,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Reports the events of join tokens to the controller. Blocks; safe for all threads. */
+/** Reports join token events to the controller. Calls block. Thread-safe. */
 record JoinTokenRecorder(Cluster cluster) {
   private static final long TIMEOUT_MS = 3_000;
 
-  /** Additional wait for a node that is stopping and no longer runs its timers. */
+  /** An additional timeout for a node that is shutting down and no longer runs its timers. */
   private static final long GRACE_MS = 1_000;
 
-  /** Returns the controller's decision; empty if there was none in time. */
+  /** Returns the controller's decision, or empty on a timeout. */
   Optional<Result> record(JoinTokenEvent event, JoinTokenImage token) {
     if (!cluster.hasCaughtUp()) {
       return Optional.empty();
     }
     Optional<String> rejection = FeatureLevel.EXTENDED_SECURITY.rejection(cluster.image());
     if (rejection.isPresent()) {
-      // The controller may not know the request, and no limit or revocation has been recorded.
+      // The controller may not support the request, and no limit or revocation has been recorded.
       boolean needsRecord = token.isLimited() || event == JoinTokenEvent.REVOKE;
       return Optional.of(
           needsRecord ? new Result(WireError.UNSUPPORTED_VERSION, rejection) : Result.DONE);

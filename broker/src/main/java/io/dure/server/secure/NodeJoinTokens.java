@@ -24,12 +24,14 @@ import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates, lists and revokes join tokens on a secure node, and logs it. Safe for all threads. */
+/**
+ * Creates, lists and revokes join tokens on a secure node, and logs these operations. Thread-safe.
+ */
 public final class NodeJoinTokens implements JoinTokens {
   private static final Logger log = LoggerFactory.getLogger(NodeJoinTokens.class);
   private static final int MAX_CREATOR_CHARS = 300;
 
-  /** A request waits this long for the controller's decision to reach this node's image. */
+  /** How long a request waits for the controller's decision to appear in this node's image. */
   private static final int VISIBLE_WITHIN_MS = 1_000;
 
   private static final int POLL_MS = 5;
@@ -66,17 +68,17 @@ public final class NodeJoinTokens implements JoinTokens {
     int uses = maxUses.orElse(1);
     if (minutes < 1 || minutes > JoinToken.MAX_MINUTES || uses < 1 || uses > JoinToken.MAX_USES) {
       throw new AdminRejection(
-          "A join token is valid for 1 to %d minutes, and its limit is 1 to %d uses."
+          "A join token must be valid for 1 to %d minutes and allow 1 to %d uses."
               .formatted(JoinToken.MAX_MINUTES, JoinToken.MAX_USES));
     }
-    Duration life = Duration.ofMinutes(minutes);
-    JoinToken token = security.joinToken(life, maxUses);
-    // Tokens without a limit are equal if they expire in the same second.
+    Duration lifetime = Duration.ofMinutes(minutes);
+    JoinToken token = security.joinToken(lifetime, maxUses);
+    // Tokens without a use limit are identical if they expire in the same second.
     while (recorded(token.id()).isPresent()) {
-      life = life.plusSeconds(1);
-      token = security.joinToken(life, maxUses);
+      lifetime = lifetime.plusSeconds(1);
+      token = security.joinToken(lifetime, maxUses);
     }
-    JoinTokenImage created = unused(token.id(), token.end(), maxUses, client);
+    JoinTokenImage created = unused(token.id(), token.expiry(), maxUses, client);
     Optional<Result> result = recorder.record(JoinTokenEvent.CREATE, created);
     if (created.isLimited()) {
       require(result);
@@ -98,17 +100,20 @@ public final class NodeJoinTokens implements JoinTokens {
     Result result =
         decided.orElseThrow(() ->
             new AdminRejection(
-                WireError.REQUEST_TIMED_OUT, "No active controller could be reached in time."));
+                WireError.REQUEST_TIMED_OUT, "Timed out waiting for an active controller."));
     if (!result.isDone()) {
       throw new AdminRejection(result.error(), result.message().orElse(""));
     }
   }
 
-  /** Reports the tokens that were created from the data directory, while there is a controller. */
+  /**
+   * Reports the tokens that were created from the data directory, as long as a controller is
+   * available.
+   */
   void recordPending() throws IOException {
     for (PendingToken pending : PendingToken.in(security.data())) {
       String creator =
-          "local user %s on node %d".formatted(pending.owner(), cluster.self().value());
+          "local user %s on broker %d".formatted(pending.owner(), cluster.self().value());
       JoinTokenImage token = unused(pending.id(), pending.end(), pending.maxUses(), creator);
       Optional<Result> result = recorder.record(JoinTokenEvent.CREATE, token);
       if (result.isEmpty()) {
@@ -123,11 +128,11 @@ public final class NodeJoinTokens implements JoinTokens {
   @Override
   public ListJoinTokens.Response list() {
     try {
-      String ofCurrentCa = JoinToken.idPrefix(security.authorities().current());
+      String currentCaPrefix = JoinToken.idPrefix(security.authorities().current());
       return new ListJoinTokens.Response(
           cluster.image().joinTokens().values().stream()
               .filter(token -> token.endMs() > cluster.wallMs())
-              .map(token -> listed(token, state(token, ofCurrentCa)))
+              .map(token -> listed(token, state(token, currentCaPrefix)))
               .toList());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot encode the CA's certificate", e);
@@ -144,14 +149,14 @@ public final class NodeJoinTokens implements JoinTokens {
         Optional.of(token.creator()).filter(creator -> !creator.isEmpty()));
   }
 
-  private static State state(JoinTokenImage token, String ofCurrentCa) {
+  private static State state(JoinTokenImage token, String currentCaPrefix) {
     if (token.revoked()) {
       return State.REVOKED;
     }
     if (token.uses() >= token.maxUses()) {
       return State.USED;
     }
-    return token.id().startsWith(ofCurrentCa) ? State.ACTIVE : State.SUPERSEDED;
+    return token.id().startsWith(currentCaPrefix) ? State.ACTIVE : State.SUPERSEDED;
   }
 
   @Override
@@ -162,7 +167,8 @@ public final class NodeJoinTokens implements JoinTokens {
     Optional<JoinTokenImage> token = endMs.isPresent() ? recorded(id) : awaitRecorded(id);
     if (token.isEmpty() && endMs.isEmpty()) {
       throw new AdminRejection(
-          "The cluster has no record of join token %s. Check the id with %s token list, or pass the token itself instead of its id."
+          ("The cluster has no record of join token %s. Check the ID with %s token list, or"
+                  + " pass the token itself instead of its ID.")
               .formatted(id, DURE));
     }
     require(
@@ -174,7 +180,7 @@ public final class NodeJoinTokens implements JoinTokens {
     return new RevokeJoinToken.Response();
   }
 
-  /** The token may just have been created through another broker. */
+  /** Waits briefly for the token, which may just have been created through another broker. */
   private Optional<JoinTokenImage> awaitRecorded(String id) {
     try {
       for (int ms = 0; ms < VISIBLE_WITHIN_MS && recorded(id).isEmpty(); ms += POLL_MS) {

@@ -4,13 +4,14 @@ import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
+import io.dure.base.ErrorText;
 import io.dure.config.ConfigException;
 import io.dure.pki.AdminFiles;
-import io.dure.pki.Authorities;
 import io.dure.pki.JoinToken;
 import io.dure.pki.PendingToken;
 import io.dure.pki.PrivateFiles;
-import io.dure.pki.SecurityFolder;
+import io.dure.pki.SecurityDirectory;
+import io.dure.pki.TrustedCas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -25,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The security of a node that was started with {@code --secure} or a join token: the certificate
- * authorities of its cluster and what follows from them. Safe for all threads.
+ * The security state of a node that was started with {@code --secure} or a join token: the
+ * cluster's CAs and everything derived from them. Thread-safe.
  */
 public final class NodeSecurity {
   private static final Logger log = LoggerFactory.getLogger(NodeSecurity.class);
@@ -34,123 +35,128 @@ public final class NodeSecurity {
   private final Path data;
   private final Clock clock;
 
-  /** What it has of certificates is written while this object is locked. */
-  private final SecurityFolder folder;
+  /** Certificate files in this directory are written only while holding this object's lock. */
+  private final SecurityDirectory directory;
 
-  /** Those in force: this node trusts them, and shows a certificate of the current one. */
-  private volatile Authorities authorities;
+  /**
+   * The effective CAs. This node trusts all of them and presents a certificate issued by the
+   * current one.
+   */
+  private volatile TrustedCas authorities;
 
-  /** The admin's password, if this run of the node has made the cluster. */
+  /** The admin password, if this process created the cluster. */
   private final Optional<String> firstPassword;
 
   private NodeSecurity(
-      Path data, Authorities authorities, Clock clock, Optional<String> firstPassword) {
+      Path data, TrustedCas authorities, Clock clock, Optional<String> firstPassword) {
     this.data = data;
-    this.folder = SecurityFolder.in(data);
+    this.directory = SecurityDirectory.in(data);
     this.authorities = authorities;
     this.clock = clock;
     this.firstPassword = firstPassword;
   }
 
   /**
-   * Reads the authorities from the data folder. If there are none, a node with a token gets them
-   * from a member, which may take as long as none answers, and a node without one makes one.
+   * Reads the CAs from the data directory. If there are none, a node with a token fetches them,
+   * blocking until a member responds, and a node without a token creates a CA.
    *
-   * @param data the data folder, which this process has locked
-   * @param members where members may answer
-   * @param isUnused whether no node has run in the data directory yet
+   * @param data the data directory, which this process has locked
+   * @param members the possible addresses of members
+   * @param isUnused whether no node has used the data directory yet
    */
   public static NodeSecurity open(
       Path data, Optional<JoinToken> token, List<Endpoint> members, boolean isUnused, Clock clock)
       throws ConfigException, InterruptedException {
-    SecurityFolder folder = SecurityFolder.in(data);
+    SecurityDirectory directory = SecurityDirectory.in(data);
     try {
       Optional<String> password = Optional.empty();
-      if (!folder.exists()) {
+      if (!directory.exists()) {
         if (token.isPresent()) {
-          folder.store(new JoinClient(token.get(), members).fetch());
+          directory.store(new JoinClient(token.get(), members).fetch());
         } else {
-          password = Optional.of(found(folder, clock));
+          password = Optional.of(createCa(directory, clock));
         }
       }
       if (isUnused) {
-        folder.markAdminPasswordInitial();
+        directory.markAdminPasswordInitial();
       }
       if (PrivateFiles.isOpenToOthers(data)) {
         log.warn(
-            "every user of this machine can read the records and password hashes in {}; restrict"
-                + " it: chmod 700 {}",
+            "all users of this machine can read the records and password hashes in {};"
+                + " restrict access with: chmod 700 {}",
             data,
             data);
       }
-      return new NodeSecurity(data, folder.authorities(), clock, password);
+      return new NodeSecurity(data, directory.readCas(), clock, password);
     } catch (IOException | GeneralSecurityException e) {
       throw new ConfigException(
-          "cannot use the certificate authority in %s: %s; every node of the cluster has the same ca.key and ca.pem, so bring them back from another one, or delete that folder and join with a token"
-              .formatted(data.resolve(SecurityFolder.NAME), e));
+          ("cannot use the CA in %s: %s; all brokers of the cluster have the same ca.key and"
+                  + " ca.pem, so copy them from another broker, or delete that directory and rejoin"
+                  + " with a token")
+              .formatted(data.resolve(SecurityDirectory.NAME), ErrorText.of(e)));
     }
   }
 
-  /** Returns the admin's password. */
-  private static String found(SecurityFolder folder, Clock clock) throws ConfigException {
+  /** Creates the CA of a new cluster and returns the admin password. */
+  private static String createCa(SecurityDirectory directory, Clock clock) throws ConfigException {
     try {
-      return folder.found(Instant.ofEpochMilli(clock.wallMs()));
+      return directory.createCa(Instant.ofEpochMilli(clock.wallMs()));
     } catch (IOException | GeneralSecurityException e) {
-      throw new ConfigException("cannot make a certificate authority: " + e.getMessage());
+      throw new ConfigException("cannot create a CA: " + ErrorText.of(e));
     }
   }
 
   /**
-   * Renews this node's certificate if it ends soon or lacks one of these hosts. The port takes up
-   * the new file by itself.
+   * Renews this node's certificate if it expires soon or lacks one of these hosts. The listener
+   * reloads the new file automatically.
    */
   public synchronized void renew(Collection<String> hosts) throws ConfigException {
     try {
-      if (folder.renew(hosts, now())) {
-        log.info("this node has a new certificate, for {}", hosts);
+      if (directory.renew(hosts, now())) {
+        log.info("issued a new certificate for this broker with hosts {}", hosts);
       }
     } catch (IOException | GeneralSecurityException e) {
       throw new ConfigException(
-          "cannot renew this node's certificate in %s: %s"
-              .formatted(data.resolve(SecurityFolder.NAME), e));
+          "cannot renew this broker's certificate in %s: %s"
+              .formatted(data.resolve(SecurityDirectory.NAME), ErrorText.of(e)));
     }
   }
 
-  // ---- other authorities
+  // ---- CA rotation
 
-  /** Has the certificates in the data folder used for new connections. */
-  public interface CertificateUse {
-    void takeUp() throws GeneralSecurityException;
+  /** Reloads the certificates from the data directory for new connections. */
+  public interface CertificateReloader {
+    void reload() throws GeneralSecurityException;
   }
 
-  Authorities authorities() {
+  TrustedCas authorities() {
     return authorities;
   }
 
   /**
-   * Trusts these authorities from now on, and those among the earlier ones no more that are not
-   * among them. On return they are in force. Returns why they are not; empty if they are.
+   * Replaces the trusted CAs with {@code next}. Returns empty if they are now effective, and
+   * otherwise the reason.
    *
-   * @param hosts the names and addresses by which this node is reached
+   * @param hosts the host names and addresses of this node
    */
-  synchronized Optional<String> take(
-      Authorities next, Collection<String> hosts, CertificateUse certificates) {
-    if (!authorities.connectsWith(next)) {
+  synchronized Optional<String> install(
+      TrustedCas next, Collection<String> hosts, CertificateReloader certificates) {
+    if (!authorities.isCompatibleWith(next)) {
       return Optional.of(
-          "it trusts %s, and does not change to %s at once"
+          "it trusts %s and cannot switch to %s in one step"
               .formatted(authorities.trusted(), next.trusted()));
     }
     try {
-      folder.store(next);
-      folder.renew(hosts, now());
-      certificates.takeUp();
+      directory.store(next);
+      directory.renew(hosts, now());
+      certificates.reload();
     } catch (IOException | GeneralSecurityException e) {
-      log.error("cannot change the certificate authorities", e);
-      return Optional.of("it cannot change its certificate authorities: " + e);
+      log.error("cannot change the CAs", e);
+      return Optional.of("it cannot change its CAs: " + ErrorText.of(e));
     }
     if (!authorities.equals(next)) {
       log.info(
-          "this node trusts the certificate authorities {}, and has its certificate from {}",
+          "this broker now trusts the CAs {} and uses a certificate issued by {}",
           next.trusted(),
           next.current());
     }
@@ -159,15 +165,18 @@ public final class NodeSecurity {
     return Optional.empty();
   }
 
-  /** The node goes on without it: an operator can do the same with {@code dure ca trust}. */
+  /**
+   * Updates the CAs in the client files. A failure is only logged, since an operator can do the
+   * same with {@code dure ca trust}.
+   */
   private void trustInClientFiles() {
     try {
       AdminFiles.trust(data, authorities.certificatePem());
     } catch (IOException | GeneralSecurityException e) {
       log.warn(
-          "the client files in {} do not have the present certificates: {}",
-          data.resolve(AdminFiles.FOLDER),
-          e.toString());
+          "cannot update the certificates in the client files in {}: {}",
+          data.resolve(AdminFiles.DIRECTORY),
+          ErrorText.of(e));
     }
   }
 
@@ -181,74 +190,73 @@ public final class NodeSecurity {
     return Instant.ofEpochMilli(clock.wallMs());
   }
 
-  /** Makes a token that lets further nodes in. */
-  JoinToken joinToken(Duration life, OptionalInt maxUses) {
+  /** Creates a token that allows more nodes to join. */
+  JoinToken joinToken(Duration lifetime, OptionalInt maxUses) {
     try {
-      return JoinToken.create(authorities.current(), now(), life, maxUses);
+      return JoinToken.create(authorities.current(), now(), lifetime, maxUses);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot make a join token", e);
+      throw new IllegalStateException("cannot create a join token", e);
     }
   }
 
   private String firstToken() throws ConfigException {
-    JoinToken token = joinToken(JoinToken.LIFE, OptionalInt.empty());
+    JoinToken token = joinToken(JoinToken.DEFAULT_LIFETIME, OptionalInt.empty());
     try {
       PendingToken.of(data, token).store();
     } catch (IOException e) {
-      throw new ConfigException("cannot write to %s: %s".formatted(data, e));
+      throw new ConfigException("cannot write to %s: %s".formatted(data, ErrorText.of(e)));
     }
     return token.text();
   }
 
-  // ---- the admin
+  // ---- admin user
 
   /**
-   * Gives the cluster the admin's password that waits in the data folder, if there is one, and
-   * writes the admin's client files with it. Returns why that failed; empty if nothing waits any
-   * more. Blocks.
+   * Sets the admin password that is pending in the data directory, if any, and writes the admin
+   * client files with it. Returns the error, or empty if no password is pending anymore. Blocks.
    */
   Optional<String> setAdminPassword(AdminAccount admin) throws ConfigException {
     try {
-      Optional<String> initialRefusal = setInitialPassword(admin);
-      if (initialRefusal.isPresent()) {
-        return initialRefusal;
+      Optional<String> initialRejection = setInitialPassword(admin);
+      if (initialRejection.isPresent()) {
+        return initialRejection;
       }
-      Optional<String> password = folder.adminPasswordToSet();
+      Optional<String> password = directory.pendingAdminPassword();
       if (password.isEmpty()) {
         return Optional.empty();
       }
-      Optional<String> refusal = admin.setPassword(password.get());
-      if (refusal.isEmpty()) {
+      Optional<String> rejection = admin.setPassword(password.get());
+      if (rejection.isEmpty()) {
         writeClientFiles(admin, password.get());
-        folder.forgetAdminPassword(password.get());
-        log.info("the user {} has a new password", AdminFiles.ADMIN);
+        directory.deleteAdminPassword(password.get());
+        log.info("changed the password of user {}", AdminFiles.ADMIN);
       }
-      return refusal;
+      return rejection;
     } catch (IOException | GeneralSecurityException e) {
-      throw new ConfigException("cannot write the admin's client files: " + e);
+      throw new ConfigException("cannot write the admin client files: " + ErrorText.of(e));
     }
   }
 
   private Optional<String> setInitialPassword(AdminAccount admin)
       throws IOException, GeneralSecurityException {
-    Optional<String> password = folder.initialAdminPassword();
+    Optional<String> password = directory.initialAdminPassword();
     if (password.isEmpty()) {
       return Optional.empty();
     }
     if (admin.acceptsInitial(password.get())) {
-      Optional<String> refusal = admin.setPassword(password.get());
-      if (refusal.isPresent()) {
-        return refusal;
+      Optional<String> rejection = admin.setPassword(password.get());
+      if (rejection.isPresent()) {
+        return rejection;
       }
       writeClientFiles(admin, password.get());
     } else {
       log.info(
-          "the initial password of the user admin is discarded, because the cluster already has"
-              + " another one; for new client files, run {} user password admin --data {}",
+          "discarding the initial password of user admin because the cluster already has a"
+              + " different one; for new client files, run {} user password admin --data {}",
           DURE,
           data);
     }
-    folder.forgetInitialAdminPassword();
+    directory.deleteInitialAdminPassword();
     return Optional.empty();
   }
 
@@ -258,19 +266,21 @@ public final class NodeSecurity {
   }
 
   /**
-   * What the one who has made this cluster has to know. Empty if it was there before.
+   * Returns the instructions for the operator who created this cluster, or an empty list if the
+   * cluster already existed.
    *
-   * @param isTerminal whether a person reads it: secrets go nowhere else, as a file would keep them
+   * @param isTerminal whether the output is a terminal; secrets are printed only there, so that
+   *     they do not end up in a file
    */
   public List<String> introduction(boolean isTerminal) throws ConfigException {
     if (firstPassword.isEmpty()) {
       return List.of();
     }
-    Path files = data.resolve(AdminFiles.FOLDER);
+    Path files = data.resolve(AdminFiles.DIRECTORY);
     var lines = new ArrayList<String>();
     if (isTerminal) {
       lines.add("  admin password  " + firstPassword.get() + "  (shown once)");
-      lines.add("  join token      " + firstToken() + "  (good for 30 minutes)");
+      lines.add("  join token      " + firstToken() + "  (valid for 30 minutes)");
     } else {
       lines.add("  join token      " + DURE + " token --data " + data);
     }

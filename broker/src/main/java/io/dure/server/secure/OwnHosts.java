@@ -11,31 +11,31 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The names and addresses by which clients may reach a node, for its certificate. */
+/** The host names and addresses at which clients may reach a node, for its certificate. */
 public final class OwnHosts {
   private static final Logger log = LoggerFactory.getLogger(OwnHosts.class);
 
   private OwnHosts() {}
 
   /**
-   * Returns the hosts of the given addresses, the machine's name and its loopback addresses; for a
-   * listener on all addresses also those of the machine. May ask the name service.
+   * Returns the hosts of the given addresses, the local host name and the loopback addresses. For a
+   * wildcard listener, all addresses of the machine are included. May perform a DNS lookup.
    *
-   * @param own where the node listens, and what it tells clients
+   * @param own the node's listen addresses and advertised addresses
    */
   public static Set<String> of(Collection<Endpoint> own) {
     Set<String> hosts = new TreeSet<>(List.of("localhost", "127.0.0.1", "::1"));
     for (Endpoint each : own) {
       if (isWildcard(each.host())) {
-        addAllOfThisMachine(hosts);
+        addLocalAddresses(hosts);
       } else {
         hosts.add(each.host());
       }
     }
     try {
       hosts.add(InetAddress.getLocalHost().getHostName());
-    } catch (IOException nameless) {
-      log.debug("this machine's name stands for no address", nameless);
+    } catch (IOException e) {
+      log.debug("cannot resolve the local host name", e);
     }
     return hosts;
   }
@@ -43,21 +43,22 @@ public final class OwnHosts {
   private static boolean isWildcard(String host) {
     try {
       return InetAddress.ofLiteral(host).isAnyLocalAddress();
-    } catch (IllegalArgumentException isName) {
+    } catch (IllegalArgumentException e) {
       return false;
     }
   }
 
-  private static void addAllOfThisMachine(Set<String> hosts) {
+  private static void addLocalAddresses(Set<String> hosts) {
     try {
       NetworkInterface.networkInterfaces()
           .flatMap(NetworkInterface::inetAddresses)
           .filter(each -> !each.isLinkLocalAddress() && !each.isLoopbackAddress())
           .forEach(each -> hosts.add(each.getHostAddress()));
-    } catch (IOException unreadable) {
+    } catch (IOException e) {
       log.warn(
-          "the machine's addresses cannot be listed, so the certificate may lack some: {}",
-          unreadable.getMessage());
+          "cannot list the addresses of this machine, so the certificate may lack some of"
+              + " them: {}",
+          e.getMessage());
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What a node does at its start and later because it is secure ({@code --secure}): it makes or
- * fetches the cluster's certificate authority, renews its certificate, and lets further nodes in.
+ * Secure mode ({@code --secure}): creates or fetches the cluster's CA at startup, renews the node's
+ * certificate, and admits new nodes.
  *
  * <p>Start reading at {@link io.dure.server.secure.NodeSecurity}.
  */

@@ -7,7 +7,7 @@ import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.FakeAccess;
-import io.dure.broker.request.Right;
+import io.dure.broker.request.ResourcePermission;
 import io.dure.codec.FieldWriter;
 import io.dure.metadata.MetadataRecord.FeatureLevelSet;
 import io.dure.metadata.MetadataRecord.TopicConfigured;
@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The permissions, errors and routing of admin requests. */
+/** Tests the permissions, errors and routing of admin requests. */
 class AdminApiTest {
   private static final NodeId SELF = NodeId.of(1);
   private static final NodeId OTHER = NodeId.of(3);
@@ -53,9 +53,9 @@ class AdminApiTest {
           new AdminRequest.UseAuthority("1a2b"),
           new AdminRequest.DropAuthority("my-kafka.v2"));
 
-  private final AdminScene scene = new AdminScene();
-  private final FakeCluster cluster = scene.cluster;
-  private AdminApi api = scene.secureApi();
+  private final AdminFixture fixture = new AdminFixture();
+  private final FakeCluster cluster = fixture.cluster;
+  private AdminApi api = fixture.secureApi();
 
   private AdminFrame.Response send(ByteBuffer body) {
     List<AdminFrame.Response> responses = new ArrayList<>();
@@ -91,28 +91,28 @@ class AdminApiTest {
 
   @Test
   void clientWithoutPermissionsOnClusterIsDenied() {
-    cluster.access = FakeAccess.of(Right.onCluster(AclOperation.DESCRIBE_CONFIGS));
+    cluster.access = FakeAccess.of(ResourcePermission.onCluster(AclOperation.DESCRIBE_CONFIGS));
 
     assertAllReturn(READING, WireError.CLUSTER_AUTHORIZATION_FAILED);
     assertAllReturn(PRIVILEGED, WireError.CLUSTER_AUTHORIZATION_FAILED);
-    assertThat(scene.executed).isEmpty();
+    assertThat(fixture.executed).isEmpty();
   }
 
   @Test
   void describeOnClusterAllowsOnlyReading() {
-    cluster.access = FakeAccess.of(Right.onCluster(AclOperation.DESCRIBE));
+    cluster.access = FakeAccess.of(ResourcePermission.onCluster(AclOperation.DESCRIBE));
 
     assertAllReturn(READING, WireError.NONE);
     assertAllReturn(PRIVILEGED, WireError.CLUSTER_AUTHORIZATION_FAILED);
-    assertThat(scene.executed).containsExactly("SHOW");
+    assertThat(fixture.executed).containsExactly("SHOW");
   }
 
   @Test
   void alterOnClusterAllowsTokensAndCaChanges() {
-    cluster.access = FakeAccess.of(Right.onCluster(AclOperation.ALTER));
+    cluster.access = FakeAccess.of(ResourcePermission.onCluster(AclOperation.ALTER));
 
     assertAllReturn(PRIVILEGED, WireError.NONE);
-    assertThat(scene.executed)
+    assertThat(fixture.executed)
         .containsExactly(
             "45 2 User:ann at 127.0.0.1",
             "list",
@@ -128,13 +128,13 @@ class AdminApiTest {
 
     assertAllReturn(READING, WireError.NONE);
     assertAllReturn(PRIVILEGED, WireError.CLUSTER_AUTHORIZATION_FAILED);
-    assertThat(scene.executed).containsExactly("SHOW");
+    assertThat(fixture.executed).containsExactly("SHOW");
   }
 
   @Test
-  void openClusterHasNoTokensAndCas() {
+  void insecureClusterRejectsTokenAndCaRequests() {
     cluster.principal = Request.ANONYMOUS;
-    api = scene.openApi();
+    api = fixture.openApi();
 
     assertAllReturn(PRIVILEGED, WireError.INVALID_REQUEST);
   }
@@ -146,13 +146,13 @@ class AdminApiTest {
     ByteBuffer truncated = RequestCodec.encode(new DescribeNode(SELF)).limit(2);
 
     assertThat(unknown.errorCode()).isEqualTo(WireError.UNSUPPORTED_VERSION.code());
-    assertThat(unknown.message()).contains("Upgrade it");
+    assertThat(unknown.message()).contains("Upgrade the broker");
     assertThat(send(ofPeer).errorCode()).isEqualTo(WireError.UNSUPPORTED_VERSION.code());
     assertThat(send(truncated).errorCode()).isEqualTo(WireError.INVALID_REQUEST.code());
   }
 
   @Test
-  void memoryShareOfALaterReleaseIsSkipped() {
+  void unknownMemoryShareIsSkipped() {
     var known = new MemoryUse(MemoryShare.GROUPS, 100, 90, 7, 5);
     var status =
         new NodeStatus(
@@ -195,14 +195,14 @@ class AdminApiTest {
 
   @Test
   void requestForAnotherNodeIsForwarded() {
-    scene.reports.registerWith(cluster.handlersOf(OTHER));
+    fixture.reports.registerWith(cluster.handlersOf(OTHER));
 
-    assertThat(call(new DescribeNode(OTHER))).isEqualTo(AdminScene.STATUS);
+    assertThat(call(new DescribeNode(OTHER))).isEqualTo(AdminFixture.STATUS);
   }
 
   @Test
-  void controllerRelaysWhenTheLinkIsBroken() {
-    var controller = new AdminScene();
+  void controllerRelaysRequestWhenLinkIsDown() {
+    var controller = new AdminFixture();
     controller.reports.registerWith(controller.cluster.handlersOf(OTHER));
     var handlers = new RequestHandlers();
     controller.reports.registerWith(handlers);
@@ -215,7 +215,7 @@ class AdminApiTest {
               controller.cluster.loop.turn();
             });
 
-    assertThat(call(new DescribeNode(OTHER))).isEqualTo(AdminScene.STATUS);
+    assertThat(call(new DescribeNode(OTHER))).isEqualTo(AdminFixture.STATUS);
   }
 
   @Test

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.TopicId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.codec.Blob;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupCommand.OffsetToCommit;
+import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
@@ -24,16 +24,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Group coordinators on simulated nodes that die, freeze, lose power and lose their connections. No
- * acknowledged offset is lost, and after all faults have ended groups work again.
+ * Runs group coordinators on simulated nodes that crash, freeze, lose power and lose their
+ * connections. Verifies that no acknowledged offset is lost and that groups recover after all
+ * faults have ended.
  */
 class GroupChaosTest {
   private static final int GROUPS = 4;
   private static final int STEPS = 300;
 
   /**
-   * The last offset sent and the last one acknowledged for the only partition of a group; each
-   * commit has a larger offset than the one before.
+   * The last offset sent and the last offset acknowledged for a group's only partition. Each commit
+   * has a larger offset than the previous one.
    */
   private static final class Progress {
     long sent;
@@ -49,17 +50,17 @@ class GroupChaosTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void whatWasAcknowledgedIsThereWhateverBecameOfTheCoordinators(long seed) {
+  void acknowledgedOffsetsSurviveCoordinatorFailures(long seed) {
     var cluster = new GroupCluster(seed);
 
     for (int step = 0; step < STEPS; step++) {
-      cluster.mischief();
+      cluster.injectRandomFault();
       commit(cluster, "g" + cluster.rng().below(GROUPS));
       cluster.runForMs(cluster.rng().below(60));
     }
     cluster.heal();
 
-    assertThat(commits).as("acknowledged").isPositive();
+    assertThat(commits).as("acknowledged commits").isPositive();
     groups.forEach((group, progress) ->
         assertThat(committed(cluster, group))
             .as(group)
@@ -89,8 +90,8 @@ class GroupChaosTest {
               sim.loop(),
               coordinatorReply -> {
                 if (coordinatorReply
-                        instanceof CoordinatorReply.Answered<GroupAnswer.Committed>(var answer)
-                    && answer.errors().getFirst() == WireError.NONE) {
+                        instanceof CoordinatorReply.Answered<GroupResponse.Committed>(var response)
+                    && response.errors().getFirst() == WireError.NONE) {
                   progress.acknowledged = Math.max(progress.acknowledged, offset);
                   commits++;
                 }
@@ -100,18 +101,18 @@ class GroupChaosTest {
 
   private long committed(GroupCluster cluster, String group) {
     return cluster
-        .ask(group, new GroupCommand.FetchAllOffsets(group, OffsetReader.ANYONE))
+        .submit(group, new GroupCommand.FetchAllOffsets(group, OffsetReader.NON_MEMBER))
         .offsets()
         .stream()
-        .map(GroupAnswer.FetchedOffset::offset)
+        .map(GroupResponse.FetchedOffset::offset)
         .flatMap(Optional::stream)
         .mapToLong(o -> o.offset())
         .findFirst()
         .orElse(0);
   }
 
-  private GroupAnswer.Joined joined(GroupCluster cluster) {
-    return cluster.ask(
+  private GroupResponse.Joined joined(GroupCluster cluster) {
+    return cluster.submit(
         "healed",
         new GroupCommand.Join(
             "healed",

@@ -8,8 +8,8 @@ import io.dure.broker.NodeCluster;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.request.ClientAddresses;
 import io.dure.broker.request.InternalTopics;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.group.GroupSettings;
 import io.dure.log.format.TxnMarker;
 import io.dure.runtime.partition.api.Partitions.LeadershipListener;
@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Three simulated nodes with their group coordinators. They die, freeze, lose power and lose their
- * connections.
+ * Three simulated nodes with their group coordinators. The nodes can crash, freeze, lose power and
+ * lose their connections.
  */
 final class GroupCluster {
   static final int OFFSETS_PARTITIONS = 2;
@@ -37,7 +37,9 @@ final class GroupCluster {
   private final Map<NodeId, GroupShards> shards = new HashMap<>();
   private final Map<NodeId, Map<Integer, LedPartition>> led = new HashMap<>();
 
-  /** Also creates a topic "t" with two partitions, to commit offsets for. */
+  /**
+   * Creates the cluster, and a topic "t" with two partitions for which offsets can be committed.
+   */
   GroupCluster(long seed) {
     cluster = new SimCluster(seed, 3, 1);
     cluster.voters().forEach(this::start);
@@ -52,13 +54,15 @@ final class GroupCluster {
     Clock clock = clock();
     var hosted =
         new GroupShards(
-            new NodeCluster(id, sim.node(), clock, ClientAddresses.ONE_EACH),
+            new NodeCluster(id, sim.node(), clock, ClientAddresses.SINGLE_LISTENER),
             GroupSettings.DEFAULTS,
             sim.node().memory(),
             clock);
     shards.put(id, hosted);
     led.put(id, new HashMap<>());
-    sim.node().partitions().listen(InternalTopics.OFFSETS, new Listening(hosted, led.get(id)));
+    sim.node()
+        .partitions()
+        .listen(InternalTopics.OFFSETS, new RecordingListener(hosted, led.get(id)));
   }
 
   private Clock clock() {
@@ -76,7 +80,7 @@ final class GroupCluster {
   }
 
   /** Forwards all calls, and keeps the logs so that the test can read them at the end. */
-  private record Listening(GroupShards to, Map<Integer, LedPartition> led)
+  private record RecordingListener(GroupShards to, Map<Integer, LedPartition> led)
       implements LeadershipListener {
     @Override
     public void opened(PartitionId partition, int epoch, LedPartition log) {
@@ -119,7 +123,7 @@ final class GroupCluster {
 
   // ---- faults
 
-  void mischief() {
+  void injectRandomFault() {
     SimRng rng = cluster.rng();
     NodeId node = rng.pick(cluster.voters());
     NodeId other = rng.pick(cluster.voters());
@@ -144,15 +148,15 @@ final class GroupCluster {
       case 7, 8 -> sim.thaw();
       case 9 -> {
         if (!node.equals(other)) {
-          cluster.cut(node, other);
+          cluster.disconnect(node, other);
         }
       }
-      case 10, 11 -> cluster.mendAll();
+      case 10, 11 -> cluster.reconnectAll();
       default -> {}
     }
   }
 
-  /** Ends all faults and waits until the offsets partitions have leaders. */
+  /** Removes all faults and waits until the offsets partitions have leaders. */
   void heal() {
     cluster.voters().stream().map(cluster::sim).forEach(SimNode::thaw);
     for (NodeId id : cluster.voters()) {
@@ -160,7 +164,7 @@ final class GroupCluster {
         start(id);
       }
     }
-    cluster.mendAll();
+    cluster.reconnectAll();
     cluster.runForMs(3_000);
     client.awaitServing();
     for (int index = 0; index < OFFSETS_PARTITIONS; index++) {
@@ -169,8 +173,8 @@ final class GroupCluster {
   }
 
   /**
-   * Kills the leaders of all offsets partitions, so that the coordinators move, and starts them
-   * again.
+   * Kills the leaders of all offsets partitions so that the coordinators move, and then restarts
+   * them.
    */
   void failOver() {
     for (int index = 0; index < OFFSETS_PARTITIONS; index++) {
@@ -185,27 +189,27 @@ final class GroupCluster {
 
   // ---- coordinators
 
-  /** The nodes that consider themselves the coordinator of this group. */
+  /** Returns the nodes that consider themselves the coordinator of the group. */
   List<SimNode> coordinators(String group) {
     return cluster.alive().stream()
         .filter(sim -> {
           GroupShards hosted = shards.get(sim.id());
           return hosted
               .coordinatorOf(group)
-              .filter(p -> hosted.here().contains(p.index()))
+              .filter(p -> hosted.localPartitions().contains(p.index()))
               .isPresent();
         })
         .toList();
   }
 
-  /** The nodes that consider themselves the leader of one offsets partition. */
+  /** Returns the nodes that consider themselves the leader of the given offsets partition. */
   List<SimNode> leaders(int index) {
     return cluster.alive().stream()
-        .filter(sim -> shards.get(sim.id()).here().contains(index))
+        .filter(sim -> shards.get(sim.id()).localPartitions().contains(index))
         .toList();
   }
 
-  /** The running nodes other than {@code node}. */
+  /** Returns the running nodes other than {@code node}. */
   List<SimNode> others(SimNode node) {
     return cluster.alive().stream().filter(sim -> !sim.id().equals(node.id())).toList();
   }
@@ -222,36 +226,39 @@ final class GroupCluster {
         .index();
   }
 
-  /** The log of an offsets partition on its leader, to read when the cluster is idle. */
+  /** Returns the leader's log of an offsets partition. Read it only while the cluster is idle. */
   LedPartition log(int index) {
     return Optional.ofNullable(led.get(client.awaitLeader(offsets(index))).get(index))
         .orElseThrow();
   }
 
-  /** Submits a command to the group's coordinator, and retries until it is answered. */
-  <A extends GroupAnswer> A ask(String group, GroupCommand<A> command) {
-    List<A> answers = new ArrayList<>();
-    for (int attempt = 0; attempt < 100 && answers.isEmpty(); attempt++) {
+  /**
+   * Submits a command to the group's coordinator and retries until the coordinator returns a
+   * result.
+   */
+  <A extends GroupResponse> A submit(String group, GroupCommand<A> command) {
+    List<A> responses = new ArrayList<>();
+    for (int attempt = 0; attempt < 100 && responses.isEmpty(); attempt++) {
       for (SimNode sim : coordinators(group)) {
-        if (answers.isEmpty()) {
+        if (responses.isEmpty()) {
           List<CoordinatorReply<A>> outcome = new ArrayList<>();
           at(sim).submit(group, command, sim.loop(), outcome::add);
           for (int i = 0; i < 100 && outcome.isEmpty(); i++) {
             cluster.runForMs(20);
           }
           if (outcome.size() != 1) {
-            throw new AssertionError("an answer, if only a refusal: " + outcome);
+            throw new AssertionError("expected exactly one reply, but got " + outcome);
           }
-          if (outcome.getFirst() instanceof CoordinatorReply.Answered<A>(A answer)) {
-            answers.add(answer);
+          if (outcome.getFirst() instanceof CoordinatorReply.Answered<A>(A response)) {
+            responses.add(response);
           }
         }
       }
       cluster.runForMs(50);
     }
-    if (answers.isEmpty()) {
-      throw new AssertionError("no answer in the end");
+    if (responses.isEmpty()) {
+      throw new AssertionError("no coordinator returned a result after all retries");
     }
-    return answers.getFirst();
+    return responses.getFirst();
   }
 }

@@ -6,9 +6,9 @@ import io.dure.base.TopicId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.coordinator.VerifiedTransaction;
 import io.dure.coordinator.ProducerRef;
-import io.dure.group.GroupAnswer.FetchedOffset;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupCommand.OffsetToCommit;
+import io.dure.group.GroupResponse.FetchedOffset;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A transaction marker that is sent twice ends only the transaction that it belongs to. */
+/**
+ * Verifies that a duplicate transaction marker completes only the transaction to which it belongs.
+ */
 class RepeatedMarkerTest {
   private static final String GROUP = "g";
   private static final long PRODUCER = 7;
@@ -31,7 +33,7 @@ class RepeatedMarkerTest {
 
   @Test
   void markerCommittedLateDoesNotEndTheNextTransaction() {
-    fetch(); // waits for the coordinator
+    fetch(); // wait for the coordinator
     commitInTransaction((short) 0, 10);
     appendCommitMarker((short) 1);
     cluster.runForMs(200);
@@ -55,8 +57,8 @@ class RepeatedMarkerTest {
   }
 
   private FetchedOffset fetch() {
-    var command = new GroupCommand.FetchOffsets(GROUP, OffsetReader.ANYONE, List.of(key));
-    return cluster.ask(GROUP, command).offsets().getFirst();
+    var command = new GroupCommand.FetchOffsets(GROUP, OffsetReader.NON_MEMBER, List.of(key));
+    return cluster.submit(GROUP, command).offsets().getFirst();
   }
 
   private void commitInTransaction(short epoch, long offset) {
@@ -65,7 +67,7 @@ class RepeatedMarkerTest {
     cluster.at(node).prepare(GROUP, PRODUCER, epoch, node.loop(), replies::add);
     cluster.runForMs(20);
     var prepared = (CoordinatorReply.Answered<Preparation>) replies.getFirst();
-    var guard = ((Preparation.ToConfirm) prepared.answer()).guard();
+    var guard = ((Preparation.NeedsVerification) prepared.response()).guard();
     var command =
         new GroupCommand.CommitInTransaction(
             GROUP,

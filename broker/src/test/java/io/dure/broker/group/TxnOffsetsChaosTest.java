@@ -7,7 +7,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Offsets committed in transactions stay correct whatever faults the coordinators suffer. */
+/** Verifies that offsets committed in transactions remain correct under coordinator failures. */
 class TxnOffsetsChaosTest {
 
   static LongStream seeds() {
@@ -16,7 +16,7 @@ class TxnOffsetsChaosTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void offsetsAreExactlyWhatTheLogsCommittedTransactionsSay(long seed) {
-    assertThat(TxnOffsetsSimulation.run(seed)).as("acknowledged").isPositive();
+  void offsetsMatchCommittedTransactionsInLog(long seed) {
+    assertThat(TxnOffsetsSimulation.run(seed)).as("acknowledged commits").isPositive();
   }
 }

@@ -5,11 +5,11 @@ import io.dure.broker.coordinator.CoordinatorHost;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.coordinator.VerifiedTransaction;
 import io.dure.coordinator.ProducerRef;
-import io.dure.group.GroupAnswer;
-import io.dure.group.GroupAnswer.FetchedOffset;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupCommand.OffsetToCommit;
 import io.dure.group.GroupRecord;
+import io.dure.group.GroupResponse;
+import io.dure.group.GroupResponse.FetchedOffset;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
@@ -34,19 +34,20 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Simulates producers that commit offsets in transactions, besides plain commits, while the group
- * coordinators die, freeze and move. The simulation itself is the transaction coordinator: it
- * decides the outcome, and sends markers until each is acknowledged, some of them twice.
+ * Simulates producers that commit offsets in transactions, mixed with non-transactional commits,
+ * while the group coordinators crash, freeze and move. The simulation acts as the transaction
+ * coordinator: it decides each outcome and sends the markers, some of them twice, until each is
+ * acknowledged.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A fetch returns an offset of a transaction only if the transaction was decided to commit.
+ *   <li>A fetch returns a transactional offset only if the decision was to commit the transaction.
  *   <li>A fetch that requires stable offsets returns no offset that an open transaction with an
  *       acknowledged commit may change.
- *   <li>In the end, and after another failover, the offsets of each group equal the last plain or
- *       committed record of each partition in the log.
- *   <li>No offset stays unstable for ever.
+ *   <li>At the end, and after another failover, each group's offsets match the last
+ *       non-transactional or committed record for each partition in the log.
+ *   <li>No offset remains unstable indefinitely.
  * </ul>
  */
 public final class TxnOffsetsSimulation {
@@ -65,15 +66,18 @@ public final class TxnOffsetsSimulation {
     ABORTED
   }
 
-  /** One transaction; {@code places} has the groups and partitions with an acknowledged commit. */
+  /**
+   * A transaction. {@code places} contains the group and partition pairs with an acknowledged
+   * commit.
+   */
   private static final class Txn {
     final Producer producer;
     final short epoch;
     final Set<Integer> parts = new HashSet<>();
     final Set<String> places = new HashSet<>();
     State state = State.OPEN;
-    int unanswered;
-    boolean spoilt;
+    int pendingRequests;
+    boolean failed;
 
     Txn(Producer producer, short epoch) {
       this.producer = producer;
@@ -104,8 +108,8 @@ public final class TxnOffsetsSimulation {
   private final List<Producer> producers = new ArrayList<>();
 
   /**
-   * The transaction of each committed offset, empty for a plain commit. Each offset value is used
-   * only once.
+   * The transaction that committed each offset, or empty for a non-transactional commit. Each
+   * offset value is used only once.
    */
   private final Map<Long, Optional<Txn>> committedBy = new HashMap<>();
 
@@ -120,19 +124,21 @@ public final class TxnOffsetsSimulation {
     }
   }
 
-  /** Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}. */
+  /**
+   * Runs a seed and throws if an invariant is violated. Used by {@link io.dure.sim.SabotageMain}.
+   */
   public static void check(long seed) {
     run(seed);
   }
 
-  /** Returns the number of acknowledged commits in transactions. */
+  /** Runs a seed and returns the number of acknowledged transactional commits. */
   static int run(long seed) {
     return new TxnOffsetsSimulation(seed).run();
   }
 
   private int run() {
     for (int step = 0; step < STEPS; step++) {
-      cluster.mischief();
+      cluster.injectRandomFault();
       act();
       cluster.runForMs(cluster.rng().below(50));
     }
@@ -140,9 +146,9 @@ public final class TxnOffsetsSimulation {
     runAll(later);
     endAll();
     cluster.runForMs(1_000);
-    assertOffsetsAreWhatTheLogSays();
+    assertOffsetsMatchLog();
     cluster.failOver();
-    assertOffsetsAreWhatTheLogSays();
+    assertOffsetsMatchLog();
     return acknowledgedInTxn;
   }
 
@@ -160,10 +166,10 @@ public final class TxnOffsetsSimulation {
         }
       }
       case 5 -> plainCommit();
-      case 6 -> fetch(OffsetReader.ANYONE);
+      case 6 -> fetch(OffsetReader.NON_MEMBER);
       case 7 -> fetch(OffsetReader.STABLE);
       case 8 -> runAll(later);
-      case 9 -> zombie(producer);
+      case 9 -> commitAsZombie(producer);
       default -> throw new AssertionError();
     }
     producers.forEach(p -> sendMarkers(p.txn));
@@ -179,7 +185,7 @@ public final class TxnOffsetsSimulation {
     return "g" + cluster.rng().below(GROUPS);
   }
 
-  private OffsetKey anyPlace() {
+  private OffsetKey anyOffsetKey() {
     return new OffsetKey("t", TopicId.ZERO, cluster.rng().below(PARTITIONS));
   }
 
@@ -203,20 +209,20 @@ public final class TxnOffsetsSimulation {
             -1,
             -1,
             true,
-            List.of(new OffsetToCommit(anyPlace(), fresh(Optional.empty()), -1, "")));
+            List.of(new OffsetToCommit(anyOffsetKey(), fresh(Optional.empty()), -1, "")));
     for (SimNode sim : cluster.coordinators(group)) {
       cluster.at(sim).submit(group, command, sim.loop(), _ -> {});
     }
   }
 
   /**
-   * Commits an offset in the three steps of the handler: prepare, confirm, decide. Faults may occur
+   * Commits an offset in the handler's three steps: prepare, confirm and decide. Faults may occur
    * between the steps.
    */
   private void commitInTxn(Txn txn) {
     String group = anyGroup();
     for (SimNode sim : cluster.coordinators(group)) {
-      txn.unanswered++;
+      txn.pendingRequests++;
       cluster
           .at(sim)
           .prepare(
@@ -229,25 +235,25 @@ public final class TxnOffsetsSimulation {
                   case CoordinatorReply.Answered<Preparation>(Preparation.Open _) ->
                       decide(sim, group, txn, VerificationGuard.NONE);
                   case CoordinatorReply.Answered<Preparation>(
-                          Preparation.ToConfirm(VerificationGuard guard)) -> {
+                          Preparation.NeedsVerification(VerificationGuard guard)) -> {
                     if (txn.isOpen()) {
                       txn.parts.add(cluster.indexOf(group));
-                      soonOrLater(() -> decide(sim, group, txn, guard));
+                      runNowOrDefer(() -> decide(sim, group, txn, guard));
                     } else {
-                      txn.unanswered--;
+                      txn.pendingRequests--;
                     }
                   }
                   case CoordinatorReply.Answered<Preparation> _,
                       CoordinatorReply.Unavailable<Preparation> _ -> {
-                    txn.unanswered--;
-                    txn.spoilt = true;
+                    txn.pendingRequests--;
+                    txn.failed = true;
                   }
                 }
               });
     }
   }
 
-  private void soonOrLater(Runnable task) {
+  private void runNowOrDefer(Runnable task) {
     if (cluster.rng().below(3) == 0) {
       later.add(task);
     } else {
@@ -256,7 +262,7 @@ public final class TxnOffsetsSimulation {
   }
 
   private void decide(SimNode sim, String group, Txn txn, VerificationGuard guard) {
-    OffsetKey key = anyPlace();
+    OffsetKey key = anyOffsetKey();
     var command =
         new GroupCommand.CommitInTransaction(
             group,
@@ -273,41 +279,41 @@ public final class TxnOffsetsSimulation {
             new VerifiedTransaction(txn.producer.id, txn.epoch, guard),
             sim.loop(),
             coordinatorReply -> {
-              txn.unanswered--;
+              txn.pendingRequests--;
               if (coordinatorReply
-                      instanceof CoordinatorReply.Answered<GroupAnswer.Committed>(var answer)
-                  && answer.errors().getFirst() == WireError.NONE) {
+                      instanceof CoordinatorReply.Answered<GroupResponse.Committed>(var response)
+                  && response.errors().getFirst() == WireError.NONE) {
                 acknowledgedInTxn++;
                 txn.places.add(place(group, key));
                 check(
                     txn.isOpen() || !txn.isDecidedToCommit(),
-                    "a commit was acknowledged after its transaction");
+                    "an offset commit was acknowledged after its transaction was committed");
               } else {
-                txn.spoilt = true;
+                txn.failed = true;
               }
             });
   }
 
-  /** A producer with an old epoch sends a commit that only the partition's own check can refuse. */
-  private void zombie(Producer producer) {
+  /** Sends a commit with an old producer epoch, which only the partition's own check can reject. */
+  private void commitAsZombie(Producer producer) {
     if (producer.epoch == 0) {
       return;
     }
-    var ghost = new Txn(producer, (short) (producer.epoch - 1));
-    ghost.state = State.ABORTED;
-    ghost.unanswered = 1;
+    var staleTxn = new Txn(producer, (short) (producer.epoch - 1));
+    staleTxn.state = State.ABORTED;
+    staleTxn.pendingRequests = 1;
     String group = anyGroup();
     for (SimNode sim : cluster.coordinators(group)) {
-      // The guard is as old as the log itself.
-      decide(sim, group, ghost, new VerificationGuard(-1, -1));
+      // This guard predates every record in the log.
+      decide(sim, group, staleTxn, new VerificationGuard(-1, -1));
     }
   }
 
   // ---- ending transactions
 
-  /** Decides the outcome; a producer commits only if all its requests were acknowledged. */
+  /** Decides the outcome. A producer commits only if all its requests were acknowledged. */
   private void decide(Txn txn) {
-    boolean whole = !txn.spoilt && txn.unanswered == 0 && !txn.places.isEmpty();
+    boolean whole = !txn.failed && txn.pendingRequests == 0 && !txn.places.isEmpty();
     txn.state = whole && cluster.rng().below(4) > 0 ? State.COMMITTING : State.ABORTING;
   }
 
@@ -360,7 +366,7 @@ public final class TxnOffsetsSimulation {
         sendMarkers(last);
         cluster.runForMs(100);
       }
-      check(producer.txn != last, "markers do not get through");
+      check(producer.txn != last, "transaction markers were not written");
     }
   }
 
@@ -368,11 +374,11 @@ public final class TxnOffsetsSimulation {
 
   private void fetch(OffsetReader reader) {
     String group = anyGroup();
-    OffsetKey key = anyPlace();
-    Set<Txn> mayMove = new HashSet<>();
+    OffsetKey key = anyOffsetKey();
+    Set<Txn> pendingTxns = new HashSet<>();
     for (Producer producer : producers) {
       if (producer.txn.isOpen() && producer.txn.places.contains(place(group, key))) {
-        mayMove.add(producer.txn);
+        pendingTxns.add(producer.txn);
       }
     }
     for (SimNode sim : cluster.coordinators(group)) {
@@ -384,55 +390,58 @@ public final class TxnOffsetsSimulation {
               sim.loop(),
               coordinatorReply -> {
                 if (coordinatorReply
-                    instanceof CoordinatorReply.Answered<GroupAnswer.Fetched>(var fetched)) {
-                  told(fetched.offsets().getFirst(), reader, mayMove);
+                    instanceof CoordinatorReply.Answered<GroupResponse.Fetched>(var fetched)) {
+                  observed(fetched.offsets().getFirst(), reader, pendingTxns);
                 }
               });
     }
   }
 
-  private void told(FetchedOffset fetched, OffsetReader reader, Set<Txn> mayMove) {
+  private void observed(FetchedOffset fetched, OffsetReader reader, Set<Txn> pendingTxns) {
     fetched
         .offset()
         .map(StoredOffset::offset)
         .ifPresent(offset -> {
           Optional<Txn> by = committedBy.getOrDefault(offset, Optional.empty());
-          check(committedBy.containsKey(offset), "offset " + offset + " comes from nowhere");
+          check(committedBy.containsKey(offset), "offset " + offset + " was never committed");
           check(
               by.isEmpty() || by.get().isDecidedToCommit(),
-              "offset " + offset + " is told, its transaction is " + by.map(t -> t.state));
+              "offset " + offset + " was returned, but its transaction is " + by.map(t -> t.state));
         });
-    boolean stillOpen = mayMove.stream().anyMatch(Txn::isOpen);
+    boolean stillOpen = pendingTxns.stream().anyMatch(Txn::isOpen);
     check(
         !reader.requireStable()
             || !stillOpen
             || fetched.error() == WireError.UNSTABLE_OFFSET_COMMIT,
-        "called stable, and an open transaction may move it");
+        "an offset was returned as stable although an open transaction may change it");
   }
 
-  private void assertOffsetsAreWhatTheLogSays() {
+  private void assertOffsetsMatchLog() {
     for (int g = 0; g < GROUPS; g++) {
       String group = "g" + g;
-      Map<Integer, Long> told = new TreeMap<>();
+      Map<Integer, Long> observed = new TreeMap<>();
       for (int partition = 0; partition < PARTITIONS; partition++) {
         var key = new OffsetKey("t", TopicId.ZERO, partition);
         FetchedOffset fetched =
             cluster
-                .ask(group, new GroupCommand.FetchOffsets(group, OffsetReader.STABLE, List.of(key)))
+                .submit(
+                    group, new GroupCommand.FetchOffsets(group, OffsetReader.STABLE, List.of(key)))
                 .offsets()
                 .getFirst();
-        check(fetched.error() == WireError.NONE, "unstable for ever: " + place(group, key));
-        told(fetched, OffsetReader.ANYONE, Set.of());
+        check(fetched.error() == WireError.NONE, "offset is still unstable: " + place(group, key));
+        observed(fetched, OffsetReader.NON_MEMBER, Set.of());
         if (fetched.offset().isPresent()) {
-          told.put(partition, fetched.offset().get().offset());
+          observed.put(partition, fetched.offset().get().offset());
         }
       }
       Map<Integer, Long> truth = read(cluster.log(cluster.indexOf(group)), group);
-      check(told.equals(truth), group + " is told " + told + ", its log says " + truth);
+      check(
+          observed.equals(truth),
+          group + " has offsets " + observed + ", but its log has " + truth);
     }
   }
 
-  /** The offset in the last plain or committed record of each partition. */
+  /** Returns the offset in the last non-transactional or committed record for each partition. */
   private static Map<Integer, Long> read(LedPartition log, String group) {
     List<LogRecord> records = new ArrayList<>();
     for (long at = log.startOffset(); at < log.endOffset(); ) {
@@ -471,9 +480,9 @@ public final class TxnOffsetsSimulation {
     return last;
   }
 
-  private static void check(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new AssertionError(otherwise);
+  private static void check(boolean condition, String message) {
+    if (!condition) {
+      throw new AssertionError(message);
     }
   }
 }

@@ -18,8 +18,8 @@ class ProduceSettingsTest {
   private static final TopicId ORDERS = new TopicId(new UUID(1, 1));
   private static final NodeId SELF = new NodeId(1);
 
-  private static ProduceSettings rules(Map<String, String> own) {
-    return ProduceSettings.of(TopicSettings.of(own));
+  private static ProduceSettings settings(Map<String, String> overrides) {
+    return ProduceSettings.of(TopicSettings.of(overrides));
   }
 
   private static ClusterImage withOrders() {
@@ -27,67 +27,67 @@ class ProduceSettingsTest {
         List.of(new MetadataRecord.TopicCreated(ORDERS, "orders", false)), 1);
   }
 
-  private static ProduceSettings held(ProduceSettingsCache held, ClusterImage image) {
-    return held.of(image.topic(ORDERS).orElseThrow(), image);
+  private static ProduceSettings cached(ProduceSettingsCache cached, ClusterImage image) {
+    return cached.of(image.topic(ORDERS).orElseThrow(), image);
   }
 
   @Test
-  void timestampsAreMeasuredFromNow() {
+  void timestampLimitsAreRelativeToCurrentTime() {
     ProduceSettings some =
-        rules(
+        settings(
             Map.of(
                 "message.timestamp.before.max.ms", "10",
                 "message.timestamp.after.max.ms", "20"));
     assertThat(some.limits(1_000))
         .isEqualTo(new BatchValidator.Limits(some.maxBatchBytes(), 990, 1_020));
-    assertThat(some.times()).isTrue();
-    assertThat(rules(Map.of()).times()).isFalse();
+    assertThat(some.checksAllTimestamps()).isTrue();
+    assertThat(settings(Map.of()).checksAllTimestamps()).isFalse();
   }
 
   @Test
-  void aLimitBeyondAllTimeIsNone() {
-    ProduceSettings all = rules(Map.of("message.timestamp.after.max.ms", "" + Long.MAX_VALUE));
+  void maximumTimestampLimitDoesNotOverflow() {
+    ProduceSettings all = settings(Map.of("message.timestamp.after.max.ms", "" + Long.MAX_VALUE));
     assertThat(all.limits(1_000).latestMs()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
-  void timesOfRecordsDoNotCountWhereTheyAreStampedHere() {
+  void logAppendTimeDisablesTimestampLimits() {
     ProduceSettings stamped =
-        rules(
+        settings(
             Map.of(
                 "message.timestamp.type", "LogAppendTime",
                 "message.timestamp.before.max.ms", "10"));
-    assertThat(stamped.times()).isFalse();
+    assertThat(stamped.checksAllTimestamps()).isFalse();
     assertThat(stamped.limits(1_000).earliestMs()).isEqualTo(Long.MIN_VALUE);
     assertThat(stamped.limits(1_000).latestMs()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
-  void rulesAreReadOncePerImage() {
-    var held = new ProduceSettingsCache(SELF, Map.of());
+  void settingsAreCachedPerImage() {
+    var cached = new ProduceSettingsCache(SELF, Map.of());
     ClusterImage image = withOrders();
-    assertThat(held(held, image)).isSameAs(held(held, image));
+    assertThat(cached(cached, image)).isSameAs(cached(cached, image));
   }
 
   @Test
-  void whatIsSetForTheTopicOrTheBrokersHoldsFromTheNextImageOn() {
-    var held = new ProduceSettingsCache(SELF, Map.of("message.max.bytes", "7000"));
+  void topicAndBrokerOverridesApplyFromNextImage() {
+    var cached = new ProduceSettingsCache(SELF, Map.of("message.max.bytes", "7000"));
     ClusterImage before = withOrders();
-    assertThat(held(held, before).maxBatchBytes()).isEqualTo(7_000);
+    assertThat(cached(cached, before).maxBatchBytes()).isEqualTo(7_000);
     ClusterImage ofBrokers =
         before.apply(
             List.of(
                 new MetadataRecord.ConfigChanged(
                     ConfigResource.ALL_BROKERS, "message.max.bytes", Optional.of("6000"))),
             2);
-    assertThat(held(held, ofBrokers).maxBatchBytes()).isEqualTo(6_000);
+    assertThat(cached(cached, ofBrokers).maxBatchBytes()).isEqualTo(6_000);
     ClusterImage ofTopic =
         ofBrokers.apply(
             List.of(
                 new MetadataRecord.TopicConfigured(
                     ORDERS, "max.message.bytes", Optional.of("5000"))),
             3);
-    assertThat(held(held, ofTopic).maxBatchBytes()).isEqualTo(5_000);
-    assertThat(held(held, before).maxBatchBytes()).isEqualTo(7_000);
+    assertThat(cached(cached, ofTopic).maxBatchBytes()).isEqualTo(5_000);
+    assertThat(cached(cached, before).maxBatchBytes()).isEqualTo(7_000);
   }
 }

@@ -16,7 +16,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks and conversions of single records according to the topic's settings. */
+/**
+ * Tests the validation and conversion of individual records according to the topic configuration.
+ */
 class RecordValidatorTest {
   private static final BatchValidator.Limits LIMITS =
       new BatchValidator.Limits(1_000_000, 0, 9_000);
@@ -32,13 +34,13 @@ class RecordValidatorTest {
         .build();
   }
 
-  private static RecordValidator.Outcome apply(ByteBuffer batch, Map<String, String> own) {
+  private static RecordValidator.Outcome apply(ByteBuffer batch, Map<String, String> overrides) {
     return RecordValidator.apply(
-        batch, ProduceSettings.of(TopicSettings.of(own)), LIMITS, "orders", 0);
+        batch, ProduceSettings.of(TopicSettings.of(overrides)), LIMITS, "orders", 0);
   }
 
   @Test
-  void plainTopicsTakeBatchesAsTheyAre() {
+  void defaultTopicAcceptsBatchUnchanged() {
     ByteBuffer batch = batch();
     assertThat(apply(batch, Map.of()).batch()).isSameAs(batch);
   }
@@ -54,21 +56,21 @@ class RecordValidatorTest {
       builder.add(Optional.empty(), Optional.of(bytes("v")), 10_000);
     }
 
-    RecordValidator.Refusal refusal =
-        apply(builder.build(), Map.of(key, value)).refusal().orElseThrow();
+    RecordValidator.Rejection rejection =
+        apply(builder.build(), Map.of(key, value)).rejection().orElseThrow();
 
-    assertThat(refusal.records()).hasSize(100);
-    assertThat(refusal.records().getLast().index()).isEqualTo(99);
-    assertThat(refusal.reason()).contains(reason);
+    assertThat(rejection.records()).hasSize(100);
+    assertThat(rejection.records().getLast().index()).isEqualTo(99);
+    assertThat(rejection.reason()).contains(reason);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"compact", "compact,delete"})
-  void compactedTopicsNameTheRecordsWithoutKeys(String policy) {
-    RecordValidator.Refusal refusal =
-        apply(batch(), Map.of("cleanup.policy", policy)).refusal().orElseThrow();
-    assertThat(refusal.error()).isEqualTo(WireError.INVALID_RECORD);
-    assertThat(refusal.records())
+  void compactedTopicReportsRecordsWithoutKey(String policy) {
+    RecordValidator.Rejection rejection =
+        apply(batch(), Map.of("cleanup.policy", policy)).rejection().orElseThrow();
+    assertThat(rejection.error()).isEqualTo(WireError.INVALID_RECORD);
+    assertThat(rejection.records())
         .containsExactly(
             new RecordValidator.RecordError(
                 1,
@@ -77,14 +79,14 @@ class RecordValidatorTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd"})
-  void keysAreLookedForInCompressedBatchesToo(String codec) {
+  void keysAreValidatedInCompressedBatches(String codec) {
     ByteBuffer packed = apply(batch(), Map.of("compression.type", codec)).batch();
-    assertThat(apply(packed, Map.of("cleanup.policy", "compact")).refusal()).isPresent();
+    assertThat(apply(packed, Map.of("cleanup.policy", "compact")).rejection()).isPresent();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd"})
-  void anotherCompressionKeepsRecordsAndProducer(String codec) {
+  void recompressionPreservesRecordsAndProducerState(String codec) {
     ByteBuffer batch = batch();
     batch.putLong(43, 7).putShort(51, (short) 3).putInt(53, 11);
     ByteBuffer packed = apply(batch, Map.of("compression.type", codec)).batch();
@@ -101,7 +103,8 @@ class RecordValidatorTest {
     "lz4, compression.lz4.level, 1, 17",
     "zstd, compression.zstd.level, -50, 19"
   })
-  void aHigherLevelPacksTighter(String codec, String key, String low, String high) {
+  void higherCompressionLevelProducesSmallerBatch(
+      String codec, String key, String low, String high) {
     var builder = new BatchBuilder();
     for (int i = 0; i < 300; i++) {
       builder.add(Optional.of(bytes("key " + i * 7919 % 311)), Optional.of(bytes("v" + i * i)), i);
@@ -115,15 +118,15 @@ class RecordValidatorTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("io.dure.log.format.HostileBatches#all")
-  void recordsThatCannotBeUnpackedInBoundedMemoryAreRefused(String what, ByteBuffer hostile) {
-    assertThat(apply(hostile, Map.of("compression.type", "uncompressed")).refusal())
+  void batchThatCannotBeDecompressedInBoundedMemoryIsRejected(String what, ByteBuffer hostile) {
+    assertThat(apply(hostile, Map.of("compression.type", "uncompressed")).rejection())
         .as(what)
         .isPresent();
   }
 
   @Test
-  void recordsThatAreTooOldAreNamed() {
-    RecordValidator.Refusal refusal =
+  void recordsWithTooOldTimestampAreReported() {
+    RecordValidator.Rejection rejection =
         RecordValidator.apply(
                 batch(),
                 ProduceSettings.of(
@@ -131,34 +134,35 @@ class RecordValidatorTest {
                 new BatchValidator.Limits(1_000_000, 1_000, 9_000),
                 "orders",
                 0)
-            .refusal()
+            .rejection()
             .orElseThrow();
-    assertThat(refusal.error()).isEqualTo(WireError.INVALID_TIMESTAMP);
-    assertThat(refusal.records()).extracting(RecordValidator.RecordError::index).containsExactly(1);
+    assertThat(rejection.error()).isEqualTo(WireError.INVALID_TIMESTAMP);
+    assertThat(rejection.records())
+        .extracting(RecordValidator.RecordError::index)
+        .containsExactly(1);
   }
 
   @Test
-  void whatUnpacksToTooMuchIsRefused() {
+  void batchOverMaxDecompressedSizeIsRejected() {
     ByteBuffer packed = apply(batch(), Map.of("compression.type", "zstd")).batch();
     RecordValidator.Outcome outcome =
         apply(packed, Map.of("cleanup.policy", "compact", "max.decompressed.message.bytes", "100"));
-    assertThat(outcome.refusal().orElseThrow().error()).isEqualTo(WireError.INVALID_RECORD);
+    assertThat(outcome.rejection().orElseThrow().error()).isEqualTo(WireError.INVALID_RECORD);
   }
 
   /**
-   * Some clients write a largest timestamp that is too small; one that is too large is accepted,
-   * too.
+   * Some clients write a max timestamp that is too small. A value that is too large is also
+   * accepted.
    */
   @ParameterizedTest
   @CsvSource({"zstd, -1", "gzip, 1999", "lz4, 10000"})
-  void theLargestTimestampOfCompressedBatchesIsCorrectedWhereItCannotBeRight(
-      String codec, long toldMs) {
+  void invalidMaxTimestampOfCompressedBatchIsCorrected(String codec, long declaredMs) {
     ByteBuffer packed = apply(batch(), Map.of("compression.type", codec)).batch();
-    packed.putLong(35, toldMs);
+    packed.putLong(35, declaredMs);
 
     RecordValidator.Outcome outcome = apply(packed, Map.of());
 
-    assertThat(outcome.refusal()).isEmpty();
+    assertThat(outcome.rejection()).isEmpty();
     assertThat(outcome.batch().getLong(35)).isEqualTo(2_000);
   }
 }

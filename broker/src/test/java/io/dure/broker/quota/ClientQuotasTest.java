@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Whom quotas limit, and how long clients have to wait. */
+/** Tests which clients a quota applies to and how long they are throttled. */
 class ClientQuotasTest {
   private static final Optional<String> ANY = Optional.empty();
   private static final Optional<String> ANN = Optional.of("ann");
@@ -28,13 +28,13 @@ class ClientQuotasTest {
 
   private final class Signals implements ConnectionSignals {
     @Override
-    public void whenEnded(String name, Runnable then) {}
+    public void whenClosed(String name, Runnable then) {}
 
     @Override
     public void whenAwaited(Runnable then) {}
 
     @Override
-    public void leave() {}
+    public void closeAfterResponses() {}
 
     @Override
     public long pause(long ms) {
@@ -63,7 +63,7 @@ class ClientQuotasTest {
   }
 
   @Test
-  void theMostSpecificQuotaAppliesInKafkasOrder() {
+  void mostSpecificQuotaAppliesWithKafkaPrecedence() {
     List<Map<Kind, Optional<String>>> order =
         List.of(
             both(ANN, LOADER),
@@ -84,13 +84,13 @@ class ClientQuotasTest {
   }
 
   @Test
-  void withoutQuotasNothingIsCounted() {
+  void usageIsNotTrackedWithoutQuotas() {
     assertThat(of("ann", "loader", 1)).isSameAs(Allowance.UNLIMITED);
     assertThat(cluster.loop.timers()).isZero();
   }
 
   @Test
-  void whoSendsTooMuchHasToWaitAndNobodyElse() {
+  void onlyUserOverQuotaIsThrottled() {
     set(QuotaKind.PRODUCE, Map.of(Kind.USER, ANN), 100);
 
     assertThat(produce("ann", "a", 1_000)).isZero();
@@ -100,15 +100,15 @@ class ClientQuotasTest {
     assertThat(quotas.throttleTimes().all())
         .containsExactly(new ThrottleTimes.Throttled(QuotaKind.PRODUCE, "user ann", 5_000));
 
-    cluster.loop.pass(5_000);
+    cluster.loop.advance(5_000);
     assertThat(produce("ann", "a", 0)).isZero();
   }
 
   @Test
-  void recentWaitsTellTheQuotaAndAreForgottenAfterTenMinutes() {
+  void recentThrottlesReportQuotaAndExpireAfterTenMinutes() {
     set(QuotaKind.PRODUCE, Map.of(Kind.CLIENT_ID, ANY), 100);
     produce("ann", "an id", 1_600);
-    cluster.loop.pass(7_000);
+    cluster.loop.advance(7_000);
 
     assertThat(quotas.recentWaits())
         .containsExactly(
@@ -120,12 +120,12 @@ class ClientQuotasTest {
                 5_000,
                 2_000));
 
-    cluster.loop.pass(11 * 60_000);
+    cluster.loop.advance(11 * 60_000);
     assertThat(quotas.recentWaits()).isEmpty();
   }
 
   @Test
-  void aQuotaForEveryClientIdIsNotShared() {
+  void defaultClientIdQuotaAppliesPerClientId() {
     set(QuotaKind.PRODUCE, Map.of(Kind.CLIENT_ID, ANY), 100);
 
     assertThat(produce("ann", "a", 1_000)).isZero();
@@ -134,33 +134,33 @@ class ClientQuotasTest {
   }
 
   @Test
-  void theResponseTellsOnlyWhatIsLeftOfTheWait() {
+  void responseReportsRemainingThrottleTime() {
     set(QuotaKind.PRODUCE, Map.of(Kind.USER, ANN), 100);
     Allowance allowance = of("ann", "a", 2_100);
     allowance.countProduce();
 
-    cluster.loop.pass(4_000);
+    cluster.loop.advance(4_000);
     assertThat(allowance.waitMs()).isEqualTo(6_000);
-    cluster.loop.pass(7_000);
+    cluster.loop.advance(7_000);
     assertThat(allowance.waitMs()).isZero();
   }
 
-  /** Otherwise a batch that is larger than the quota of a window could never be read. */
+  /** Otherwise a batch that is larger than the quota for one window could never be read. */
   @Test
-  void aFetchMayGoBeyondTheQuotaOnceAndTheNextOneGetsNothing() {
+  void fetchMayExceedQuotaOnceAndNextFetchIsThrottled() {
     set(QuotaKind.FETCH, Map.of(Kind.USER, ANN), 100);
 
     Allowance first = of("ann", "a", 1);
-    assertThat(first.takeFetch(3_100)).isTrue();
+    assertThat(first.tryCountFetch(3_100)).isTrue();
     assertThat(first.waitMs()).isEqualTo(20_000);
     Allowance onAnotherConnection = of("ann", "a", 1);
-    assertThat(onAnotherConnection.takeFetch(1)).isFalse();
+    assertThat(onAnotherConnection.tryCountFetch(1)).isFalse();
     assertThat(onAnotherConnection.waitMs()).isEqualTo(20_000);
-    assertThat(of("ann", "a", 1).takeFetch(0)).isTrue();
+    assertThat(of("ann", "a", 1).tryCountFetch(0)).isTrue();
   }
 
   @Test
-  void aChangedQuotaAppliesToTheNextRequest() {
+  void changedQuotaAppliesToNextRequest() {
     set(QuotaKind.PRODUCE, Map.of(Kind.USER, ANN), 100);
     assertThat(produce("ann", "a", 2_100)).isEqualTo(10_000);
 
@@ -169,7 +169,7 @@ class ClientQuotasTest {
   }
 
   @Test
-  void connectionsWaitForTheirTurnButNotForLong() throws Exception {
+  void connectionThrottleTimeIsBounded() throws Exception {
     InetAddress address = InetAddress.ofLiteral("10.0.0.7");
     set(QuotaKind.CONNECTIONS, Map.of(Kind.IP, Optional.of("10.0.0.7")), 2);
     set(QuotaKind.CONNECTIONS, Map.of(Kind.IP, ANY), 1_000);
@@ -183,7 +183,7 @@ class ClientQuotasTest {
     for (int i = 0; i < 100; i++) {
       assertThat(quotas.connectionWaitMs(address)).isLessThanOrEqualTo(30_000);
     }
-    cluster.loop.pass(30_000);
+    cluster.loop.advance(30_000);
     assertThat(quotas.connectionWaitMs(address)).isEqualTo(500);
   }
 }

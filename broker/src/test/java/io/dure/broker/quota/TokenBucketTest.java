@@ -13,7 +13,7 @@ class TokenBucketTest {
   private static final double QUOTA = 5;
 
   @Test
-  void clientsWaitAsLongAsWithKafkasTokenBucket() {
+  void throttleTimeMatchesKafkaTokenBucket() {
     var random = new Random(1);
     var config =
         new MetricConfig()
@@ -38,7 +38,7 @@ class TokenBucketTest {
   }
 
   @Test
-  void whoWaitsAsLongAsToldMayGoOnAndUsesItsQuotaOnAverage() {
+  void clientHonoringThrottleTimeAveragesItsQuota() {
     TokenBucket bucket = TokenBucket.full(QuotaWindow.DEFAULT);
     long startMs = 1_000_000;
     long nowMs = startMs;
@@ -53,7 +53,7 @@ class TokenBucketTest {
   }
 
   @Test
-  void itIsFullWhenTheQuotaHasAllowedEverythingThatWasUsed() {
+  void bucketIsFullAfterUsedTokensAreRefilled() {
     TokenBucket bucket = TokenBucket.full(QuotaWindow.DEFAULT).take(10, 2, 1_000);
 
     assertThat(bucket.isFull(5_999)).isFalse();

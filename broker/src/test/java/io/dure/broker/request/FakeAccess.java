@@ -7,47 +7,47 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Allows exactly the given rights. None implies another, as ALTER implies DESCRIBE in access lists:
- * so a test shows which right a handler asks for.
+ * Allows exactly the given permissions. Unlike with ACLs, where ALTER implies DESCRIBE, no
+ * permission implies another, so a test shows exactly which permission a handler checks.
  */
 public final class FakeAccess implements Access {
-  private final Set<Right> rights;
-  private final List<Right> denials = new ArrayList<>();
+  private final Set<ResourcePermission> permissions;
+  private final List<ResourcePermission> denials = new ArrayList<>();
 
-  private FakeAccess(Set<Right> rights) {
-    this.rights = Set.copyOf(rights);
+  private FakeAccess(Set<ResourcePermission> permissions) {
+    this.permissions = Set.copyOf(permissions);
   }
 
-  public static FakeAccess of(Right... rights) {
-    return new FakeAccess(Set.of(rights));
+  public static FakeAccess of(ResourcePermission... permissions) {
+    return new FakeAccess(Set.of(permissions));
   }
 
-  public static FakeAccess of(Set<Right> rights) {
-    return new FakeAccess(rights);
+  public static FakeAccess of(Set<ResourcePermission> permissions) {
+    return new FakeAccess(permissions);
   }
 
-  /** The denials that an administrator would find in the log, in their order. */
-  public List<Right> denials() {
+  /** Returns the denials that would appear in the authorizer log, in order. */
+  public List<ResourcePermission> denials() {
     return List.copyOf(denials);
   }
 
   @Override
   public boolean allows(AclOperation operation, ResourceType type, String name) {
-    boolean allowed = shows(operation, type, name);
+    boolean allowed = allowsQuietly(operation, type, name);
     if (!allowed) {
-      denials.add(new Right(operation, type, name));
+      denials.add(new ResourcePermission(operation, type, name));
     }
     return allowed;
   }
 
   @Override
-  public boolean shows(AclOperation operation, ResourceType type, String name) {
-    return rights.contains(new Right(operation, type, name));
+  public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {
+    return permissions.contains(new ResourcePermission(operation, type, name));
   }
 
   @Override
   public boolean allowsOnAny(AclOperation operation, ResourceType type) {
-    return rights.stream()
+    return permissions.stream()
         .anyMatch(right -> right.operation() == operation && right.type() == type);
   }
 }

@@ -3,7 +3,7 @@ package io.dure.broker.request;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Two loggers whose levels are only recorded. */
+/** Two loggers whose levels are recorded but have no effect. */
 public final class FakeLoggers implements Loggers {
   public final Map<String, String> levels =
       new TreeMap<>(Map.of("root", "WARN", "io.dure", "INFO"));

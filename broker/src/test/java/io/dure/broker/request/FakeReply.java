@@ -8,12 +8,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.SendBuilder;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** Records one response, and checks that it can be serialized in the request's version. */
+/** Records one response and checks that it can be serialized in the request's version. */
 public final class FakeReply<R extends ApiMessage> implements Reply<R> {
   private final ApiKeys api;
   private final short version;
   private Optional<R> answer = Optional.empty();
-  private Optional<String> hungUp = Optional.empty();
+  private Optional<String> closeReason = Optional.empty();
   private boolean silent;
 
   public FakeReply(ApiKeys api, int version) {
@@ -30,35 +30,37 @@ public final class FakeReply<R extends ApiMessage> implements Reply<R> {
   }
 
   @Override
-  public void silence() {
+  public void completeWithoutResponse() {
     assertOpen();
     silent = true;
   }
 
   @Override
-  public void hangUp(String reason) {
+  public void closeConnection(String reason) {
     assertOpen();
-    hungUp = Optional.of(reason);
+    closeReason = Optional.of(reason);
   }
 
   private void assertOpen() {
-    assertThat(answer.isPresent() || silent || hungUp.isPresent()).as("answered twice").isFalse();
+    assertThat(answer.isPresent() || silent || closeReason.isPresent())
+        .as("reply was already completed")
+        .isFalse();
   }
 
   public R get() {
-    assertThat(answer).as("no answer yet").isPresent();
+    assertThat(answer).as("response").isPresent();
     return answer.get();
   }
 
   public boolean isOpen() {
-    return answer.isEmpty() && !silent && hungUp.isEmpty();
+    return answer.isEmpty() && !silent && closeReason.isEmpty();
   }
 
   public boolean isSilent() {
     return silent;
   }
 
-  public Optional<String> hungUp() {
-    return hungUp;
+  public Optional<String> closeReason() {
+    return closeReason;
   }
 }

@@ -1,6 +1,6 @@
 package io.dure.broker.request;
 
-/** A data folder on a file system of a thousand bytes. */
+/** A data directory on a file system of 1,000 bytes. */
 public record FakeVolume() implements DataVolume {
   @Override
   public String path() {

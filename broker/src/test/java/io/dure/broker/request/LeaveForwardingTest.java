@@ -29,8 +29,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
 /**
- * Broker 1 gets the request of a leaving member; broker 2 coordinates the group, if any broker
- * does.
+ * Tests the forwarding of leave requests. Broker 1 receives the member's request, and broker 2 is
+ * the group's coordinator if there is one.
  */
 class LeaveForwardingTest {
   private static final NodeId COORDINATOR = new NodeId(2);
@@ -43,7 +43,7 @@ class LeaveForwardingTest {
           GroupSettings.DEFAULTS,
           new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
           clock());
-  private final Queue<WireError> answers = new ArrayDeque<>();
+  private final Queue<WireError> coordinatorErrors = new ArrayDeque<>();
 
   private Clock clock() {
     return new Clock() {
@@ -59,14 +59,15 @@ class LeaveForwardingTest {
     };
   }
 
-  private void answer(ByteBuffer request, Consumer<Optional<ByteBuffer>> answer) {
-    ForwardedRequestCodec.Asked asked = ForwardedRequestCodec.asked(request.duplicate());
-    short error = answers.remove().code();
+  private void respond(ByteBuffer request, Consumer<Optional<ByteBuffer>> respond) {
+    ForwardedRequestCodec.DecodedRequest asked =
+        ForwardedRequestCodec.decodeRequest(request.duplicate());
+    short error = coordinatorErrors.remove().code();
     var body =
         asked.api() == ApiKeys.LEAVE_GROUP
             ? new LeaveGroupResponseData().setErrorCode(error)
             : new ConsumerGroupHeartbeatResponseData().setErrorCode(error);
-    answer.accept(Optional.of(ForwardedRequestCodec.response(body, asked.version())));
+    respond.accept(Optional.of(ForwardedRequestCodec.response(body, asked.version())));
   }
 
   private FakeReply<LeaveGroupResponseData> leave(RequestContext context) {
@@ -80,7 +81,7 @@ class LeaveForwardingTest {
     return reply;
   }
 
-  private FakeReply<ConsumerGroupHeartbeatResponseData> beat(int epoch) {
+  private FakeReply<ConsumerGroupHeartbeatResponseData> consumerHeartbeat(int epoch) {
     var reply =
         new FakeReply<ConsumerGroupHeartbeatResponseData>(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1);
     var handler = new ConsumerGroupHeartbeatHandler(cluster, groups, new FakeRng());
@@ -94,65 +95,66 @@ class LeaveForwardingTest {
     return reply;
   }
 
-  private void coordinated() {
+  private void startCoordinator() {
     cluster.topic(InternalTopics.OFFSETS, 2);
-    cluster.nodes.put(COORDINATOR, this::answer);
+    cluster.nodes.put(COORDINATOR, this::respond);
   }
 
   @Test
-  void aLeaveIsTakenToTheCoordinatorAndAgainWhileThatIsNotReady() {
-    coordinated();
-    answers.addAll(List.of(WireError.COORDINATOR_LOAD_IN_PROGRESS, WireError.NONE));
+  void leaveIsForwardedAndRetriedWhileCoordinatorIsLoading() {
+    startCoordinator();
+    coordinatorErrors.addAll(List.of(WireError.COORDINATOR_LOAD_IN_PROGRESS, WireError.NONE));
 
     FakeReply<LeaveGroupResponseData> reply = leave(cluster.request(5));
     assertThat(reply.isOpen()).isTrue();
-    cluster.loop.pass(1_000);
+    cluster.loop.advance(1_000);
 
     assertThat(reply.get().errorCode()).isZero();
-    assertThat(cluster.askedOfNodes.get(COORDINATOR)).hasSize(2);
+    assertThat(cluster.sentToNodes.get(COORDINATOR)).hasSize(2);
   }
 
   @Test
-  void soIsTheLastHeartbeatOfAConsumerAndNoOther() {
-    coordinated();
-    answers.add(WireError.UNKNOWN_MEMBER_ID);
+  void onlyLeavingConsumerHeartbeatIsForwarded() {
+    startCoordinator();
+    coordinatorErrors.add(WireError.UNKNOWN_MEMBER_ID);
 
-    FakeReply<ConsumerGroupHeartbeatResponseData> last = beat(-1);
-    FakeReply<ConsumerGroupHeartbeatResponseData> another = beat(3);
-    cluster.loop.pass(1_000);
+    FakeReply<ConsumerGroupHeartbeatResponseData> last = consumerHeartbeat(-1);
+    FakeReply<ConsumerGroupHeartbeatResponseData> another = consumerHeartbeat(3);
+    cluster.loop.advance(1_000);
 
     assertThat(last.get().errorCode()).isEqualTo(WireError.UNKNOWN_MEMBER_ID.code());
     assertThat(another.get().errorCode()).isEqualTo(WireError.NOT_COORDINATOR.code());
   }
 
   @Test
-  void whoMayNotReadTheGroupIsRefusedHere() {
-    coordinated();
+  void unauthorizedLeaveIsDeniedWithoutForwarding() {
+    startCoordinator();
     cluster.access = FakeAccess.of();
 
     assertThat(leave(cluster.request(5)).get().errorCode())
         .isEqualTo(WireError.GROUP_AUTHORIZATION_FAILED.code());
-    assertThat(beat(-1).get().errorCode()).isEqualTo(WireError.GROUP_AUTHORIZATION_FAILED.code());
-    assertThat(cluster.askedOfNodes).isEmpty();
+    assertThat(consumerHeartbeat(-1).get().errorCode())
+        .isEqualTo(WireError.GROUP_AUTHORIZATION_FAILED.code());
+    assertThat(cluster.sentToNodes).isEmpty();
   }
 
   @Test
-  void whereNobodyIsReadyInTimeTheClientIsToldSo() {
-    coordinated();
+  void forwardingTimeoutReturnsNotCoordinator() {
+    startCoordinator();
     cluster.nodes.clear();
 
     FakeReply<LeaveGroupResponseData> reply = leave(cluster.request(5));
-    cluster.loop.pass(4_000);
+    cluster.loop.advance(4_000);
     assertThat(reply.isOpen()).isTrue();
-    cluster.loop.pass(2_000);
+    cluster.loop.advance(2_000);
 
     assertThat(reply.get().errorCode()).isEqualTo(WireError.NOT_COORDINATOR.code());
   }
 
   @Test
-  void withoutGroupsOrForAnotherNodeTheAnswerComesAtOnce() {
+  void leaveWithoutOffsetsTopicOrFromBrokerCompletesImmediately() {
     assertThat(leave(cluster.request(5)).isOpen()).isFalse();
-    coordinated();
+    startCoordinator();
     assertThat(leave(RequestContext.ofNode((short) 5, cluster.loop)).isOpen()).isFalse();
   }
 }

@@ -32,15 +32,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MetadataHandlerTest {
-  /** Apache Kafka's answers without an authorizer. */
-  private static final int ALL_OF_A_CLUSTER = 8096;
+  /** The authorized operations that Apache Kafka returns without an authorizer. */
+  private static final int ALL_CLUSTER_OPERATIONS = 8096;
 
-  private static final int ALL_OF_A_TOPIC = 3576;
+  private static final int ALL_TOPIC_OPERATIONS = 3576;
 
   private final FakeCluster cluster = new FakeCluster();
   private BrokerSettings settings = BrokerSettings.DEFAULT;
 
-  private FakeReply<MetadataResponseData> ask(MetadataRequestData request, int version) {
+  private FakeReply<MetadataResponseData> send(MetadataRequestData request, int version) {
     var reply = new FakeReply<MetadataResponseData>(ApiKeys.METADATA, version);
     var creation = new TopicCreation(cluster, settings, new FakeRng());
     new MetadataHandler(cluster, creation, settings)
@@ -64,10 +64,10 @@ class MetadataHandlerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13})
-  void tellsBrokersLeadersAndReplicasInEveryVersion(int version) {
+  void returnsBrokersLeadersAndReplicasInEveryVersion(int version) {
     TopicId id = cluster.topic("t", 2);
 
-    MetadataResponseData response = ask(named("t"), version).get();
+    MetadataResponseData response = send(named("t"), version).get();
 
     assertThat(response.brokers()).hasSize(3);
     assertThat(response.brokers().find(3).port()).isEqualTo(9093);
@@ -82,22 +82,22 @@ class MetadataHandlerTest {
   }
 
   @Test
-  void anEmptyListAsksForAllTopicsOnlyInVersionZero() {
+  void emptyTopicListMeansAllTopicsOnlyInVersionZero() {
     cluster.topic("a", 1);
     cluster.topic("b", 1);
 
-    assertThat(ask(named(), 0).get().topics()).hasSize(2);
-    assertThat(ask(named(), 1).get().topics()).isEmpty();
-    assertThat(ask(new MetadataRequestData().setTopics(null), 1).get().topics()).hasSize(2);
+    assertThat(send(named(), 0).get().topics()).hasSize(2);
+    assertThat(send(named(), 1).get().topics()).isEmpty();
+    assertThat(send(new MetadataRequestData().setTopics(null), 1).get().topics()).hasSize(2);
   }
 
   @Test
-  void aPartitionWithoutALeaderSaysSo() {
+  void leaderlessPartitionReturnsLeaderNotAvailable() {
     TopicId id = cluster.topic("t", 1);
-    cluster.die(1);
+    cluster.fence(1);
     cluster.write(new MetadataRecord.LeaderLost(new PartitionId(id, 0), 5));
 
-    MetadataResponseData response = ask(named("t"), 13).get();
+    MetadataResponseData response = send(named("t"), 13).get();
 
     MetadataResponsePartition partition = only(response).partitions().getFirst();
     assertThat(partition.errorCode()).isEqualTo(WireError.LEADER_NOT_AVAILABLE.code());
@@ -108,19 +108,19 @@ class MetadataHandlerTest {
   }
 
   @Test
-  void versionZeroHearsOnlyOfLiveReplicas() {
+  void versionZeroReturnsOnlyLiveReplicas() {
     cluster.topic("t", 1);
-    cluster.die(3);
+    cluster.fence(3);
 
-    MetadataResponsePartition partition = only(ask(named("t"), 0).get()).partitions().getFirst();
+    MetadataResponsePartition partition = only(send(named("t"), 0).get()).partitions().getFirst();
 
     assertThat(partition.replicaNodes()).containsExactly(1, 2);
     assertThat(partition.errorCode()).isEqualTo(WireError.REPLICA_NOT_AVAILABLE.code());
   }
 
   @Test
-  void unknownAndImpossibleNamesAreToldApart() {
-    MetadataResponseData response = ask(named("nobody", "no/slash"), 13).get();
+  void unknownAndInvalidTopicNamesReturnDifferentErrors() {
+    MetadataResponseData response = send(named("nobody", "no/slash"), 13).get();
 
     assertThat(response.topics().find("nobody").errorCode())
         .isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
@@ -129,14 +129,14 @@ class MetadataHandlerTest {
   }
 
   @Test
-  void whoCannotKnowWhatThereIsCallsNoTopicUnknown() {
+  void staleMetadataReturnsLeaderNotAvailableForUnknownTopic() {
     cluster.topic("t", 1);
     var byId = new MetadataRequestTopic().setName(null).setTopicId(new Uuid(9, 9));
     MetadataRequestData request = named("t", "perhaps", "no/slash");
     request.topics().add(byId);
     cluster.current = false;
 
-    MetadataResponseData response = ask(request, 13).get();
+    MetadataResponseData response = send(request, 13).get();
 
     assertThat(response.topics().find("t").errorCode()).isZero();
     assertThat(response.topics().find("perhaps").errorCode())
@@ -148,23 +148,23 @@ class MetadataHandlerTest {
   }
 
   @Test
-  void topicsAreFoundByIdFromVersionTwelveOn() {
+  void lookupByTopicIdRequiresVersion12() {
     TopicId id = cluster.topic("t", 1);
     var byId = new MetadataRequestTopic().setName(null).setTopicId(Ids.wire(id));
     var unknown = new MetadataRequestTopic().setName(null).setTopicId(new Uuid(9, 9));
 
     MetadataResponseData response =
-        ask(new MetadataRequestData().setTopics(List.of(byId, unknown)), 12).get();
+        send(new MetadataRequestData().setTopics(List.of(byId, unknown)), 12).get();
 
     assertThat(response.topics().find("t").errorCode()).isZero();
     assertThat(response.topics())
         .anyMatch(t -> t.name() == null && t.errorCode() == WireError.UNKNOWN_TOPIC_ID.code());
-    assertThat(only(ask(new MetadataRequestData().setTopics(List.of(byId)), 10).get()).errorCode())
+    assertThat(only(send(new MetadataRequestData().setTopics(List.of(byId)), 10).get()).errorCode())
         .isEqualTo(WireError.INVALID_REQUEST.code());
   }
 
   @Test
-  void makesATopicThatTheClientAsksForAndAnswersWhenItIsLed() {
+  void autoCreatedTopicIsReturnedOnceItHasLeaders() {
     cluster.controllerRequests =
         new ControllerRequestHandler(
             (command, answer) -> {
@@ -186,38 +186,41 @@ class MetadataHandlerTest {
             },
             new FakeRng());
 
-    MetadataResponseData response = ask(named("new").setAllowAutoTopicCreation(true), 8).get();
+    MetadataResponseData response = send(named("new").setAllowAutoTopicCreation(true), 8).get();
 
     assertThat(only(response).errorCode()).isZero();
     assertThat(only(response).partitions()).hasSize(1);
   }
 
   @Test
-  void aTopicThatAnotherBrokerHasJustMadeIsAwaited() {
+  void autoCreationWaitsForTopicCreatedByAnotherBroker() {
     cluster.controllerRequests =
         new ControllerRequestHandler(
-            (command, answer) ->
-                answer.accept(
+            (command, response) ->
+                response.accept(
                     Optional.of(
                         new CommandResult.TopicsCreated(
                             ((Command.CreateTopics) command)
-                                .topics().stream().map(MetadataHandlerTest::refused).toList()))),
+                                .topics().stream().map(MetadataHandlerTest::rejected).toList()))),
             new FakeRng());
 
-    var reply = ask(named("new").setAllowAutoTopicCreation(true), 8);
-    cluster.loop.pass(100);
+    var reply = send(named("new").setAllowAutoTopicCreation(true), 8);
+    cluster.loop.advance(100);
     assertThat(reply.isOpen()).isTrue();
     cluster.topic("new", 1);
-    cluster.loop.pass(10);
+    cluster.loop.advance(10);
 
     assertThat(only(reply.get()).errorCode()).isZero();
 
-    assertThat(only(ask(named("bad").setAllowAutoTopicCreation(true), 8).get()).errorCode())
+    assertThat(only(send(named("bad").setAllowAutoTopicCreation(true), 8).get()).errorCode())
         .isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
   }
 
-  /** The controller knows a topic "new", and makes no other. */
-  private static CommandResult.TopicCreation refused(Command.NewTopic topic) {
+  /**
+   * Rejects every creation: the topic "new" already exists, and any other topic violates the
+   * policy.
+   */
+  private static CommandResult.TopicCreation rejected(Command.NewTopic topic) {
     WireError error =
         topic.name().equals("new") ? WireError.TOPIC_ALREADY_EXISTS : WireError.POLICY_VIOLATION;
     return new CommandResult.TopicCreation(
@@ -230,54 +233,55 @@ class MetadataHandlerTest {
   }
 
   @Test
-  void makesNoTopicWhenTheSettingForbidsIt() {
+  void topicIsNotCreatedWhenAutoCreationIsDisabled() {
     settings = new BrokerSettings(false, true, Map.of(), 1 << 20, false, 1, 1, 1);
 
-    MetadataResponseData response = ask(named("new").setAllowAutoTopicCreation(true), 8).get();
+    MetadataResponseData response = send(named("new").setAllowAutoTopicCreation(true), 8).get();
 
     assertThat(only(response).errorCode()).isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
-    assertThat(cluster.asked).isEmpty();
+    assertThat(cluster.sentToController).isEmpty();
   }
 
   @Test
-  void waitsNoLongerThanItMayForATopicToBeMade() {
+  void autoCreationWaitTimesOut() {
     cluster.controllerRequests = new ControllerRequestHandler((_, _) -> {}, new FakeRng());
 
-    var reply = ask(named("new").setAllowAutoTopicCreation(true), 8);
+    var reply = send(named("new").setAllowAutoTopicCreation(true), 8);
 
     assertThat(reply.isOpen()).isTrue();
-    cluster.loop.pass(MetadataHandler.CREATION_WAIT_MS);
+    cluster.loop.advance(MetadataHandler.CREATION_WAIT_MS);
     assertThat(only(reply.get()).errorCode())
         .isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
   }
 
   @Test
-  void tellsWhatTheClientMayDoOnlyWhenAsked() {
+  void authorizedOperationsAreReturnedOnlyOnRequest() {
     cluster.topic("t", 1);
 
     MetadataResponseData asked =
-        ask(
+        send(
                 named("t")
                     .setIncludeClusterAuthorizedOperations(true)
                     .setIncludeTopicAuthorizedOperations(true),
                 8)
             .get();
 
-    assertThat(asked.clusterAuthorizedOperations()).isEqualTo(ALL_OF_A_CLUSTER);
-    assertThat(only(asked).topicAuthorizedOperations()).isEqualTo(ALL_OF_A_TOPIC);
-    assertThat(ask(named("t"), 8).get().clusterAuthorizedOperations()).isEqualTo(Integer.MIN_VALUE);
+    assertThat(asked.clusterAuthorizedOperations()).isEqualTo(ALL_CLUSTER_OPERATIONS);
+    assertThat(only(asked).topicAuthorizedOperations()).isEqualTo(ALL_TOPIC_OPERATIONS);
+    assertThat(send(named("t"), 8).get().clusterAuthorizedOperations())
+        .isEqualTo(Integer.MIN_VALUE);
   }
 
   @Test
-  void tellsNoControllerWhenNoneIsKnown() {
+  void unknownControllerIsReportedAsMinusOne() {
     cluster.controller = Optional.empty();
 
-    assertThat(ask(named(), 5).get().controllerId()).isEqualTo(-1);
+    assertThat(send(named(), 5).get().controllerId()).isEqualTo(-1);
   }
 
   @Test
-  void namesTheClusterAsKafkaDoes() {
-    assertThat(ask(named(), 5).get().clusterId())
+  void clusterIdUsesKafkaFormat() {
+    assertThat(send(named(), 5).get().clusterId())
         .isEqualTo(Ids.wire(new UUID(7, 7)).toString())
         .hasSize(22);
     assertThat(cluster.self()).isEqualTo(new NodeId(1));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** The lines of {@code kafka.authorizer.logger}, and the denials that are kept. */
+/** Tests the output of {@code kafka.authorizer.logger} and the retained denials. */
 class AccessLogTest {
   private static final Decision DENIED = new Decision.ByDefault(false);
 
@@ -52,11 +52,11 @@ class AccessLogTest {
     return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
-  /** Programs take these lines apart by their words. */
+  /** External tools parse these lines, so the wording must match Kafka's. */
   @Test
-  void aDenialReadsAsInKafka() {
-    log.decided(ApiKeys.FETCH.name, read("orders"), DENIED);
-    log.decided(
+  void denialIsLoggedInKafkaFormat() {
+    log.logDecision(ApiKeys.FETCH.name, read("orders"), DENIED);
+    log.logDecision(
         ApiKeys.FETCH.name,
         read("bills"),
         new Decision.ByAcl(
@@ -80,9 +80,9 @@ class AccessLogTest {
   }
 
   @Test
-  void whatIsRepeatedIsLoggedOnceAMinuteAndCounted() {
+  void repeatedDenialIsCountedAndLoggedOncePerMinute() {
     for (int second = 0; second < 90; second++) {
-      log.decided(ApiKeys.FETCH.name, read("orders"), DENIED);
+      log.logDecision(ApiKeys.FETCH.name, read("orders"), DENIED);
       nowMs += 1_000;
     }
 
@@ -91,31 +91,31 @@ class AccessLogTest {
   }
 
   @Test
-  void whatIsAllowedOrNotAskedForIsLoggedOnRequestOnly() {
-    log.decided(ApiKeys.FETCH.name, read("orders"), new Decision.SuperUser());
-    log.filtered(ApiKeys.METADATA.name, read("orders"), DENIED);
+  void allowedAndFilteredOperationsAreNotLoggedByDefault() {
+    log.logDecision(ApiKeys.FETCH.name, read("orders"), new Decision.SuperUser());
+    log.logFiltered(ApiKeys.METADATA.name, read("orders"), DENIED);
     assertThat(lines()).isEmpty();
     assertThat(log.denials()).isEmpty();
 
     logger.setLevel(Level.TRACE);
-    log.decided(ApiKeys.FETCH.name, read("orders"), new Decision.SuperUser());
-    log.filtered(ApiKeys.METADATA.name, read("orders"), DENIED);
+    log.logDecision(ApiKeys.FETCH.name, read("orders"), new Decision.SuperUser());
+    log.logFiltered(ApiKeys.METADATA.name, read("orders"), DENIED);
     assertThat(lines())
         .hasSize(2)
         .anyMatch(line -> line.contains("is Allowed") && line.endsWith("SuperUser"));
   }
 
   @Test
-  void aNameCannotStartAnotherLine() {
-    log.decided(ApiKeys.FETCH.name, read("a\nPrincipal = User:bob"), DENIED);
+  void newlineInResourceNameIsNotLogged() {
+    log.logDecision(ApiKeys.FETCH.name, read("a\nPrincipal = User:bob"), DENIED);
 
     assertThat(lines()).singleElement().asString().doesNotContain("\n");
   }
 
   @Test
-  void theOldestDenialsGiveWay() {
+  void oldestDenialsAreEvicted() {
     for (int i = 0; i < 2_000; i++) {
-      log.decided(ApiKeys.FETCH.name, read("t" + i), DENIED);
+      log.logDecision(ApiKeys.FETCH.name, read("t" + i), DENIED);
       nowMs++;
     }
 
@@ -126,19 +126,19 @@ class AccessLogTest {
   }
 
   @Test
-  void manyDenialsAtOnceDoNotFillTheLog() {
+  void denialLoggingIsRateLimited() {
     for (int i = 0; i < 2_000; i++) {
-      log.decided(ApiKeys.METADATA.name, read("t" + i), DENIED);
+      log.logDecision(ApiKeys.METADATA.name, read("t" + i), DENIED);
     }
-    assertThat(lines()).hasSize(101).last().asString().contains("the others are left out");
+    assertThat(lines()).hasSize(101).last().asString().contains("suppressing the rest");
 
     nowMs += 1_000;
-    log.decided(ApiKeys.METADATA.name, read("later"), DENIED);
+    log.logDecision(ApiKeys.METADATA.name, read("later"), DENIED);
     assertThat(lines()).last().asString().contains("Topic:LITERAL:later");
   }
 
   @Test
-  void whatAnAclDeniesNoOtherAclAllows() {
+  void denialByDenyAclHasNoSuggestedAcl() {
     Acl acl =
         new Acl(
             ResourcePattern.literal(ResourceType.TOPIC, "orders"),
@@ -147,7 +147,7 @@ class AccessLogTest {
             AclOperation.READ,
             PermissionType.DENY);
 
-    log.decided(ApiKeys.FETCH.name, read("orders"), new Decision.ByAcl(acl));
+    log.logDecision(ApiKeys.FETCH.name, read("orders"), new Decision.ByAcl(acl));
 
     assertThat(log.denials().getFirst().remedy()).isEmpty();
   }

@@ -7,10 +7,10 @@ import java.util.Optional;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.junit.jupiter.api.Test;
 
-/** Which hosts an ACL may have. */
+/** Tests the validation of ACL hosts. */
 class AclCreationsTest {
   private static Optional<String> fault(String host) {
-    return AclCreations.fault(
+    return AclCreations.validate(
         new AclCreation()
             .setResourceType((byte) 2)
             .setResourceName("t")

@@ -17,16 +17,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
 class ClientAccessTest {
-  private static boolean sees(Access access) {
-    return access.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, "orders");
+  private static boolean canDescribe(Access access) {
+    return access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, "orders");
   }
 
   @Test
-  void theSameClientHasOtherRightsByOtherAccessLists() {
+  void asOfUsesAclsOfGivenImage() {
     var authorizer = new Authorizer(Set.of(), false);
     var before =
         new ClientAccess(
-            authorizer.rightsOf("User:ann", "10.0.0.1", ClusterImage.EMPTY.acls()),
+            authorizer.permissionsOf("User:ann", "10.0.0.1", ClusterImage.EMPTY.acls()),
             ApiKeys.CONSUMER_GROUP_HEARTBEAT.name,
             new AccessLog(() -> 0));
     var acl =
@@ -38,7 +38,7 @@ class ClientAccessTest {
             PermissionType.ALLOW);
     ClusterImage granted = ClusterImage.EMPTY.apply(List.of(new MetadataRecord.AclCreated(acl)), 1);
 
-    assertThat(sees(before.asOf(granted))).isTrue();
-    assertThat(sees(before)).isFalse();
+    assertThat(canDescribe(before.asOf(granted))).isTrue();
+    assertThat(canDescribe(before)).isFalse();
   }
 }

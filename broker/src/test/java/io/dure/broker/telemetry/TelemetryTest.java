@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.junit.jupiter.api.Test;
 
-/** Subscriptions of clients, and the times at which their requests are accepted. */
+/** Tests client metrics subscriptions and the rate limits on telemetry requests. */
 class TelemetryTest {
   private static final int MAX_BYTES = 1_000;
   private static final Uuid INSTANCE = new Uuid(5, 6);
@@ -52,13 +52,13 @@ class TelemetryTest {
             image.endOffset() + 1);
   }
 
-  private static ClientIdentity asker(Uuid instance) {
+  private static ClientIdentity identity(Uuid instance) {
     return new ClientIdentity(
         instance, "payments-7", new ClientSoftware("apache-kafka-java", "4.4.0"), "10.0.0.9", 4711);
   }
 
-  private GetTelemetrySubscriptionsResponseData ask(Uuid instance) {
-    return telemetry.ask(asker(instance), nowMs);
+  private GetTelemetrySubscriptionsResponseData getSubscriptions(Uuid instance) {
+    return telemetry.getSubscriptions(identity(instance), nowMs);
   }
 
   private WireError push(int subscription, int codec, boolean isLast, int bytes) {
@@ -69,14 +69,14 @@ class TelemetryTest {
             .setCompressionType((byte) codec)
             .setTerminating(isLast)
             .setMetrics(ByteBuffer.allocate(bytes)),
-        asker(INSTANCE),
+        identity(INSTANCE),
         nowMs);
   }
 
   // ---- subscriptions
 
   @Test
-  void aClientWithoutAnIdGetsOne() {
+  void clientWithoutInstanceIdIsAssignedOne() {
     Uuid given = telemetry.instance(new GetTelemetrySubscriptionsRequestData());
 
     assertThat(given).isNotEqualTo(Uuid.ZERO_UUID);
@@ -88,17 +88,17 @@ class TelemetryTest {
   }
 
   @Test
-  void nothingIsWantedWithoutSubscriptions() {
-    GetTelemetrySubscriptionsResponseData told = ask(INSTANCE);
+  void noMetricsAreRequestedWithoutSubscriptions() {
+    GetTelemetrySubscriptionsResponseData response = getSubscriptions(INSTANCE);
 
-    assertThat(told.requestedMetrics()).isEmpty();
-    assertThat(told.pushIntervalMs()).isEqualTo(300_000);
-    assertThat(told.deltaTemporality()).isTrue();
-    assertThat(told.telemetryMaxBytes()).isEqualTo(MAX_BYTES);
+    assertThat(response.requestedMetrics()).isEmpty();
+    assertThat(response.pushIntervalMs()).isEqualTo(300_000);
+    assertThat(response.deltaTemporality()).isTrue();
+    assertThat(response.telemetryMaxBytes()).isEqualTo(MAX_BYTES);
   }
 
   @Test
-  void subscriptionsThatMatchAreAddedUp() {
+  void matchingSubscriptionsAreMerged() {
     subscribe("a", "metrics", "x.,y.");
     subscribe("a", "interval.ms", "9000");
     subscribe("b", "metrics", "y.,z.");
@@ -108,22 +108,22 @@ class TelemetryTest {
     subscribe("c", "interval.ms", "100");
     subscribe("c", "match", "client_id=pay.*,client_source_port=9.*");
 
-    GetTelemetrySubscriptionsResponseData told = ask(INSTANCE);
+    GetTelemetrySubscriptionsResponseData response = getSubscriptions(INSTANCE);
 
-    assertThat(told.requestedMetrics()).containsExactly("x.", "y.", "z.");
-    assertThat(told.pushIntervalMs()).isEqualTo(5_000);
+    assertThat(response.requestedMetrics()).containsExactly("x.", "y.", "z.");
+    assertThat(response.pushIntervalMs()).isEqualTo(5_000);
   }
 
   @Test
-  void allMetricsSwallowTheOthers() {
+  void wildcardOverridesOtherMetricPrefixes() {
     subscribe("a", "metrics", "x.");
     subscribe("b", "metrics", "*");
 
-    assertThat(ask(INSTANCE).requestedMetrics()).containsExactly("*");
+    assertThat(getSubscriptions(INSTANCE).requestedMetrics()).containsExactly("*");
   }
 
   @Test
-  void eachSelectorTellsClientsApart() {
+  void eachSelectorMatchesItsClientAttribute() {
     Map<String, String> fits =
         Map.of(
             "client_id", "payments-\\d",
@@ -139,46 +139,47 @@ class TelemetryTest {
       subscribe("not-" + selector, "match", selector + "=" + regex + "x");
     });
 
-    assertThat(ask(INSTANCE).requestedMetrics())
+    assertThat(getSubscriptions(INSTANCE).requestedMetrics())
         .containsExactlyInAnyOrderElementsOf(fits.keySet().stream().map(s -> s + ".").toList());
   }
 
   @Test
-  void theSubscriptionIdIsTheSameOnEveryNode() {
+  void subscriptionIdIsSameOnEveryBroker() {
     subscribe("a", "metrics", "x.");
     var other = new Telemetry(() -> image.configs(), MAX_BYTES, new CountingRng());
 
-    assertThat(other.ask(asker(INSTANCE), nowMs).subscriptionId())
-        .isEqualTo(ask(INSTANCE).subscriptionId())
-        .isNotEqualTo(ask(new Uuid(7, 8)).subscriptionId());
+    assertThat(other.getSubscriptions(identity(INSTANCE), nowMs).subscriptionId())
+        .isEqualTo(getSubscriptions(INSTANCE).subscriptionId())
+        .isNotEqualTo(getSubscriptions(new Uuid(7, 8)).subscriptionId());
   }
 
   // ---- rate limits
 
   @Test
-  void whoAsksTooEarlyIsToldSo() {
-    ask(INSTANCE);
+  void earlySubscriptionRequestIsThrottled() {
+    getSubscriptions(INSTANCE);
 
     nowMs += 100_000;
-    assertThat(ask(INSTANCE).errorCode()).isEqualTo(WireError.THROTTLING_QUOTA_EXCEEDED.code());
+    assertThat(getSubscriptions(INSTANCE).errorCode())
+        .isEqualTo(WireError.THROTTLING_QUOTA_EXCEEDED.code());
     nowMs += 200_000;
-    assertThat(ask(INSTANCE).errorCode()).isEqualTo(WireError.NONE.code());
+    assertThat(getSubscriptions(INSTANCE).errorCode()).isEqualTo(WireError.NONE.code());
   }
 
   @Test
-  void theFirstPushMayComeAtAnyTimeAndLaterOnesInTime() {
-    int id = ask(INSTANCE).subscriptionId();
+  void onlyPushesAfterTheFirstAreRateLimited() {
+    int id = getSubscriptions(INSTANCE).subscriptionId();
 
     assertThat(push(id, 0, false, 10)).isEqualTo(WireError.NONE);
     nowMs += 150_000;
     assertThat(push(id, 0, false, 10)).isEqualTo(WireError.THROTTLING_QUOTA_EXCEEDED);
-    nowMs += 149_000; // a second early
+    nowMs += 149_000; // one second early
     assertThat(push(id, 0, false, 10)).isEqualTo(WireError.NONE);
   }
 
   @Test
-  void theLastPushIsNeverTooEarlyAndNothingComesAfterIt() {
-    int id = ask(INSTANCE).subscriptionId();
+  void terminatingPushBypassesRateLimitOnce() {
+    int id = getSubscriptions(INSTANCE).subscriptionId();
     push(id, 0, false, 10);
 
     assertThat(push(id, 0, true, 10)).isEqualTo(WireError.NONE);
@@ -186,22 +187,22 @@ class TelemetryTest {
   }
 
   @Test
-  void whoPushesForOtherWishesMayAskForThemAtOnce() {
-    int id = ask(INSTANCE).subscriptionId();
+  void staleSubscriptionIdAllowsImmediateRefresh() {
+    int id = getSubscriptions(INSTANCE).subscriptionId();
     subscribe("a", "metrics", "x.");
 
     assertThat(push(id, 0, false, 10)).isEqualTo(WireError.UNKNOWN_SUBSCRIPTION_ID);
-    GetTelemetrySubscriptionsResponseData told = ask(INSTANCE);
-    assertThat(told.errorCode()).isEqualTo(WireError.NONE.code());
-    assertThat(push(told.subscriptionId(), 0, false, 10)).isEqualTo(WireError.NONE);
+    GetTelemetrySubscriptionsResponseData response = getSubscriptions(INSTANCE);
+    assertThat(response.errorCode()).isEqualTo(WireError.NONE.code());
+    assertThat(push(response.subscriptionId(), 0, false, 10)).isEqualTo(WireError.NONE);
   }
 
   @Test
   void codecsAndSizesAreChecked() {
-    int id = ask(INSTANCE).subscriptionId();
+    int id = getSubscriptions(INSTANCE).subscriptionId();
 
     assertThat(push(id, 9, false, 10)).isEqualTo(WireError.UNSUPPORTED_COMPRESSION_TYPE);
-    ask(INSTANCE);
+    getSubscriptions(INSTANCE);
     assertThat(push(id, 4, false, MAX_BYTES + 1)).isEqualTo(WireError.TELEMETRY_TOO_LARGE);
     nowMs += 300_000;
     assertThat(push(id, 4, false, MAX_BYTES)).isEqualTo(WireError.NONE);
@@ -209,7 +210,7 @@ class TelemetryTest {
 
   // ---- stored metrics
 
-  private static PushedMetrics told(PushedMetrics.Point... points) {
+  private static PushedMetrics pushed(PushedMetrics.Point... points) {
     return new PushedMetrics(Map.of("group_id", "readers"), List.of(points));
   }
 
@@ -219,11 +220,11 @@ class TelemetryTest {
   }
 
   @Test
-  void differencesAreAddedUpAndOtherValuesReplaced() {
-    ask(INSTANCE);
+  void deltasAreSummedAndOtherValuesReplaced() {
+    getSubscriptions(INSTANCE);
 
-    telemetry.keep(asker(INSTANCE), told(point("sent", 5, true), point("age", 7, false)));
-    telemetry.keep(asker(INSTANCE), told(point("sent", 3, true), point("age", 2, false)));
+    telemetry.store(identity(INSTANCE), pushed(point("sent", 5, true), point("age", 7, false)));
+    telemetry.store(identity(INSTANCE), pushed(point("sent", 3, true), point("age", 2, false)));
 
     ClientReport report = telemetry.reports("", 10, nowMs).getFirst();
     assertThat(report.clientId()).isEqualTo("payments-7");
@@ -235,19 +236,19 @@ class TelemetryTest {
   }
 
   @Test
-  void whoWasSilentForThreeIntervalsIsNotReported() {
-    ask(INSTANCE);
-    telemetry.keep(asker(INSTANCE), told(point("sent", 5, true)));
+  void clientIdleForThreeIntervalsIsNotReported() {
+    getSubscriptions(INSTANCE);
+    telemetry.store(identity(INSTANCE), pushed(point("sent", 5, true)));
 
     assertThat(telemetry.reports("", 10, nowMs + 900_000)).hasSize(1);
     assertThat(telemetry.reports("", 10, nowMs + 900_001)).isEmpty();
   }
 
   @Test
-  void reportsAreThoseOfTheLastAndOfWhomTheFilterNames() {
+  void reportsAreFilteredAndOrderedByMostRecent() {
     for (int i = 1; i <= 3; i++) {
-      ask(new Uuid(i, i));
-      telemetry.keep(asker(new Uuid(i, i)), told(point("sent", 5, true)));
+      getSubscriptions(new Uuid(i, i));
+      telemetry.store(identity(new Uuid(i, i)), pushed(point("sent", 5, true)));
       nowMs += 1_000;
     }
 
@@ -259,11 +260,11 @@ class TelemetryTest {
   }
 
   @Test
-  void figuresAreTheSumOrTheWorstOfWhatIsToldInParts() {
-    ask(INSTANCE);
-    telemetry.keep(
-        asker(INSTANCE),
-        told(
+  void labeledMetricsAreAggregatedBySumOrMax() {
+    getSubscriptions(INSTANCE);
+    telemetry.store(
+        identity(INSTANCE),
+        pushed(
             at("producer.node.request.latency.avg", 3, "node_id", "1"),
             at("producer.node.request.latency.avg", 8, "node_id", "2"),
             at("producer.record.send.rate", Double.NaN, "topic", "t"),
@@ -273,9 +274,9 @@ class TelemetryTest {
     assertThat(telemetry.reports("", 10, nowMs).getFirst().figures())
         .containsOnly(Map.entry(ClientMetric.PRODUCE_MS, 8.0), Map.entry(ClientMetric.READ, 30.0));
 
-    telemetry.keep(
-        asker(INSTANCE),
-        told(
+    telemetry.store(
+        identity(INSTANCE),
+        pushed(
             new PushedMetrics.Point(
                 new PushedMetrics.Key(
                     "org.apache.kafka.consumer.fetch.manager.records.consumed.rate", Map.of()),
@@ -292,10 +293,10 @@ class TelemetryTest {
   }
 
   @Test
-  void whatIsKeptHasABound() {
+  void storedMetricsSizeIsBounded() {
     var clientMetricsStore = new ClientMetricsStore();
     PushedMetrics much =
-        told(
+        pushed(
             IntStream.range(0, 5_000)
                 .mapToObj(i -> point("metric-" + i, 1, true))
                 .toArray(PushedMetrics.Point[]::new));
@@ -305,19 +306,20 @@ class TelemetryTest {
       assertThat(clientMetricsStore.bytes()).isLessThanOrEqualTo(ClientMetricsStore.MAX_BYTES);
     }
 
-    assertThat(clientMetricsStore.knows(new Uuid(1, 1))).isFalse();
+    assertThat(clientMetricsStore.contains(new Uuid(1, 1))).isFalse();
     assertThat(clientMetricsStore.values(new Uuid(100, 100))).hasSizeBetween(1_000, 4_999);
   }
 
   @Test
-  void theNumberOfClientsHasABound() {
+  void numberOfClientsIsBounded() {
     for (int i = 1; i <= Telemetry.MAX_CLIENTS + 1; i++) {
-      ask(new Uuid(i, i));
+      getSubscriptions(new Uuid(i, i));
     }
 
-    // The first client was evicted, so its request is accepted as new; the second was not.
-    assertThat(ask(new Uuid(2, 2)).errorCode())
+    // The first client was evicted, so its request is accepted as new. The second client was not
+    // evicted.
+    assertThat(getSubscriptions(new Uuid(2, 2)).errorCode())
         .isEqualTo(WireError.THROTTLING_QUOTA_EXCEEDED.code());
-    assertThat(ask(new Uuid(1, 1)).errorCode()).isEqualTo(WireError.NONE.code());
+    assertThat(getSubscriptions(new Uuid(1, 1)).errorCode()).isEqualTo(WireError.NONE.code());
   }
 }

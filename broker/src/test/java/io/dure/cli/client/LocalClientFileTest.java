@@ -16,46 +16,46 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a command uses the admin's client file that lies in this folder. */
+/** Tests when a command uses the admin client file in the current directory. */
 class LocalClientFileTest {
-  private static final String NOBODY = "127.0.0.1:1";
+  private static final String CLOSED_ADDRESS = "127.0.0.1:1";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private List<Path> data = List.of();
 
   @BeforeEach
   void write() throws Exception {
-    data = List.of(folder.resolve("none"), folder.resolve("one"), folder.resolve("two"));
+    data = List.of(directory.resolve("none"), directory.resolve("one"), directory.resolve("two"));
     write("one", "127.0.0.1:1,127.0.0.1:2");
     write("two", "10.0.0.1:9092");
   }
 
   private void write(String name, String bootstrap) throws IOException {
     new AdminFiles(bootstrap, "secret", "a certificate")
-        .write(Files.createDirectories(folder.resolve(name)));
+        .write(Files.createDirectories(directory.resolve(name)));
   }
 
   private Path file(String name) {
-    return folder.resolve(name).resolve("client/admin.properties");
+    return directory.resolve(name).resolve("client/admin.properties");
   }
 
   @Test
-  void theFileOfTheClusterAskedIsUsed() {
-    assertThat(LocalClientFile.find(data, NOBODY, false)).contains(file("one"));
+  void fileMatchingBootstrapAddressIsUsed() {
+    assertThat(LocalClientFile.find(data, CLOSED_ADDRESS, false)).contains(file("one"));
     assertThat(LocalClientFile.find(data, "127.0.0.1:3,127.0.0.1:2", false)).contains(file("one"));
     assertThat(LocalClientFile.find(data, "127.0.0.1:3", false)).isEmpty();
   }
 
   @Test
-  void whoNamesNoClusterGetsTheOneThatIsHere() {
+  void localFileIsUsedWithoutBootstrapOption() {
     assertThat(LocalClientFile.find(data, "127.0.0.1:3", true)).contains(file("one"));
     assertThat(LocalClientFile.find(data.subList(2, 3), "127.0.0.1:3", true)).contains(file("two"));
   }
 
   @Test
-  void anOpenClusterAtTheSameAddressNeedsNone() throws Exception {
+  void fileIsIgnoredForPlaintextClusterAtSameAddress() throws Exception {
     try (var open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      Thread.ofPlatform().daemon().start(() -> greetAll(open));
+      Thread.ofPlatform().daemon().start(() -> serveApiVersions(open));
       String address = "127.0.0.1:" + open.getLocalPort();
       write("one", address);
 
@@ -64,8 +64,8 @@ class LocalClientFileTest {
     }
   }
 
-  /** Answers ApiVersions as far as the command looks at the answer. */
-  private static void greetAll(ServerSocket open) {
+  /** Responds to ApiVersions requests with only the fields that the command reads. */
+  private static void serveApiVersions(ServerSocket open) {
     while (!open.isClosed()) {
       try (Socket client = open.accept()) {
         var in = new DataInputStream(client.getInputStream());

@@ -17,7 +17,7 @@ class RequiredAccessTest {
   @SuppressWarnings("NullAway.Init")
   Path directory;
 
-  /** Returns the error that a command prints when the broker denies it to a user. */
+  /** Returns the error that a command prints when the broker denies the user's request. */
   private String denied(String user, String... args) throws IOException {
     Path file =
         Files.writeString(
@@ -41,7 +41,7 @@ class RequiredAccessTest {
   }
 
   @Test
-  void adviceNamesTheUserAndAllThatTheJobNeeds() throws IOException {
+  void hintIncludesUserAndAllRequiredPermissions() throws IOException {
     assertThat(denied("billing", "produce", "orders"))
         .contains("./dure acl add billing --write orders\n");
     assertThat(denied("billing", "consume", "orders"))

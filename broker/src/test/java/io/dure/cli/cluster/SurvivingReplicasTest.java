@@ -14,15 +14,15 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a partition with replicas on brokers 1, 2 and 3, and one that is being added on broker 4.
- * Broker 3 is away.
+ * Tests a partition with replicas on brokers 1, 2 and 3, and a replica that is being added on
+ * broker 4. Broker 3 is offline.
  */
 class SurvivingReplicasTest {
   private static final int INCOMPLETE = -2;
 
-  private final Map<Integer, ReplicaReport> told = new HashMap<>();
+  private final Map<Integer, ReplicaReport> reports = new HashMap<>();
 
-  private SurvivingReplicas left() {
+  private SurvivingReplicas survivors() {
     var partition =
         new Partition(
             "orders",
@@ -32,7 +32,7 @@ class SurvivingReplicasTest {
             List.of(1, 2, 3),
             List.of(4),
             List.of());
-    return new SurvivingReplicas(partition, Set.of(1, 2, 4), told);
+    return new SurvivingReplicas(partition, Set.of(1, 2, 4), reports);
   }
 
   private static ReplicaReport complete(int joinedEpoch, long end) {
@@ -40,86 +40,86 @@ class SurvivingReplicasTest {
   }
 
   private List<String> lines() {
-    return left().rows().stream()
+    return survivors().rows().stream()
         .map(row -> row.stream().map(Cell::text).collect(Collectors.joining("|")))
         .toList();
   }
 
   @Test
-  void theLastEpochJoinedDecidesBeforeTheEnd() {
-    told.put(1, complete(6, 90));
-    told.put(2, complete(7, 80));
+  void joinedEpochTakesPrecedenceOverEndOffset() {
+    reports.put(1, complete(6, 90));
+    reports.put(2, complete(7, 80));
 
-    assertThat(left().wouldLead()).contains(2);
-    assertThat(left().lacking()).isEqualTo(10);
+    assertThat(survivors().wouldLead()).contains(2);
+    assertThat(survivors().missingRecords()).isEqualTo(10);
     assertThat(lines())
         .containsExactly(
             "orders-0|1|live|10|89|6|2.0 KB|complete",
-            "orders-0|2|live|10|79|7|2.0 KB|complete; would lead, and lacks 10 records that the"
-                + " longest has",
-            "orders-0|3|away|-|-|-|-|not known",
-            "orders-0|4|live|-|-|-|-|not known");
+            "orders-0|2|live|10|79|7|2.0 KB|complete; would become leader (10 records behind"
+                + " the longest replica)",
+            "orders-0|3|offline|-|-|-|-|unknown",
+            "orders-0|4|live|-|-|-|-|unknown");
   }
 
   @Test
-  void whereNoReplicaIsLeftTheUserIsToldWhatRemainsToDo() {
-    SurvivingReplicas some = left();
+  void adviceIsGivenOnlyWhenNoReplicaSurvives() {
+    SurvivingReplicas some = survivors();
     var none = new SurvivingReplicas(some.partition(), Set.of(5), Map.of());
 
-    assertThat(SurvivingReplicas.adviceWhereNoneIsLeft(List.of(some))).isEmpty();
-    assertThat(SurvivingReplicas.adviceWhereNoneIsLeft(List.of(some, none)))
+    assertThat(SurvivingReplicas.unrecoverableHint(List.of(some))).isEmpty();
+    assertThat(SurvivingReplicas.unrecoverableHint(List.of(some, none)))
         .hasValueSatisfying(advice ->
             assertThat(advice)
-                .startsWith("No copy is left of orders-0:")
-                .endsWith("then delete the topic."));
+                .startsWith("No replica survives for orders-0.")
+                .endsWith("and delete the topic."));
   }
 
   @Test
-  void ofEqualsTheFirstLeads() {
-    told.put(2, complete(7, 80));
-    told.put(1, complete(7, 80));
+  void tieIsBrokenByReplicaOrder() {
+    reports.put(2, complete(7, 80));
+    reports.put(1, complete(7, 80));
 
-    assertThat(left().wouldLead()).contains(1);
-    assertThat(left().lacking()).isZero();
+    assertThat(survivors().wouldLead()).contains(1);
+    assertThat(survivors().missingRecords()).isZero();
   }
 
   @Test
-  void anIncompleteCopyLeadsOnlyWhereNoOtherIsLeft() {
-    told.put(
+  void incompleteReplicaLeadsOnlyIfNoCompleteReplicaSurvives() {
+    reports.put(
         1,
         new ReplicaReport(INCOMPLETE, 7, 0, 95, 1, Optional.of("incomplete: a file is shorter")));
-    assertThat(left().wouldLead()).contains(1);
-    assertThat(lines().getFirst()).contains("incomplete: a file is shorter; would lead");
+    assertThat(survivors().wouldLead()).contains(1);
+    assertThat(lines().getFirst()).contains("incomplete: a file is shorter; would become leader");
 
-    told.put(2, complete(3, 50));
-    assertThat(left().wouldLead()).contains(2);
-    assertThat(left().lacking()).isEqualTo(45);
+    reports.put(2, complete(3, 50));
+    assertThat(survivors().wouldLead()).contains(2);
+    assertThat(survivors().missingRecords()).isEqualTo(45);
   }
 
   @Test
-  void aCopyThatIsBeingMadeLeadsWhereItHoldsMost() {
-    told.put(4, complete(-1, 40));
-    told.put(
+  void addingReplicaLeadsOnlyIfNoOtherReplicaJoinedAnEpoch() {
+    reports.put(4, complete(-1, 40));
+    reports.put(
         1,
         new ReplicaReport(INCOMPLETE, -1, 0, 0, 0, Optional.of("incomplete: a file is missing")));
-    assertThat(left().wouldLead()).contains(4);
+    assertThat(survivors().wouldLead()).contains(4);
 
-    told.put(2, complete(3, 30));
-    assertThat(left().wouldLead()).contains(2);
-    assertThat(left().lacking()).isEqualTo(10);
+    reports.put(2, complete(3, 30));
+    assertThat(survivors().wouldLead()).contains(2);
+    assertThat(survivors().missingRecords()).isEqualTo(10);
   }
 
   @Test
-  void aCopyWhoseDiskHasFailedNeverLeads() {
-    told.put(
+  void replicaOnFailedDiskNeverLeads() {
+    reports.put(
         1,
         new ReplicaReport(
             INCOMPLETE, -1, -1, -1, 0, Optional.of("its disk has failed: I/O error")));
 
-    assertThat(left().wouldLead()).isEmpty();
-    assertThat(left().outOfUse()).containsExactly(1);
-    assertThat(left().left()).containsExactly(2, 4);
-    assertThat(left().lost()).containsExactly(1, 3);
+    assertThat(survivors().wouldLead()).isEmpty();
+    assertThat(survivors().failedBrokers()).containsExactly(1);
+    assertThat(survivors().surviving()).containsExactly(2, 4);
+    assertThat(survivors().lost()).containsExactly(1, 3);
     assertThat(lines().getFirst())
         .isEqualTo("orders-0|1|live|-|-|-|-|its disk has failed: I/O error");
   }

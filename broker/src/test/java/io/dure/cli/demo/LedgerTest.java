@@ -17,34 +17,34 @@ class LedgerTest {
   }
 
   @Test
-  void everythingInOrderIsClean() {
-    Ledger.Finding finding = ledger.judge(Map.of(0, List.of(0, 1, 2, 3)));
+  void completeOrderedReadIsClean() {
+    Ledger.Finding finding = ledger.verify(Map.of(0, List.of(0, 1, 2, 3)));
     assertThat(finding.clean()).isTrue();
     assertThat(finding.acknowledged()).isEqualTo(4);
   }
 
   @Test
-  void anAcknowledgedRecordThatIsNotReadIsLost() {
-    assertThat(ledger.judge(Map.of(0, List.of(0, 1, 3))).lost()).isEqualTo(1);
-    assertThat(ledger.judge(Map.of()).lost()).isEqualTo(4);
+  void missingAcknowledgedRecordIsReportedLost() {
+    assertThat(ledger.verify(Map.of(0, List.of(0, 1, 3))).lost()).isEqualTo(1);
+    assertThat(ledger.verify(Map.of()).lost()).isEqualTo(4);
   }
 
   @Test
-  void aRecordReadTwiceIsDuplicated() {
-    Ledger.Finding finding = ledger.judge(Map.of(0, List.of(0, 1, 2, 2, 3)));
+  void recordReadTwiceIsReportedDuplicated() {
+    Ledger.Finding finding = ledger.verify(Map.of(0, List.of(0, 1, 2, 2, 3)));
     assertThat(finding.duplicated()).isEqualTo(1);
     assertThat(finding.reordered()).isZero();
   }
 
   @Test
-  void aRecordReadAfterALaterOneIsReordered() {
-    assertThat(ledger.judge(Map.of(0, List.of(0, 2, 1, 3))).reordered()).isEqualTo(1);
+  void recordReadOutOfOrderIsReportedReordered() {
+    assertThat(ledger.verify(Map.of(0, List.of(0, 2, 1, 3))).reordered()).isEqualTo(1);
   }
 
   @Test
-  void aRecordThatWasNeverAcknowledgedMayBeThere() {
+  void unacknowledgedRecordMayBePresent() {
     int unanswered = ledger.next(0);
-    assertThat(ledger.judge(Map.of(0, List.of(0, 1, 2, 3, unanswered))).clean()).isTrue();
+    assertThat(ledger.verify(Map.of(0, List.of(0, 1, 2, 3, unanswered))).clean()).isTrue();
     assertThat(ledger.covers(Map.of(0, List.of(0, 1, 2, 3)))).isTrue();
     assertThat(ledger.covers(Map.of(0, List.of(0, 1, 2, unanswered)))).isFalse();
   }

@@ -10,12 +10,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SegmentFilesTest {
   @Test
-  void segmentsAreJoinedInOrderWithoutTheZerosAheadOfTheRecords(@TempDir Path data)
-      throws IOException {
-    Path folder = Files.createDirectories(data.resolve("t-0"));
-    Files.write(folder.resolve("00000000000000000010.log"), new byte[] {3, 4, 0, 0, 0});
-    Files.write(folder.resolve("00000000000000000000.log"), new byte[] {1, 0, 2});
-    Files.write(folder.resolve("00000000000000000000.index"), new byte[] {9});
+  void segmentsAreConcatenatedInOrderWithoutTrailingZeros(@TempDir Path data) throws IOException {
+    Path directory = Files.createDirectories(data.resolve("t-0"));
+    Files.write(directory.resolve("00000000000000000010.log"), new byte[] {3, 4, 0, 0, 0});
+    Files.write(directory.resolve("00000000000000000000.log"), new byte[] {1, 0, 2});
+    Files.write(directory.resolve("00000000000000000000.index"), new byte[] {9});
 
     byte[] records = SegmentFiles.records(data, "t", 0);
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class UpCommandTest {
   @Test
-  void theConsolesGetTheFirstConsecutivePortsThatAreFree() {
+  void consolesUseFirstConsecutiveFreePorts() {
     assertThat(UpCommand.firstOfFreePorts(9080, 3, _ -> true)).isEqualTo(9080);
     assertThat(UpCommand.firstOfFreePorts(9080, 3, port -> port != 9080)).isEqualTo(9081);
     assertThat(UpCommand.firstOfFreePorts(9080, 3, port -> port != 9082 && port != 9084))

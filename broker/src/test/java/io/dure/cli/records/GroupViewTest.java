@@ -10,18 +10,20 @@ import org.junit.jupiter.api.Test;
 
 class GroupViewTest {
   @Test
-  void aGroupThatHasCommittedNothingHasNoKnownLag() {
-    assertThat(group(share(OptionalLong.empty())).lag()).isEmpty();
-    assertThat(group(share(OptionalLong.empty()), share(OptionalLong.of(40))).lag()).hasValue(60);
+  void lagIsUnknownWithoutCommittedOffsets() {
+    assertThat(group(partitionState(OptionalLong.empty())).lag()).isEmpty();
+    assertThat(
+            group(partitionState(OptionalLong.empty()), partitionState(OptionalLong.of(40))).lag())
+        .hasValue(60);
     assertThat(group().lag()).hasValue(0);
   }
 
-  private static GroupView group(GroupView.Share... shares) {
-    return new GroupView("billing", "Stable", "Consumer", 1, List.of(shares));
+  private static GroupView group(GroupView.PartitionState... partitions) {
+    return new GroupView("billing", "Stable", "Consumer", 1, List.of(partitions));
   }
 
-  private static GroupView.Share share(OptionalLong committed) {
-    return new GroupView.Share(
+  private static GroupView.PartitionState partitionState(OptionalLong committed) {
+    return new GroupView.PartitionState(
         new TopicPartition("orders", 0), committed, OptionalLong.of(100), Optional.empty());
   }
 }

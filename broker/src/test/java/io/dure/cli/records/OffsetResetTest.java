@@ -18,12 +18,13 @@ class OffsetResetTest {
   @Test
   void offsetOutsideThePartitionIsRejected() {
     assertThatThrownBy(() -> reset(50, 101))
-        .hasMessageContainingAll("outside orders-0", "starts at 10 and ends at 100", "--to latest");
+        .hasMessageContainingAll(
+            "out of range for orders-0", "start offset 10, end offset 100", "--to latest");
     assertThatThrownBy(() -> reset(50, 9)).hasMessageContaining("--to earliest");
   }
 
   @Test
-  void timeInMillisecondsIsRejectedWithItsNotation() {
+  void timestampInMillisecondsIsRejectedWithIsoSuggestion() {
     assertThatThrownBy(() -> reset(50, 1_798_273_228_000L))
         .hasMessageEndingWith("--to 2026-12-26T08:20:28Z");
   }

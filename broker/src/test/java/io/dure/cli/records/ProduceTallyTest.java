@@ -8,7 +8,7 @@ class ProduceTallyTest {
   private final ProduceTally tally = new ProduceTally();
 
   @Test
-  void withoutFailureThereIsNothingToTell() {
+  void noFailureIsReportedWhenAllRecordsAreAcknowledged() {
     tally.acknowledged(1);
     tally.acknowledged(2);
 
@@ -17,17 +17,17 @@ class ProduceTallyTest {
   }
 
   @Test
-  void theFirstFailureIsToldWithAllRecordsThatAreNotAcknowledged() {
+  void firstFailureIsReportedWithAllUnacknowledgedRecords() {
     tally.acknowledged(1);
-    tally.refused(2, ": too large");
+    tally.rejected(2, ": too large");
     tally.acknowledged(3);
-    tally.refused(4, ": too old");
-    tally.refused(5, ": too old");
+    tally.rejected(4, ": too old");
+    tally.rejected(5, ": too old");
 
     assertThat(tally.failure().orElseThrow().lines())
         .containsExactly(
             "record 2 was not acknowledged: too large",
-            "2 of the first 5 records are acknowledged, all but 2, 4 to 5; no further ones were"
-                + " sent");
+            "2 of 5 records acknowledged (not acknowledged: 2, 4 to 5); no further records"
+                + " were sent");
   }
 }

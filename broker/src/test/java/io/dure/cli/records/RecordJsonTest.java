@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class RecordJsonTest {
   @Test
-  void textIsToldAsText() {
+  void utf8KeyAndValueAreWrittenAsStrings() {
     var record = new ConsumerRecord<>("t", 1, 7L, utf8("열쇠"), utf8("값"));
 
     assertThat(Json.write(RecordJson.of(record)))
@@ -18,7 +18,7 @@ class RecordJsonTest {
   }
 
   @Test
-  void bytesThatAreNoTextCanBeGotBack() {
+  void binaryDataIsAlsoWrittenAsBase64() {
     var record = new ConsumerRecord<byte[], byte[]>("t", 0, 0L, null, new byte[] {(byte) 0xff, 1});
     record.headers().add("trace", utf8("a")).add("raw", new byte[] {(byte) 0x80});
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.cli.client.SaslText;
-import io.dure.cli.client.TrustedAuthorities;
+import io.dure.cli.client.TrustedCertificates;
 import io.dure.net.tls.CertificateAuthority;
 import io.dure.pki.ClientLogin;
 import java.nio.file.Files;
@@ -22,12 +22,12 @@ import org.apache.kafka.common.security.JaasContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what the client files say to who reads them: Kafka's clients, and shells. */
+/** Tests that Kafka clients and shells read the client files correctly. */
 class ClientFilesTest {
-  /** A password, and a user, of all letters that one of the formats writes in another way. */
-  private static final String NASTY = "a\"b'c\\d,=é$x#!:; 안%s ";
+  /** A password and user name with every character that one of the file formats must escape. */
+  private static final String SPECIAL_CHARACTERS = "a\"b'c\\d,=é$x#!:; 안%s ";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static ClientLogin login(String user, String password, Optional<String> trusted) {
     return new ClientLogin(
@@ -58,10 +58,10 @@ class ClientFilesTest {
   }
 
   @Test
-  void kafkasClientsReadNameAndPasswordAsTheyAre() throws Exception {
-    var files = new ClientFiles(true, folder, NASTY);
+  void kafkaClientReadsUserAndPasswordUnchanged() throws Exception {
+    var files = new ClientFiles(true, directory, SPECIAL_CHARACTERS);
 
-    write(files, login(NASTY, NASTY, Optional.empty()));
+    write(files, login(SPECIAL_CHARACTERS, SPECIAL_CHARACTERS, Optional.empty()));
 
     var jaas = new Password(read(files.properties()).get("sasl.jaas.config"));
     Map<String, ?> options =
@@ -69,14 +69,14 @@ class ClientFilesTest {
             .configurationEntries()
             .getFirst()
             .getOptions();
-    assertThat(options.get("username")).isEqualTo(NASTY);
-    assertThat(options.get("password")).isEqualTo(NASTY);
+    assertThat(options.get("username")).isEqualTo(SPECIAL_CHARACTERS);
+    assertThat(options.get("password")).isEqualTo(SPECIAL_CHARACTERS);
   }
 
   @Test
-  void aShellReadsNameAndPasswordAsTheyAre() throws Exception {
-    var files = new ClientFiles(true, folder, "billing");
-    write(files, login(NASTY, NASTY, Optional.empty()));
+  void shellReadsUserAndPasswordUnchanged() throws Exception {
+    var files = new ClientFiles(true, directory, "billing");
+    write(files, login(SPECIAL_CHARACTERS, SPECIAL_CHARACTERS, Optional.empty()));
 
     Process process =
         new ProcessBuilder(
@@ -87,33 +87,34 @@ class ClientFilesTest {
             .redirectErrorStream(true)
             .start();
 
-    assertThat(new String(process.getInputStream().readAllBytes(), UTF_8)).isEqualTo(NASTY + NASTY);
+    assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
+        .isEqualTo(SPECIAL_CHARACTERS + SPECIAL_CHARACTERS);
   }
 
   @Test
-  void theAuthoritiesAreInTheFileWhateverStoreTheAdministratorHas() throws Exception {
-    CertificateAuthority authority = CertificateAuthority.create(folder, "ours");
-    Map<String, String> administrators = new HashMap<>(authority.trusting());
-    var files = new ClientFiles(true, folder, "billing");
+  void caCertificatesAreEmbeddedRegardlessOfTrustStoreType() throws Exception {
+    CertificateAuthority ca = CertificateAuthority.create(directory, "ours");
+    Map<String, String> administrators = new HashMap<>(ca.trusting());
+    var files = new ClientFiles(true, directory, "billing");
 
-    write(files, login("billing", "secret", TrustedAuthorities.pem(administrators)));
+    write(files, login("billing", "secret", TrustedCertificates.pem(administrators)));
 
     Map<String, String> written = read(files.properties());
     assertThat(written.get("ssl.truststore.certificates"))
-        .isEqualTo(Files.readString(authority.certificate()).strip());
-    assertThat(TrustedAuthorities.pem(written)).isEqualTo(TrustedAuthorities.pem(administrators));
+        .isEqualTo(Files.readString(ca.certificate()).strip());
+    assertThat(TrustedCertificates.pem(written)).isEqualTo(TrustedCertificates.pem(administrators));
     assertThat(Files.readString(files.environment()))
-        .contains("KAFKA_SSL_CA_LOCATION=" + folder.resolve("billing-ca.pem"));
-    assertThat(folder.resolve("billing-ca.pem")).hasSameTextualContentAs(authority.certificate());
+        .contains("KAFKA_SSL_CA_LOCATION=" + directory.resolve("billing-ca.pem"));
+    assertThat(directory.resolve("billing-ca.pem")).hasSameTextualContentAs(ca.certificate());
   }
 
   @Test
-  void nobodyButTheOwnerReadsThem() throws Exception {
-    var files = new ClientFiles(true, folder.resolve("new/folder"), "billing");
+  void filesAreReadableOnlyByOwner() throws Exception {
+    var files = new ClientFiles(true, directory.resolve("new/folder"), "billing");
 
     write(files, login("billing", "secret", Optional.of("PEM")));
 
-    try (var written = Files.list(folder.resolve("new/folder"))) {
+    try (var written = Files.list(directory.resolve("new/folder"))) {
       assertThat(written.toList())
           .hasSize(3)
           .allSatisfy(file ->
@@ -123,32 +124,33 @@ class ClientFilesTest {
   }
 
   @Test
-  void whatFailsLeavesTheEarlierFilesAsTheyWere() throws Exception {
-    var files = new ClientFiles(true, folder, "billing");
+  void unpublishedUpdateLeavesExistingFilesUnchanged() throws Exception {
+    var files = new ClientFiles(true, directory, "billing");
     write(files, login("billing", "first", Optional.empty()));
 
-    try (var again = new ClientFiles(true, folder, "billing")) {
+    try (var again = new ClientFiles(true, directory, "billing")) {
       again.prepare(login("billing", "second", Optional.empty()));
     }
 
     assertThat(Files.readString(files.properties())).contains("first");
-    try (var left = Files.list(folder)) {
+    try (var left = Files.list(directory)) {
       assertThat(left.toList()).containsExactlyInAnyOrder(files.properties(), files.environment());
     }
-    assertThatThrownBy(files::requireAbsent).hasMessageContaining("billing.properties is there");
+    assertThatThrownBy(files::requireAbsent)
+        .hasMessageContaining("billing.properties already exists");
   }
 
   @Test
-  void aNameNeverLeadsOutOfTheFolder() {
+  void userNameCannotEscapeDirectory() {
     for (String name : List.of("../../etc/passwd", "/etc/passwd", "..", ".ssh", "CN=a/O=b")) {
-      Path file = new ClientFiles(true, folder, name).properties();
-      assertThat(file.normalize().getParent()).isEqualTo(folder);
+      Path file = new ClientFiles(true, directory, name).properties();
+      assertThat(file.normalize().getParent()).isEqualTo(directory);
       assertThat(file.getFileName().toString()).doesNotStartWith(".");
     }
   }
 
   @Test
-  void namesAndPasswordsThatClientsWouldPrepareDifferentlyAreFound() {
+  void nonPortableSaslTextIsDetected() {
     assertThat(List.of("billing", "안녕", "a b", "é", "$%&/\"\\")).allMatch(SaslText::isPortable);
     assertThat(List.of("e\u0301", "a\u00a0b", "a\tb", "ﬁ", "Ⅸ", "a\u200db", "\ue000"))
         .noneMatch(SaslText::isPortable);

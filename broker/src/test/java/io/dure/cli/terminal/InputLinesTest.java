@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests that input lines keep their bytes. */
+/** Tests that the bytes of input lines are preserved. */
 class InputLinesTest {
   @Test
-  void bytesThatAreNoTextStay() throws IOException {
+  void nonUtf8BytesArePreserved() throws IOException {
     byte[] latin = "caf\u00e9".getBytes(StandardCharsets.ISO_8859_1);
     byte[] binary = {0, (byte) 0xff, '\r', (byte) 0x80};
 
@@ -21,14 +21,14 @@ class InputLinesTest {
   }
 
   @Test
-  void endsOfLinesAreNoContent() throws IOException {
+  void lineTerminatorsAreStripped() throws IOException {
     assertThat(text("a\r\n\n b \nc")).containsExactly("a", "", " b ", "c");
     assertThat(text("")).isEmpty();
     assertThat(text("\n")).containsExactly("");
   }
 
   @Test
-  void aByteOrderMarkIsNoContent() throws IOException {
+  void byteOrderMarkIsStripped() throws IOException {
     String text = "\ufeffa:1\r\n안녕 🎉\r\n";
     for (var charset :
         List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
@@ -40,7 +40,7 @@ class InputLinesTest {
   }
 
   @Test
-  void whatOnlyBeginsLikeAMarkStays() throws IOException {
+  void partialByteOrderMarkIsPreserved() throws IOException {
     for (byte[] line :
         List.of(
             new byte[] {(byte) 0xef},

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dure.base.Json;
 import io.dure.cli.terminal.TerminalOutput.Cell;
-import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -20,10 +20,10 @@ class TerminalOutputTest {
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 
   @Test
-  void onlyTheProgramsOwnColoursReachTheTerminal() {
+  void controlCharactersInTextAreEscapedButStylesAreKept() {
     var output = new TerminalOutput(written, true);
 
-    output.line(output.ink(Ink.BOLD, NAME) + "1 " + NAME);
+    output.line(output.style(Style.BOLD, NAME) + "1 " + NAME);
 
     assertThat(written.toString(UTF_8))
         .isEqualTo("\u001b[1m" + ESCAPED + "\u001b[0m1 " + ESCAPED + "\n");

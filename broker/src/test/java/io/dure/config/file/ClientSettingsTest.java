@@ -11,7 +11,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Errors in a client's file name the setting and never show the password. */
+/**
+ * Verifies that errors in a client configuration file identify the setting and never reveal the
+ * password.
+ */
 class ClientSettingsTest {
   private static final String PLAIN = "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\n";
   private static final String JAAS =
@@ -43,7 +46,7 @@ class ClientSettingsTest {
   }
 
   @Test
-  void unusableLoginModuleIsNamed() {
+  void invalidJaasConfigIsReported() {
     assertRejected(PLAIN, "requires sasl.jaas.config");
     assertRejected(PLAIN + "sasl.jaas.config=\n", "requires sasl.jaas.config");
     assertRejected(PLAIN + JAAS.replace(' ', '\u00a0'), "U+00A0");
@@ -52,7 +55,7 @@ class ClientSettingsTest {
   }
 
   @Test
-  void unknownMechanismOrProtocolIsNamed() {
+  void unknownMechanismOrProtocolIsReported() {
     assertRejected(PLAIN + JAAS + "sasl.mechanism=plain", "sasl.mechanism=plain is invalid");
     assertRejected(PLAIN + JAAS + "sasl.mechanism=PLAIN.", "sasl.mechanism=PLAIN. is invalid");
     assertRejected("security.protocol=SASL_SSL\n" + JAAS, "sasl.mechanism is missing");

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Config providers, and the normalization of values. */
+/** Tests config providers and the normalization of values. */
 class SettingValuesTest {
   private static final String PACKAGE = "org.apache.kafka.common.config.provider.";
 
@@ -49,7 +49,7 @@ class SettingValuesTest {
   }
 
   @Test
-  void parametersRestrictAProvider() {
+  void parametersRestrictProvider() {
     assertThatThrownBy(
             () -> resolve("config.providers.env.param.allowlist.pattern", "A", "a", "${env:B}"))
         .hasMessageContaining("has no value");
@@ -67,7 +67,7 @@ class SettingValuesTest {
   }
 
   @Test
-  void valuesAreTrimmedAndFoldedAsInKafka() throws Exception {
+  void valuesAreTrimmedAndCaseNormalizedAsInKafka() throws Exception {
     assertThat(
             resolve(
                 "security.protocol", "sasl_ssl\t",

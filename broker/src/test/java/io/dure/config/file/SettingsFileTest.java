@@ -13,12 +13,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files in the encodings that editors use. */
+/** Tests configuration files in the encodings that editors commonly use. */
 class SettingsFileTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void aByteOrderMarkHidesNoSetting() throws Exception {
+  void byteOrderMarkDoesNotHideFirstSetting() throws Exception {
     Map<String, String> expected = Map.of("num.partitions", "4", "log.dirs", "/데이터");
     String text = "\ufeffnum.partitions=4\r\nlog.dirs=/데이터\r\n";
 
@@ -34,12 +34,12 @@ class SettingsFileTest {
     assertThat(read("# 파티션\nnum.partitions=4\n", korean)).isEqualTo(Map.of("num.partitions", "4"));
     assertThatThrownBy(() -> read("num.partitions=4\nlog.dirs=/데이터\n", korean))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("line 2 is not in UTF-8");
+        .hasMessageContaining("line 2 is not valid UTF-8");
   }
 
   private Map<String, String> read(String text, Charset charset)
       throws IOException, ConfigException {
-    Path file = Files.write(folder.resolve("node.properties"), text.getBytes(charset));
+    Path file = Files.write(directory.resolve("node.properties"), text.getBytes(charset));
     return SettingsFile.read(file.toString());
   }
 }

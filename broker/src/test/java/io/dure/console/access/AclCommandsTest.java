@@ -17,7 +17,7 @@ class AclCommandsTest {
   }
 
   @Test
-  void aRightIsGivenByOneCommand() {
+  void permissionIsGrantedByOneCommand() {
     assertThat(group("User:app", "billing")).contains("./dure acl add app read group billing");
     assertThat(
             AclCommands.allowing(
@@ -30,9 +30,9 @@ class AclCommandsTest {
         .contains("./dure acl add 'User:CN=app,O=Example Ltd' read group billing");
   }
 
-  /** Clients choose the names, and an administrator pastes the command into a shell. */
+  /** Clients choose these names, and an administrator pastes the command into a shell. */
   @Test
-  void aNameNeverBecomesAnotherCommandOrAnotherRight() {
+  void nameCannotInjectCommandOrWidenPermission() {
     assertThat(group("User:app", "a'; reboot #"))
         .contains("./dure acl add app read group 'a'\\''; reboot #'");
     assertThat(group("User:app", "$(reboot)"))
@@ -49,7 +49,7 @@ class AclCommandsTest {
   }
 
   @Test
-  void nameWithAtSignIsNeverAnArgumentOfItsOwn() {
+  void nameWithAtSignIsNeverSeparateArgument() {
     assertThat(group("User:app", "@admin.env")).contains("./dure acl add app --group='@admin.env'");
     assertThat(group("User:@file", "g")).contains("./dure acl add 'User:@file' read group g");
     assertThat(AclCommands.allowing("User:app", AclOperation.DELETE, ResourceType.GROUP, "@file"))
@@ -74,7 +74,7 @@ class AclCommandsTest {
   }
 
   @Test
-  void shellPassesEveryNameOnUnchanged() throws Exception {
+  void shellPreservesEveryQuotedName() throws Exception {
     for (String name :
         List.of("a\\'; echo #", "\\", "a  b", "~", "`id`", "$HOME", "!!", "{a,b}", "?")) {
       String command =
@@ -89,7 +89,7 @@ class AclCommandsTest {
   }
 
   @Test
-  void aRuleThatDeniesIsRemovedAsItStands() {
+  void removeCommandMatchesDenyAclExactly() {
     assertThat(
             AclCommands.removing(
                 new Acl(

@@ -13,12 +13,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
+import io.dure.console.access.UserPermissions;
 import io.dure.console.access.VisibleNode;
-import io.dure.console.access.VisitorRights;
-import io.dure.console.http.Answer;
 import io.dure.console.http.Query;
+import io.dure.console.http.Response;
+import io.dure.console.login.ConsoleUser;
 import io.dure.console.login.FakeAccounts;
-import io.dure.console.login.Visitor;
 import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.rpc.Denial;
 import io.dure.security.Acl;
@@ -58,11 +58,12 @@ class DenialApiTest {
   }
 
   private String list(String user) {
-    var visitor = new Visitor("User:" + user, "10.0.0.1", false);
-    var rights = new VisitorRights(visitor, accounts.rights(visitor.principal(), visitor.host()));
-    var api = new DenialApi(new VisibleNode(node, rights), rights, accounts::rights);
-    Answer answer = api.list(new Query("GET", "/api/denials", Map.of()));
-    return new String(answer.body(), StandardCharsets.UTF_8);
+    var visitor = new ConsoleUser("User:" + user, "10.0.0.1", false);
+    var permissions =
+        new UserPermissions(visitor, accounts.permissions(visitor.principal(), visitor.host()));
+    var api = new DenialApi(new VisibleNode(node, permissions), permissions, accounts::permissions);
+    Response response = api.list(new Query("GET", "/api/denials", Map.of()));
+    return new String(response.body(), StandardCharsets.UTF_8);
   }
 
   private List<String> commands() {
@@ -70,7 +71,7 @@ class DenialApiTest {
   }
 
   @Test
-  void topicIsSuggestedForTheJobOfTheNearestDenial() {
+  void topicSuggestionUsesRoleOfNearestDenial() {
     deny(IDEMPOTENT_WRITE, CLUSTER, CLUSTER_NAME, 1_000);
     deny(DESCRIBE, TOPIC, "orders", 1_010);
     deny(DESCRIBE, TOPIC, "secrets", 3_000);
@@ -87,7 +88,7 @@ class DenialApiTest {
   }
 
   @Test
-  void withoutEvidenceEveryJobIsOfferedAndTheLeastPermissionComesFirst() {
+  void unknownRoleOffersAllRolesWithLeastPrivilegeFirst() {
     deny(DESCRIBE, TOPIC, "orders", 1_000);
 
     assertThat(commands()).containsExactly("describe topic orders");
@@ -98,7 +99,7 @@ class DenialApiTest {
   }
 
   @Test
-  void producerThatWasDeniedNoTopicGetsOneThatItMayDescribe() {
+  void producerWithoutTopicDenialIsOfferedDescribableTopic() {
     deny(IDEMPOTENT_WRITE, CLUSTER, CLUSTER_NAME, 1_000);
     assertThat(commands()).containsExactly("--write TOPIC");
 
@@ -107,8 +108,8 @@ class DenialApiTest {
   }
 
   @Test
-  void namesThatTheVisitorMayNotDescribeAreOnlyCounted() {
-    node.answering = Set.of(new NodeId(2));
+  void resourcesWithoutDescribePermissionAreOnlyCounted() {
+    node.responsiveNodes = Set.of(new NodeId(2));
     accounts.allow("ann", DESCRIBE, CLUSTER, CLUSTER_NAME);
     accounts.allow("ann", DESCRIBE, TOPIC, "orders");
     deny(IDEMPOTENT_WRITE, CLUSTER, CLUSTER_NAME, 1_000);

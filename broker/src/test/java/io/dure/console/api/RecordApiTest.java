@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
-import io.dure.console.http.Answer;
 import io.dure.console.http.Query;
+import io.dure.console.http.Response;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.console.records.LocalRecordReader.Visible;
@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests pages of records from partitions with several leaders. */
+/** Tests paginated reads of records from partitions with different leaders. */
 class RecordApiTest {
   private static final int PARTITIONS = 5;
 
@@ -37,15 +37,15 @@ class RecordApiTest {
   private final RecordApi api = new RecordApi(node);
 
   @BeforeEach
-  void aTopicLedByThreeBrokers() {
+  void createTopicOnThreeBrokers() {
     node.brokers(3);
     node.topic("orders", PARTITIONS, 3);
-    node.answering = Set.of(new NodeId(2), new NodeId(3));
+    node.responsiveNodes = Set.of(new NodeId(2), new NodeId(3));
     deleteAll();
   }
 
   @Test
-  void messagesAreConsecutiveRecordsWithTheOffsetToContinueAt() {
+  void messagesReturnsConsecutiveRecordsAndNextOffset() {
     for (long offset = 0; offset < 40; offset += 2) {
       store(1, offset, 1_000 + offset, offset == 38 ? "x".repeat(20_000) : "v");
     }
@@ -63,8 +63,8 @@ class RecordApiTest {
 
   private String messages(String from, int limit) {
     var values = Map.of("topic", "orders", "partition", "1", "from", from, "limit", "" + limit);
-    Answer answer = api.messages(new Query("GET", "/api/messages", values));
-    return new String(answer.body(), StandardCharsets.UTF_8);
+    Response response = api.messages(new Query("GET", "/api/messages", values));
+    return new String(response.body(), StandardCharsets.UTF_8);
   }
 
   private List<Long> messageOffsets(String from, int limit) {
@@ -104,9 +104,9 @@ class RecordApiTest {
   private String page(Map<String, String> values) {
     Map<String, String> all = new HashMap<>(values);
     all.put("topic", "orders");
-    Answer answer = api.page(new Query("GET", "/api/records", all));
-    assertThat(answer.status()).isEqualTo(200);
-    return new String(answer.body(), StandardCharsets.UTF_8);
+    Response response = api.page(new Query("GET", "/api/records", all));
+    assertThat(response.status()).isEqualTo(200);
+    return new String(response.body(), StandardCharsets.UTF_8);
   }
 
   private static String field(String json, String name) {
@@ -116,7 +116,7 @@ class RecordApiTest {
     return found.group(1);
   }
 
-  /** Returns PARTITION-OFFSET of each record, in order. */
+  /** Returns "PARTITION-OFFSET" for each record, in order. */
   private static List<String> records(String json) {
     return Pattern.compile("\"partition\":(\\d+),\"offset\":(\\d+),")
         .matcher(json)
@@ -126,8 +126,8 @@ class RecordApiTest {
   }
 
   /**
-   * Fills five logs with increasing timestamps and with gaps, as compaction leaves them. Returns
-   * all records, the oldest first.
+   * Fills five logs with increasing timestamps and with offset gaps like those left by compaction.
+   * Returns all records, oldest first.
    */
   private List<String> manyRecords(Random random) {
     record At(long timeMs, String name) {}
@@ -145,7 +145,7 @@ class RecordApiTest {
   }
 
   @Test
-  void pageByPageEachRecordComesOnceInTheOrderOfTime() {
+  void paginationReturnsEachRecordOnceInTimestampOrder() {
     for (int seed = 0; seed < 5; seed++) {
       deleteAll();
       List<String> all = manyRecords(new Random(seed));
@@ -173,7 +173,7 @@ class RecordApiTest {
   }
 
   @Test
-  void aSearchFindsEachOnceAndTellsHowFarItIs() {
+  void searchFindsEachMatchOnceAndReportsProgress() {
     manyRecords(new Random(4));
 
     List<String> found = pages(Map.of("limit", "3", "find", "NEEDLE"));
@@ -187,10 +187,10 @@ class RecordApiTest {
   }
 
   /**
-   * The page shows these records at once, and keeps reading until the requested number is complete.
+   * The page shows these records immediately and keeps reading until it has the requested number.
    */
   @Test
-  void anAnswerTellsUpToWhichTimeNothingIsMissing() {
+  void responseReportsTimestampUpToWhichItIsComplete() {
     for (int i = 0; i < 60; i++) {
       store(i % 3, i, 1_000 + i, "v");
     }
@@ -205,7 +205,7 @@ class RecordApiTest {
   }
 
   @Test
-  void keysAndHeadersAreSearchedToo() {
+  void searchIncludesKeysAndHeaders() {
     store(0, 17, 1_000, "v");
     node.stored
         .get(FakeNode.partition("orders", 1))
@@ -217,7 +217,7 @@ class RecordApiTest {
   }
 
   @Test
-  void ofALongValueThePartIsShownInWhichTheTextStands() {
+  void longValueIsExcerptedAroundMatch() {
     store(0, 0, 1_000, "x".repeat(5_000) + "needle" + "y".repeat(5_000));
 
     String page = page(Map.of("find", "Needle"));
@@ -230,7 +230,7 @@ class RecordApiTest {
   }
 
   @Test
-  void whatWasWrittenSinceAPageIsAskedForAfterIt() {
+  void afterCursorReturnsOnlyNewRecords() {
     store(0, 0, 1_000, "a");
     String after = field(page(Map.of()), "after");
     assertThat(records(page(Map.of("at", after)))).isEmpty();
@@ -242,7 +242,7 @@ class RecordApiTest {
   }
 
   @Test
-  void aPartitionAStartAndANumberAreChosen() {
+  void partitionStartAndLimitParametersAreApplied() {
     for (int i = 0; i < 30; i++) {
       store(i % 2, i, 1_000 + i, "v");
     }
@@ -257,34 +257,34 @@ class RecordApiTest {
   }
 
   @Test
-  void partitionsWhoseRecordsAreMissingAreNamedAndAskedForAgain() {
+  void unavailablePartitionsAreReportedAndRetried() {
     store(0, 0, 1_000, "a");
     store(1, 0, 1_000, "b");
-    node.answering = Set.of(new NodeId(3));
+    node.responsiveNodes = Set.of(new NodeId(3));
 
     String page = page(Map.of());
 
     assertThat(page).contains("\"silent\":[1,4]", "\"leaderless\":[]");
     assertThat(records(page)).containsExactly("0-0");
-    node.answering = Set.of(new NodeId(2), new NodeId(3));
+    node.responsiveNodes = Set.of(new NodeId(2), new NodeId(3));
     assertThat(records(page(Map.of("at", field(page, "rest"))))).containsExactly("1-0");
   }
 
   @Test
-  void aPartitionWithoutLeaderIsNamed() {
+  void leaderlessPartitionIsReported() {
     var id = FakeNode.topicId("young");
     node.apply(
         new TopicCreated(id, "young", false),
         new PartitionCreated(FakeNode.partition("young", 0), List.of(new NodeId(1))));
 
-    Answer answer = api.page(new Query("GET", "/api/records", Map.of("topic", "young")));
+    Response response = api.page(new Query("GET", "/api/records", Map.of("topic", "young")));
 
-    assertThat(new String(answer.body(), StandardCharsets.UTF_8))
+    assertThat(new String(response.body(), StandardCharsets.UTF_8))
         .contains("\"leaderless\":[0],\"silent\":[]", "\"rest\":\"0\"");
   }
 
   @Test
-  void whatCannotBeUnderstoodIsRefusedWithWhatIsTaken() {
+  void invalidParametersAreRejected() {
     for (Map<String, String> wrong :
         List.of(
             Map.of("from", "yesterday"),
@@ -293,14 +293,16 @@ class RecordApiTest {
             Map.of("at", "0:1"),
             Map.of("at", "0:x:2:3"),
             Map.of("find", "x".repeat(1_001)))) {
-      assertThat(catchThrowable(() -> page(wrong))).as("%s", wrong).isInstanceOf(Query.Wrong.class);
+      assertThat(catchThrowable(() -> page(wrong)))
+          .as("%s", wrong)
+          .isInstanceOf(Query.InvalidQueryException.class);
     }
     assertThat(api.page(new Query("GET", "/api/records", Map.of("topic", "none"))).status())
         .isEqualTo(404);
   }
 
   @Test
-  void oneRecordComesWholeInPieces() {
+  void largeRecordIsReturnedInChunks() {
     String value = "0123456789".repeat(150_000);
     store(2, 8, 1_000, value);
 
@@ -313,12 +315,12 @@ class RecordApiTest {
     }
 
     assertThat(read.toString()).isEqualTo(value);
-    assertThat(one(7, 0, 404)).contains("no record with the offset 7");
-    assertThat(one(9, 0, 404)).contains("no record with the offset 9");
+    assertThat(one(7, 0, 404)).contains("no record at offset 7");
+    assertThat(one(9, 0, 404)).contains("no record at offset 9");
   }
 
   private String one(long offset, int skip, int status) {
-    Answer answer =
+    Response response =
         api.one(
             new Query(
                 "GET",
@@ -332,7 +334,7 @@ class RecordApiTest {
                     "" + offset,
                     "skip",
                     "" + skip)));
-    assertThat(answer.status()).isEqualTo(status);
-    return new String(answer.body(), StandardCharsets.UTF_8);
+    assertThat(response.status()).isEqualTo(status);
+    return new String(response.body(), StandardCharsets.UTF_8);
   }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console of a broker whose port has TLS. */
+/** Tests the console of a broker that has a TLS listener. */
 @Timeout(60)
 class ConsoleTlsTest {
   private static String metrics(String scheme, int port, Map<String, String> ssl) throws Exception {
@@ -42,12 +42,12 @@ class ConsoleTlsTest {
   }
 
   @Test
-  void whatOtherMachinesReachAsksForTheSameCertificatesAsTheBrokersPort(@TempDir Path folder)
+  void nonLoopbackConsoleRequiresSameCertificatesAsBrokerListener(@TempDir Path directory)
       throws Exception {
-    var authority = CertificateAuthority.create(folder, "ours");
-    authority.issue("broker", 30);
-    authority.issue("client", 30);
-    Tls certificates = Tls.of(new TlsSettings(authority.settings("broker"), false));
+    var ca = CertificateAuthority.create(directory, "ours");
+    ca.issue("broker", 30);
+    ca.issue("client", 30);
+    Tls certificates = Tls.of(new TlsSettings(ca.settings("broker"), false));
     var tls = settings(certificates, true);
     var node = new FakeNode();
     node.certificateEndsMs = Optional.of(node.wallMs + 5_000);
@@ -65,14 +65,14 @@ class ConsoleTlsTest {
                         Optional.empty()))
                 .port();
         if (host.equals("127.0.0.1")) {
-          assertThat(metrics("http", port, authority.trusting()))
+          assertThat(metrics("http", port, ca.trusting()))
               .contains("dure_certificate_expires_seconds 5.0");
         } else {
-          assertThat(metrics("https", port, authority.settings("client"))).contains("dure_ready");
-          assertThat(metrics("https", port, authority.trusting()))
+          assertThat(metrics("https", port, ca.settings("client"))).contains("dure_ready");
+          assertThat(metrics("https", port, ca.trusting()))
               .contains("requires a client certificate")
               .doesNotContain("dure_ready");
-          assertThatThrownBy(() -> metrics("http", port, authority.trusting()))
+          assertThatThrownBy(() -> metrics("http", port, ca.trusting()))
               .isInstanceOf(IOException.class);
         }
       }
@@ -80,17 +80,17 @@ class ConsoleTlsTest {
   }
 
   @Test
-  void aCertificateIsALoginAndCookiesAreForHttpsOnly(@TempDir Path folder) throws Exception {
-    var authority = CertificateAuthority.create(folder, "ours");
-    authority.issue("broker", 30);
-    authority.issue("client", 30);
-    Tls certificates = Tls.of(new TlsSettings(authority.settings("broker"), false));
+  void clientCertificateLogsInAndCookiesAreSecure(@TempDir Path directory) throws Exception {
+    var ca = CertificateAuthority.create(directory, "ours");
+    ca.issue("broker", 30);
+    ca.issue("client", 30);
+    Tls certificates = Tls.of(new TlsSettings(ca.settings("broker"), false));
     var tls = settings(certificates, false);
     var node = new FakeNode();
     var accounts = new FakeAccounts();
     try (var console = new Console(node, node, node);
-        var known = browser(authority.settings("client"));
-        var unknown = browser(authority.trusting())) {
+        var known = browser(ca.settings("client"));
+        var unknown = browser(ca.trusting())) {
       int port =
           console
               .open(
@@ -123,11 +123,12 @@ class ConsoleTlsTest {
   }
 
   @Test
-  void requiredCertificateIsCheckedForEveryPageButHealth(@TempDir Path folder) throws Exception {
-    var authority = CertificateAuthority.create(folder, "ours");
-    authority.issue("broker", 30);
-    authority.issue("client", 30);
-    Tls certificates = Tls.of(new TlsSettings(authority.settings("broker"), false));
+  void requiredCertificateIsCheckedForEveryPageExceptHealth(@TempDir Path directory)
+      throws Exception {
+    var ca = CertificateAuthority.create(directory, "ours");
+    ca.issue("broker", 30);
+    ca.issue("client", 30);
+    Tls certificates = Tls.of(new TlsSettings(ca.settings("broker"), false));
     var isTrusted = new AtomicBoolean(true);
     var tls =
         new ConsoleSettings.Tls(
@@ -138,8 +139,8 @@ class ConsoleTlsTest {
             true);
     var node = new FakeNode();
     try (var console = new Console(node, node, node);
-        var known = browser(authority.settings("client"));
-        var probe = browser(authority.trusting())) {
+        var known = browser(ca.settings("client"));
+        var probe = browser(ca.trusting())) {
       int port = open(console, tls);
 
       assertThat(get(probe, port, "/health/live").body()).isEqualTo("live\n");
@@ -151,19 +152,19 @@ class ConsoleTlsTest {
         assertThat(get(known, port, path).statusCode()).as(path).isEqualTo(200);
       }
 
-      isTrusted.set(false); // the connection is still open
+      isTrusted.set(false); // The connection is still open.
       assertThat(get(known, port, "/api/pulse").statusCode()).isEqualTo(403);
     }
   }
 
   @Test
-  void protocolsAndCipherSuitesAreThoseOfTheBrokersPort(@TempDir Path folder) throws Exception {
-    var authority = CertificateAuthority.create(folder, "ours");
-    authority.issue("broker", 30);
-    Map<String, String> ssl = new HashMap<>(authority.settings("broker"));
+  void protocolsAndCipherSuitesMatchBrokerListener(@TempDir Path directory) throws Exception {
+    var ca = CertificateAuthority.create(directory, "ours");
+    ca.issue("broker", 30);
+    Map<String, String> ssl = new HashMap<>(ca.settings("broker"));
     ssl.put("ssl.enabled.protocols", "TLSv1.3");
     ssl.put("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
-    SSLContext client = ClientContext.of(authority.trusting());
+    SSLContext client = ClientContext.of(ca.trusting());
     var node = new FakeNode();
     try (var console = new Console(node, node, node)) {
       int port = open(console, settings(Tls.of(new TlsSettings(ssl, false)), false));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The console's port, for clients that send too much, too little, or nothing. */
+/** Tests the console's HTTP server with clients that send oversized, incomplete or no requests. */
 @Timeout(60)
 class HttpGatewayTest {
   private static final String PROBE = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -67,7 +67,10 @@ class HttpGatewayTest {
     }
   }
 
-  /** The client writes its whole body before it reads, and more than the sockets can buffer. */
+  /**
+   * The client writes its whole body before it reads, and the body is larger than the socket
+   * buffers.
+   */
   @ParameterizedTest
   @CsvSource({
     "POST /api/messages, localhost, X-Dure-Console, 413",
@@ -88,7 +91,7 @@ class HttpGatewayTest {
   }
 
   @Test
-  void endlessBodyIsRejectedAtOnceAndDisconnectedAtTheBound() throws IOException {
+  void endlessBodyIsRejectedImmediatelyAndDisconnectedAtLimit() throws IOException {
     Socket socket =
         send("PUT / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000000000\r\n\r\n");
 
@@ -125,7 +128,7 @@ class HttpGatewayTest {
 
     assertThat(statusLine(send(PROBE))).startsWith("HTTP/1.1 200");
     oldest.setSoTimeout(1);
-    // The server's own timeout for a request is 10 s.
+    // The server's request timeout is 10 s.
     await().atMost(Duration.ofSeconds(8)).until(() -> isClosed(oldest));
   }
 

@@ -4,7 +4,7 @@ import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.AclSet;
 import io.dure.security.Authorizer;
-import io.dure.security.ClientRights;
+import io.dure.security.ClientPermissions;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
@@ -16,11 +16,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Users with passwords and access lists; {@code root} is a super user in the settings. */
+/**
+ * Fake users with passwords and ACLs. The user {@code root} is a statically configured super user.
+ */
 public final class FakeAccounts implements Accounts {
   public final Map<String, String> passwords = new ConcurrentHashMap<>(Map.of("root", "r:oot"));
 
-  /** What was denied, as PRINCIPAL OPERATION TYPE NAME. */
+  /** The denied operations, each as "PRINCIPAL OPERATION TYPE NAME". */
   public final List<String> denied = new CopyOnWriteArrayList<>();
 
   public volatile boolean hasCaughtUp = true;
@@ -47,7 +49,7 @@ public final class FakeAccounts implements Accounts {
 
   @Override
   public Optional<String> passwordVersion(String user) {
-    // As in a broker, the version of a user in the settings is the empty text.
+    // As in a broker, the password version of a statically configured user is the empty string.
     return Optional.ofNullable(passwords.get(user)).map(each -> user.equals("root") ? "" : each);
   }
 
@@ -57,13 +59,13 @@ public final class FakeAccounts implements Accounts {
   }
 
   @Override
-  public Rights rights(String principal, String host) {
-    return new Rights() {
-      private ClientRights now() {
+  public Permissions permissions(String principal, String host) {
+    return new Permissions() {
+      private ClientPermissions now() {
         if (!hasCaughtUp) {
-          throw new Rights.Unknown();
+          throw new Permissions.Unknown();
         }
-        return new Authorizer(Set.of("User:root"), false).rightsOf(principal, host, acls);
+        return new Authorizer(Set.of("User:root"), false).permissionsOf(principal, host, acls);
       }
 
       @Override

@@ -21,12 +21,13 @@ class PasswordLoginTest {
   }
 
   @Test
-  void whoTriesPasswordsHasToWaitEverLonger() {
-    for (int i = 0; i < FailedLogins.FREE; i++) {
+  void repeatedFailuresBackOffExponentially() {
+    for (int i = 0; i < FailedLogins.ALLOWED_FAILURES; i++) {
       assertThat(attempt("wrong", "10.0.0.1")).isEqualTo(new Outcome.Wrong());
     }
     for (long waitMs : new long[] {1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000}) {
-      // The right password does not help: else it could be found while one waits.
+      // The correct password is rejected too. Otherwise, passwords could be guessed during the
+      // backoff.
       assertThat(attempt("r:oot", "10.0.0.1")).isEqualTo(new Outcome.TooEarly(waitMs));
       nowMs.addAndGet(waitMs);
       assertThat(attempt("wrong", "10.0.0.1")).isEqualTo(new Outcome.Wrong());
@@ -40,15 +41,15 @@ class PasswordLoginTest {
   }
 
   @Test
-  void aNodeThatDoesNotKnowAllUsersCallsNoPasswordWrong() {
+  void loginIsUndecidedUntilUsersAreLoaded() {
     accounts.hasCaughtUp = false;
-    for (int i = 0; i <= FailedLogins.FREE; i++) {
+    for (int i = 0; i <= FailedLogins.ALLOWED_FAILURES; i++) {
       assertThat(attempt("wrong", "10.0.0.1")).isEqualTo(new Outcome.Undecided());
     }
   }
 
   @Test
-  void wrongPasswordOfUserInSettingsIsLoggedAsSuch() {
+  void logDistinguishesWrongPasswordFromUnknownUser() {
     var logger = (Logger) LoggerFactory.getLogger(PasswordLogin.class);
     var lines = new ListAppender<ILoggingEvent>();
     lines.start();
@@ -65,13 +66,13 @@ class PasswordLoginTest {
     assertThat(lines.list)
         .extracting(ILoggingEvent::getFormattedMessage)
         .containsExactly(
-            "a login at the console failed, from 10.0.0.1: the password of root is wrong",
-            "a login at the console failed, from 10.0.0.1: there is no such user");
+            "console login from 10.0.0.1 failed: invalid password for user root",
+            "console login from 10.0.0.1 failed: unknown user");
   }
 
   @Test
-  void aNameWithoutEndIsNotRemembered() {
-    for (int i = 0; i <= FailedLogins.FREE; i++) {
+  void oversizedUserNameIsNotTracked() {
+    for (int i = 0; i <= FailedLogins.ALLOWED_FAILURES; i++) {
       assertThat(login.check("x".repeat(100_000), "wrong", "10.0.0.1"))
           .isEqualTo(new Outcome.Wrong());
     }

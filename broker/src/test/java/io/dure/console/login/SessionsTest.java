@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class SessionsTest {
-  private final AtomicLong nowMs = new AtomicLong(-5_000); // monotonic clocks may be negative
+  private final AtomicLong nowMs = new AtomicLong(-5_000); // Monotonic clocks may be negative.
   private final FakeAccounts accounts = new FakeAccounts();
   private final Sessions sessions = new Sessions(accounts, nowMs::get);
 
@@ -19,21 +19,21 @@ class SessionsTest {
   }
 
   @Test
-  void aSessionEndsWhenNobodyUsesThePage() {
+  void sessionExpiresWhenIdle() {
     String key = begin("ann");
     nowMs.addAndGet(Sessions.IDLE_MS);
     assertThat(sessions.user(key, true)).contains("ann");
 
     nowMs.addAndGet(Sessions.IDLE_MS);
-    assertThat(sessions.user(key, false)).contains("ann"); // the page refreshes itself
+    assertThat(sessions.user(key, false)).contains("ann"); // An automatic refresh of the page.
     nowMs.addAndGet(1);
     assertThat(sessions.user(key, true)).isEmpty();
   }
 
   @Test
-  void aSessionEndsAfterHalfADayOfUse() {
+  void sessionExpiresAfterMaximumLifetime() {
     String key = begin("ann");
-    for (long ms = 0; ms < Sessions.LONGEST_MS; ms += Sessions.IDLE_MS) {
+    for (long ms = 0; ms < Sessions.MAX_LIFETIME_MS; ms += Sessions.IDLE_MS) {
       assertThat(sessions.user(key, true)).contains("ann");
       nowMs.addAndGet(Sessions.IDLE_MS);
     }
@@ -42,7 +42,7 @@ class SessionsTest {
   }
 
   @Test
-  void aSessionEndsWithTheUserAndWithThePassword() {
+  void userDeletionOrPasswordChangeEndsSession() {
     String anns = begin("ann");
     String bobs = begin("bob");
     accounts.passwords.remove("ann");
@@ -50,12 +50,12 @@ class SessionsTest {
 
     assertThat(sessions.user(anns, true)).isEmpty();
     assertThat(sessions.user(bobs, true)).isEmpty();
-    accounts.passwords.put("ann", "secret"); // another user of the same name and password
+    accounts.passwords.put("ann", "secret"); // The user is recreated with the same password.
     assertThat(sessions.user(anns, true)).isEmpty();
   }
 
   @Test
-  void anotherKeyIsNoSession() {
+  void unknownKeyHasNoSession() {
     String key = begin("ann");
     assertThat(sessions.user(key + "x", true)).isEmpty();
     assertThat(sessions.user("", true)).isEmpty();
@@ -63,10 +63,10 @@ class SessionsTest {
   }
 
   @Test
-  void aUserWhoLogsInAgainAndAgainEndsOnlySessionsOfHisOwn() {
+  void perUserLimitEvictsOnlyThatUsersSessions() {
     String other = begin("ann");
     List<String> own = new ArrayList<>();
-    for (int i = 0; i <= Sessions.MOST_OF_A_USER; i++) {
+    for (int i = 0; i <= Sessions.MAX_SESSIONS_PER_USER; i++) {
       own.add(begin("bob"));
     }
     assertThat(new HashSet<>(own)).hasSameSizeAs(own);
@@ -76,12 +76,12 @@ class SessionsTest {
   }
 
   @Test
-  void theNumberOfSessionsIsBounded() {
+  void numberOfSessionsIsBounded() {
     String first = begin("ann");
-    for (int i = 1; i < Sessions.MOST; i++) {
+    for (int i = 1; i < Sessions.MAX_SESSIONS; i++) {
       begin("user-" + i);
     }
-    assertThat(sessions.user(first, true)).contains("ann"); // now user-1 is the oldest
+    assertThat(sessions.user(first, true)).contains("ann"); // Now user-1 has the oldest session.
     String last = begin("last");
     assertThat(sessions.user(first, true)).contains("ann");
     assertThat(sessions.user(last, true)).contains("last");

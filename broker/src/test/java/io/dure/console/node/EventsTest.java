@@ -21,30 +21,30 @@ class EventsTest {
   private final Events events = new Events(() -> node.wallMs);
 
   @BeforeEach
-  void threeBrokersAndATopic() {
+  void createBrokersAndTopic() {
     node.brokers(3);
     events.onImage(node.topic("orders", 6, 3));
   }
 
-  private List<Event> news() {
+  private List<Event> allEvents() {
     return events.after(0, 100);
   }
 
   @Test
-  void whatWasThereAtTheStartIsNoNews() {
-    assertThat(news()).isEmpty();
+  void initialImageProducesNoEvents() {
+    assertThat(allEvents()).isEmpty();
   }
 
   @Test
-  void leadersThatMoveForOneReasonAreToldTogether() {
+  void leaderChangesWithSameCauseAreGrouped() {
     events.onImage(node.fence(2));
     events.onImage(
         node.apply(node.appointed("orders", 1, 1, 3), node.appointed("orders", 4, 1, 3)));
 
-    assertThat(news())
+    assertThat(allEvents())
         .extracting(Event::kind)
         .containsExactly(Event.Kind.BROKER_AWAY, Event.Kind.LEADER_DIED);
-    assertThat(news().getLast().facts())
+    assertThat(allEvents().getLast().facts())
         .containsEntry("from", "2")
         .containsEntry("to", "3")
         .containsEntry("count", "2")
@@ -52,28 +52,28 @@ class EventsTest {
   }
 
   @Test
-  void aLeaderThatReturnsToItsFirstChoiceIsToldApartFromOneThatMoves() {
+  void returnToPreferredLeaderIsDistinctEvent() {
     events.onImage(node.apply(node.appointed("orders", 0, 1, 2)));
     events.onImage(node.apply(node.appointed("orders", 0, 2, 1)));
 
-    assertThat(news())
+    assertThat(allEvents())
         .extracting(Event::kind)
         .containsExactly(Event.Kind.LEADER_MOVED, Event.Kind.LEADER_HOME);
     assertThat(events.leaderChanges(new NodeId(1))).isEqualTo(1);
   }
 
   @Test
-  void aPartitionWithoutALeaderIsToldAndWhenItHasOneAgain() {
+  void leaderLossAndRecoveryAreReported() {
     events.onImage(node.apply(new LeaderLost(partition("orders", 0), 0)));
     events.onImage(node.apply(node.appointed("orders", 0, 1, 3)));
 
-    assertThat(news())
+    assertThat(allEvents())
         .extracting(Event::kind)
         .containsExactly(Event.Kind.LEADER_MISSING, Event.Kind.LEADER_FOUND);
   }
 
   @Test
-  void aCopyThatWasToldToBeBehindIsToldToBeBackHoweverSoon() {
+  void everyIsrShrinkIsPairedWithExpandEvent() {
     events.onImage(node.apply(inSync(1, 2)));
     node.wallMs += 5_000;
     events.onImage(node.apply(inSync(1, 2, 3)));
@@ -81,7 +81,7 @@ class EventsTest {
     node.wallMs += 100;
     events.onImage(node.apply(inSync(1, 2, 3)));
 
-    assertThat(news())
+    assertThat(allEvents())
         .extracting(Event::kind)
         .containsExactly(
             Event.Kind.COPY_BEHIND,
@@ -91,14 +91,14 @@ class EventsTest {
   }
 
   @Test
-  void copiesThatJoinAFreshEpochAtOnceAreNoNews() {
+  void isrExpansionRightAfterElectionIsNotReported() {
     events.onImage(node.apply(node.appointed("orders", 0, 1, 2)));
     events.onImage(
         node.apply(
             new InSyncChanged(
                 partition("orders", 0), 1, Set.of(new NodeId(1), new NodeId(2), new NodeId(3)))));
 
-    assertThat(news()).extracting(Event::kind).containsExactly(Event.Kind.LEADER_MOVED);
+    assertThat(allEvents()).extracting(Event::kind).containsExactly(Event.Kind.LEADER_MOVED);
   }
 
   private static InSyncChanged inSync(int... nodes) {
@@ -110,16 +110,16 @@ class EventsTest {
   }
 
   @Test
-  void aDeadBrokersCopiesAreInTroubleThoughNothingOfThePartitionChanged() {
+  void partitionsOfOfflineBrokerAreUnhealthy() {
     events.onImage(node.fence(3));
-    assertThat(events.troubledSince()).hasSize(6);
+    assertThat(events.unhealthySince()).hasSize(6);
 
     events.onImage(node.unfence(3));
-    assertThat(events.troubledSince()).isEmpty();
+    assertThat(events.unhealthySince()).isEmpty();
   }
 
   @Test
-  void movesTopicsAndControllersAreTold() {
+  void moveTopicAndControllerChangesAreReported() {
     events.onImage(node.broker(4));
     events.onImage(
         node.apply(
@@ -130,7 +130,7 @@ class EventsTest {
     events.onController(Optional.of(new NodeId(1)));
     events.onController(Optional.of(new NodeId(2)));
 
-    assertThat(news())
+    assertThat(allEvents())
         .extracting(Event::kind)
         .containsExactly(
             Event.Kind.BROKER_JOINED,
@@ -141,18 +141,18 @@ class EventsTest {
   }
 
   @Test
-  void onlyTheNewestAreKeptAndGivenOnce() {
-    for (int i = 0; i < Events.KEPT + 10; i++) {
+  void onlyLatestEventsAreRetainedAndReturnedOnce() {
+    for (int i = 0; i < Events.MAX_EVENTS + 10; i++) {
       events.onImage(i % 2 == 0 ? node.fence(2) : node.unfence(2));
     }
 
-    assertThat(events.after(0, 10_000)).hasSize(Events.KEPT);
+    assertThat(events.after(0, 10_000)).hasSize(Events.MAX_EVENTS);
     long last = events.after(0, 1).getFirst().id();
     assertThat(events.after(last, 10)).isEmpty();
-    assertThat(only(last - 1).id()).isEqualTo(last);
+    assertThat(onlyEventAfter(last - 1).id()).isEqualTo(last);
   }
 
-  private Event only(long after) {
+  private Event onlyEventAfter(long after) {
     assertThat(events.after(after, 10)).hasSize(1);
     return events.after(after, 10).getFirst();
   }

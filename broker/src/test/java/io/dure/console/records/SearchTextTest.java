@@ -12,7 +12,7 @@ class SearchTextTest {
   }
 
   @Test
-  void capitalsDoNotMatter() {
+  void searchIsCaseInsensitive() {
     assertThat(in("the Needle in it", "needle")).isEqualTo(4);
     assertThat(in("the needle in it", "NEEDLE")).isEqualTo(4);
     assertThat(in("ÉDITH", "édith")).isZero();
@@ -20,13 +20,13 @@ class SearchTextTest {
   }
 
   @Test
-  void whatIsOnlyBegunIsNotThere() {
+  void partialMatchIsNotFound() {
     assertThat(in("a need", "needle")).isEqualTo(-1);
     assertThat(in("", "a")).isEqualTo(-1);
   }
 
   @Test
-  void whatJsonWritesWithEscapesIsFoundAsItIsRead() {
+  void searchMatchesJsonUnicodeEscapes() {
     assertThat(in("{\"name\": \"\\ub450\\ub808\"}", "두레")).isEqualTo(10);
     assertThat(in("{\"name\": \"\\uB450레\"}", "두레")).isEqualTo(10);
     assertThat(in("\\ud83d\\ude00!", "😀!")).isZero();
@@ -34,7 +34,7 @@ class SearchTextTest {
   }
 
   @Test
-  void bytesAroundABufferDoNotCount() {
+  void searchRespectsBufferBounds() {
     ByteBuffer part = StandardCharsets.UTF_8.encode("needle").position(1).limit(4);
 
     assertThat(new SearchText("eed").in(part)).isZero();

@@ -31,7 +31,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The controller carries out the planner's moves; the simulated brokers copy and answer at once.
+ * Tests how the controller executes the planner's moves. The simulated brokers replicate and
+ * respond immediately.
  */
 class BalancerExecutorTest {
   private static final ControllerSettings SETTINGS =
@@ -41,13 +42,13 @@ class BalancerExecutorTest {
 
   private TestCluster cluster = TestCluster.of(3, SETTINGS);
   private final List<Integer> live = new ArrayList<>(List.of(1, 2, 3));
-  private int mostAtOnce;
+  private int maxConcurrentMoves;
   private int epochs;
 
-  /** Number of epoch changes by second. */
+  /** The number of epoch changes in each second. */
   private final TreeMap<Long, Integer> changes = new TreeMap<>();
 
-  /** Size and traffic of each partition, as its leader reports them. */
+  /** The size and traffic of each partition, as reported by its leader. */
   private ToLongFunction<PartitionImage> bytes = _ -> 0;
 
   private ToLongFunction<PartitionImage> rates = _ -> 0;
@@ -57,35 +58,35 @@ class BalancerExecutorTest {
     live.add(node);
   }
 
-  private void die(int node) {
+  private void kill(int node) {
     live.remove((Integer) node);
-    cluster.gone(node);
+    cluster.disconnect(node);
   }
 
   private void create(String name, int partitions) {
     assertThat(cluster.create(name, partitions, -1).result().isDone()).isTrue();
-    pass(200);
+    advanceTime(200);
   }
 
   /**
-   * Advances the time; every live broker answers fences, copies at once, and reports its epochs as
-   * open.
+   * Advances the time. Every live broker responds to fence requests, catches up immediately, and
+   * reports its epochs as open.
    */
-  private void pass(long ms) {
+  private void advanceTime(long ms) {
     for (long until = cluster.nowMs + ms; cluster.nowMs < until; ) {
-      cluster.pass(50, live.stream().mapToInt(Integer::intValue).toArray());
+      cluster.advanceTime(50, live.stream().mapToInt(Integer::intValue).toArray());
       long copying =
           partitions().stream()
               .flatMap(partition ->
                   partition.learners().stream().filter(node -> !partition.inSync().contains(node)))
               .count();
-      mostAtOnce = (int) Math.max(mostAtOnce, copying);
+      maxConcurrentMoves = (int) Math.max(maxConcurrentMoves, copying);
       int epochs = partitions().stream().mapToInt(PartitionImage::epoch).sum();
       if (epochs > this.epochs) {
         changes.merge(cluster.nowMs / 1_000, epochs - this.epochs, Integer::sum);
         this.epochs = epochs;
       }
-      obey();
+      simulateBrokers();
     }
   }
 
@@ -96,13 +97,13 @@ class BalancerExecutorTest {
         .toList();
   }
 
-  private void obey() {
+  private void simulateBrokers() {
     List<ControllerEffect.SendFence> asked = List.copyOf(cluster.fences);
     cluster.fences.clear();
     for (ControllerEffect.SendFence fence : asked) {
       if (live.contains(fence.to().value())) {
-        for (ControllerEffect.FenceOf of : fence.fences()) {
-          cluster.answerFence(fence.to().value(), of.partition(), of.epoch(), 0, 10);
+        for (ControllerEffect.PartitionFence of : fence.fences()) {
+          cluster.respondToFence(fence.to().value(), of.partition(), of.epoch(), 0, 10);
         }
       }
     }
@@ -124,9 +125,9 @@ class BalancerExecutorTest {
   }
 
   private void change(ConfigResource resource, String key, Command.Change how, String value) {
-    CommandResult.ConfigsAltered answer =
+    CommandResult.ConfigsAltered response =
         (CommandResult.ConfigsAltered)
-            cluster.ask(
+            cluster.execute(
                 new Command.AlterConfigs(
                     List.of(
                         new Command.Alteration(
@@ -134,7 +135,7 @@ class BalancerExecutorTest {
                             false,
                             List.of(new Command.ConfigChange(key, how, value)))),
                     false));
-    assertThat(answer.resources()).containsExactly(CommandResult.Result.DONE);
+    assertThat(response.resources()).containsExactly(CommandResult.Result.DONE);
   }
 
   private void list(String key, int broker) {
@@ -145,13 +146,13 @@ class BalancerExecutorTest {
     change(ConfigResource.ALL_BROKERS, key, Command.Change.SUBTRACT, Integer.toString(broker));
   }
 
-  private int[] copies(int brokers) {
+  private int[] replicaCounts(int brokers) {
     return IntStream.rangeClosed(1, brokers)
         .map(b -> (int) partitions().stream().filter(p -> p.replicas().contains(node(b))).count())
         .toArray();
   }
 
-  private int[] leads(int brokers) {
+  private int[] leaderCounts(int brokers) {
     return IntStream.rangeClosed(1, brokers)
         .map(b ->
             (int)
@@ -159,36 +160,38 @@ class BalancerExecutorTest {
         .toArray();
   }
 
-  private boolean nothingMoves() {
+  private boolean noMovesInProgress() {
     return partitions().stream().noneMatch(PartitionImage::isChanging);
   }
 
   @Test
-  void aNewBrokerFillsAFewCopiesAtATime() {
+  void newBrokerReceivesFewReplicasAtATime() {
     create("t", 12);
-    pass(3_000);
-    assertThat(nothingMoves()).isTrue();
+    advanceTime(3_000);
+    assertThat(noMovesInProgress()).isTrue();
 
     join(4);
-    pass(30_000);
+    advanceTime(30_000);
 
-    assertThat(nothingMoves()).isTrue();
-    assertThat(copies(4)).containsExactly(9, 9, 9, 9);
-    assertThat(leads(4)).containsExactly(3, 3, 3, 3);
-    assertThat(mostAtOnce).isEqualTo(2);
+    assertThat(noMovesInProgress()).isTrue();
+    assertThat(replicaCounts(4)).containsExactly(9, 9, 9, 9);
+    assertThat(leaderCounts(4)).containsExactly(3, 3, 3, 3);
+    assertThat(maxConcurrentMoves).isEqualTo(2);
   }
 
-  /** Clients notice epoch changes, so only a few happen together, with pauses in between. */
+  /**
+   * Epoch changes are visible to clients, so they happen in small batches with pauses in between.
+   */
   @Test
-  void aNewBrokerTakesItsPlaceInAFewSmallSteps() {
+  void newBrokerCausesSmallBatchesOfEpochChanges() {
     create("t", 40);
-    pass(3_000);
+    advanceTime(3_000);
     changes.clear();
 
     join(4);
-    pass(60_000);
+    advanceTime(60_000);
 
-    assertThat(copies(4)).containsExactly(30, 30, 30, 30);
+    assertThat(replicaCounts(4)).containsExactly(30, 30, 30, 30);
     assertThat(changes.values()).allMatch(together -> together <= 10);
     Long before = changes.firstKey() - 10;
     for (long second : changes.keySet()) {
@@ -198,201 +201,202 @@ class BalancerExecutorTest {
   }
 
   @Test
-  void aSwitchedOffBalancerTellsButDoesNothing() {
+  void disabledBalancerReportsPlanWithoutExecutingIt() {
     create("t", 12);
     set(ConfigResource.ALL_BROKERS, BalanceKeys.BALANCE.key(), "false");
     join(4);
-    pass(10_000);
+    advanceTime(10_000);
 
-    assertThat(copies(4)).containsExactly(12, 12, 12, 0);
-    CommandResult.Balance told = (CommandResult.Balance) cluster.ask(new Command.DescribeBalance());
-    assertThat(told.enabled()).isFalse();
-    assertThat(told.moves()).hasSize(9);
-    assertThat(told.brokers()).containsEntry(node(4), BrokerDuty.OPEN);
-    assertThat(told.underWay()).isEmpty();
+    assertThat(replicaCounts(4)).containsExactly(12, 12, 12, 0);
+    CommandResult.Balance balance =
+        (CommandResult.Balance) cluster.execute(new Command.DescribeBalance());
+    assertThat(balance.enabled()).isFalse();
+    assertThat(balance.moves()).hasSize(9);
+    assertThat(balance.brokers()).containsEntry(node(4), BrokerDuty.OPEN);
+    assertThat(balance.ongoing()).isEmpty();
 
     set(ConfigResource.ALL_BROKERS, BalanceKeys.BALANCE.key(), "true");
-    pass(30_000);
-    assertThat(copies(4)).containsExactly(9, 9, 9, 9);
+    advanceTime(30_000);
+    assertThat(replicaCounts(4)).containsExactly(9, 9, 9, 9);
   }
 
   @Test
-  void copiesOfADeadBrokerAreMadeElsewhereAfterTheGracePeriod() {
+  void replicasOfDeadBrokerAreReassignedAfterGracePeriod() {
     join(4);
     create("t", 12);
-    die(4);
-    pass(4_000);
-    assertThat(copies(4)[3]).isEqualTo(9);
+    kill(4);
+    advanceTime(4_000);
+    assertThat(replicaCounts(4)[3]).isEqualTo(9);
 
-    pass(30_000);
+    advanceTime(30_000);
 
-    assertThat(nothingMoves()).isTrue();
-    assertThat(copies(4)).containsExactly(12, 12, 12, 0);
-    assertThat(leads(4)).containsExactly(4, 4, 4, 0);
-    // The broker returns after all and gets its share again.
+    assertThat(noMovesInProgress()).isTrue();
+    assertThat(replicaCounts(4)).containsExactly(12, 12, 12, 0);
+    assertThat(leaderCounts(4)).containsExactly(4, 4, 4, 0);
+    // The broker rejoins and receives its share of the replicas again.
     join(4);
-    pass(30_000);
-    assertThat(copies(4)).containsExactly(9, 9, 9, 9);
+    advanceTime(30_000);
+    assertThat(replicaCounts(4)).containsExactly(9, 9, 9, 9);
   }
 
   @Test
-  void aShortDeathMovesNothing() {
+  void shortOutageMovesNoReplicas() {
     join(4);
     create("t", 12);
     List<List<NodeId>> before = partitions().stream().map(PartitionImage::replicas).toList();
-    die(4);
-    pass(4_000);
+    kill(4);
+    advanceTime(4_000);
     join(4);
-    pass(10_000);
+    advanceTime(10_000);
 
     assertThat(partitions().stream().map(PartitionImage::replicas)).isEqualTo(before);
-    assertThat(leads(4)).containsExactly(3, 3, 3, 3);
+    assertThat(leaderCounts(4)).containsExactly(3, 3, 3, 3);
   }
 
   @Test
-  void aDecommissionedBrokerIsEmptiedAndForgottenOnceItStops() {
+  void decommissionedBrokerIsEmptiedAndUnregisteredAfterStopping() {
     join(4);
     create("t", 12);
 
     list(BalanceKeys.DECOMMISSIONED.key(), 4);
-    pass(30_000);
+    advanceTime(30_000);
 
-    assertThat(copies(4)).containsExactly(12, 12, 12, 0);
-    assertThat(leads(4)).containsExactly(4, 4, 4, 0);
+    assertThat(replicaCounts(4)).containsExactly(12, 12, 12, 0);
+    assertThat(leaderCounts(4)).containsExactly(4, 4, 4, 0);
     assertThat(cluster.image.broker(node(4))).isPresent();
-    die(4);
-    pass(2_000);
+    kill(4);
+    advanceTime(2_000);
     assertThat(cluster.image.broker(node(4))).isEmpty();
     assertThat(cluster.image.isLeaving(node(4))).isFalse();
   }
 
   @Test
-  void withoutAnotherBrokerADecommissionedOneLeavesFewerCopies() {
+  void decommissionWithoutSpareBrokerReducesReplicaCount() {
     create("t", 6);
     list(BalanceKeys.DECOMMISSIONED.key(), 3);
-    pass(20_000);
+    advanceTime(20_000);
 
-    assertThat(copies(3)).containsExactly(6, 6, 0);
-    assertThat(leads(3)).containsExactly(3, 3, 0);
-    // The default replication factor is still wanted.
+    assertThat(replicaCounts(3)).containsExactly(6, 6, 0);
+    assertThat(leaderCounts(3)).containsExactly(3, 3, 0);
+    // The default replication factor still applies.
     join(4);
-    pass(20_000);
-    assertThat(copies(4)).containsExactly(6, 6, 0, 6);
+    advanceTime(20_000);
+    assertThat(replicaCounts(4)).containsExactly(6, 6, 0, 6);
   }
 
-  private void leave(int broker) {
+  private void decommission(int broker) {
     list(BalanceKeys.DECOMMISSIONED.key(), broker);
-    pass(20_000);
-    die(broker);
-    pass(2_000);
+    advanceTime(20_000);
+    kill(broker);
+    advanceTime(2_000);
     assertThat(cluster.image.broker(node(broker))).isEmpty();
   }
 
   @Test
-  void theCopiesThatWereAskedForComeBackWithTheBrokers() {
+  void requestedReplicationFactorIsRestoredWhenBrokersJoin() {
     join(4);
     cluster.create("four", 4, 4);
     cluster.create("three", 4, 3);
-    pass(200);
+    advanceTime(200);
 
-    leave(4);
-    assertThat(copies(3)).containsExactly(8, 8, 8);
-    leave(3);
-    assertThat(copies(2)).containsExactly(8, 8);
-    cluster.ask(
+    decommission(4);
+    assertThat(replicaCounts(3)).containsExactly(8, 8, 8);
+    decommission(3);
+    assertThat(replicaCounts(2)).containsExactly(8, 8);
+    cluster.execute(
         new Command.CreatePartitions(
             List.of(new Command.Growth("three", 5, Optional.empty())), false));
     cluster.takeOver(1);
 
     join(5);
-    pass(20_000);
+    advanceTime(20_000);
     assertThat(cluster.topic("four").partitions()).allMatch(p -> p.replicas().size() == 3);
     assertThat(cluster.topic("three").partitions()).allMatch(p -> p.replicas().size() == 3);
     join(6);
-    pass(20_000);
+    advanceTime(20_000);
     assertThat(cluster.topic("four").partitions()).allMatch(p -> p.replicas().size() == 4);
     assertThat(cluster.topic("three").partitions()).allMatch(p -> p.replicas().size() == 3);
-    assertThat(nothingMoves()).isTrue();
+    assertThat(noMovesInProgress()).isTrue();
   }
 
   @Test
-  void copiesThatWerePlacedByHandComeBackTooAndTheRestStaysAsPlaced() {
+  void manualAssignmentRegainsLostReplicaAndKeepsOthers() {
     create("t", 1);
-    cluster.ask(
+    cluster.execute(
         new Command.AlterReassignments(
             List.of(new Command.Reassignment("t", 0, Optional.of(nodes(3, 2, 1)))), true));
-    pass(2_000);
-    leave(3);
+    advanceTime(2_000);
+    decommission(3);
     assertThat(cluster.partition("t", 0).replicas()).isEqualTo(nodes(2, 1));
 
     join(4);
-    pass(20_000);
+    advanceTime(20_000);
 
     assertThat(cluster.partition("t", 0).replicas()).isEqualTo(nodes(2, 1, 4));
   }
 
   @Test
-  void whoAsksForFewerCopiesMeanwhileGetsNoMore() {
+  void reassignmentToFewerReplicasCancelsRestore() {
     cluster.create("t", 2, 3);
-    pass(200);
-    leave(3);
+    advanceTime(200);
+    decommission(3);
 
-    cluster.ask(
+    cluster.execute(
         new Command.AlterReassignments(
             List.of(new Command.Reassignment("t", 0, Optional.of(nodes(2, 1)))), true));
     join(4);
-    pass(20_000);
+    advanceTime(20_000);
 
     assertThat(cluster.partition("t", 0).replicas()).isEqualTo(nodes(2, 1));
     assertThat(cluster.partition("t", 1).replicas()).hasSize(3);
   }
 
   @Test
-  void aDrainedBrokerLeadsNothingAndKeepsItsCopies() {
+  void drainedBrokerLosesLeadershipAndKeepsReplicas() {
     create("t", 12);
     list(BalanceKeys.DRAINED.key(), 2);
-    pass(5_000);
+    advanceTime(5_000);
 
-    assertThat(copies(3)).containsExactly(12, 12, 12);
-    assertThat(leads(3)[1]).isZero();
+    assertThat(replicaCounts(3)).containsExactly(12, 12, 12);
+    assertThat(leaderCounts(3)[1]).isZero();
     create("u", 3);
-    assertThat(leads(3)[1]).isZero();
+    assertThat(leaderCounts(3)[1]).isZero();
 
     unlist(BalanceKeys.DRAINED.key(), 2);
-    pass(10_000);
-    assertThat(leads(3)).containsExactly(5, 5, 5);
+    advanceTime(10_000);
+    assertThat(leaderCounts(3)).containsExactly(5, 5, 5);
   }
 
   @Test
-  void topicsOfTheDefaultGrowWithTheClusterAndOthersDoNot() {
+  void onlyDefaultReplicationFactorGrowsWithCluster() {
     cluster = TestCluster.of(1, SETTINGS);
     live.removeAll(List.of(2, 3));
     create("grows", 4);
     cluster.create("stays", 2, 1);
-    pass(200);
+    advanceTime(200);
 
     join(2);
-    pass(5_000);
-    // With two replicas every write would need both.
+    advanceTime(5_000);
+    // With two replicas, every write would need both.
     assertThat(cluster.partition("grows", 0).replicas()).hasSize(1);
     join(3);
-    pass(20_000);
+    advanceTime(20_000);
 
     assertThat(cluster.topic("grows").partitions()).allMatch(p -> p.replicas().size() == 3);
     assertThat(cluster.topic("stays").partitions()).allMatch(p -> p.replicas().size() == 1);
-    assertThat(nothingMoves()).isTrue();
-    assertThat(leads(3)).containsExactly(2, 2, 2);
+    assertThat(noMovesInProgress()).isTrue();
+    assertThat(leaderCounts(3)).containsExactly(2, 2, 2);
   }
 
   @Test
-  void theClustersOwnTopicsHaveThreeCopiesWhateverOthersHave() {
+  void internalTopicsHaveThreeReplicasRegardlessOfDefault() {
     cluster = TestCluster.of(1, SETTINGS.withTopicDefaults(1, 1));
     live.removeAll(List.of(2, 3));
     create("__consumer_offsets", 4);
     create("t", 2);
     join(2);
     join(3);
-    pass(20_000);
+    advanceTime(20_000);
     create("__transaction_state", 4);
 
     assertThat(cluster.topic("__consumer_offsets").partitions())
@@ -403,73 +407,73 @@ class BalancerExecutorTest {
   }
 
   @Test
-  void whatSomebodyPlacesStaysThere() {
+  void manualAssignmentIsNotRebalanced() {
     create("t", 4);
     join(4);
-    cluster.ask(
+    cluster.execute(
         new Command.AlterReassignments(
             List.of(new Command.Reassignment("t", 0, Optional.of(nodes(1, 2)))), true));
-    pass(30_000);
+    advanceTime(30_000);
 
     assertThat(cluster.partition("t", 0).replicas()).isEqualTo(nodes(1, 2));
-    assertThat(cluster.partition("t", 0).placedByHand()).isTrue();
-    assertThat(cluster.topic("t").copiesByDefault()).isFalse();
-    assertThat(copies(4)).containsExactly(3, 3, 3, 2);
+    assertThat(cluster.partition("t", 0).manuallyAssigned()).isTrue();
+    assertThat(cluster.topic("t").usesDefaultReplicationFactor()).isFalse();
+    assertThat(replicaCounts(4)).containsExactly(3, 3, 3, 2);
   }
 
   @Test
-  void aNewControllerGoesOnWhereTheOneBeforeWas() {
+  void newControllerResumesRebalance() {
     create("t", 12);
     join(4);
     for (int i = 0; i < 20; i++) {
-      pass(700);
+      advanceTime(700);
       cluster.takeOver(1 + i % 3);
     }
-    pass(20_000);
+    advanceTime(20_000);
 
-    assertThat(nothingMoves()).isTrue();
-    assertThat(copies(4)).containsExactly(9, 9, 9, 9);
+    assertThat(noMovesInProgress()).isTrue();
+    assertThat(replicaCounts(4)).containsExactly(9, 9, 9, 9);
   }
 
   @Test
-  void aMoveToABrokerThatDiesForGoodGoesElsewhere() {
+  void moveToPermanentlyFailedBrokerIsRedirected() {
     join(4);
     join(5);
     create("t", 1);
-    // Broker 5 has stopped, but the controller does not know that yet.
+    // Broker 5 has stopped, but the controller has not detected it yet.
     live.remove((Integer) 5);
-    cluster.ask(
+    cluster.execute(
         new Command.AlterReassignments(
             List.of(new Command.Reassignment("t", 0, Optional.of(nodes(1, 2, 5)))), true));
-    pass(2_000);
+    advanceTime(2_000);
     assertThat(cluster.partition("t", 0).target()).contains(node(5));
 
-    pass(20_000);
+    advanceTime(20_000);
 
-    assertThat(nothingMoves()).isTrue();
+    assertThat(noMovesInProgress()).isTrue();
     assertThat(cluster.partition("t", 0).replicas()).hasSize(3).doesNotContain(node(5));
   }
 
   @Test
-  void aBrokerThatStopsHandsItsLeadershipsOverFirst() {
+  void controlledShutdownTransfersLeadershipFirst() {
     create("t", 12);
-    pass(1_000);
+    advanceTime(1_000);
     cluster.step(new ControllerEvent.ShutdownRequested(node(2), cluster.incarnation(2)));
-    pass(100);
+    advanceTime(100);
 
-    assertThat(leads(3)[1]).isZero();
-    assertThat(copies(3)).containsExactly(12, 12, 12);
-    // Once restarted, the broker is used as before.
+    assertThat(leaderCounts(3)[1]).isZero();
+    assertThat(replicaCounts(3)).containsExactly(12, 12, 12);
+    // After the restart, the broker is used as before.
     live.remove((Integer) 2);
-    cluster.gone(2);
+    cluster.disconnect(2);
     join(2);
-    pass(5_000);
-    assertThat(leads(3)).containsExactly(4, 4, 4);
+    advanceTime(5_000);
+    assertThat(leaderCounts(3)).containsExactly(4, 4, 4);
   }
 
   // ---- disk usage and traffic ----
 
-  private void tell(PartitionImage partition, NodeId by) {
+  private void reportLoad(PartitionImage partition, NodeId by) {
     cluster.step(
         new ControllerEvent.LoadsReported(
             by,
@@ -478,15 +482,19 @@ class BalancerExecutorTest {
                     partition.id(), bytes.applyAsLong(partition), rates.applyAsLong(partition)))));
   }
 
-  private void passTelling(long ms) {
+  private void advanceReportingLoads(long ms) {
     for (long until = cluster.nowMs + ms; cluster.nowMs < until; ) {
-      partitions().forEach(partition -> partition.leader().ifPresent(by -> tell(partition, by)));
-      pass(2_000);
+      partitions()
+          .forEach(partition -> partition.leader().ifPresent(by -> reportLoad(partition, by)));
+      advanceTime(2_000);
     }
   }
 
-  /** Four brokers and two replicas of each partition; those on brokers 1 and 2 are large. */
-  private void fourWithHeavyOnes() {
+  /**
+   * Sets up four brokers and two replicas per partition. The partitions on brokers 1 and 2 are
+   * large.
+   */
+  private void createSkewedCluster() {
     join(4);
     List<Command.Assignment> placed = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
@@ -495,8 +503,8 @@ class BalancerExecutorTest {
     }
     cluster.create(new Command.NewTopic(cluster.freshId(), "t", -1, -1, placed, Map.of(), false));
     set(ConfigResource.ALL_BROKERS, BalanceKeys.BALANCE_PLACED.key(), "true");
-    pass(10_000);
-    assertThat(copies(4)).containsExactly(8, 8, 8, 8);
+    advanceTime(10_000);
+    assertThat(replicaCounts(4)).containsExactly(8, 8, 8, 8);
     bytes = partition -> partition.id().index() % 4 < 2 ? 4 * GB : GB;
   }
 
@@ -514,69 +522,70 @@ class BalancerExecutorTest {
     return partitions().stream().map(PartitionImage::replicas).toList();
   }
 
-  private CommandResult.Balance told() {
-    return (CommandResult.Balance) cluster.ask(new Command.DescribeBalance());
+  private CommandResult.Balance describeBalance() {
+    return (CommandResult.Balance) cluster.execute(new Command.DescribeBalance());
   }
 
   @Test
-  void fullDisksAreEvenedOnceThatIsSureAndCopiesStayEven() {
-    fourWithHeavyOnes();
-    passTelling(60_000);
+  void sustainedDiskSkewIsBalancedAndReplicaCountsStayEven() {
+    createSkewedCluster();
+    advanceReportingLoads(60_000);
     assertThat(disks()).containsExactly(32 * GB, 32 * GB, 8 * GB, 8 * GB);
-    assertThat(told().moves()).isNotEmpty();
-    assertThat(told().loads()).containsEntry(node(1), new CommandResult.Carried(32 * GB, 0));
+    assertThat(describeBalance().moves()).isNotEmpty();
+    assertThat(describeBalance().loads())
+        .containsEntry(node(1), new CommandResult.BrokerLoad(32 * GB, 0));
 
-    passTelling(120_000);
+    advanceReportingLoads(120_000);
 
-    assertThat(nothingMoves()).isTrue();
-    assertThat(copies(4)).containsExactly(8, 8, 8, 8);
-    assertThat(leads(4)).containsExactly(4, 4, 4, 4);
+    assertThat(noMovesInProgress()).isTrue();
+    assertThat(replicaCounts(4)).containsExactly(8, 8, 8, 8);
+    assertThat(leaderCounts(4)).containsExactly(4, 4, 4, 4);
     assertThat(LongStream.of(disks())).allMatch(disk -> disk <= 22 * GB);
-    // At most two on each of four brokers, and each copy counts on two of them.
-    assertThat(mostAtOnce).isLessThanOrEqualTo(4);
+    // At most two moves on each of four brokers, and each move involves two brokers.
+    assertThat(maxConcurrentMoves).isLessThanOrEqualTo(4);
   }
 
-  /** With changing loads a rebalancing might never end. */
+  /** A rebalance that followed changing loads might never finish. */
   @Test
-  void whatIsBegunIsFinishedByWhatWasKnownThen() {
-    fourWithHeavyOnes();
-    passTelling(180_000);
+  void rebalanceInProgressUsesInitialLoads() {
+    createSkewedCluster();
+    advanceReportingLoads(180_000);
     List<List<NodeId>> undisturbed = replicas();
     cluster = TestCluster.of(3, SETTINGS);
     live.remove((Integer) 4);
-    fourWithHeavyOnes();
-    for (int i = 0; i < 200 && nothingMoves(); i++) {
-      passTelling(2_000);
+    createSkewedCluster();
+    for (int i = 0; i < 200 && noMovesInProgress(); i++) {
+      advanceReportingLoads(2_000);
     }
-    assertThat(nothingMoves()).isFalse();
-    // The largest partition is now one of those that were small.
+    assertThat(noMovesInProgress()).isFalse();
+    // A previously small partition is now the largest.
     bytes = partition -> partition.id().index() == 3 ? 90 * GB : GB;
-    passTelling(60_000);
+    advanceReportingLoads(60_000);
 
     assertThat(replicas()).isEqualTo(undisturbed);
   }
 
   @Test
-  void whatWasEvenedIsLeftAloneForLong() {
-    fourWithHeavyOnes();
-    passTelling(180_000);
+  void loadRebalanceIsFollowedByCooldown() {
+    createSkewedCluster();
+    advanceReportingLoads(180_000);
     List<List<NodeId>> evened = replicas();
 
-    // As uneven as before, but with other sizes.
+    // The imbalance is the same as before, but with different sizes.
     bytes = partition -> evened.get(partition.id().index()).contains(node(1)) ? 8 * GB : GB;
-    passTelling(300_000);
+    advanceReportingLoads(300_000);
     assertThat(replicas()).isEqualTo(evened);
 
-    passTelling(600_000);
+    advanceReportingLoads(600_000);
     assertThat(disks()[0]).isLessThan(50 * GB);
-    assertThat(copies(4)).containsExactly(8, 8, 8, 8);
+    assertThat(replicaCounts(4)).containsExactly(8, 8, 8, 8);
   }
 
   @Test
-  void aNewControllerMovesNothingByWeightBeforeItWasTold() {
-    fourWithHeavyOnes();
+  void newControllerWaitsForLoadReportsBeforeBalancingLoad() {
+    createSkewedCluster();
     for (int i = 0; i < 6; i++) {
-      passTelling(60_000);
+      advanceReportingLoads(60_000);
       cluster.takeOver(1 + i % 3);
     }
     // Three of four leaders report their loads.
@@ -586,62 +595,63 @@ class BalancerExecutorTest {
               partition
                   .leader()
                   .filter(leader -> leader.value() != 3)
-                  .ifPresent(leader -> tell(partition, leader)));
-      pass(2_000);
+                  .ifPresent(leader -> reportLoad(partition, leader)));
+      advanceTime(2_000);
     }
 
     assertThat(disks()).containsExactly(32 * GB, 32 * GB, 8 * GB, 8 * GB);
-    assertThat(told().loads()).isEmpty();
-    assertThat(told().moves()).isEmpty();
+    assertThat(describeBalance().loads()).isEmpty();
+    assertThat(describeBalance().moves()).isEmpty();
   }
 
   @Test
-  void onlyItsLeaderSpeaksForAPartition() {
-    fourWithHeavyOnes();
+  void loadReportsFromNonLeadersAreIgnored() {
+    createSkewedCluster();
     bytes = _ -> GB;
-    passTelling(60_000);
+    advanceReportingLoads(60_000);
     bytes = partition -> partition.id().index() % 4 < 2 ? 100 * GB : GB;
     for (int i = 0; i < 100; i++) {
       for (PartitionImage partition : partitions()) {
         IntStream.rangeClosed(1, 4)
             .filter(b -> !partition.leader().equals(Optional.of(node(b))))
-            .forEach(b -> tell(partition, node(b)));
+            .forEach(b -> reportLoad(partition, node(b)));
       }
-      pass(2_000);
+      advanceTime(2_000);
     }
 
-    assertThat(nothingMoves()).isTrue();
-    assertThat(told().moves()).isEmpty();
-    assertThat(told().loads()).containsEntry(node(1), new CommandResult.Carried(8 * GB, 0));
+    assertThat(noMovesInProgress()).isTrue();
+    assertThat(describeBalance().moves()).isEmpty();
+    assertThat(describeBalance().loads())
+        .containsEntry(node(1), new CommandResult.BrokerLoad(8 * GB, 0));
   }
 
-  /** Sizes and rates change all the time, and once a minute a broker is busy for a short time. */
+  /** Sizes and rates fluctuate constantly, and once a minute one broker is briefly busy. */
   @Test
-  void whatComesAndGoesMovesNothing() {
+  void transientLoadMovesNoReplicas() {
     join(4);
     create("t", 24);
-    passTelling(30_000);
+    advanceReportingLoads(30_000);
     List<List<NodeId>> before = replicas();
     Random random = new Random(5);
     bytes = _ -> GB + (long) (random.nextDouble() * GB / 5);
     for (int i = 0; i < 20; i++) {
       rates = _ -> (8L << 20) + (long) (random.nextDouble() * (2L << 20));
-      passTelling(56_000);
+      advanceReportingLoads(56_000);
       Optional<NodeId> busy = Optional.of(node(1 + i % 4));
       rates = partition -> partition.leader().equals(busy) ? 99L << 20 : 1L << 20;
-      passTelling(4_000);
+      advanceReportingLoads(4_000);
     }
 
     assertThat(replicas()).isEqualTo(before);
   }
 
   @Test
-  void busyLeadersChangePlacesWithIdleOnes() {
+  void busyLeadersAreSwappedWithIdleLeaders() {
     create("t", 12);
     rates = partition -> partition.id().index() % 3 == 0 ? 30L << 20 : 1L << 20;
-    passTelling(180_000);
+    advanceReportingLoads(180_000);
 
-    assertThat(leads(3)).containsExactly(4, 4, 4);
+    assertThat(leaderCounts(3)).containsExactly(4, 4, 4);
     for (int b = 1; b <= 3; b++) {
       Optional<NodeId> broker = Optional.of(node(b));
       assertThat(
@@ -654,14 +664,14 @@ class BalancerExecutorTest {
   }
 
   @Test
-  void whatMakesNoSenseIsRefused() {
+  void invalidBalancerSettingsAreRejected() {
     for (Map.Entry<ConfigResource, String> wrong :
         List.of(
             Map.entry(ConfigResource.ALL_BROKERS, BalanceKeys.DRAINED.key()),
             Map.entry(ConfigResource.broker(node(1)), BalanceKeys.BALANCE.key()))) {
-      CommandResult.ConfigsAltered answer =
+      CommandResult.ConfigsAltered response =
           (CommandResult.ConfigsAltered)
-              cluster.ask(
+              cluster.execute(
                   new Command.AlterConfigs(
                       List.of(
                           new Command.Alteration(
@@ -675,7 +685,7 @@ class BalancerExecutorTest {
                                           ? "1,77"
                                           : "false")))),
                       false));
-      assertThat(answer.resources().getFirst().isDone()).isFalse();
+      assertThat(response.resources().getFirst().isDone()).isFalse();
     }
     assertThat(cluster.log).noneMatch(MetadataRecord.ConfigChanged.class::isInstance);
   }

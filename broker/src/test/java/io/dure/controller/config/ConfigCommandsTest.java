@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** How the controller changes settings and feature levels while the cluster runs. */
+/** Tests dynamic changes to settings and feature levels in the controller. */
 class ConfigCommandsTest {
   private static final ConfigResource GROUP = ConfigResource.group("g");
 
@@ -35,16 +35,17 @@ class ConfigCommandsTest {
   }
 
   private CommandResult.Result alter(Command.ConfigTarget target, Command.ConfigChange... changes) {
-    return ask(new Command.Alteration(target, false, List.of(changes)), false);
+    return execute(new Command.Alteration(target, false, List.of(changes)), false);
   }
 
-  private CommandResult.Result ask(Command.Alteration alteration, boolean validateOnly) {
-    var commandResult = cluster.ask(new Command.AlterConfigs(List.of(alteration), validateOnly));
+  private CommandResult.Result execute(Command.Alteration alteration, boolean validateOnly) {
+    var commandResult =
+        cluster.execute(new Command.AlterConfigs(List.of(alteration), validateOnly));
     return ((CommandResult.ConfigsAltered) commandResult).resources().getFirst();
   }
 
   @Test
-  void aSettingIsSetAndTakenAwayAgain() {
+  void overrideIsSetAndDeleted() {
     cluster.create("t", 1, 3);
 
     assertThat(alter(topic("t"), set("retention.ms", "5")).isDone()).isTrue();
@@ -57,7 +58,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void itemsAreAddedToAListOnceAndRemoved() {
+  void appendIsIdempotentAndSubtractRemovesItem() {
     cluster.create("t", 1, 3);
     var add = new Command.ConfigChange("cleanup.policy", Command.Change.APPEND, "compact");
 
@@ -74,7 +75,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void oneBadChangeLeavesTheWholeResourceAsItWas() {
+  void invalidChangeLeavesResourceUnchanged() {
     cluster.create("t", 1, 2);
 
     assertThat(alter(topic("t"), set("retention.ms", "5"), set("no.such", "1")).error())
@@ -87,30 +88,30 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void whatIsOnlyToBeCheckedIsNotDone() {
+  void validateOnlyWritesNoRecords() {
     cluster.create("t", 1, 3);
     int before = cluster.log.size();
 
     var good = new Command.Alteration(topic("t"), false, List.of(set("retention.ms", "5")));
     var bad = new Command.Alteration(topic("t"), false, List.of(set("retention.ms", "x")));
 
-    assertThat(ask(good, true).isDone()).isTrue();
-    assertThat(ask(bad, true).error()).isEqualTo(WireError.INVALID_CONFIG);
+    assertThat(execute(good, true).isDone()).isTrue();
+    assertThat(execute(bad, true).error()).isEqualTo(WireError.INVALID_CONFIG);
     assertThat(cluster.log).hasSize(before);
   }
 
   @Test
-  void aReplacementTakesAwayWhatItDoesNotName() {
+  void replacementRemovesUnspecifiedOverrides() {
     cluster.create("t", 1, 3);
     alter(topic("t"), set("retention.ms", "5"), set("segment.ms", "6"));
 
-    ask(new Command.Alteration(topic("t"), true, List.of(set("segment.ms", "7"))), false);
+    execute(new Command.Alteration(topic("t"), true, List.of(set("segment.ms", "7"))), false);
 
     assertThat(cluster.topic("t").configs()).containsOnly(Map.entry("segment.ms", "7"));
   }
 
   @Test
-  void brokersTakeOnlyWhatMayChangeWhileTheyRun() {
+  void brokersAcceptOnlyDynamicSettings() {
     ConfigResource one = ConfigResource.broker(new NodeId(1));
 
     assertThat(alter(of(ConfigResource.ALL_BROKERS), set("message.max.bytes", "9")).isDone())
@@ -134,7 +135,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void howManyMustCommitIsTheSameOnEveryBroker() {
+  void minInsyncReplicasIsClusterWideOnly() {
     cluster.create("t", 1, 3);
 
     assertThat(
@@ -150,7 +151,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void groupsAndSubscriptionsAreCheckedToo() {
+  void groupAndClientMetricsSettingsAreValidated() {
     ConfigResource metrics = new ConfigResource(ConfigResource.Kind.CLIENT_METRICS, "m");
 
     assertThat(alter(of(GROUP), set("consumer.session.timeout.ms", "50000")).isDone()).isTrue();
@@ -173,7 +174,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void aGroupsTimesKeepToTheBoundsOfTheBrokers() {
+  void groupTimeoutsMustBeWithinBrokerBounds() {
     var brokers = new GroupKeys.Brokers(10_000, 5_000, 20_000, 1_000, 500, 6_000);
     TestCluster bounded = TestCluster.of(1, ControllerSettings.DEFAULTS.withGroups(brokers));
     assertThat(setTimes(bounded, "5000", "1000").isDone()).isTrue();
@@ -196,18 +197,18 @@ class ConfigCommandsTest {
             List.of(
                 set("consumer.session.timeout.ms", sessionMs),
                 set("consumer.heartbeat.interval.ms", heartbeatMs)));
-    var commandResult = on.ask(new Command.AlterConfigs(List.of(alteration), false));
+    var commandResult = on.execute(new Command.AlterConfigs(List.of(alteration), false));
     return ((CommandResult.ConfigsAltered) commandResult).resources().getFirst();
   }
 
   private List<CommandResult.Result> update(
       boolean validateOnly, Command.FeatureUpdate... updates) {
-    var commandResult = cluster.ask(new Command.UpdateFeatures(List.of(updates), validateOnly));
+    var commandResult = cluster.execute(new Command.UpdateFeatures(List.of(updates), validateOnly));
     return ((CommandResult.FeaturesUpdated) commandResult).features();
   }
 
   @Test
-  void aNewClusterHasTheHighestLevelsOnce() {
+  void highestFeatureLevelsAreSetOnlyAtClusterCreation() {
     assertThat(cluster.image.level(Feature.GROUP_VERSION)).isEqualTo(1);
     assertThat(cluster.image.level(Feature.METADATA_VERSION)).isEqualTo(33);
     update(false, new Command.FeatureUpdate("group.version", 0, true));
@@ -218,10 +219,10 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void aLevelThatABrokerCannotWorkAtIsNotRaisedAndTheBrokerIsNamed() {
+  void unsupportedFeatureUpgradeIsRejectedWithBrokerId() {
     update(false, new Command.FeatureUpdate("group.version", 0, true));
-    cluster.registerAs(4, new UUID(4, 4), TestCluster.allBut("group.version"));
-    cluster.gone(4);
+    cluster.registerAs(4, new UUID(4, 4), TestCluster.featuresWithout("group.version"));
+    cluster.disconnect(4);
 
     var up = new Command.FeatureUpdate("group.version", 1, false);
 
@@ -230,12 +231,12 @@ class ConfigCommandsTest {
         .endsWith("does not support this feature.");
     assertThat(cluster.image.level(Feature.GROUP_VERSION)).isZero();
 
-    cluster.ask(new Command.UnregisterBroker(TestCluster.node(4)));
+    cluster.execute(new Command.UnregisterBroker(TestCluster.node(4)));
     assertThat(update(false, up)).allMatch(CommandResult.Result::isDone);
   }
 
   @Test
-  void levelsMoveAllTogetherOrNotAtAll() {
+  void featureUpdatesAreAtomic() {
     var down = new Command.FeatureUpdate("group.version", 0, true);
 
     assertThat(update(false, new Command.FeatureUpdate("group.version", 0, false)))

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Whether a cluster with brokers of several releases may acknowledge unflushed records. */
+/** Tests when a cluster with brokers of different releases may acknowledge unflushed records. */
 class DurabilityLevelTest {
   private static final String FEATURE = "dure.durability.version";
   private static final MetadataRecord REACHED = new MetadataRecord.FeatureLevelSet(FEATURE, 1);
@@ -23,12 +23,12 @@ class DurabilityLevelTest {
   private TestCluster cluster = TestCluster.of(3);
 
   private void earlierReleaseJoins() {
-    cluster.registerAs(4, new UUID(4, 4), TestCluster.allBut(FEATURE));
+    cluster.registerAs(4, new UUID(4, 4), TestCluster.featuresWithout(FEATURE));
   }
 
   private CommandResult.Result set(Command.ConfigTarget target) {
     CommandResult result =
-        cluster.ask(
+        cluster.execute(
             new Command.AlterConfigs(
                 List.of(
                     new Command.Alteration(
@@ -43,7 +43,7 @@ class DurabilityLevelTest {
 
   private CommandResult.Result create() {
     CommandResult result =
-        cluster.ask(
+        cluster.execute(
             new Command.CreateTopics(
                 List.of(
                     new Command.NewTopic(
@@ -59,7 +59,7 @@ class DurabilityLevelTest {
   }
 
   @Test
-  void whoAsksForItFirstKeepsEarlierReleasesOut() {
+  void firstUseRaisesLevelAndRejectsEarlierReleases() {
     cluster.create("a", 1, 3);
     assertThat(cluster.log).doesNotContain(REACHED);
 
@@ -67,13 +67,13 @@ class DurabilityLevelTest {
 
     assertThat(cluster.log).containsOnlyOnce(REACHED);
     earlierReleaseJoins();
-    assertThat(cluster.refusals.getFirst().reason()).contains("level 1 of " + FEATURE);
+    assertThat(cluster.rejections.getFirst().reason()).contains("level 1 of " + FEATURE);
     assertThat(create()).isEqualTo(CommandResult.Result.DONE);
     assertThat(cluster.log).containsOnlyOnce(REACHED);
   }
 
   @Test
-  void whileABrokerDoesNotKnowItNobodyGetsIt() {
+  void settingIsRejectedWhileAnyBrokerLacksSupport() {
     cluster.create("a", 1, 3);
     earlierReleaseJoins();
     int before = cluster.log.size();
@@ -91,7 +91,7 @@ class DurabilityLevelTest {
   }
 
   @Test
-  void repeatingTheSettingRaisesALoweredLevelAgain() {
+  void repeatingSettingRestoresLoweredLevel() {
     cluster.create("a", 1, 3);
     set(new Command.ConfigTarget.Topic("a"));
     cluster.configure(new MetadataRecord.FeatureLevelSet(FEATURE, 0));
@@ -102,15 +102,15 @@ class DurabilityLevelTest {
   }
 
   @Test
-  void aDefaultOfTheBrokersWaitsUntilAllKnowIt() {
+  void staticDefaultRaisesLevelOnceAllBrokersSupportIt() {
     cluster =
         TestCluster.of(
-            0, ControllerSettings.DEFAULTS.withStarted(Map.of("durability", "replicated")));
+            0, ControllerSettings.DEFAULTS.withStaticDefaults(Map.of("durability", "replicated")));
     earlierReleaseJoins();
     cluster.register(1);
     assertThat(cluster.log).doesNotContain(REACHED);
 
-    cluster.gone(4);
+    cluster.disconnect(4);
     cluster.register(4);
 
     assertThat(cluster.log).containsOnlyOnce(REACHED);

@@ -20,13 +20,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every setting that can be changed on a running Apache Kafka broker is either accepted and has an
- * effect, or refused with a reason. Kafka's list is that of {@code DynamicBrokerConfig}, without
- * the settings of TLS and SASL, which are refused as Dure does not support them.
+ * Verifies that every dynamic broker setting of Apache Kafka is either accepted and applied, or
+ * rejected with a reason. The list comes from Kafka's {@code DynamicBrokerConfig} and omits the TLS
+ * and SASL settings, which cannot be changed dynamically.
  */
 class EveryBrokerSettingTest {
-  /** Topic defaults and replication rates. */
-  private static final List<String> TAKEN =
+  /** Topic defaults and replication throttle rates. */
+  private static final List<String> ACCEPTED =
       List.of(
           "compression.gzip.level",
           "compression.lz4.level",
@@ -63,10 +63,10 @@ class EveryBrokerSettingTest {
           "unclean.leader.election.enable");
 
   /**
-   * Settings of the broker itself. ConfigsIT, RunningNodeTest and ConsumerGroupTest test their
-   * effects.
+   * Settings that apply to the broker itself. ConfigsIT, RunningNodeTest and ConsumerGroupTest test
+   * their effects.
    */
-  private static final List<String> BROKERS_OWN =
+  private static final List<String> BROKER_SETTINGS =
       List.of(
           "group.consumer.assignment.interval.ms",
           "log.cleaner.backoff.ms",
@@ -74,16 +74,16 @@ class EveryBrokerSettingTest {
           "producer.id.expiration.ms");
 
   /**
-   * Accepted because Kafka's tools set it together with others; it has no effect, as replicas do
-   * not move between folders here.
+   * Accepted because Kafka's tools set it together with other throttles. It has no effect, because
+   * Dure does not move replicas between directories.
    */
-  private static final String TAKEN_FOR_TOOLS = BalanceKeys.FOLDER_THROTTLE.key();
+  private static final String ACCEPTED_FOR_TOOLS = BalanceKeys.DIRECTORY_THROTTLE.key();
 
   /**
-   * Settings of parts that Dure does not have, or that get their size when a node starts. They
-   * would be stored without effect.
+   * Settings for components that Dure does not have or that are sized at startup. Storing them
+   * would have no effect.
    */
-  private static final List<String> REFUSED =
+  private static final List<String> REJECTED =
       List.of(
           "background.threads",
           "config.providers",
@@ -129,21 +129,21 @@ class EveryBrokerSettingTest {
             new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS),
             false,
             List.of(new Command.ConfigChange(key, Command.Change.SET, value)));
-    var commandResult = cluster.ask(new Command.AlterConfigs(List.of(alteration), true));
+    var commandResult = cluster.execute(new Command.AlterConfigs(List.of(alteration), true));
     return ((CommandResult.ConfigsAltered) commandResult).resources().getFirst();
   }
 
-  static Stream<String> taken() {
-    return TAKEN.stream();
+  static Stream<String> accepted() {
+    return ACCEPTED.stream();
   }
 
   /**
-   * EveryTopicSettingTest tests the effects of topic settings, ReplicationThrottleTest those of the
-   * rates.
+   * EveryTopicSettingTest covers the effects of topic settings, and ReplicationThrottleTest covers
+   * the throttle rates.
    */
   @ParameterizedTest
-  @MethodSource("taken")
-  void isTakenAsWhatItIsTheDefaultOf(String name) {
+  @MethodSource("accepted")
+  void topicDefaultOrThrottleRateIsAccepted(String name) {
     Setting<?> key = Settings.find(Scope.BROKER, name).orElseThrow();
     boolean isRate = name.endsWith(".throttled.rate");
 
@@ -155,27 +155,27 @@ class EveryBrokerSettingTest {
         .hasSize(isRate ? 0 : 1);
   }
 
-  static Stream<String> refused() {
-    return REFUSED.stream();
+  static Stream<String> rejected() {
+    return REJECTED.stream();
   }
 
   @ParameterizedTest
-  @MethodSource("refused")
-  void isRefusedWithAReason(String name) {
+  @MethodSource("rejected")
+  void unsupportedSettingIsRejectedWithReason(String name) {
     CommandResult.Result result = set(name, "1");
 
     assertThat(result.isDone()).isFalse();
-    assertThat(result.message().orElseThrow()).contains(name).contains("start it again");
+    assertThat(result.message().orElseThrow()).contains(name).contains("restart the broker");
   }
 
   @Test
-  void nothingElseIsTakenButOurOwn() {
+  void remainingDynamicSettingsAreDureSpecific() {
     var others = new TreeSet<String>();
     Settings.of(Scope.BROKER).forEach(key -> others.add(key.key()));
-    TAKEN.forEach(others::remove);
-    assertThat(others).containsAll(BROKERS_OWN);
-    BROKERS_OWN.forEach(others::remove);
-    assertThat(others.remove(TAKEN_FOR_TOOLS)).isTrue();
+    ACCEPTED.forEach(others::remove);
+    assertThat(others).containsAll(BROKER_SETTINGS);
+    BROKER_SETTINGS.forEach(others::remove);
+    assertThat(others.remove(ACCEPTED_FOR_TOOLS)).isTrue();
 
     assertThat(others)
         .allMatch(name ->

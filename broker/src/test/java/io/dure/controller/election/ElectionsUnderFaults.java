@@ -27,13 +27,14 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A simulation of one partition whose replicas crash, restart, miss messages and see the metadata
- * late, under changing controllers that lose what was not committed. Replication is reduced to what
- * elections depend on: joining an epoch, holding a prefix of the leader's log, and committing what
- * a quorum of the epoch holds.
+ * A simulation of one partition whose replicas crash, restart, miss messages and receive metadata
+ * late, while controller failovers discard uncommitted metadata. Replication is reduced to the
+ * parts that elections depend on: joining an epoch, storing a prefix of the leader's log, and
+ * committing the records that a quorum of the epoch has stored.
  *
- * <p>Checked at every step: an epoch has one leader; no appointment has too few answers or names a
- * process that has ended; a leader holds everything committed.
+ * <p>These invariants are checked at every step: each epoch has one leader; no appointment is based
+ * on too few fence responses or refers to a terminated process; the leader has all committed
+ * records.
  */
 final class ElectionsUnderFaults {
   private static final TopicId TOPIC = new TopicId(new UUID(1, 1));
@@ -45,7 +46,8 @@ final class ElectionsUnderFaults {
   private final List<Replica> nodes = new ArrayList<>();
 
   /**
-   * The metadata log; batches at or after {@code committedBatches} may be lost with the controller.
+   * The metadata log. Batches at or after {@code committedBatches} may be lost when the controller
+   * fails.
    */
   private final List<List<MetadataRecord>> batches = new ArrayList<>();
 
@@ -57,20 +59,20 @@ final class ElectionsUnderFaults {
   private long nowMs;
 
   private final List<ControllerEffect.SendFence> fences = new ArrayList<>();
-  private final List<ControllerEvent.FencesAnswered> answers = new ArrayList<>();
-  private final Map<Integer, Map<NodeId, Incarnation>> answered = new HashMap<>();
+  private final List<ControllerEvent.FenceResponsesReceived> responses = new ArrayList<>();
+  private final Map<Integer, Map<NodeId, Incarnation>> responded = new HashMap<>();
   private final Map<Integer, NodeId> leaderOfEpoch = new HashMap<>();
   private final List<Long> committed = new ArrayList<>();
   private long recordIds;
   int appointments;
   int plannedReturns;
 
-  /** One replica; {@code epoch}, {@code joined} and {@code log} survive a crash. */
+  /** A replica. The fields {@code epoch}, {@code joined} and {@code log} survive a crash. */
   private static final class Replica {
     final NodeId node;
     boolean up;
 
-    /** Whether its messages do not reach the controller although it runs. */
+    /** Whether the replica is running but its messages do not reach the controller. */
     boolean muted;
 
     UUID process = new UUID(0, 0);
@@ -81,7 +83,7 @@ final class ElectionsUnderFaults {
     List<Long> log = new ArrayList<>();
     int leading = -1;
     int startEnd;
-    final Set<Integer> ledInThisLife = new HashSet<>();
+    final Set<Integer> ledInThisIncarnation = new HashSet<>();
     final Map<NodeId, Integer> acked = new HashMap<>();
 
     Replica(int id) {
@@ -102,7 +104,7 @@ final class ElectionsUnderFaults {
       register(replica);
     }
     toController(
-        new ControllerEvent.Commanded(
+        new ControllerEvent.CommandReceived(
             1,
             new Command.CreateTopics(
                 List.of(
@@ -125,8 +127,8 @@ final class ElectionsUnderFaults {
   }
 
   /**
-   * Runs the partition without faults for a while. Returns whether the preferred replica leads and
-   * commits.
+   * Runs the partition without faults for a while. Returns true if the preferred replica then leads
+   * and commits.
    */
   boolean heal() {
     nodes.stream().filter(replica -> !replica.up).forEach(this::start);
@@ -137,8 +139,8 @@ final class ElectionsUnderFaults {
       while (!fences.isEmpty()) {
         deliverFence(fences.removeFirst());
       }
-      while (!answers.isEmpty()) {
-        deliverAnswer(answers.removeFirst());
+      while (!responses.isEmpty()) {
+        deliverResponse(responses.removeFirst());
       }
       committedBatches = batches.size();
       for (Replica replica : nodes) {
@@ -190,13 +192,14 @@ final class ElectionsUnderFaults {
         }
       }
     } else if (dice < 660) {
-      if (!answers.isEmpty()) {
-        ControllerEvent.FencesAnswered answer = answers.remove(random.nextInt(answers.size()));
+      if (!responses.isEmpty()) {
+        ControllerEvent.FenceResponsesReceived response =
+            responses.remove(random.nextInt(responses.size()));
         if (random.nextInt(10) == 0) {
-          answers.add(answer);
+          responses.add(response);
         }
         if (random.nextInt(8) != 0) {
-          deliverAnswer(answer);
+          deliverResponse(response);
         }
       }
     } else if (dice < 700) {
@@ -219,7 +222,7 @@ final class ElectionsUnderFaults {
     replica.up = false;
     replica.leading = -1;
     replica.acked.clear();
-    replica.ledInThisLife.clear();
+    replica.ledInThisIncarnation.clear();
     if (replica.node.value() == controllerNode) {
       takeOver();
     } else if (random.nextBoolean()) {
@@ -249,7 +252,7 @@ final class ElectionsUnderFaults {
   }
 
   /**
-   * Starts a controller on a running node, from a log that contains everything committed and
+   * Starts a controller on a running node, from a log that contains all committed records and
    * possibly more.
    */
   private void takeOver() {
@@ -263,7 +266,7 @@ final class ElectionsUnderFaults {
     batches.subList(committedBatches, batches.size()).clear();
     images.subList(committedBatches + 1, images.size()).clear();
     controllerEpoch++;
-    answered.clear();
+    responded.clear();
     controller = new Controller(new NodeId(controllerNode), ControllerSettings.DEFAULTS);
     toController(
         new ControllerEvent.Activated(
@@ -274,7 +277,7 @@ final class ElectionsUnderFaults {
     nowMs += 50;
     for (Replica replica : nodes) {
       if (replica.up && !replica.muted) {
-        toController(new ControllerEvent.BrokerHeard(replica.node, replica.process, nowMs));
+        toController(new ControllerEvent.BrokerContacted(replica.node, replica.process, nowMs));
       }
     }
     toController(new ControllerEvent.Tick(nowMs));
@@ -284,7 +287,9 @@ final class ElectionsUnderFaults {
     for (ControllerEffect effect : controller.step(event)) {
       switch (effect) {
         case ControllerEffect.Append append -> {
-          check(append.baseOffset() == images.getLast().endOffset(), "append in the middle");
+          check(
+              append.baseOffset() == images.getLast().endOffset(),
+              "append is not at the log end offset");
           for (MetadataRecord record : append.records()) {
             if (record instanceof MetadataRecord.LeaderAppointed appointed) {
               checkAppointment(appointed);
@@ -298,7 +303,7 @@ final class ElectionsUnderFaults {
         }
         case ControllerEffect.SendFence fence -> fences.add(fence);
         case ControllerEffect.Reply _,
-            ControllerEffect.RegistrationRefused _,
+            ControllerEffect.RegistrationRejected _,
             ControllerEffect.WaitsForReplicas _,
             ControllerEffect.WaitExpired _ -> {}
       }
@@ -312,17 +317,17 @@ final class ElectionsUnderFaults {
     check(leader.isPresent() && leader.get().live(), "appointed a dead leader");
     check(
         leader.orElseThrow().incarnation().equals(appointed.incarnation()),
-        "appointed a life that is over");
+        "appointed a stale incarnation");
     if (appointed.epoch() > 0) {
       long counting =
-          answered.getOrDefault(appointed.epoch(), Map.of()).entrySet().stream()
-              .filter(answer ->
+          responded.getOrDefault(appointed.epoch(), Map.of()).entrySet().stream()
+              .filter(response ->
                   image
-                      .broker(answer.getKey())
-                      .filter(broker -> broker.incarnation().equals(answer.getValue()))
+                      .broker(response.getKey())
+                      .filter(broker -> broker.incarnation().equals(response.getValue()))
                       .isPresent())
               .count();
-      check(counting >= replicas - commitQuorum + 1, "appointed from " + counting + " answers");
+      check(counting >= replicas - commitQuorum + 1, "appointed from " + counting + " responses");
     }
     if (partition()
         .filter(p ->
@@ -347,20 +352,20 @@ final class ElectionsUnderFaults {
     if (!replica.up) {
       return;
     }
-    for (ControllerEffect.FenceOf of : fence.fences()) {
+    for (ControllerEffect.PartitionFence of : fence.fences()) {
       if (of.epoch() > replica.epoch) {
         replica.epoch = of.epoch();
         replica.leading = -1;
       }
     }
-    answers.add(
-        new ControllerEvent.FencesAnswered(
+    responses.add(
+        new ControllerEvent.FenceResponsesReceived(
             replica.node,
             fence.controllerEpoch(),
             replica.incarnation,
             images.get(replica.seenBatches).endOffset(),
             List.of(
-                new ControllerEvent.FenceAnswer(
+                new ControllerEvent.FenceResponse(
                     PARTITION,
                     replica.epoch,
                     replica.joined,
@@ -369,16 +374,16 @@ final class ElectionsUnderFaults {
                     Assurance.INTACT))));
   }
 
-  private void deliverAnswer(ControllerEvent.FencesAnswered answer) {
-    if (answer.controllerEpoch() == controllerEpoch) {
-      answered
-          .computeIfAbsent(answer.answers().getFirst().epoch(), _ -> new HashMap<>())
-          .merge(answer.from(), answer.incarnation(), (a, b) -> a.value() > b.value() ? a : b);
+  private void deliverResponse(ControllerEvent.FenceResponsesReceived response) {
+    if (response.controllerEpoch() == controllerEpoch) {
+      responded
+          .computeIfAbsent(response.responses().getFirst().epoch(), _ -> new HashMap<>())
+          .merge(response.from(), response.incarnation(), (a, b) -> a.value() > b.value() ? a : b);
     }
-    toController(answer);
+    toController(response);
   }
 
-  /** Passes committed metadata to the replica, batch by batch. */
+  /** Delivers committed metadata to the replica, one batch at a time. */
   private void catchUp(Replica replica, int toBatches) {
     while (replica.up && replica.seenBatches < toBatches) {
       replica.seenBatches++;
@@ -402,7 +407,7 @@ final class ElectionsUnderFaults {
         leader.equals(replica.node)
             && partition.leaderIncarnation().equals(replica.incarnation)
             && partition.epoch() >= replica.epoch
-            && replica.ledInThisLife.add(partition.epoch());
+            && replica.ledInThisIncarnation.add(partition.epoch());
     if (partition.epoch() > replica.epoch) {
       replica.leading = -1;
       replica.epoch = partition.epoch();
@@ -427,8 +432,8 @@ final class ElectionsUnderFaults {
   }
 
   /**
-   * Lets the follower cut what its leader never had, copy some records, and acknowledge them once
-   * it has joined.
+   * Makes the follower truncate its divergent records, replicate some records, and acknowledge them
+   * once it has joined the epoch.
    */
   private void replicate(Replica leader, Replica follower, int records) {
     boolean possible =

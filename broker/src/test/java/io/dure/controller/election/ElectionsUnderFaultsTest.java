@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
-/** Elections never lose committed records, and they end, whatever the schedule and the faults. */
+/**
+ * Verifies that elections terminate and never lose committed records, for any schedule and any
+ * faults.
+ */
 class ElectionsUnderFaultsTest {
   private static final int SEEDS = Integer.getInteger("elections.seeds", Seeds.scaled(300));
 
   @Test
-  void leadersHoldWhatWasCommittedAndThePreferredOneLeadsInTheEnd() {
+  void leadersHaveAllCommittedRecordsAndPreferredReplicaEventuallyLeads() {
     long appointments = 0;
     long plannedReturns = 0;
     for (long seed = 0; seed < SEEDS; seed++) {

@@ -17,47 +17,47 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Which replicas may lead, given the answers to a fence. */
+/** Tests which replicas are eligible to lead, given the fence responses. */
 class FenceResponsesTest {
   @Test
-  void nothingCanBeSaidFromFewerAnswersThanMeetEveryQuorum() {
-    FenceResponses one = ballot(3, 2, Map.of(node(1), new FenceResponse(0, 0, 10)));
+  void noReplicaIsEligibleUntilResponsesIntersectEveryQuorum() {
+    FenceResponses one = fenceResponses(3, 2, Map.of(node(1), new FenceResponse(0, 0, 10)));
 
     assertThat(one.isEnough()).isFalse();
-    assertThat(one.furthest(nodes(1, 2, 3))).isEmpty();
-    assertThat(one.holdsAllCommitted(node(1))).isFalse();
+    assertThat(one.mostAdvanced(nodes(1, 2, 3))).isEmpty();
+    assertThat(one.hasAllCommitted(node(1))).isFalse();
   }
 
   @Test
-  void allAnswersTogetherClearAReplicaThatIsNotTheFurthest() {
-    Map<NodeId, FenceResponse> answers = new HashMap<>();
-    answers.put(node(1), new FenceResponse(4, 0, 90));
-    answers.put(node(2), new FenceResponse(4, 0, 100));
-    assertThat(ballot(3, 2, answers).holdsAllCommitted(node(1))).isFalse();
+  void fullSetOfResponsesCanMakeShorterReplicaEligible() {
+    Map<NodeId, FenceResponse> responses = new HashMap<>();
+    responses.put(node(1), new FenceResponse(4, 0, 90));
+    responses.put(node(2), new FenceResponse(4, 0, 100));
+    assertThat(fenceResponses(3, 2, responses).hasAllCommitted(node(1))).isFalse();
 
-    answers.put(node(3), new FenceResponse(4, 0, 90));
-    assertThat(ballot(3, 2, answers).holdsAllCommitted(node(1))).isTrue();
+    responses.put(node(3), new FenceResponse(4, 0, 90));
+    assertThat(fenceResponses(3, 2, responses).hasAllCommitted(node(1))).isTrue();
 
-    answers.put(node(3), new FenceResponse(4, 0, 91));
-    assertThat(ballot(3, 2, answers).holdsAllCommitted(node(1))).isFalse();
+    responses.put(node(3), new FenceResponse(4, 0, 91));
+    assertThat(fenceResponses(3, 2, responses).hasAllCommitted(node(1))).isFalse();
   }
 
   @Test
-  void aReplicaIsNotClearedWhileANewerEpochMayHaveCommittedSomething() {
-    Map<NodeId, FenceResponse> answers = new HashMap<>();
-    answers.put(node(1), new FenceResponse(3, 0, 100));
-    answers.put(node(2), new FenceResponse(4, 0, 100));
-    FenceResponses two = ballot(3, 2, answers);
+  void replicaIsIneligibleIfNewerEpochMayHaveCommitted() {
+    Map<NodeId, FenceResponse> responses = new HashMap<>();
+    responses.put(node(1), new FenceResponse(3, 0, 100));
+    responses.put(node(2), new FenceResponse(4, 0, 100));
+    FenceResponses two = fenceResponses(3, 2, responses);
 
-    assertThat(two.holdsAllCommitted(node(1))).isFalse();
-    assertThat(two.holdsAllCommitted(node(2))).isTrue();
-    assertThat(two.furthest(nodes(1, 2, 3))).contains(node(2));
+    assertThat(two.hasAllCommitted(node(1))).isFalse();
+    assertThat(two.hasAllCommitted(node(2))).isTrue();
+    assertThat(two.mostAdvanced(nodes(1, 2, 3))).contains(node(2));
   }
 
   @Test
-  void aLeaderThatReachedNobodyIsNotTheOnlyOneToLead() {
+  void epochWithoutFollowersDoesNotExcludeOtherReplicas() {
     FenceResponses responses =
-        ballot(
+        fenceResponses(
             3,
             2,
             Map.of(
@@ -65,18 +65,18 @@ class FenceResponsesTest {
                 node(2), new FenceResponse(4, 0, 120),
                 node(3), new FenceResponse(3, 0, 90)));
 
-    assertThat(responses.holdsAllCommitted(node(1))).isTrue();
-    assertThat(responses.holdsAllCommitted(node(2))).isTrue();
-    assertThat(responses.holdsAllCommitted(node(3))).isFalse();
+    assertThat(responses.hasAllCommitted(node(1))).isTrue();
+    assertThat(responses.hasAllCommitted(node(2))).isTrue();
+    assertThat(responses.hasAllCommitted(node(3))).isFalse();
   }
 
   /**
-   * A committed record only shows that the logs of a quorum of the epoch end after it. So a replica
-   * that any sufficient part of the answers declares complete must reach at least as far as that
-   * quorum does in the answers of all replicas.
+   * A commit guarantees only that the logs of a quorum of the epoch end after the record. A replica
+   * that is eligible under any sufficient subset of the responses must therefore reach at least the
+   * offset that this quorum reaches in the full set of responses.
    */
   @Test
-  void nobodyIsClearedWhoMightLackACommittedRecord() {
+  void replicaThatMayLackCommittedRecordIsNeverEligible() {
     Random random = new Random(1);
     for (int round = 0; round < 20_000; round++) {
       int replicas = 1 + random.nextInt(5);
@@ -95,28 +95,29 @@ class FenceResponsesTest {
       FenceResponses responses =
           new FenceResponses(List.of(new VotingSet(nodes, commitQuorum)), answers);
 
-      FenceResponse needed = leastThatHoldsAllCommitted(all, commitQuorum);
+      FenceResponse needed = minimumEligiblePosition(all, commitQuorum);
       for (NodeId node : nodes) {
-        if (responses.holdsAllCommitted(node)) {
+        if (responses.hasAllCommitted(node)) {
           assertThat(all.get(node)).as("%s of %s", node, all).isGreaterThanOrEqualTo(needed);
         }
       }
-      Optional<NodeId> furthest = responses.furthest(nodes);
+      Optional<NodeId> furthest = responses.mostAdvanced(nodes);
       assertThat(furthest).isPresent();
-      assertThat(responses.holdsAllCommitted(furthest.orElseThrow())).isTrue();
+      assertThat(responses.hasAllCommitted(furthest.orElseThrow())).isTrue();
     }
   }
 
-  private static FenceResponses ballot(
-      int replicas, int commitQuorum, Map<NodeId, FenceResponse> answers) {
+  private static FenceResponses fenceResponses(
+      int replicas, int commitQuorum, Map<NodeId, FenceResponse> responses) {
     List<NodeId> nodes = nodes(1, 2, 3, 4, 5).subList(0, replicas);
-    return new FenceResponses(List.of(new VotingSet(nodes, commitQuorum)), answers);
+    return new FenceResponses(List.of(new VotingSet(nodes, commitQuorum)), responses);
   }
 
   /**
-   * The newest epoch that a quorum has joined, and the end that a quorum of these replicas reaches.
+   * Returns the latest epoch that a quorum has joined, and the end offset that a quorum of those
+   * replicas has reached.
    */
-  private static FenceResponse leastThatHoldsAllCommitted(
+  private static FenceResponse minimumEligiblePosition(
       Map<NodeId, FenceResponse> all, int commitQuorum) {
     for (int epoch = 3; epoch >= 0; epoch--) {
       int joined = epoch;
@@ -134,14 +135,14 @@ class FenceResponsesTest {
   }
 
   @Test
-  void whatOneOfEnoughHasDeletedIsDeleted() {
+  void logStartOffsetIsHighestReported() {
     FenceResponses responses =
-        ballot(
+        fenceResponses(
             3,
             2,
             Map.of(node(1), new FenceResponse(4, 7, 90), node(3), new FenceResponse(4, 30, 80)));
 
-    assertThat(responses.furthest(responses.answers().keySet())).contains(node(1));
+    assertThat(responses.mostAdvanced(responses.responses().keySet())).contains(node(1));
     assertThat(responses.logStart()).isEqualTo(30);
   }
 }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Leaders stay evenly distributed while a broker is away. */
+/** Verifies that leaders stay evenly distributed while a broker is offline. */
 class InterimLeadersTest {
   private TestCluster cluster = TestCluster.of(3);
   private SimulatedReplicas replicas = new SimulatedReplicas(cluster);
@@ -25,8 +25,8 @@ class InterimLeadersTest {
     return cluster.image.topics().stream().flatMap(t -> t.partitions().stream()).toList();
   }
 
-  /** Number of partitions that each of these brokers leads. */
-  private List<Long> leads(Integer... brokers) {
+  /** Returns the number of partitions that each of the given brokers leads. */
+  private List<Long> leaderCounts(Integer... brokers) {
     return List.of(brokers).stream()
         .map(id ->
             partitions().stream()
@@ -35,39 +35,42 @@ class InterimLeadersTest {
         .toList();
   }
 
-  private static long gap(List<Long> leads) {
-    var range = leads.stream().mapToLong(Long::longValue).summaryStatistics();
+  private static long spread(List<Long> leaderCounts) {
+    var range = leaderCounts.stream().mapToLong(Long::longValue).summaryStatistics();
     return range.getMax() - range.getMin();
   }
 
   @Test
-  void theElectionAloneSpreadsTheLeadersOfABrokerThatDied() {
+  void failoverDistributesLeadersEvenly() {
     cluster.create("t", 60, 3);
     replicas.run(200, 1, 2, 3);
-    cluster.gone(2);
+    cluster.disconnect(2);
     replicas.run(200, 1, 3);
 
-    assertThat(leads(1, 3)).containsExactly(30L, 30L);
+    assertThat(leaderCounts(1, 3)).containsExactly(30L, 30L);
   }
 
   @Test
-  void leadersReturnWhenItIsBack() {
+  void leadershipReturnsAfterBrokerRestart() {
     cluster.create("t", 60, 3);
     replicas.run(200, 1, 2, 3);
-    cluster.gone(2);
+    cluster.disconnect(2);
     replicas.run(20_000, 1, 3);
-    assertThat(leads(1, 3)).containsExactly(30L, 30L);
+    assertThat(leaderCounts(1, 3)).containsExactly(30L, 30L);
     cluster.register(2);
     replicas.run(10_000, 1, 2, 3);
 
-    assertThat(leads(1, 2, 3)).containsExactly(20L, 20L, 20L);
+    assertThat(leaderCounts(1, 2, 3)).containsExactly(20L, 20L, 20L);
     assertThat(partitions())
         .allMatch(p -> p.leader().equals(List.of(p.preferredLeader()).stream().findFirst()));
   }
 
-  /** A replica that could not lead a partition is not asked again for 30 s, but may lead others. */
+  /**
+   * A replica that could not lead a partition is not retried for 30 s, but its broker may lead
+   * other partitions.
+   */
   @Test
-  void aBrokerThatCouldNotLeadSomePartitionsGetsOthers() {
+  void brokerThatCannotLeadSomePartitionsReceivesOthers() {
     cluster.create("t", 12, 3);
     replicas.run(200, 1, 2, 3);
     for (PartitionImage partition : partitions()) {
@@ -77,22 +80,24 @@ class InterimLeadersTest {
       }
     }
     replicas.run(200, 1, 2, 3);
-    assertThat(leads(2)).containsExactly(0L);
+    assertThat(leaderCounts(2)).containsExactly(0L);
 
     List<PartitionImage> orphans =
         partitions().stream().filter(p -> p.leader().filter(node(3)::equals).isPresent()).toList();
-    cluster.gone(3);
-    orphans.forEach(p -> cluster.answerFence(1, p.id(), p.epoch() + 1, p.epoch(), 11));
-    orphans.forEach(p -> cluster.answerFence(2, p.id(), p.epoch() + 1, p.epoch(), 10));
-    assertThat(leads(1, 2)).containsExactly(12L, 0L);
+    cluster.disconnect(3);
+    orphans.forEach(p -> cluster.respondToFence(1, p.id(), p.epoch() + 1, p.epoch(), 11));
+    orphans.forEach(p -> cluster.respondToFence(2, p.id(), p.epoch() + 1, p.epoch(), 10));
+    assertThat(leaderCounts(1, 2)).containsExactly(12L, 0L);
 
     replicas.run(10_000, 1, 2);
-    assertThat(leads(1, 2)).containsExactly(6L, 6L);
+    assertThat(leaderCounts(1, 2)).containsExactly(6L, 6L);
   }
 
-  /** Under load one follower may be ahead of the other, so that only that one may lead. */
+  /**
+   * Under load, one follower may be ahead of the other and therefore be the only eligible leader.
+   */
   @Test
-  void whatTheElectionLeftUnevenIsEvenWithinSeconds() {
+  void imbalanceAfterFailoverIsCorrectedWithinSeconds() {
     cluster.create("t", 60, 3);
     replicas.run(200, 1, 2, 3);
     List<PartitionId> orphans =
@@ -100,43 +105,43 @@ class InterimLeadersTest {
             .filter(p -> p.leader().filter(node(2)::equals).isPresent())
             .map(PartitionImage::id)
             .toList();
-    cluster.gone(2);
-    orphans.forEach(id -> cluster.answerFence(1, id, 1, 0, 11));
-    orphans.forEach(id -> cluster.answerFence(3, id, 1, 0, 10));
-    assertThat(leads(1, 3)).containsExactly(40L, 20L);
+    cluster.disconnect(2);
+    orphans.forEach(id -> cluster.respondToFence(1, id, 1, 0, 11));
+    orphans.forEach(id -> cluster.respondToFence(3, id, 1, 0, 10));
+    assertThat(leaderCounts(1, 3)).containsExactly(40L, 20L);
 
     replicas.run(5_000, 1, 3);
-    assertThat(leads(1, 3)).containsExactly(30L, 30L);
+    assertThat(leaderCounts(1, 3)).containsExactly(30L, 30L);
   }
 
   /**
-   * Only some of the brokers have replicas of the dead leader's partitions, so others have to hand
-   * over what they lead.
+   * Only some brokers have replicas of the dead broker's partitions, so they must transfer other
+   * leaderships to the remaining brokers.
    */
   @Test
-  void allBrokersThatLiveShareWhatOneLed() {
+  void allLiveBrokersShareLeadershipOfFailedBroker() {
     cluster = TestCluster.of(5);
     replicas = new SimulatedReplicas(cluster);
     cluster.create("t", 53, 3);
     cluster.create("u", 20, 3);
     replicas.run(200, 1, 2, 3, 4, 5);
-    cluster.gone(3);
+    cluster.disconnect(3);
     replicas.run(10_000, 1, 2, 4, 5);
-    assertThat(gap(leads(1, 2, 4, 5))).isLessThanOrEqualTo(1);
+    assertThat(spread(leaderCounts(1, 2, 4, 5))).isLessThanOrEqualTo(1);
 
     int epochs = partitions().stream().mapToInt(PartitionImage::epoch).sum();
     replicas.run(60_000, 1, 2, 4, 5);
     assertThat(partitions().stream().mapToInt(PartitionImage::epoch).sum())
-        .as("then all is quiet")
+        .as("no further leader changes")
         .isEqualTo(epochs);
 
     cluster.register(3);
     replicas.run(10_000, 1, 2, 3, 4, 5);
-    assertThat(gap(leads(1, 2, 3, 4, 5))).isLessThanOrEqualTo(1);
+    assertThat(spread(leaderCounts(1, 2, 3, 4, 5))).isLessThanOrEqualTo(1);
   }
 
   @Test
-  void theOrderInWhichBrokersDieAndReturnDoesNotMatter() {
+  void leadersStayBalancedAcrossFailuresAndRestarts() {
     cluster = TestCluster.of(5);
     replicas = new SimulatedReplicas(cluster);
     cluster.create("t", 47, 3);
@@ -145,32 +150,32 @@ class InterimLeadersTest {
     for (int step : new int[] {-2, -5, 2, -3, 5, 3}) {
       if (step < 0) {
         live.remove((Integer) (-step));
-        cluster.gone(-step);
+        cluster.disconnect(-step);
       } else {
         live.add(step);
         cluster.register(step);
       }
       Integer[] now = live.toArray(Integer[]::new);
       replicas.run(10_000, now);
-      assertThat(gap(leads(now))).as("with %s", live).isLessThanOrEqualTo(1);
+      assertThat(spread(leaderCounts(now))).as("live brokers: %s", live).isLessThanOrEqualTo(1);
     }
   }
 
-  /** The balancer gives leaders new places, and a broker dies before they have moved there. */
+  /** The balancer assigns new preferred leaders, and a broker fails before leadership has moved. */
   @Test
-  void leadersAreEvenWhileTheirNewPlacesWaitForABroker() {
+  void leadersStayBalancedWhileReassignmentWaitsForBroker() {
     var first = new Command.Assignment(0, nodes(1, 2, 3));
     var second = new Command.Assignment(1, nodes(1, 2, 3));
     cluster.create(
         new Command.NewTopic(
             cluster.freshId(), "t", -1, -1, List.of(first, second), Map.of(), false));
     for (PartitionImage each : partitions()) {
-      cluster.configure(new MetadataRecord.PlacedByHand(each.id(), false));
+      cluster.configure(new MetadataRecord.ManuallyAssigned(each.id(), false));
     }
-    cluster.gone(3);
+    cluster.disconnect(3);
     cluster.configure(new MetadataRecord.TargetSet(cluster.partition("t", 0).id(), nodes(2, 3, 1)));
     replicas.run(10_000, 1, 2);
 
-    assertThat(leads(1, 2)).containsExactly(1L, 1L);
+    assertThat(leaderCounts(1, 2)).containsExactly(1L, 1L);
   }
 }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Partition elections in which a replica responds after an unclean stop. */
+/** Tests partition elections in which a replica responds after an unclean shutdown. */
 class MissingReplicaWaitsTest {
   private final TestCluster cluster =
       TestCluster.of(3, ControllerSettings.DEFAULTS.withUncleanRestartWaitMs(10_000));
@@ -36,13 +36,13 @@ class MissingReplicaWaitsTest {
 
   @Test
   void waitAndExpiryAreReportedOnceForAllPartitions() {
-    cluster.gone(3);
+    cluster.disconnect(3);
     respond(1, 1, 10, UNVERIFIED);
     respond(2, 1, 10, INTACT);
 
-    cluster.pass(9_900, 1, 2);
+    cluster.advanceTime(9_900, 1, 2);
     assertThat(leader()).isEmpty();
-    cluster.pass(5_000, 1, 2);
+    cluster.advanceTime(5_000, 1, 2);
 
     assertThat(leader()).isPresent();
     assertThat(cluster.waitReports)
@@ -53,7 +53,7 @@ class MissingReplicaWaitsTest {
 
   @Test
   void responseOfEarlierReleaseDoesNotWait() {
-    cluster.gone(3);
+    cluster.disconnect(3);
     respond(1, 1, 10, UNVERIFIED);
     respond(2, 1, 20, UNREPORTED);
 
@@ -62,25 +62,28 @@ class MissingReplicaWaitsTest {
 
   @Test
   void failedReplicaEndsWait() {
-    cluster.gone(3);
+    cluster.disconnect(3);
     respond(1, 1, 10, UNVERIFIED);
     respond(2, 1, 20, INTACT);
     cluster.register(3);
 
-    respond(3, ControllerEvent.FenceAnswer.DISK_FAILED, 0, Assurance.INCOMPLETE);
-    cluster.pass(50, 1, 2, 3);
+    respond(3, ControllerEvent.FenceResponse.DISK_FAILED, 0, Assurance.INCOMPLETE);
+    cluster.advanceTime(50, 1, 2, 3);
 
     assertThat(leader()).contains(node(2));
   }
 
-  /** Two short logs would otherwise prove that the end of the long one was never committed. */
+  /**
+   * Otherwise, two short logs would be taken as proof that the end of the long log was never
+   * committed.
+   */
   @Test
   void unverifiedReplicaDoesNotQualifyShorterLogInPlannedElection() {
     cluster.step(new ControllerEvent.ShutdownRequested(node(3), cluster.incarnation(3)));
     respond(1, 1, 10, UNVERIFIED);
     respond(2, 1, 10, INTACT);
     respond(3, 1, 20, CURRENT);
-    cluster.pass(500, 1, 2, 3);
+    cluster.advanceTime(500, 1, 2, 3);
 
     assertThat(cluster.partition("t", partitions.getFirst().id().index()).epoch()).isEqualTo(1);
     assertThat(leader()).contains(node(3));
@@ -88,8 +91,8 @@ class MissingReplicaWaitsTest {
 
   private void respond(int broker, int epoch, long end, Assurance assurance) {
     for (PartitionImage partition : partitions) {
-      cluster.answerFences(
-          broker, new ControllerEvent.FenceAnswer(partition.id(), epoch, 0, 0, end, assurance));
+      cluster.respondToFences(
+          broker, new ControllerEvent.FenceResponse(partition.id(), epoch, 0, 0, end, assurance));
     }
   }
 

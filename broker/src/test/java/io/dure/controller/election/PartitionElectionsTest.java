@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** How a partition gets another leader. */
+/** Tests partition leader elections. */
 class PartitionElectionsTest {
   private final TestCluster cluster = TestCluster.of(3);
 
@@ -31,7 +31,10 @@ class PartitionElectionsTest {
     return cluster.partition("t", 0).id();
   }
 
-  /** A partition led by broker 2, so that the controller on broker 1 survives its leader. */
+  /**
+   * Creates a partition led by broker 2, so that the controller on broker 1 survives a leader
+   * failure.
+   */
   private PartitionId ledByTwo() {
     return ledByTwo(nodes(2, 3, 1));
   }
@@ -50,7 +53,7 @@ class PartitionElectionsTest {
   }
 
   @Test
-  void newPartitionIsLedAtOnceByItsPreferredReplica() {
+  void newPartitionIsImmediatelyLedByPreferredReplica() {
     oneTopic();
 
     PartitionImage partition = cluster.partition("t", 0);
@@ -61,84 +64,86 @@ class PartitionElectionsTest {
   }
 
   @Test
-  void furthestSurvivorLeadsOnceEnoughHaveAnswered() {
+  void longestLogLeadsAfterEnoughResponses() {
     PartitionId id = ledByTwo();
 
-    cluster.gone(2);
+    cluster.disconnect(2);
     assertThat(cluster.fenceSentTo(1, id)).contains(1);
     assertThat(cluster.fenceSentTo(3, id)).contains(1);
     assertThat(cluster.fenceSentTo(2, id)).isEmpty();
 
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 1, 0, 10);
     assertThat(cluster.partition("t", 0).epoch()).isZero();
-    cluster.answerFence(1, id, 1, 0, 11);
+    cluster.respondToFence(1, id, 1, 0, 11);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(1));
     assertThat(cluster.partition("t", 0).epoch()).isEqualTo(1);
   }
 
   @Test
-  void aLeaderWhoseDiskFailedIsReplacedThoughItsBrokerLives() {
+  void leaderWithFailedDiskIsReplacedWhileBrokerIsLive() {
     PartitionId id = ledByTwo();
 
     cluster.step(new ControllerEvent.CannotLeadReported(node(2), id, 0));
     assertThat(cluster.fenceSentTo(1, id)).contains(1);
-    cluster.answerFence(1, id, 1, 0, 10);
-    assertThat(cluster.partition("t", 0).epoch()).as("one answer says nothing").isZero();
-    cluster.answerFence(3, id, 1, 0, 11);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    assertThat(cluster.partition("t", 0).epoch()).as("one response is not sufficient").isZero();
+    cluster.respondToFence(3, id, 1, 0, 11);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(3));
     assertThat(cluster.partition("t", 0).epoch()).isEqualTo(1);
   }
 
   @Test
-  void aLeaderThatCommitsNothingIsReplacedThoughItIsTheFurthest() {
+  void stuckLeaderIsReplacedDespiteLongestLog() {
     PartitionId id = ledByTwo();
 
     cluster.step(new ControllerEvent.CannotLeadReported(node(2), id, 0));
-    cluster.answerFence(2, id, 1, 0, 12);
-    cluster.answerFence(1, id, 1, 0, 10);
-    assertThat(cluster.partition("t", 0).epoch()).as("1 may lack something committed").isZero();
-    cluster.answerFence(3, id, 1, 0, 11);
+    cluster.respondToFence(2, id, 1, 0, 12);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    assertThat(cluster.partition("t", 0).epoch())
+        .as("broker 1 may lack committed records")
+        .isZero();
+    cluster.respondToFence(3, id, 1, 0, 11);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(3));
   }
 
   @Test
-  void aLeaderThatCommitsNothingGoesOnWhereNobodyElseHoldsEverything() {
+  void stuckLeaderIsReelectedIfNoOtherReplicaIsEligible() {
     PartitionId id = ledByTwo();
 
     cluster.step(new ControllerEvent.CannotLeadReported(node(2), id, 0));
-    cluster.answerFence(2, id, 1, 0, 12);
-    cluster.answerFence(1, id, 1, 0, 10);
-    cluster.pass(500, 1, 2, 3);
+    cluster.respondToFence(2, id, 1, 0, 12);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    cluster.advanceTime(500, 1, 2, 3);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(2));
     assertThat(cluster.partition("t", 0).epoch()).isEqualTo(1);
   }
 
   @Test
-  void withoutTheOthersOnlyALeaderThatAnswersNoFenceIsGivenUp() {
+  void leaderWithoutFollowersIsFencedOnlyIfUnresponsive() {
     cluster.register(4);
     PartitionId id = ledByTwo(nodes(2, 3, 4));
-    cluster.gone(3);
-    cluster.gone(4);
+    cluster.disconnect(3);
+    cluster.disconnect(4);
 
     for (int second = 0; second < 5; second++) {
       cluster.step(new ControllerEvent.CannotLeadReported(node(2), id, 0));
-      cluster.answerFence(2, id, 0, 0, 12);
-      cluster.pass(1_000, 2);
+      cluster.respondToFence(2, id, 0, 0, 12);
+      cluster.advanceTime(1_000, 2);
     }
-    assertThat(cluster.fenceSentTo(2, id)).as("it is only asked").contains(0);
+    assertThat(cluster.fenceSentTo(2, id)).as("the leader is probed, not fenced").contains(0);
 
     cluster.step(new ControllerEvent.CannotLeadReported(node(2), id, 0));
-    cluster.pass(1_000, 2);
+    cluster.advanceTime(1_000, 2);
     cluster.step(new ControllerEvent.CannotLeadReported(node(2), id, 0));
     assertThat(cluster.fenceSentTo(2, id)).contains(1);
   }
 
   @Test
-  void onlyTheLeaderOfNowCanSayThatItCannotLead() {
+  void cannotLeadReportFromNonLeaderOrWrongEpochIsIgnored() {
     PartitionId id = ledByTwo();
 
     cluster.step(new ControllerEvent.CannotLeadReported(node(1), id, 0));
@@ -148,93 +153,97 @@ class PartitionElectionsTest {
   }
 
   @Test
-  void whatIsLeftGoesOnAloneOnlyWhenSomebodyAsksForIt() {
+  void lastReplicaLeadsOnlyAfterUncleanElectionRequest() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.gone(3);
-    assertThat(elected("t")).as("nobody has answered yet").isNotEqualTo(WireError.NONE);
+    cluster.disconnect(2);
+    cluster.disconnect(3);
+    assertThat(uncleanElectionError("t"))
+        .as("no replica has responded yet")
+        .isNotEqualTo(WireError.NONE);
 
-    cluster.answerFence(1, id, 1, 0, 11);
-    assertThat(cluster.partition("t", 0).epoch()).as("one answer says nothing").isZero();
-    assertThat(elected("t")).isEqualTo(WireError.NONE);
+    cluster.respondToFence(1, id, 1, 0, 11);
+    assertThat(cluster.partition("t", 0).epoch()).as("one response is not sufficient").isZero();
+    assertThat(uncleanElectionError("t")).isEqualTo(WireError.NONE);
 
     PartitionImage partition = cluster.partition("t", 0);
     assertThat(partition.leader()).contains(node(1));
     assertThat(partition.epoch()).isEqualTo(1);
     assertThat(partition.votingSet()).isEqualTo(new VotingSet(List.of(node(1)), 1));
-    assertThat(elected("t")).isEqualTo(WireError.ELECTION_NOT_NEEDED);
+    assertThat(uncleanElectionError("t")).isEqualTo(WireError.ELECTION_NOT_NEEDED);
   }
 
   @Test
-  void whoLivesIsWaitedForUntilItSaysThatItsDiskHasFailed() {
+  void uncleanElectionWaitsForLiveReplicaUntilItReportsDiskFailure() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.answerFence(1, id, 1, 0, 11);
+    cluster.disconnect(2);
+    cluster.respondToFence(1, id, 1, 0, 11);
 
-    assertThat(recovered("t"))
+    assertThat(electUnclean("t"))
         .satisfies(result -> {
           assertThat(result.error()).isEqualTo(WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE);
           assertThat(result.message().orElseThrow()).contains("brokers 3.");
         });
 
-    cluster.answerFence(3, id, ControllerEvent.FenceAnswer.DISK_FAILED, -1, 0);
-    assertThat(cluster.partition("t", 0).epoch()).as("that is no vote").isZero();
-    assertThat(elected("t")).isEqualTo(WireError.NONE);
+    cluster.respondToFence(3, id, ControllerEvent.FenceResponse.DISK_FAILED, -1, 0);
+    assertThat(cluster.partition("t", 0).epoch())
+        .as("a failed disk does not count as a vote")
+        .isZero();
+    assertThat(uncleanElectionError("t")).isEqualTo(WireError.NONE);
     assertThat(cluster.partition("t", 0).votingSet()).isEqualTo(new VotingSet(List.of(node(1)), 1));
   }
 
   @Test
-  void afterItsBrokerHasStartedAgainAFailedDiskIsAskedAnew() {
+  void replicaWithFailedDiskIsFencedAgainAfterRestart() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.answerFence(1, id, 1, 0, 11);
-    cluster.answerFence(3, id, ControllerEvent.FenceAnswer.DISK_FAILED, -1, 0);
+    cluster.disconnect(2);
+    cluster.respondToFence(1, id, 1, 0, 11);
+    cluster.respondToFence(3, id, ControllerEvent.FenceResponse.DISK_FAILED, -1, 0);
     cluster.fences.clear();
-    cluster.pass(1_000, 1, 3);
+    cluster.advanceTime(1_000, 1, 3);
     assertThat(cluster.fenceSentTo(3, id)).isEmpty();
 
-    cluster.gone(3);
+    cluster.disconnect(3);
     cluster.register(3);
     assertThat(cluster.fenceSentTo(3, id)).contains(1);
-    assertThat(elected("t")).isEqualTo(WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE);
-    cluster.answerFence(3, id, 1, 0, 12);
+    assertThat(uncleanElectionError("t")).isEqualTo(WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    cluster.respondToFence(3, id, 1, 0, 12);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(3));
   }
 
   @Test
-  void whereNoDiskCanBeReadNothingIsRecovered() {
+  void uncleanElectionFailsWithoutReadableReplica() {
     PartitionId id = ledByTwo(nodes(2, 3));
-    cluster.gone(2);
-    cluster.answerFence(3, id, ControllerEvent.FenceAnswer.DISK_FAILED, -1, 0);
+    cluster.disconnect(2);
+    cluster.respondToFence(3, id, ControllerEvent.FenceResponse.DISK_FAILED, -1, 0);
 
-    assertThat(elected("t")).isEqualTo(WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    assertThat(uncleanElectionError("t")).isEqualTo(WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE);
     assertThat(cluster.partition("t", 0).epoch()).isZero();
   }
 
-  /** The voters are lost for good, and one of them is back with an empty disk. */
+  /** The voters have lost their data permanently, and one of them rejoins with an empty disk. */
   @Test
-  void aLearnerLeadsWhereItHoldsMostOfWhatIsLeft() {
+  void uncleanElectionChoosesLearnerWithLongestLog() {
     PartitionId id = ledByTwo(nodes(2, 3));
-    cluster.ask(
+    cluster.execute(
         new Command.AlterReassignments(
             List.of(new Command.Reassignment("t", 0, Optional.of(nodes(1)))), true));
-    cluster.gone(2);
-    cluster.gone(3);
-    cluster.pass(2_000, 1);
+    cluster.disconnect(2);
+    cluster.disconnect(3);
+    cluster.advanceTime(2_000, 1);
     cluster.register(2);
-    cluster.answerFence(2, id, 1, ReplicaState.INCOMPLETE, 0);
-    cluster.answerFence(1, id, 1, -1, 10);
+    cluster.respondToFence(2, id, 1, ReplicaState.INCOMPLETE, 0);
+    cluster.respondToFence(1, id, 1, -1, 10);
     assertThat(cluster.partition("t", 0).leader()).isEmpty();
 
-    assertThat(elected("t")).isEqualTo(WireError.NONE);
+    assertThat(uncleanElectionError("t")).isEqualTo(WireError.NONE);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(1));
     assertThat(cluster.partition("t", 0).votingSet()).isEqualTo(new VotingSet(nodes(2, 1), 2));
   }
 
-  /** All machines were reset at about the same time. */
-  private PartitionId allWithoutMemory(Map<String, Optional<String>> configs) {
+  /** Creates a partition whose brokers all rebooted at about the same time. */
+  private PartitionId partitionAfterAllReboot(Map<String, Optional<String>> configs) {
     cluster.create(
         new Command.NewTopic(
             cluster.freshId(),
@@ -245,223 +254,226 @@ class PartitionElectionsTest {
             configs,
             false));
     PartitionId id = cluster.partition("t", 0).id();
-    cluster.gone(2);
-    cluster.answerFence(1, id, 1, joinedWithoutEnd(3), 90);
-    cluster.answerFence(3, id, 1, joinedWithoutEnd(2), 200);
+    cluster.disconnect(2);
+    cluster.respondToFence(1, id, 1, joinedWithoutEnd(3), 90);
+    cluster.respondToFence(3, id, 1, joinedWithoutEnd(2), 200);
     return id;
   }
 
   private static int joinedWithoutEnd(int epoch) {
-    return new ReplicaState(epoch, epoch).withoutEnd().joinedEpoch();
+    return new ReplicaState(epoch, epoch).withLostTail().joinedEpoch();
   }
 
   @Test
-  void whatAllMemoriesHaveLostStopsNobodyWhereTheTopicAllowsIt() {
-    PartitionId id = allWithoutMemory(Map.of("durability", Optional.of("replicated")));
-    cluster.pass(2_000, 1, 3);
-    assertThat(cluster.partition("t", 0).leader()).as("broker 2 may hold more").isEmpty();
+  void replicatedDurabilityElectsLeaderAfterAllBrokersReboot() {
+    PartitionId id = partitionAfterAllReboot(Map.of("durability", Optional.of("replicated")));
+    cluster.advanceTime(2_000, 1, 3);
+    assertThat(cluster.partition("t", 0).leader()).as("broker 2 may have more records").isEmpty();
 
     cluster.register(2);
-    cluster.answerFence(2, id, 1, joinedWithoutEnd(3), 100);
+    cluster.respondToFence(2, id, 1, joinedWithoutEnd(3), 100);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(2));
     assertThat(cluster.partition("t", 0).replicas()).isEqualTo(nodes(2, 3, 1));
   }
 
   @Test
-  void otherTopicsWaitForAPersonThen() {
-    PartitionId id = allWithoutMemory(Map.of());
-    cluster.pass(2_000, 1, 3);
+  void defaultDurabilityWaitsForOperatorAfterAllBrokersReboot() {
+    PartitionId id = partitionAfterAllReboot(Map.of());
+    cluster.advanceTime(2_000, 1, 3);
     cluster.register(2);
-    cluster.answerFence(2, id, 1, joinedWithoutEnd(3), 100);
+    cluster.respondToFence(2, id, 1, joinedWithoutEnd(3), 100);
 
     assertThat(cluster.partition("t", 0).leader()).isEmpty();
   }
 
-  /** New records stand where it deleted old ones. */
+  /** New records have been written at the offsets that the stale replica deleted. */
   @Test
-  void whatAReplicaOfBeforeTheLossHadDeletedIsNotDeleted() {
+  void logStartOffsetOfReplicaFromBeforeDataLossIsIgnored() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.answerFences(1, new ControllerEvent.FenceAnswer(id, 1, 0, 7, 10, Assurance.INTACT));
-    cluster.answerFences(3, new ControllerEvent.FenceAnswer(id, 1, -1, 9, 9, Assurance.INTACT));
+    cluster.disconnect(2);
+    cluster.respondToFences(
+        1, new ControllerEvent.FenceResponse(id, 1, 0, 7, 10, Assurance.INTACT));
+    cluster.respondToFences(
+        3, new ControllerEvent.FenceResponse(id, 1, -1, 9, 9, Assurance.INTACT));
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(1));
     assertThat(cluster.partition("t", 0).logStart()).isEqualTo(7);
   }
 
-  private WireError elected(String topic) {
-    return recovered(topic).error();
+  private WireError uncleanElectionError(String topic) {
+    return electUnclean(topic).error();
   }
 
-  private CommandResult.Result recovered(String topic) {
+  private CommandResult.Result electUnclean(String topic) {
     CommandResult commandResult =
-        cluster.ask(
+        cluster.execute(
             new Command.ElectLeaders(
                 true, Optional.of(List.of(new Command.PartitionRef(topic, 0)))));
     return ((CommandResult.PartitionsDecided) commandResult).partitions().getFirst().result();
   }
 
   @Test
-  void joinedEpochCountsBeforeTheEndOfTheLog() {
+  void joinedEpochTakesPrecedenceOverLogEndOffset() {
     PartitionId id = ledByTwo();
 
-    cluster.gone(2);
-    cluster.answerFence(3, id, 1, 0, 10);
-    cluster.answerFence(1, id, 1, -1, 500);
+    cluster.disconnect(2);
+    cluster.respondToFence(3, id, 1, 0, 10);
+    cluster.respondToFence(1, id, 1, -1, 500);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(3));
   }
 
   @Test
-  void amongEqualsTheOrderOfReplicasDecides() {
+  void replicaOrderBreaksTies() {
     PartitionId id = ledByTwo();
 
-    cluster.gone(2);
-    cluster.answerFence(1, id, 1, 0, 10);
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.disconnect(2);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 1, 0, 10);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(3));
   }
 
   @Test
-  void answersOfAnotherLifeOrAnOlderEpochOrAnotherControllerDoNotCount() {
+  void responsesWithWrongIncarnationEpochOrControllerAreIgnored() {
     PartitionId id = ledByTwo();
     Incarnation former = cluster.incarnation(3);
-    cluster.gone(3);
+    cluster.disconnect(3);
     cluster.register(3);
-    cluster.gone(2);
+    cluster.disconnect(2);
 
-    cluster.answerFence(1, id, 1, 0, 10);
-    cluster.answerFence(3, former, id, 1, 0, 10);
-    cluster.answerFence(3, id, 0, 0, 10);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    cluster.respondToFence(3, former, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 0, 0, 10);
     cluster.step(
-        new ControllerEvent.FencesAnswered(
+        new ControllerEvent.FenceResponsesReceived(
             node(3),
             cluster.controllerEpoch + 1,
             cluster.incarnation(3),
             Long.MAX_VALUE,
-            List.of(new ControllerEvent.FenceAnswer(id, 1, 0, 0, 10, Assurance.INTACT))));
+            List.of(new ControllerEvent.FenceResponse(id, 1, 0, 0, 10, Assurance.INTACT))));
     assertThat(cluster.partition("t", 0).epoch()).isZero();
 
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 1, 0, 10);
     assertThat(cluster.partition("t", 0).epoch()).isEqualTo(1);
   }
 
-  /** The previous controller may have removed that replica and added another on the same node. */
+  /** The previous controller may have removed the replica and added another on the same node. */
   @Test
-  void anAnswerWithoutAllThatTheControllerBeganWithDoesNotCount() {
+  void responseWithMetadataOlderThanControllerIsIgnored() {
     PartitionId id = ledByTwo();
     long begunAt = cluster.image.endOffset();
     cluster.takeOver(1);
-    cluster.gone(2);
+    cluster.disconnect(2);
 
-    cluster.answerFence(1, id, 1, 0, 10);
-    cluster.answerFence(3, id, 1, 0, 10, begunAt - 1);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 1, 0, 10, begunAt - 1);
     assertThat(cluster.partition("t", 0).epoch()).isZero();
 
-    cluster.answerFence(3, id, 1, 0, 10, begunAt);
+    cluster.respondToFence(3, id, 1, 0, 10, begunAt);
     assertThat(cluster.partition("t", 0).epoch()).isEqualTo(1);
   }
 
-  /** A replica that answers may have lost power before its log start was durable. */
+  /** A responding replica may have lost power before its log start offset was durable. */
   @Test
-  void whatWasDeletedWhenAnEpochBeganStaysDeleted() {
+  void logStartOffsetDoesNotDecreaseAcrossElections() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.answerFence(1, id, 1, 0, 10);
-    cluster.answerFences(3, new ControllerEvent.FenceAnswer(id, 1, 0, 7, 10, Assurance.INTACT));
+    cluster.disconnect(2);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    cluster.respondToFences(
+        3, new ControllerEvent.FenceResponse(id, 1, 0, 7, 10, Assurance.INTACT));
     assertThat(cluster.partition("t", 0).logStart()).isEqualTo(7);
 
     int leader = cluster.partition("t", 0).leader().orElseThrow().value();
     cluster.register(2);
-    cluster.gone(leader);
-    cluster.answerFence(2, id, 2, 1, 10);
-    cluster.answerFence(4 - leader, id, 2, 1, 10);
+    cluster.disconnect(leader);
+    cluster.respondToFence(2, id, 2, 1, 10);
+    cluster.respondToFence(4 - leader, id, 2, 1, 10);
 
     assertThat(cluster.partition("t", 0).epoch()).isEqualTo(2);
     assertThat(cluster.partition("t", 0).logStart()).isEqualTo(7);
   }
 
   @Test
-  void twoAnswersAboutOnePartitionInOneMessageAppointOnce() {
+  void duplicateResponsesInOneMessageAppointOnce() {
     cluster.create("alone", 1, 1);
     PartitionImage alone = cluster.partition("alone", 0);
     int leader = alone.leader().orElseThrow().value();
 
-    // The replica was fenced twice for an election that the previous controller did not finish; it
-    // decides alone.
-    var answer = new ControllerEvent.FenceAnswer(alone.id(), 4, 0, 0, 10, Assurance.INTACT);
-    cluster.answerFences(leader, answer, answer);
+    // The replica responds to two fence requests for an election that the previous controller did
+    // not finish. One response decides the election.
+    var response = new ControllerEvent.FenceResponse(alone.id(), 4, 0, 0, 10, Assurance.INTACT);
+    cluster.respondToFences(leader, response, response);
 
     assertThat(cluster.partition("alone", 0).epoch()).isEqualTo(4);
   }
 
   @Test
-  void answerIsForgottenWhenItsBrokerDiesBeforeTheDecision() {
+  void responseIsDiscardedIfBrokerFailsBeforeDecision() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.disconnect(2);
+    cluster.respondToFence(3, id, 1, 0, 10);
 
-    cluster.gone(3);
-    cluster.answerFence(1, id, 1, 0, 10);
+    cluster.disconnect(3);
+    cluster.respondToFence(1, id, 1, 0, 10);
 
     assertThat(cluster.partition("t", 0).epoch()).isZero();
   }
 
   @Test
-  void fenceIsRepeatedToThoseWhoDoNotAnswer() {
+  void fenceIsRetriedForUnresponsiveReplicas() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.disconnect(2);
+    cluster.respondToFence(3, id, 1, 0, 10);
     cluster.fences.clear();
 
-    cluster.pass(250, 1, 3);
+    cluster.advanceTime(250, 1, 3);
 
     assertThat(cluster.fenceSentTo(1, id)).contains(1);
     assertThat(cluster.fenceSentTo(3, id)).isEmpty();
   }
 
   @Test
-  void brokersHaveLongerToAnswerThousandsOfFences() {
+  void fenceTimeoutGrowsWithPartitionCount() {
     cluster.create("t", 6_000, 3);
-    cluster.gone(2);
+    cluster.disconnect(2);
     cluster.fences.clear();
 
-    cluster.pass(600, 1, 3);
+    cluster.advanceTime(600, 1, 3);
     assertThat(cluster.fences).isEmpty();
     assertThat(cluster.log).noneMatch(MetadataRecord.LeaderLost.class::isInstance);
 
-    cluster.pass(500, 1, 3);
+    cluster.advanceTime(500, 1, 3);
     assertThat(cluster.fences).isNotEmpty();
     assertThat(cluster.log).filteredOn(MetadataRecord.LeaderLost.class::isInstance).hasSize(2_000);
   }
 
   @Test
-  void lossOfTheLeaderIsToldOnceWhenNobodyCanReplaceIt() {
+  void leaderLossIsRecordedOnceWhenNoReplicaIsEligible() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.gone(3);
+    cluster.disconnect(2);
+    cluster.disconnect(3);
 
-    cluster.pass(5_000, 1);
+    cluster.advanceTime(5_000, 1);
 
     assertThat(cluster.log).containsOnlyOnce(new MetadataRecord.LeaderLost(id, 0));
     assertThat(cluster.partition("t", 0).leader()).isEmpty();
 
     cluster.register(3);
-    cluster.answerFence(3, id, 1, 0, 10);
-    cluster.answerFence(1, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 1, 0, 10);
+    cluster.respondToFence(1, id, 1, 0, 10);
     assertThat(cluster.partition("t", 0).leader()).contains(node(3));
   }
 
   @Test
-  void newLifeOfTheLeaderMustBeElectedAnew() {
+  void restartedLeaderMustBeReelected() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
+    cluster.disconnect(2);
     cluster.register(2);
 
-    cluster.answerFence(2, id, 1, 0, 12);
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.respondToFence(2, id, 1, 0, 12);
+    cluster.respondToFence(3, id, 1, 0, 10);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(2));
     assertThat(cluster.partition("t", 0).leaderIncarnation()).isEqualTo(cluster.incarnation(2));
@@ -469,86 +481,86 @@ class PartitionElectionsTest {
   }
 
   @Test
-  void replicaThatKnowsAHigherEpochRaisesTheElectionToIt() {
+  void responseWithHigherEpochRaisesElectionEpoch() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.disconnect(2);
+    cluster.respondToFence(3, id, 1, 0, 10);
     cluster.fences.clear();
 
-    cluster.answerFence(1, id, 7, 0, 10);
+    cluster.respondToFence(1, id, 7, 0, 10);
     assertThat(cluster.partition("t", 0).epoch()).isZero();
     assertThat(cluster.fenceSentTo(3, id)).contains(7);
-    cluster.answerFence(3, id, 7, 0, 10);
+    cluster.respondToFence(3, id, 7, 0, 10);
 
     assertThat(cluster.partition("t", 0).epoch()).isEqualTo(7);
   }
 
   @Test
-  void nextControllerTakesUpAnUnfinishedElection() {
+  void newControllerResumesUnfinishedElection() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.disconnect(2);
+    cluster.respondToFence(3, id, 1, 0, 10);
 
     cluster.takeOver(3);
     assertThat(cluster.fenceSentTo(1, id)).contains(1);
-    cluster.answerFence(1, id, 1, 0, 10);
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 1, 0, 10);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(3));
   }
 
   @Test
-  void nextControllerElectsForADeadBrokerBeforeItLooksForUnfinishedElections() {
+  void newControllerHandlesFailoverBeforeProbing() {
     PartitionId led = ledByTwo();
     cluster.create("other", 1, 3);
     PartitionId other = cluster.partition("other", 0).id();
 
     cluster.takeOver(1);
-    cluster.gone(2);
+    cluster.disconnect(2);
 
     assertThat(cluster.fenceSentTo(3, led)).contains(1);
     assertThat(cluster.fenceSentTo(3, other)).isEmpty();
-    cluster.pass(50, 3);
+    cluster.advanceTime(50, 3);
     assertThat(cluster.fenceSentTo(3, other)).contains(0);
   }
 
   @Test
-  void nextControllerFindsReplicasThatWereFencedForNothing() {
+  void newControllerDetectsFenceOfAbandonedElection() {
     PartitionId id = oneTopic();
 
     cluster.takeOver(1);
-    cluster.pass(50, 2, 3);
+    cluster.advanceTime(50, 2, 3);
     assertThat(cluster.fenceSentTo(2, id)).contains(0);
-    cluster.answerFence(1, id, 0, 0, 5);
-    cluster.answerFence(2, id, 1, 0, 5);
+    cluster.respondToFence(1, id, 0, 0, 5);
+    cluster.respondToFence(2, id, 1, 0, 5);
 
     assertThat(cluster.fenceSentTo(1, id)).contains(1);
-    cluster.answerFence(1, id, 1, 0, 5);
+    cluster.respondToFence(1, id, 1, 0, 5);
     assertThat(cluster.partition("t", 0).epoch()).isEqualTo(1);
   }
 
   @Test
-  void askingWhatAReplicaKnowsIsRepeatedUntilAnswered() {
+  void probeIsRetriedUntilReplicaResponds() {
     PartitionId id = oneTopic();
     cluster.takeOver(1);
-    cluster.pass(50, 2, 3);
-    cluster.answerFence(1, id, 0, 0, 5);
-    cluster.answerFence(2, id, 0, 0, 5);
+    cluster.advanceTime(50, 2, 3);
+    cluster.respondToFence(1, id, 0, 0, 5);
+    cluster.respondToFence(2, id, 0, 0, 5);
     cluster.fences.clear();
 
-    cluster.pass(250, 2, 3);
+    cluster.advanceTime(250, 2, 3);
     assertThat(cluster.fenceSentTo(3, id)).contains(0);
     assertThat(cluster.fenceSentTo(1, id)).isEmpty();
-    cluster.answerFence(3, id, 0, 0, 5);
+    cluster.respondToFence(3, id, 0, 0, 5);
     cluster.fences.clear();
 
-    cluster.pass(500, 2, 3);
+    cluster.advanceTime(500, 2, 3);
     assertThat(cluster.fences).isEmpty();
     assertThat(cluster.partition("t", 0).epoch()).isZero();
   }
 
   @Test
-  void higherMinimumOfDurableCopiesNeedsFewerAnswers() {
+  void higherMinInsyncReplicasRequiresFewerResponses() {
     cluster.create(
         new Command.NewTopic(
             cluster.freshId(),
@@ -560,29 +572,29 @@ class PartitionElectionsTest {
             false));
     PartitionId id = cluster.partition("t", 0).id();
 
-    cluster.gone(2);
-    cluster.answerFence(1, id, 1, 0, 10);
+    cluster.disconnect(2);
+    cluster.respondToFence(1, id, 1, 0, 10);
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(1));
   }
 
   @Test
-  void electionOfADeletedTopicIsForgotten() {
+  void topicDeletionCancelsElection() {
     PartitionId id = ledByTwo();
-    cluster.gone(2);
-    cluster.ask(new Command.DeleteTopics(List.of(new Command.TopicRef.ByName("t"))));
+    cluster.disconnect(2);
+    cluster.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ByName("t"))));
 
-    cluster.answerFence(1, id, 1, 0, 10);
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 1, 0, 10);
     cluster.fences.clear();
-    cluster.pass(1_000, 1, 3);
+    cluster.advanceTime(1_000, 1, 3);
 
     assertThat(cluster.image.topic("t")).isEmpty();
     assertThat(cluster.fences).isEmpty();
   }
 
   @Test
-  void partitionMadeWhileAllItsReplicasAreDeadIsLedWhenOneComes() {
+  void partitionCreatedWithOfflineReplicasGetsLeaderWhenOneRegisters() {
     TestCluster founded = TestCluster.ofFounders(1, 2, 3);
     founded.register(1);
     founded.create("t", 3, 1);
@@ -597,14 +609,14 @@ class PartitionElectionsTest {
   }
 
   @Test
-  void thousandsOfPartitionsAreAskedInOneMessageAndAppointedInBatches() {
+  void largeFailoverUsesOneFencePerBrokerAndBatchedAppointments() {
     cluster.create("t", 6_000, 3);
     cluster.fences.clear();
     cluster.batchSizes.clear();
 
-    cluster.gone(2);
+    cluster.disconnect(2);
     assertThat(cluster.fences).hasSize(2);
-    cluster.answerAllFences();
+    cluster.respondToAllFences();
 
     assertThat(cluster.topic("t").partitions())
         .noneMatch(partition -> partition.leader().equals(Optional.of(node(2))));

@@ -11,18 +11,21 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** How leaders return to the preferred replicas. */
+/** Tests how leadership returns to the preferred replicas. */
 class PreferredLeaderElectionTest {
   private final TestCluster cluster = TestCluster.of(3);
   private final PartitionId id;
 
-  /** The preferred leader of partition 1 is broker 2, but broker 3 leads it, since 2 was away. */
+  /**
+   * Sets up partition 1 with broker 2 as its preferred leader and broker 3 as its current leader,
+   * because broker 2 was offline.
+   */
   PreferredLeaderElectionTest() {
     cluster.create("t", 2, 3);
     id = cluster.partition("t", 1).id();
-    cluster.gone(2);
-    cluster.answerFence(1, id, 1, 0, 10);
-    cluster.answerFence(3, id, 1, 0, 10);
+    cluster.disconnect(2);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 1, 0, 10);
     cluster.register(2);
   }
 
@@ -30,57 +33,57 @@ class PreferredLeaderElectionTest {
     return cluster.partition("t", 1).leader();
   }
 
-  private void answerAll(int epoch, long end1, long end2, long end3) {
-    cluster.answerFence(1, id, epoch, 1, end1);
-    cluster.answerFence(2, id, epoch, 1, end2);
-    cluster.answerFence(3, id, epoch, 1, end3);
+  private void respondFromAll(int epoch, long end1, long end2, long end3) {
+    cluster.respondToFence(1, id, epoch, 1, end1);
+    cluster.respondToFence(2, id, epoch, 1, end2);
+    cluster.respondToFence(3, id, epoch, 1, end3);
   }
 
   @Test
-  void preferredReplicaLeadsAgainOnceItHasBeenInSyncForAWhile() {
+  void preferredReplicaRegainsLeadershipAfterStayingInSync() {
     assertThat(leader()).contains(node(3));
     cluster.fences.clear();
 
-    cluster.pass(3_000, 1, 2, 3);
+    cluster.advanceTime(3_000, 1, 2, 3);
     assertThat(cluster.fenceSentTo(2, id).filter(epoch -> epoch > 1)).isEmpty();
 
-    cluster.inSync("t", 1, 1, 2, 3);
-    cluster.pass(1_000, 1, 2, 3);
+    cluster.reportInSync("t", 1, 1, 2, 3);
+    cluster.advanceTime(1_000, 1, 2, 3);
     assertThat(cluster.fenceSentTo(2, id).filter(epoch -> epoch > 1)).isEmpty();
-    cluster.pass(2_000, 1, 2, 3);
+    cluster.advanceTime(2_000, 1, 2, 3);
     assertThat(cluster.fenceSentTo(2, id)).contains(2);
-    answerAll(2, 20, 20, 20);
+    respondFromAll(2, 20, 20, 20);
 
     assertThat(leader()).contains(node(2));
     assertThat(cluster.partition("t", 1).epoch()).isEqualTo(2);
   }
 
   @Test
-  void preferredReplicaWinsAlsoBehindTheLeaderIfItHoldsAllThatCanBeCommitted() {
-    cluster.inSync("t", 1, 1, 2, 3);
-    cluster.pass(3_000, 1, 2, 3);
+  void laggingPreferredReplicaWinsIfItHasAllCommittedRecords() {
+    cluster.reportInSync("t", 1, 1, 2, 3);
+    cluster.advanceTime(3_000, 1, 2, 3);
 
-    answerAll(2, 19, 20, 25);
+    respondFromAll(2, 19, 20, 25);
 
     assertThat(leader()).contains(node(2));
   }
 
   @Test
-  void preferredReplicaThatLacksSomethingDoesNotWinAndIsTriedEverMoreRarely() {
+  void ineligiblePreferredReplicaIsRetriedWithBackoff() {
     int attempts = 0;
     int epoch = 1;
     for (int i = 0; i < 600; i++) {
       if (leader().isPresent() && cluster.partition("t", 1).inSync().size() < 3) {
-        cluster.inSync("t", 1, 1, 2, 3);
+        cluster.reportInSync("t", 1, 1, 2, 3);
       }
-      cluster.pass(100, 1, 2, 3);
+      cluster.advanceTime(100, 1, 2, 3);
       if (cluster
           .fenceSentTo(2, id)
           .filter(asked -> asked > cluster.partition("t", 1).epoch())
           .isPresent()) {
         attempts++;
         epoch++;
-        answerAll(epoch, 25, 20, 25);
+        respondFromAll(epoch, 25, 20, 25);
         cluster.fences.clear();
         assertThat(leader()).contains(node(3));
       }
@@ -89,36 +92,36 @@ class PreferredLeaderElectionTest {
   }
 
   @Test
-  void doesNotWaitLongForAnAnswerThatDoesNotCome() {
-    cluster.inSync("t", 1, 1, 2, 3);
+  void electionCompletesIfPreferredReplicaDoesNotRespond() {
+    cluster.reportInSync("t", 1, 1, 2, 3);
     for (int i = 0; i < 100 && cluster.fenceSentTo(3, id).orElse(0) < 2; i++) {
-      cluster.pass(50, 1, 2, 3);
+      cluster.advanceTime(50, 1, 2, 3);
     }
 
-    cluster.answerFence(1, id, 2, 1, 20);
-    cluster.answerFence(3, id, 2, 1, 20);
-    cluster.pass(350, 1, 2, 3);
+    cluster.respondToFence(1, id, 2, 1, 20);
+    cluster.respondToFence(3, id, 2, 1, 20);
+    cluster.advanceTime(350, 1, 2, 3);
 
     assertThat(leader()).contains(node(3));
     assertThat(cluster.partition("t", 1).epoch()).isEqualTo(2);
   }
 
   @Test
-  void reportsOfFormerLeadersAndOfStrangersAreIgnored() {
+  void isrReportsIgnoreFormerLeadersAndUnknownReplicas() {
     cluster.step(
         new ControllerEvent.InSyncReported(node(2), id, 0, Set.of(node(1), node(2), node(3))));
     cluster.step(new ControllerEvent.InSyncReported(node(3), id, 1, Set.of(node(3), node(9))));
-    cluster.pass(100, 1, 2, 3);
+    cluster.advanceTime(100, 1, 2, 3);
 
     assertThat(cluster.partition("t", 1).inSync()).containsExactly(node(3));
   }
 
   @Test
-  void leadersAreEvenAgainWithinTenSecondsOfARestart() {
+  void leadersAreBalancedWithinTenSecondsOfRestart() {
     TestCluster many = TestCluster.of(3);
     many.create("m", 3_000, 3);
     SimulatedReplicas replicas = new SimulatedReplicas(many);
-    many.gone(2);
+    many.disconnect(2);
     replicas.run(1_000, 1, 3);
     assertThat(replicas.leaders("m", 2)).isZero();
 

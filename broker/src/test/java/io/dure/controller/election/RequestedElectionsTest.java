@@ -17,12 +17,15 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Somebody asks for the preferred leader of a partition that broker 3 leads in its place. */
+/**
+ * Tests preferred leader election requests for a partition that broker 3 leads in place of its
+ * preferred leader.
+ */
 class RequestedElectionsTest {
   private final TestCluster cluster = TestCluster.of(3);
 
   @BeforeEach
-  void anotherLeads() {
+  void electNonPreferredLeader() {
     cluster.create(
         new Command.NewTopic(
             cluster.freshId(),
@@ -33,13 +36,13 @@ class RequestedElectionsTest {
             Map.of(),
             false));
     var id = cluster.partition("t", 0).id();
-    cluster.gone(2);
-    cluster.answerFence(1, id, 1, 0, 10);
-    cluster.answerFence(3, id, 1, 0, 11);
+    cluster.disconnect(2);
+    cluster.respondToFence(1, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 1, 0, 11);
     cluster.register(2);
-    cluster.answerFence(2, id, 0, 0, 10);
-    cluster.inSync("t", 0, 1, 2, 3);
-    cluster.pass(50, 2, 3);
+    cluster.respondToFence(2, id, 0, 0, 10);
+    cluster.reportInSync("t", 0, 1, 2, 3);
+    cluster.advanceTime(50, 2, 3);
     assertThat(cluster.partition("t", 0).leader()).contains(node(3));
     cluster.fences.clear();
   }
@@ -47,7 +50,7 @@ class RequestedElectionsTest {
   private List<CommandResult.PartitionDecision> elect(
       Optional<List<Command.PartitionRef>> partitions) {
     return ((CommandResult.PartitionsDecided)
-            cluster.ask(new Command.ElectLeaders(false, partitions)))
+            cluster.execute(new Command.ElectLeaders(false, partitions)))
         .partitions();
   }
 
@@ -56,14 +59,14 @@ class RequestedElectionsTest {
   }
 
   @Test
-  void aPreferredLeaderThatIsInSyncIsElected() {
+  void inSyncPreferredLeaderIsElected() {
     assertThat(elect().error()).isEqualTo(WireError.NONE);
     assertThat(cluster.fenceSentTo(3, cluster.partition("t", 0).id())).contains(2);
   }
 
   @Test
-  void aDrainedPreferredLeaderIsNotAvailable() {
-    cluster.ask(
+  void drainedPreferredLeaderIsNotAvailable() {
+    cluster.execute(
         new Command.AlterConfigs(
             List.of(
                 new Command.Alteration(
@@ -76,15 +79,15 @@ class RequestedElectionsTest {
 
     assertThat(elect().error()).isEqualTo(WireError.PREFERRED_LEADER_NOT_AVAILABLE);
     assertThat(elect().message().orElseThrow()).contains("broker 2, is drained");
-    assertThat(elect(Optional.empty())).as("of all partitions").hasSize(1);
-    assertThat(cluster.fences).as("no epoch begins").isEmpty();
+    assertThat(elect(Optional.empty())).as("election for all partitions").hasSize(1);
+    assertThat(cluster.fences).as("no new epoch is started").isEmpty();
   }
 
   @Test
-  void aPreferredLeaderThatIsStoppingIsNotAvailable() {
+  void stoppingPreferredLeaderIsNotAvailable() {
     cluster.step(new ControllerEvent.ShutdownRequested(node(2), cluster.incarnation(2)));
 
     assertThat(elect().error()).isEqualTo(WireError.PREFERRED_LEADER_NOT_AVAILABLE);
-    assertThat(cluster.fences).as("no epoch begins").isEmpty();
+    assertThat(cluster.fences).as("no new epoch is started").isEmpty();
   }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Replicas that answer every fence and keep up at once. */
+/** Simulated replicas that respond to every fence request and catch up immediately. */
 final class SimulatedReplicas {
   private final TestCluster cluster;
 
@@ -20,30 +20,30 @@ final class SimulatedReplicas {
 
   void run(long ms, Integer... live) {
     Set<NodeId> up = new TreeSet<>(TestCluster.nodes(live));
-    int[] heard = List.of(live).stream().mapToInt(Integer::intValue).toArray();
+    int[] heartbeating = List.of(live).stream().mapToInt(Integer::intValue).toArray();
     for (long until = cluster.nowMs + ms; cluster.nowMs < until; ) {
-      cluster.pass(50, heard);
+      cluster.advanceTime(50, heartbeating);
       List<ControllerEffect.SendFence> fences = List.copyOf(cluster.fences);
       cluster.fences.clear();
       for (ControllerEffect.SendFence fence : fences) {
         if (up.contains(fence.to())) {
-          answer(fence);
+          respond(fence);
         }
       }
       reportInSync(up);
     }
   }
 
-  private void answer(ControllerEffect.SendFence fence) {
+  private void respond(ControllerEffect.SendFence fence) {
     cluster.step(
-        new ControllerEvent.FencesAnswered(
+        new ControllerEvent.FenceResponsesReceived(
             fence.to(),
             fence.controllerEpoch(),
             cluster.incarnation(fence.to().value()),
             Long.MAX_VALUE,
             fence.fences().stream()
                 .map(of ->
-                    new ControllerEvent.FenceAnswer(
+                    new ControllerEvent.FenceResponse(
                         of.partition(), of.epoch(), of.epoch() - 1, 0, 10, Assurance.INTACT))
                 .toList()));
   }
@@ -56,12 +56,12 @@ final class SimulatedReplicas {
             topic
                 .partitions()
                 .forEach(partition -> {
-                  Set<NodeId> its = new TreeSet<>(partition.members());
-                  its.retainAll(up);
-                  if (partition.leader().isPresent() && !partition.inSync().equals(its)) {
+                  Set<NodeId> isr = new TreeSet<>(partition.members());
+                  isr.retainAll(up);
+                  if (partition.leader().isPresent() && !partition.inSync().equals(isr)) {
                     cluster.step(
                         new ControllerEvent.InSyncReported(
-                            partition.leader().get(), partition.id(), partition.epoch(), its));
+                            partition.leader().get(), partition.id(), partition.epoch(), isr));
                   }
                 }));
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A new controller asks every replica which epoch it has fenced, until the replica responds. */
+/** A new controller probes every replica for its fenced epoch until the replica responds. */
 class StaleFenceProbesTest {
   private final TestCluster cluster = TestCluster.of(6);
 
@@ -19,16 +19,16 @@ class StaleFenceProbesTest {
     cluster.create(new Command.NewTopic(cluster.freshId(), "t", -1, -1, replicas, Map.of(), false));
     PartitionId id = cluster.partition("t", 0).id();
     cluster.takeOver(1);
-    cluster.gone(2);
-    cluster.pass(1_000, 3, 4, 5, 6);
+    cluster.disconnect(2);
+    cluster.advanceTime(1_000, 3, 4, 5, 6);
     for (int node = 3; node <= 5; node++) {
-      cluster.answerFence(node, id, 1, 0, 10);
+      cluster.respondToFence(node, id, 1, 0, 10);
     }
-    cluster.pass(2_000, 3, 4, 5, 6);
+    cluster.advanceTime(2_000, 3, 4, 5, 6);
     assertThat(cluster.partition("t", 0).leader()).isPresent();
     cluster.fences.clear();
 
-    cluster.pass(1_000, 3, 4, 5, 6);
+    cluster.advanceTime(1_000, 3, 4, 5, 6);
 
     assertThat(cluster.fenceSentTo(6, id)).contains(1);
     assertThat(cluster.fenceSentTo(5, id)).isEmpty();

@@ -13,7 +13,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * A leader that works is kept where nobody else could lead, whatever else it is asked meanwhile.
+ * Verifies that a responsive leader is kept when no other replica is eligible, regardless of other
+ * probes in progress.
  */
 class StuckLeadersTest {
   private final TestCluster cluster = TestCluster.of(4);
@@ -38,36 +39,36 @@ class StuckLeadersTest {
   }
 
   @Test
-  void theProbesOfANewControllerGiveTheLeaderItsTimeToAnswer() {
+  void newControllerProbeGivesLeaderFullTimeout() {
     PartitionId id = createWith(2, 3, 4);
-    cluster.gone(3);
-    cluster.gone(4);
-    cluster.pass(5_000, 2);
+    cluster.disconnect(3);
+    cluster.disconnect(4);
+    cluster.advanceTime(5_000, 2);
     cluster.takeOver(1);
 
     reportStuck(2, id);
-    cluster.pass(900, 2);
+    cluster.advanceTime(900, 2);
     reportStuck(2, id);
-    assertThat(cluster.fenceSentTo(2, id)).as("it is only asked").contains(0);
+    assertThat(cluster.fenceSentTo(2, id)).as("the leader is probed, not fenced").contains(0);
 
-    cluster.pass(100, 2);
+    cluster.advanceTime(100, 2);
     reportStuck(2, id);
-    assertThat(cluster.fenceSentTo(2, id)).as("it never answers").contains(1);
+    assertThat(cluster.fenceSentTo(2, id)).as("the leader did not respond").contains(1);
   }
 
   @Test
-  void aLeaderThatAnsweredAnElectionHasAnsweredTheProbeBeforeIt() {
+  void electionResponseCompletesEarlierProbe() {
     PartitionId id = createWith(2, 3, 4);
     cluster.takeOver(1);
-    cluster.gone(2);
-    cluster.answerFence(4, id, 1, 0, 10);
-    cluster.answerFence(3, id, 1, 0, 11);
+    cluster.disconnect(2);
+    cluster.respondToFence(4, id, 1, 0, 10);
+    cluster.respondToFence(3, id, 1, 0, 11);
     assertThat(cluster.partition("t", 0).leader()).contains(node(3));
-    cluster.pass(1_000, 3, 4);
-    cluster.gone(4);
+    cluster.advanceTime(1_000, 3, 4);
+    cluster.disconnect(4);
 
     reportStuck(3, id);
 
-    assertThat(cluster.fenceSentTo(3, id)).as("it is only asked").contains(1);
+    assertThat(cluster.fenceSentTo(3, id)).as("the leader is probed, not fenced").contains(1);
   }
 }

@@ -19,11 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** How the replicas and the commit quorum of a partition change. */
+/** Tests changes to the replicas and the commit quorum of a partition. */
 class VotingSetChangesTest {
   private final TestCluster cluster = TestCluster.of(5);
 
-  /** A partition led by broker 1, with replicas on 1, 2 and 3, all in sync. */
+  /** Creates a partition led by broker 1, with in-sync replicas on brokers 1, 2 and 3. */
   private PartitionId topic() {
     cluster.create(
         new Command.NewTopic(
@@ -34,13 +34,13 @@ class VotingSetChangesTest {
             List.of(new Command.Assignment(0, nodes(1, 2, 3))),
             Map.of(),
             false));
-    cluster.inSync("t", 0, 1, 2, 3);
-    pass(100);
+    cluster.reportInSync("t", 0, 1, 2, 3);
+    advanceTime(100);
     return cluster.partition("t", 0).id();
   }
 
-  private void pass(long ms) {
-    cluster.pass(ms, 1, 2, 3, 4, 5);
+  private void advanceTime(long ms) {
+    cluster.advanceTime(ms, 1, 2, 3, 4, 5);
   }
 
   private PartitionImage partition() {
@@ -51,11 +51,11 @@ class VotingSetChangesTest {
     return alter(Optional.of(nodes(replicas)), true);
   }
 
-  private WireError alter(Optional<List<NodeId>> replicas, boolean mayChangeCopies) {
+  private WireError alter(Optional<List<NodeId>> replicas, boolean allowReplicationFactorChange) {
     CommandResult commandResult =
-        cluster.ask(
+        cluster.execute(
             new Command.AlterReassignments(
-                List.of(new Command.Reassignment("t", 0, replicas)), mayChangeCopies));
+                List.of(new Command.Reassignment("t", 0, replicas)), allowReplicationFactorChange));
     return ((CommandResult.PartitionsDecided) commandResult)
         .partitions()
         .getFirst()
@@ -63,25 +63,25 @@ class VotingSetChangesTest {
         .error();
   }
 
-  /** Answers the fence of {@code epoch} the same way from all {@code nodes}. */
-  private void allAnswer(int epoch, Integer... nodes) {
+  /** Sends the same response to the fence of {@code epoch} from all {@code nodes}. */
+  private void respondFromAll(int epoch, Integer... nodes) {
     for (int node : nodes) {
-      cluster.answerFence(node, partition().id(), epoch, 0, 10);
+      cluster.respondToFence(node, partition().id(), epoch, 0, 10);
     }
-    pass(100);
+    advanceTime(100);
   }
 
-  private void opened(int by, int epoch) {
+  private void reportOpened(int by, int epoch) {
     cluster.step(new ControllerEvent.OpenedReported(node(by), partition().id(), epoch));
-    pass(50);
+    advanceTime(50);
   }
 
   @Test
-  void newReplicasCopyAsLearnersUntilAllAreInSync() {
+  void newReplicasAreLearnersUntilAllAreInSync() {
     topic();
     assertThat(move(4, 5, 1)).isEqualTo(WireError.NONE);
-    cluster.inSync("t", 0, 1, 2, 3, 4);
-    pass(600);
+    cluster.reportInSync("t", 0, 1, 2, 3, 4);
+    advanceTime(600);
 
     assertThat(partition().learners()).isEqualTo(nodes(4, 5));
     assertThat(partition().members()).isEqualTo(nodes(4, 5, 1, 2, 3));
@@ -91,12 +91,12 @@ class VotingSetChangesTest {
   }
 
   @Test
-  void theSetChangesInAPlannedElectionAndTheOldOneIsForgottenWhenTheEpochIsOpen() {
+  void plannedElectionChangesSetAndOpenEpochDropsOldSet() {
     topic();
     move(4, 5, 1);
-    cluster.inSync("t", 0, 1, 2, 3, 4, 5);
-    pass(600);
-    allAnswer(1, 4, 5, 3, 2, 1);
+    cluster.reportInSync("t", 0, 1, 2, 3, 4, 5);
+    advanceTime(600);
+    respondFromAll(1, 4, 5, 3, 2, 1);
 
     assertThat(partition().epoch()).isEqualTo(1);
     assertThat(partition().leader()).contains(node(4));
@@ -105,7 +105,7 @@ class VotingSetChangesTest {
     assertThat(partition().hasMember(node(2))).isTrue();
     assertThat(partition().isChanging()).isTrue();
 
-    opened(4, 1);
+    reportOpened(4, 1);
 
     assertThat(partition().earlier()).isEmpty();
     assertThat(partition().hasMember(node(2))).isFalse();
@@ -113,63 +113,63 @@ class VotingSetChangesTest {
   }
 
   @Test
-  void aPlannedElectionWaitsForNoAnswerThatCouldNotMakeItBetter() {
+  void plannedElectionCompletesOnceTargetIsEligible() {
     topic();
     move(2, 1, 3);
-    pass(300);
-    cluster.answerFence(1, partition().id(), 1, 0, 10);
-    assertThat(partition().epoch()).as("one answer is not enough").isZero();
-    cluster.answerFence(2, partition().id(), 1, 0, 10);
+    advanceTime(300);
+    cluster.respondToFence(1, partition().id(), 1, 0, 10);
+    assertThat(partition().epoch()).as("one response is not sufficient").isZero();
+    cluster.respondToFence(2, partition().id(), 1, 0, 10);
 
     assertThat(partition().epoch()).isEqualTo(1);
     assertThat(partition().leader()).contains(node(2));
   }
 
   @Test
-  void itWaitsAWhileForWhoShouldLead() {
+  void plannedElectionWaitsBrieflyForTargetLeader() {
     topic();
     move(2, 1, 3);
-    pass(300);
-    cluster.answerFence(1, partition().id(), 1, 0, 10);
-    cluster.answerFence(3, partition().id(), 1, 0, 10);
+    advanceTime(300);
+    cluster.respondToFence(1, partition().id(), 1, 0, 10);
+    cluster.respondToFence(3, partition().id(), 1, 0, 10);
     assertThat(partition().epoch()).isZero();
-    pass(400);
+    advanceTime(400);
 
     assertThat(partition().epoch()).isEqualTo(1);
     assertThat(partition().leader()).contains(node(1));
   }
 
   @Test
-  void untilThenElectionsHearBothSets() {
+  void electionRequiresBothSetsUntilEpochIsOpen() {
     topic();
     move(4, 5);
-    cluster.inSync("t", 0, 1, 2, 3, 4, 5);
-    pass(600);
-    allAnswer(1, 4, 5, 3, 2, 1);
-    cluster.gone(4);
-    cluster.answerFence(5, partition().id(), 2, 0, 10);
-    pass(100);
+    cluster.reportInSync("t", 0, 1, 2, 3, 4, 5);
+    advanceTime(600);
+    respondFromAll(1, 4, 5, 3, 2, 1);
+    cluster.disconnect(4);
+    cluster.respondToFence(5, partition().id(), 2, 0, 10);
+    advanceTime(100);
     assertThat(partition().epoch()).isEqualTo(1);
 
-    cluster.answerFence(1, partition().id(), 2, 0, 10);
+    cluster.respondToFence(1, partition().id(), 2, 0, 10);
     assertThat(partition().epoch()).isEqualTo(1);
-    cluster.answerFence(2, partition().id(), 2, 0, 10);
+    cluster.respondToFence(2, partition().id(), 2, 0, 10);
 
     assertThat(partition().epoch()).isEqualTo(2);
     assertThat(partition().leader()).contains(node(5));
   }
 
   @Test
-  void whoIsFurthestLeadsWithTheOldSetIfItIsOfThatOnlyAndTheChangeIsWantedAnew() {
+  void leaderFromOldSetRestoresOldSetAndRetriesChange() {
     topic();
     move(4, 5);
-    cluster.inSync("t", 0, 1, 2, 3, 4, 5);
-    pass(600);
-    allAnswer(1, 4, 5, 3, 2, 1);
-    cluster.gone(4);
-    cluster.answerFence(5, partition().id(), 2, 0, 10);
-    cluster.answerFence(1, partition().id(), 2, 0, 12);
-    cluster.answerFence(2, partition().id(), 2, 0, 10);
+    cluster.reportInSync("t", 0, 1, 2, 3, 4, 5);
+    advanceTime(600);
+    respondFromAll(1, 4, 5, 3, 2, 1);
+    cluster.disconnect(4);
+    cluster.respondToFence(5, partition().id(), 2, 0, 10);
+    cluster.respondToFence(1, partition().id(), 2, 0, 12);
+    cluster.respondToFence(2, partition().id(), 2, 0, 10);
 
     assertThat(partition().leader()).contains(node(1));
     assertThat(partition().replicas()).isEqualTo(nodes(1, 2, 3));
@@ -178,20 +178,20 @@ class VotingSetChangesTest {
   }
 
   @Test
-  void anOpenEpochOfBeforeForgetsNothing() {
+  void staleOpenedReportKeepsOldSet() {
     topic();
     move(4, 5);
-    cluster.inSync("t", 0, 1, 2, 3, 4, 5);
-    pass(600);
-    allAnswer(1, 4, 5, 3, 2, 1);
+    cluster.reportInSync("t", 0, 1, 2, 3, 4, 5);
+    advanceTime(600);
+    respondFromAll(1, 4, 5, 3, 2, 1);
 
-    opened(1, 0);
+    reportOpened(1, 0);
 
     assertThat(partition().earlier()).isNotEmpty();
   }
 
   @Test
-  void cancellingDropsTheLearners() {
+  void cancellationRemovesLearners() {
     topic();
     move(4, 5, 1);
     assertThat(alter(Optional.empty(), true)).isEqualTo(WireError.NONE);
@@ -201,43 +201,43 @@ class VotingSetChangesTest {
   }
 
   @Test
-  void whatAFormerCopyAnsweredSaysNothingAboutTheNext() {
+  void responseOfRemovedReplicaIsIgnoredForItsSuccessor() {
     PartitionId id = topic();
     move(1, 2, 3, 4);
-    cluster.inSync("t", 0, 1, 2, 3, 4);
+    cluster.reportInSync("t", 0, 1, 2, 3, 4);
     long seenBefore = cluster.image.endOffset();
     alter(Optional.empty(), true);
     move(4);
-    cluster.inSync("t", 0, 1, 2, 3, 4);
-    pass(600);
+    cluster.reportInSync("t", 0, 1, 2, 3, 4);
+    advanceTime(600);
     for (int node : List.of(1, 2)) {
-      cluster.answerFence(node, id, 1, 0, 10);
+      cluster.respondToFence(node, id, 1, 0, 10);
     }
-    cluster.answerFence(4, id, 1, 0, 99, seenBefore);
-    pass(400);
+    cluster.respondToFence(4, id, 1, 0, 99, seenBefore);
+    advanceTime(400);
 
     assertThat(partition().epoch()).isEqualTo(1);
     assertThat(partition().leader()).isNotEqualTo(Optional.of(node(4)));
     assertThat(partition().replicas()).isEqualTo(nodes(1, 2, 3));
   }
 
-  /** A broken link between the new replicas would otherwise stop writes for as long as it lasts. */
+  /** Otherwise, a broken link between the new replicas would block writes until it is repaired. */
   @Test
-  void theOldSetVotesAgainWhenTheNewLeaderReachesNobodyAndTheOthersLackRecords() {
+  void oldSetIsRestoredWhenNewLeaderIsIsolatedAndNewFollowersLag() {
     PartitionId id = topic();
     move(4, 5, 1);
-    cluster.inSync("t", 0, 1, 2, 3, 4, 5);
-    pass(600);
-    allAnswer(1, 4, 5, 3, 2, 1);
+    cluster.reportInSync("t", 0, 1, 2, 3, 4, 5);
+    advanceTime(600);
+    respondFromAll(1, 4, 5, 3, 2, 1);
     assertThat(partition().leader()).contains(node(4));
 
     cluster.step(new ControllerEvent.CannotLeadReported(node(4), id, 1));
-    cluster.answerFence(4, id, 2, 1, 12);
-    cluster.answerFence(5, id, 2, 0, 10);
-    cluster.answerFence(1, id, 2, 0, 10);
-    cluster.answerFence(2, id, 2, 0, 12);
-    cluster.answerFence(3, id, 2, 0, 12);
-    pass(600);
+    cluster.respondToFence(4, id, 2, 1, 12);
+    cluster.respondToFence(5, id, 2, 0, 10);
+    cluster.respondToFence(1, id, 2, 0, 10);
+    cluster.respondToFence(2, id, 2, 0, 12);
+    cluster.respondToFence(3, id, 2, 0, 12);
+    advanceTime(600);
 
     assertThat(partition().epoch()).isEqualTo(2);
     assertThat(partition().leader().orElseThrow()).isIn(node(2), node(3));
@@ -245,14 +245,14 @@ class VotingSetChangesTest {
   }
 
   @Test
-  void anotherCommitQuorumIsAnotherEpochOfTheSameLeader() {
+  void commitQuorumChangeStartsNewEpochWithSameLeader() {
     topic();
     assertThat(partition().commitQuorum()).isEqualTo(2);
     cluster.configure(
         new MetadataRecord.TopicConfigured(
             partition().id().topic(), "min.insync.replicas", Optional.of("3")));
-    pass(600);
-    allAnswer(1, 1, 2, 3);
+    advanceTime(600);
+    respondFromAll(1, 1, 2, 3);
 
     assertThat(partition().epoch()).isEqualTo(1);
     assertThat(partition().leader()).contains(node(1));
@@ -262,40 +262,40 @@ class VotingSetChangesTest {
   }
 
   @Test
-  void aDeletedTopicMovesNoMore() {
+  void topicDeletionCancelsReassignment() {
     topic();
     move(4, 5, 1);
-    cluster.inSync("t", 0, 1, 2, 3, 4, 5);
-    pass(600);
-    cluster.ask(new Command.DeleteTopics(List.of(new Command.TopicRef.ByName("t"))));
-    pass(600);
+    cluster.reportInSync("t", 0, 1, 2, 3, 4, 5);
+    advanceTime(600);
+    cluster.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ByName("t"))));
+    advanceTime(600);
 
     assertThat(cluster.image.topic("t")).isEmpty();
   }
 
   @Test
-  void theNextControllerGoesOnWithTheChange() {
+  void newControllerResumesReassignment() {
     topic();
     move(4, 5, 1);
-    cluster.inSync("t", 0, 1, 2, 3, 4, 5);
-    pass(50);
+    cluster.reportInSync("t", 0, 1, 2, 3, 4, 5);
+    advanceTime(50);
     cluster.takeOver(2);
-    pass(600);
-    allAnswer(1, 4, 5, 3, 2, 1);
+    advanceTime(600);
+    respondFromAll(1, 4, 5, 3, 2, 1);
 
     assertThat(partition().replicas()).isEqualTo(nodes(4, 5, 1));
   }
 
   @Test
-  void copiesAreCountedWhereTheyAreGoing() {
+  void brokerCanBeUnregisteredOnlyWhenOfflineAndEmpty() {
     topic();
     move(4, 5, 1);
-    CommandResult.BrokerUnregistered refused = unregister(2);
-    assertThat(refused.result().message().orElse("")).contains("alive");
-    cluster.gone(2);
+    CommandResult.BrokerUnregistered rejected = unregister(2);
+    assertThat(rejected.result().message().orElse("")).contains("still running");
+    cluster.disconnect(2);
     assertThat(unregister(2).result().message().orElse("")).contains("1 partitions");
     alter(Optional.empty(), true);
-    cluster.gone(4);
+    cluster.disconnect(4);
 
     assertThat(unregister(4).result()).isEqualTo(CommandResult.Result.DONE);
     assertThat(cluster.image.broker(node(4))).isEmpty();
@@ -304,11 +304,11 @@ class VotingSetChangesTest {
 
   private CommandResult.BrokerUnregistered unregister(int broker) {
     return (CommandResult.BrokerUnregistered)
-        cluster.ask(new Command.UnregisterBroker(node(broker)));
+        cluster.execute(new Command.UnregisterBroker(node(broker)));
   }
 
   @Test
-  void anotherNumberOfCopiesIsRefusedWhereThatWasNotMeant() {
+  void disallowedReplicationFactorChangeAndUnknownBrokerAreRejected() {
     topic();
 
     assertThat(alter(Optional.of(nodes(1, 2)), false))

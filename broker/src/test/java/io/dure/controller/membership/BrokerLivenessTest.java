@@ -12,12 +12,12 @@ import io.dure.metadata.MetadataRecord;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Which brokers count as live, and which process a node id belongs to. */
+/** Tests broker liveness and the registration of processes under a broker ID. */
 class BrokerLivenessTest {
   private final TestCluster cluster = TestCluster.of(3);
 
   @Test
-  void clusterIsFormedOnceAndEveryProcessGetsTheOffsetOfItsRegistration() {
+  void clusterIsFormedOnceAndIncarnationIsRegistrationOffset() {
     assertThat(cluster.image.clusterId()).contains(TestCluster.CLUSTER_ID);
     assertThat(cluster.log.getFirst())
         .isEqualTo(new MetadataRecord.ClusterFormed(TestCluster.CLUSTER_ID));
@@ -31,7 +31,7 @@ class BrokerLivenessTest {
   }
 
   @Test
-  void repeatedRegistrationOfTheSameProcessChangesNothing() {
+  void registrationIsIdempotent() {
     int before = cluster.log.size();
 
     cluster.registerAs(2, cluster.processes.get(node(2)));
@@ -40,10 +40,10 @@ class BrokerLivenessTest {
   }
 
   @Test
-  void silentBrokerIsFencedOnceAndUnfencedWhenItsProcessIsHeardAgain() {
-    cluster.pass(700, 3);
+  void unresponsiveBrokerIsFencedOnceAndUnfencedOnHeartbeat() {
+    cluster.advanceTime(700, 3);
     assertThat(cluster.image.isLive(node(2))).isTrue();
-    cluster.pass(2_000, 3);
+    cluster.advanceTime(2_000, 3);
 
     assertThat(cluster.image.isLive(node(1))).isTrue();
     assertThat(cluster.image.isLive(node(2))).isFalse();
@@ -51,64 +51,64 @@ class BrokerLivenessTest {
     assertThat(cluster.log)
         .containsOnlyOnce(new MetadataRecord.BrokerFenced(node(2), cluster.incarnation(2)));
 
-    cluster.heard(2);
+    cluster.heartbeat(2);
     assertThat(cluster.image.isLive(node(2))).isTrue();
   }
 
   @Test
-  void brokerThatIsMistakenForDeadAgainAndAgainIsWaitedForLonger() {
+  void repeatedFalseFencingIncreasesTimeout() {
     for (int i = 0; i < 2; i++) {
-      cluster.pass(2_000, 3);
+      cluster.advanceTime(2_000, 3);
       assertThat(cluster.image.isLive(node(2))).isFalse();
-      cluster.heard(2);
+      cluster.heartbeat(2);
     }
 
-    cluster.pass(1_500, 3);
+    cluster.advanceTime(1_500, 3);
     assertThat(cluster.image.isLive(node(2))).isTrue();
-    cluster.pass(200, 3);
+    cluster.advanceTime(200, 3);
     assertThat(cluster.image.isLive(node(2))).isFalse();
   }
 
   @Test
-  void brokerThatWasNearlyGivenUpIsWaitedForLonger() {
-    cluster.pass(700, 3);
-    cluster.heard(2);
+  void lateHeartbeatIncreasesTimeout() {
+    cluster.advanceTime(700, 3);
+    cluster.heartbeat(2);
 
-    cluster.pass(1_500, 3);
+    cluster.advanceTime(1_500, 3);
     assertThat(cluster.image.isLive(node(2))).isTrue();
-    cluster.pass(200, 3);
+    cluster.advanceTime(200, 3);
     assertThat(cluster.image.isLive(node(2))).isFalse();
   }
 
   @Test
-  void brokerThatIsGoneIsFencedAtOnce() {
-    cluster.gone(2);
+  void disconnectedBrokerIsFencedImmediately() {
+    cluster.disconnect(2);
 
     assertThat(cluster.image.isLive(node(2))).isFalse();
   }
 
   @Test
-  void nobodyTalksTheControllerOutOfItsOwnLife() {
-    cluster.gone(1);
-    cluster.pass(5_000, 2, 3);
+  void controllerNeverFencesItself() {
+    cluster.disconnect(1);
+    cluster.advanceTime(5_000, 2, 3);
 
     assertThat(cluster.image.isLive(node(1))).isTrue();
   }
 
   @Test
-  void newControllerGivesEveryoneTheFullTime() {
+  void newControllerGivesAllBrokersFullTimeout() {
     cluster.nowMs += 60_000;
     cluster.takeOver(2);
 
-    cluster.pass(700);
+    cluster.advanceTime(700);
     assertThat(cluster.image.isLive(node(3))).isTrue();
-    cluster.pass(200);
+    cluster.advanceTime(200);
     assertThat(cluster.image.isLive(node(3))).isFalse();
   }
 
   @Test
-  void controllerThatDidNotRunDoesNotBlameTheOthersSilence() {
-    cluster.pass(200, 2, 3);
+  void controllerPauseDoesNotFenceBrokers() {
+    cluster.advanceTime(200, 2, 3);
     cluster.nowMs += 30_000;
 
     cluster.step(new ControllerEvent.Tick(cluster.nowMs));
@@ -118,21 +118,21 @@ class BrokerLivenessTest {
   }
 
   @Test
-  void pauseOfTheControllerDoesNotMakeItWaitLongerForABroker() {
-    cluster.pass(200, 2, 3);
+  void controllerPauseDoesNotIncreaseTimeout() {
+    cluster.advanceTime(200, 2, 3);
     cluster.nowMs += 900;
-    cluster.heard(2); // an event loop reads its sockets before it runs its timers
+    cluster.heartbeat(2); // An event loop reads its sockets before it runs its timers.
     cluster.step(new ControllerEvent.Tick(cluster.nowMs));
 
-    cluster.pass(900, 3);
+    cluster.advanceTime(900, 3);
 
     assertThat(cluster.image.isLive(node(2))).isFalse();
   }
 
   @Test
-  void newProcessOfAGoneBrokerBeginsANewLife() {
+  void restartedBrokerGetsNewIncarnation() {
     Incarnation former = cluster.incarnation(2);
-    cluster.gone(2);
+    cluster.disconnect(2);
 
     cluster.register(2);
 
@@ -141,56 +141,56 @@ class BrokerLivenessTest {
   }
 
   @Test
-  void secondProcessUnderTheIdOfALiveOneIsRefusedWithTheReason() {
+  void duplicateBrokerIdIsRejectedWithReason() {
     Incarnation former = cluster.incarnation(2);
     cluster.registerAs(2, new UUID(9, 9));
 
     assertThat(cluster.incarnation(2)).isEqualTo(former);
-    assertThat(cluster.refusals).hasSize(1);
-    assertThat(cluster.refusals.getFirst().reason())
-        .contains("node id 2")
+    assertThat(cluster.rejections).hasSize(1);
+    assertThat(cluster.rejections.getFirst().reason())
+        .contains("broker ID 2")
         .contains("127.0.0.1:9094");
 
-    cluster.pass(1_000, 3);
+    cluster.advanceTime(1_000, 3);
     cluster.registerAs(2, new UUID(9, 9));
     assertThat(cluster.incarnation(2)).isNotEqualTo(former);
   }
 
   @Test
-  void processThatWouldMisreadWhatTheClusterWritesIsRefusedWithTheReason() {
+  void brokerWithUnsupportedFeatureLevelIsRejectedWithReason() {
     int before = cluster.log.size();
 
-    cluster.registerAs(4, new UUID(4, 4), TestCluster.allBut("group.version"));
+    cluster.registerAs(4, new UUID(4, 4), TestCluster.featuresWithout("group.version"));
 
     assertThat(cluster.log).hasSize(before);
-    assertThat(cluster.refusals.getFirst().reason())
-        .contains("level 1 of group.version", "node 4 at 127.0.0.1:9096", "release");
+    assertThat(cluster.rejections.getFirst().reason())
+        .contains("level 1 of group.version", "broker 4 at 127.0.0.1:9096", "release");
   }
 
   @Test
-  void lateRequestOfAProcessThatIsOverDoesNotBringItBack() {
+  void lateRegistrationOfTerminatedProcessIsRejected() {
     UUID former = cluster.processes.get(node(2));
-    cluster.gone(2);
+    cluster.disconnect(2);
     cluster.register(2);
     Incarnation current = cluster.incarnation(2);
-    cluster.gone(2);
+    cluster.disconnect(2);
 
     cluster.registerAs(2, former);
 
     assertThat(cluster.incarnation(2)).isEqualTo(current);
-    assertThat(cluster.refusals).hasSize(1);
+    assertThat(cluster.rejections).hasSize(1);
   }
 
   @Test
-  void processReplacedByLateRequestIsRegisteredAgainIfItKeepsAsking() {
+  void processReplacedByLateRequestIsRegisteredAgainOnRetry() {
     UUID running = cluster.processes.get(node(2));
     UUID ended = new UUID(9, 9);
-    cluster.gone(2);
+    cluster.disconnect(2);
     cluster.registerAs(2, ended);
     cluster.registerAs(2, running);
     assertThat(cluster.image.broker(node(2)).orElseThrow().process()).isEqualTo(ended);
 
-    cluster.pass(1_000, 3);
+    cluster.advanceTime(1_000, 3);
     cluster.registerAs(2, running);
 
     assertThat(cluster.image.broker(node(2)).orElseThrow().process()).isEqualTo(running);
@@ -198,11 +198,11 @@ class BrokerLivenessTest {
   }
 
   @Test
-  void signsOfLifeOfAnotherProcessDoNotCount() {
+  void heartbeatsFromAnotherProcessAreIgnored() {
     for (int i = 0; i < 30; i++) {
       cluster.nowMs += 50;
-      cluster.heard(3);
-      cluster.step(new ControllerEvent.BrokerHeard(node(2), new UUID(9, 9), cluster.nowMs));
+      cluster.heartbeat(3);
+      cluster.step(new ControllerEvent.BrokerContacted(node(2), new UUID(9, 9), cluster.nowMs));
       cluster.step(new ControllerEvent.Tick(cluster.nowMs));
     }
 
@@ -210,7 +210,7 @@ class BrokerLivenessTest {
   }
 
   @Test
-  void ownNewProcessIsTakenAtOnce() {
+  void controllerRegistersItsOwnProcessImmediately() {
     Incarnation former = cluster.incarnation(1);
     cluster.takeOver(1);
 
@@ -220,22 +220,22 @@ class BrokerLivenessTest {
   }
 
   @Test
-  void controllerThatIsNotActiveRefusesCommands() {
+  void inactiveControllerRejectsCommands() {
     cluster.step(new ControllerEvent.Deposed());
 
-    assertThat(cluster.ask(new Command.AllocateProducerIds()))
-        .isInstanceOf(CommandResult.Refused.class);
+    assertThat(cluster.execute(new Command.AllocateProducerIds()))
+        .isInstanceOf(CommandResult.Rejected.class);
     assertThat(cluster.controller.isActive()).isFalse();
   }
 
   @Test
-  void producerIdsAreHandedOutInBlocksThatNeverOverlap() {
-    assertThat(cluster.ask(new Command.AllocateProducerIds()))
+  void producerIdBlocksNeverOverlap() {
+    assertThat(cluster.execute(new Command.AllocateProducerIds()))
         .isEqualTo(new CommandResult.ProducerIds(0, 1_000));
-    assertThat(cluster.ask(new Command.AllocateProducerIds()))
+    assertThat(cluster.execute(new Command.AllocateProducerIds()))
         .isEqualTo(new CommandResult.ProducerIds(1_000, 1_000));
     cluster.takeOver(2);
-    assertThat(cluster.ask(new Command.AllocateProducerIds()))
+    assertThat(cluster.execute(new Command.AllocateProducerIds()))
         .isEqualTo(new CommandResult.ProducerIds(2_000, 1_000));
   }
 }

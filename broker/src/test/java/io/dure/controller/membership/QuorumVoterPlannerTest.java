@@ -22,11 +22,11 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The number of voters follows the number of brokers, one change at a time. */
+/** Verifies that the number of voters follows the number of brokers, one change at a time. */
 class QuorumVoterPlannerTest {
   private static final ControllerSettings SETTINGS =
       ControllerSettings.DEFAULTS.withBalance(
-          BalanceSettings.DEFAULTS.startedWith(false, 1_000, 1));
+          BalanceSettings.DEFAULTS.withStaticSettings(false, 1_000, 1));
 
   private final Controller controller = new Controller(new NodeId(1), SETTINGS);
   private long nowMs = 5;
@@ -52,7 +52,7 @@ class QuorumVoterPlannerTest {
         Optional.of(rack).filter(each -> !each.isEmpty()));
   }
 
-  /** Activates the controller of a cluster with these brokers. */
+  /** Activates the controller of a cluster with the given brokers. */
   private void lead(List<NodeId> voters, MetadataRecord... brokers) {
     var records = new ArrayList<MetadataRecord>(List.of(brokers));
     records.add(new MetadataRecord.ClusterFormed(new UUID(1, 1)));
@@ -80,7 +80,7 @@ class QuorumVoterPlannerTest {
   }
 
   @Test
-  void oneBrokerOfTwoVotesAndThreeOfThree() {
+  void twoBrokersHaveOneVoterAndThreeHaveThree() {
     lead(nodes(1), brokers(2));
     assertThat(settled(1, 2)).isEmpty();
 
@@ -91,7 +91,7 @@ class QuorumVoterPlannerTest {
   }
 
   @Test
-  void whoIsNotInSyncIsNotMadeAVoter() {
+  void outOfSyncBrokerIsNotPromotedToVoter() {
     lead(nodes(1), brokers(3));
 
     assertThat(settled(1)).isEmpty();
@@ -100,7 +100,7 @@ class QuorumVoterPlannerTest {
   }
 
   @Test
-  void fiveOfFiveAndMoreVoteAndRacksAreSpreadOver() {
+  void votersSpanRacksAndAreLimitedToFive() {
     lead(nodes(1), registered(1, "a"), registered(2, "a"), registered(3, "b"), registered(4, "c"));
     assertThat(settled(1, 2, 3, 4)).containsExactly(nodes(1, 3));
     assertThat(settled(1, 2, 3, 4)).containsExactly(nodes(1, 3, 4));
@@ -113,9 +113,10 @@ class QuorumVoterPlannerTest {
   }
 
   @Test
-  void theVotersShrinkWithTheClusterAndTheControllerKeepsItsVote() {
+  void voterSetShrinksWithClusterAndKeepsController() {
     lead(nodes(1, 2, 3, 4, 5), brokers(3));
-    // Founders that never registered count until they are replaced, so this is a cluster of five.
+    // Initial voters that never registered count until they are replaced, so this cluster has five
+    // brokers.
     assertThat(settled(1, 2, 3)).isEmpty();
 
     lead(nodes(1, 2), brokers(2));
@@ -123,7 +124,7 @@ class QuorumVoterPlannerTest {
   }
 
   @Test
-  void aVoterDeadForLongIsReplacedOneMoreBeforeOneFewer() {
+  void offlineVoterIsReplacedByAddingBeforeRemoving() {
     MetadataRecord[] all = new MetadataRecord[5];
     System.arraycopy(brokers(4), 0, all, 0, 4);
     all[4] = new MetadataRecord.BrokerFenced(node(2), new Incarnation(2));
@@ -131,14 +132,14 @@ class QuorumVoterPlannerTest {
 
     assertThat(settled(1, 3, 4)).isEmpty();
     nowMs += 1_001;
-    controller.step(new ControllerEvent.BrokerHeard(node(1), new UUID(0, 1), nowMs));
+    controller.step(new ControllerEvent.BrokerContacted(node(1), new UUID(0, 1), nowMs));
     assertThat(settled(1, 3, 4)).containsExactly(nodes(1, 2, 3, 4));
     assertThat(settled(1, 3, 4)).containsExactly(nodes(1, 3, 4));
     assertThat(settled(1, 3, 4)).isEmpty();
   }
 
   @Test
-  void whoLeavesTheClusterLosesItsVote() {
+  void decommissionedBrokerIsRemovedFromVoters() {
     MetadataRecord[] all = new MetadataRecord[5];
     System.arraycopy(brokers(4), 0, all, 0, 4);
     all[4] =
@@ -151,7 +152,7 @@ class QuorumVoterPlannerTest {
   }
 
   @Test
-  void noChangeLeavesTheVotersWithoutAMajorityInSync() {
+  void voterChangesPreserveInSyncMajority() {
     lead(nodes(1, 2), brokers(3));
 
     assertThat(settled(1, 3)).containsExactly(nodes(1, 2, 3));

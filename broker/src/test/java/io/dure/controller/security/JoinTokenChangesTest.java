@@ -13,9 +13,9 @@ import io.dure.metadata.MetadataRecord;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** How the controller records join tokens. */
+/** Tests how the controller records join tokens. */
 class JoinTokenChangesTest {
-  private static final long END_MS = 1_000;
+  private static final long EXPIRY_MS = 1_000;
   private static final JoinTokenImage ORDINARY = token("ordinary", JoinTokenImage.UNLIMITED);
   private static final JoinTokenImage TWICE = token("twice", 2);
 
@@ -23,11 +23,11 @@ class JoinTokenChangesTest {
   private long wallMs;
 
   private static JoinTokenImage token(String id, int maxUses) {
-    return new JoinTokenImage(id, END_MS, maxUses, 0, false, "");
+    return new JoinTokenImage(id, EXPIRY_MS, maxUses, 0, false, "");
   }
 
   private boolean accepts(JoinTokenEvent event, JoinTokenImage token) {
-    return cluster.ask(new Command.ChangeJoinToken(event, token, wallMs))
+    return cluster.execute(new Command.ChangeJoinToken(event, token, wallMs))
         instanceof CommandResult.SecurityChanged;
   }
 
@@ -62,7 +62,7 @@ class JoinTokenChangesTest {
   @Test
   void nothingIsRecordedWhileBrokerOfEarlierReleaseIsRegistered() {
     cluster.registerAs(
-        4, new UUID(4, 4), TestCluster.allBut(Feature.SECURITY_VERSION.featureName()));
+        4, new UUID(4, 4), TestCluster.featuresWithout(Feature.SECURITY_VERSION.featureName()));
     int before = cluster.log.size();
 
     assertThat(accepts(JoinTokenEvent.USE, ORDINARY)).isTrue();
@@ -72,11 +72,11 @@ class JoinTokenChangesTest {
   }
 
   @Test
-  void fullTableStillTakesRevocationsAndEmptiesAfterExpiry() {
+  void fullTableAcceptsRevocationsAndEmptiesAfterExpiry() {
     for (int i = 0; i < JoinTokenChanges.MAX_TOKENS; i++) {
       assertThat(accepts(JoinTokenEvent.CREATE, token("t" + i, 1))).isTrue();
     }
-    wallMs = END_MS + JoinTokenChanges.RETENTION_MS - 1;
+    wallMs = EXPIRY_MS + JoinTokenChanges.RETENTION_MS - 1;
     assertThat(accepts(JoinTokenEvent.CREATE, TWICE)).isFalse();
     assertThat(accepts(JoinTokenEvent.USE, ORDINARY)).isTrue();
     assertThat(accepts(JoinTokenEvent.REVOKE, ORDINARY)).isTrue();

@@ -27,11 +27,11 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Commands that change ACLs, credentials and quotas. */
+/** Tests the commands that change ACLs, credentials and quotas. */
 class SecurityCommandsTest {
   private static final String FEATURE = "dure.security.version";
 
-  /** The first kind of record that releases before access lists cannot read. */
+  /** The first record type that releases without ACL support cannot read. */
   private static final int FIRST_NEW_KIND = 50;
 
   private static final QuotaEntity ANN =
@@ -69,7 +69,7 @@ class SecurityCommandsTest {
   }
 
   private Map<String, CommandResult.Result> alter(Command.CredentialChange... changes) {
-    CommandResult result = cluster.ask(new Command.AlterCredentials(List.of(changes)));
+    CommandResult result = cluster.execute(new Command.AlterCredentials(List.of(changes)));
     return ((CommandResult.CredentialsAltered) result).users();
   }
 
@@ -78,9 +78,9 @@ class SecurityCommandsTest {
         List.of(new Command.QuotaChange(ANN, Map.of(key, value))), validateOnly);
   }
 
-  private static CommandResult.Result refusal(CommandResult result) {
-    assertThat(result).isInstanceOf(CommandResult.Refused.class);
-    return ((CommandResult.Refused) result).result();
+  private static CommandResult.Result rejection(CommandResult result) {
+    assertThat(result).isInstanceOf(CommandResult.Rejected.class);
+    return ((CommandResult.Rejected) result).result();
   }
 
   private boolean hasNewKinds() {
@@ -89,45 +89,45 @@ class SecurityCommandsTest {
   }
 
   @Test
-  void earlierReleasesCanReadTheLogUntilThereIsAnAccessList() {
+  void earlierReleasesCanReadLogUntilFirstAcl() {
     cluster.create("a", 3, 3);
     cluster.takeOver(2);
-    cluster.pass(5_000, 1, 2, 3);
-    cluster.ask(delete(AclFilter.ALL));
-    cluster.ask(quota("producer_byte_rate", Optional.of(5.0), true));
+    cluster.advanceTime(5_000, 1, 2, 3);
+    cluster.execute(delete(AclFilter.ALL));
+    cluster.execute(quota("producer_byte_rate", Optional.of(5.0), true));
     alter(remove("ann", ScramMechanism.SHA_256));
 
     assertThat(hasNewKinds()).isFalse();
     assertThat(cluster.image.features()).doesNotContainKey(FEATURE);
-    cluster.registerAs(4, new UUID(4, 4), TestCluster.allBut(FEATURE));
-    assertThat(cluster.refusals).isEmpty();
+    cluster.registerAs(4, new UUID(4, 4), TestCluster.featuresWithout(FEATURE));
+    assertThat(cluster.rejections).isEmpty();
   }
 
   @Test
-  void theFirstOneComesWithTheLevelThatKeepsOutWhoCannotReadIt() {
+  void firstAclRaisesLevelAndRejectsEarlierReleases() {
     int before = cluster.log.size();
 
-    assertThat(cluster.ask(create(acl("a")))).isEqualTo(new CommandResult.SecurityChanged());
+    assertThat(cluster.execute(create(acl("a")))).isEqualTo(new CommandResult.SecurityChanged());
 
     assertThat(cluster.log.subList(before, cluster.log.size()))
         .containsExactly(
             new MetadataRecord.FeatureLevelSet(FEATURE, 1),
             new MetadataRecord.AclCreated(acl("a")));
     assertThat(cluster.batchSizes.getLast()).isEqualTo(2);
-    cluster.ask(create(acl("b")));
+    cluster.execute(create(acl("b")));
     assertThat(cluster.batchSizes.getLast()).isEqualTo(1);
 
-    cluster.registerAs(4, new UUID(4, 4), TestCluster.allBut(FEATURE));
-    assertThat(cluster.refusals.getFirst().reason())
-        .contains("level 1 of dure.security.version", "node 4 at 127.0.0.1:9096")
-        .contains("start it with the release that the others run")
+    cluster.registerAs(4, new UUID(4, 4), TestCluster.featuresWithout(FEATURE));
+    assertThat(cluster.rejections.getFirst().reason())
+        .contains("level 1 of dure.security.version", "broker 4 at 127.0.0.1:9096")
+        .contains("start it with the same release as the other brokers")
         .doesNotContain("downgrade");
   }
 
   @Test
-  void aBrokerOfAnEarlierReleaseIsNamedEvenIfItIsDead() {
-    cluster.registerAs(4, new UUID(4, 4), TestCluster.allBut(FEATURE));
-    cluster.gone(4);
+  void offlineBrokerOfEarlierReleaseBlocksSecurityChanges() {
+    cluster.registerAs(4, new UUID(4, 4), TestCluster.featuresWithout(FEATURE));
+    cluster.disconnect(4);
     int before = cluster.log.size();
 
     for (Command command :
@@ -135,15 +135,15 @@ class SecurityCommandsTest {
             create(acl("a")),
             quota("producer_byte_rate", Optional.of(5.0), false),
             new Command.AlterCredentials(List.of(set("ann", ScramMechanism.SHA_256, 4_096))))) {
-      CommandResult.Result refusal = refusal(cluster.ask(command));
-      assertThat(refusal.error()).isEqualTo(WireError.UNSUPPORTED_VERSION);
-      assertThat(refusal.message().orElseThrow())
+      CommandResult.Result rejection = rejection(cluster.execute(command));
+      assertThat(rejection.error()).isEqualTo(WireError.UNSUPPORTED_VERSION);
+      assertThat(rejection.message().orElseThrow())
           .contains("Broker 4 at 127.0.0.1:9096", "./dure broker remove 4");
     }
     assertThat(cluster.log).hasSize(before);
 
-    cluster.ask(new Command.UnregisterBroker(TestCluster.node(4)));
-    assertThat(cluster.ask(create(acl("a")))).isEqualTo(new CommandResult.SecurityChanged());
+    cluster.execute(new Command.UnregisterBroker(TestCluster.node(4)));
+    assertThat(cluster.execute(create(acl("a")))).isEqualTo(new CommandResult.SecurityChanged());
   }
 
   @Test
@@ -152,52 +152,53 @@ class SecurityCommandsTest {
     var network =
         new Acl(
             any.resource(), any.principal(), "10.0.0.0/8", any.operation(), PermissionType.DENY);
-    var features = new ArrayList<>(TestCluster.allBut(FEATURE));
+    var features = new ArrayList<>(TestCluster.featuresWithout(FEATURE));
     features.add(new FeatureRange(FEATURE, 0, 1));
     cluster.registerAs(4, new UUID(4, 4), features);
-    cluster.gone(4);
+    cluster.disconnect(4);
 
-    assertThat(cluster.ask(create(any))).isEqualTo(new CommandResult.SecurityChanged());
-    assertThat(refusal(cluster.ask(create(network))).message().orElseThrow())
+    assertThat(cluster.execute(create(any))).isEqualTo(new CommandResult.SecurityChanged());
+    assertThat(rejection(cluster.execute(create(network))).message().orElseThrow())
         .contains("Broker 4", "ACLs for networks");
     assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(1);
 
-    cluster.ask(new Command.UnregisterBroker(TestCluster.node(4)));
-    assertThat(cluster.ask(create(network))).isEqualTo(new CommandResult.SecurityChanged());
-    cluster.ask(create(acl("b")));
+    cluster.execute(new Command.UnregisterBroker(TestCluster.node(4)));
+    assertThat(cluster.execute(create(network))).isEqualTo(new CommandResult.SecurityChanged());
+    cluster.execute(create(acl("b")));
     assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(2);
   }
 
   @Test
-  void theLevelIsNeverLowered() {
-    cluster.ask(create(acl("a")));
-    cluster.ask(delete(AclFilter.ALL));
+  void securityLevelCannotBeDowngraded() {
+    cluster.execute(create(acl("a")));
+    cluster.execute(delete(AclFilter.ALL));
 
     var down =
         new Command.UpdateFeatures(List.of(new Command.FeatureUpdate(FEATURE, 0, true)), false);
-    var result = (CommandResult.FeaturesUpdated) cluster.ask(down);
+    var result = (CommandResult.FeaturesUpdated) cluster.execute(down);
 
-    assertThat(result.features().getFirst().message().orElseThrow()).contains("never lowered");
+    assertThat(result.features().getFirst().message().orElseThrow())
+        .contains("cannot be downgraded");
     assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(1);
   }
 
   @Test
-  void anAclIsCreatedOnceHoweverOftenItIsAskedFor() {
-    cluster.ask(create(acl("a"), acl("a"), acl("b")));
+  void aclCreationIsIdempotent() {
+    cluster.execute(create(acl("a"), acl("a"), acl("b")));
     int before = cluster.log.size();
-    cluster.ask(create(acl("a"), acl("b")));
+    cluster.execute(create(acl("a"), acl("b")));
 
     assertThat(cluster.image.acls().size()).isEqualTo(2);
     assertThat(cluster.log).hasSize(before);
   }
 
   @Test
-  void whatTwoFiltersSelectIsDeletedOnceAndToldTwice() {
-    cluster.ask(create(acl("a"), acl("b"), acl("c")));
+  void aclMatchedByTwoFiltersIsDeletedOnceAndReturnedTwice() {
+    cluster.execute(create(acl("a"), acl("b"), acl("c")));
 
     var deleted =
         (CommandResult.AclsDeleted)
-            cluster.ask(
+            cluster.execute(
                 delete(AclFilter.of(acl("a")), AclFilter.of(acl("a")), AclFilter.of(acl("x"))));
 
     assertThat(deleted.byFilter()).containsExactly(List.of(acl("a")), List.of(acl("a")), List.of());
@@ -207,39 +208,40 @@ class SecurityCommandsTest {
   }
 
   @Test
-  void tooMuchAtOnceIsRefusedAsAWhole() {
+  void oversizedAclRequestIsRejectedEntirely() {
     List<Acl> many = new ArrayList<>();
     for (int i = 0; i <= 10_000; i++) {
       many.add(acl("t" + i));
     }
-    assertThat(refusal(cluster.ask(new Command.CreateAcls(many))).error())
+    assertThat(rejection(cluster.execute(new Command.CreateAcls(many))).error())
         .isEqualTo(WireError.POLICY_VIOLATION);
     List<Acl> large = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       large.add(acl("t".repeat(30_000) + i));
     }
-    assertThat(refusal(cluster.ask(new Command.CreateAcls(large))).error())
+    assertThat(rejection(cluster.execute(new Command.CreateAcls(large))).error())
         .isEqualTo(WireError.POLICY_VIOLATION);
     assertThat(cluster.image.acls().size()).isZero();
 
-    cluster.ask(new Command.CreateAcls(many.subList(0, 10_000)));
-    cluster.ask(create(many.getLast()));
-    assertThat(refusal(cluster.ask(delete(AclFilter.ALL))).message().orElseThrow())
+    cluster.execute(new Command.CreateAcls(many.subList(0, 10_000)));
+    cluster.execute(create(many.getLast()));
+    assertThat(rejection(cluster.execute(delete(AclFilter.ALL))).message().orElseThrow())
         .isEqualTo("Cannot remove more than 10000 acls in a single delete operation.");
     assertThat(cluster.image.acls().size()).isEqualTo(10_001);
   }
 
   @Test
-  void aRequestCannotHaveTheControllerSearchForLong() {
-    cluster.ask(create(acl("a")));
+  void deleteWithTooManyWildcardFiltersIsRejected() {
+    cluster.execute(create(acl("a")));
     AclFilter[] filters = new AclFilter[11];
     Arrays.fill(filters, AclFilter.ALL);
 
-    assertThat(refusal(cluster.ask(delete(filters))).error()).isEqualTo(WireError.INVALID_REQUEST);
+    assertThat(rejection(cluster.execute(delete(filters))).error())
+        .isEqualTo(WireError.INVALID_REQUEST);
   }
 
   @Test
-  void eachUserOfARequestSucceedsOrFailsByItself() {
+  void credentialChangesSucceedOrFailPerUser() {
     Map<String, CommandResult.Result> results =
         alter(
             remove("nobody", ScramMechanism.SHA_256),
@@ -266,15 +268,15 @@ class SecurityCommandsTest {
 
   @Test
   void quotasAreSetAndRemovedByKey() {
-    cluster.ask(quota("producer_byte_rate", Optional.of(5.0), false));
+    cluster.execute(quota("producer_byte_rate", Optional.of(5.0), false));
     int before = cluster.log.size();
-    cluster.ask(quota("producer_byte_rate", Optional.of(5.0), false));
-    cluster.ask(quota("consumer_byte_rate", Optional.empty(), false));
-    cluster.ask(quota("producer_byte_rate", Optional.of(6.0), true));
+    cluster.execute(quota("producer_byte_rate", Optional.of(5.0), false));
+    cluster.execute(quota("consumer_byte_rate", Optional.empty(), false));
+    cluster.execute(quota("producer_byte_rate", Optional.of(6.0), true));
 
     assertThat(cluster.log).hasSize(before);
     assertThat(cluster.image.quotas().of(ANN)).containsOnly(Map.entry("producer_byte_rate", 5.0));
-    cluster.ask(quota("producer_byte_rate", Optional.empty(), false));
+    cluster.execute(quota("producer_byte_rate", Optional.empty(), false));
     assertThat(cluster.image.quotas().all()).isEmpty();
   }
 }

@@ -16,11 +16,12 @@ import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** How leaders and replicas of new partitions are distributed. */
+/** Tests how the leaders and replicas of new partitions are distributed. */
 class PlacementTest {
   private static List<List<NodeId>> place(
-      List<NodeId> brokers, BrokerLoads loads, int partitions, int copies) {
-    List<List<NodeId>> placed = new Placement(brokers, loads, List.of()).place(partitions, copies);
+      List<NodeId> brokers, BrokerLoads loads, int partitions, int replicationFactor) {
+    List<List<NodeId>> placed =
+        new Placement(brokers, loads, List.of()).place(partitions, replicationFactor);
     placed.forEach(loads::add);
     return placed;
   }
@@ -35,7 +36,7 @@ class PlacementTest {
   }
 
   @Test
-  void partitionsRotateOverTheBrokersAsPromised() {
+  void partitionsAreAssignedRoundRobin() {
     BrokerLoads loads = new BrokerLoads();
 
     assertThat(place(nodes(1, 2, 3), loads, 6, 3))
@@ -48,12 +49,12 @@ class PlacementTest {
             nodes(3, 1, 2));
     for (NodeId node : nodes(1, 2, 3)) {
       assertThat(loads.leaders(node)).isEqualTo(2);
-      assertThat(loads.copies(node) - loads.leaders(node)).isEqualTo(4);
+      assertThat(loads.replicaCount(node) - loads.leaders(node)).isEqualTo(4);
     }
   }
 
   @Test
-  void topicsOfOnePartitionRotateToo() {
+  void singlePartitionTopicsAreAssignedRoundRobin() {
     BrokerLoads loads = new BrokerLoads();
 
     assertThat(place(nodes(1, 2, 3), loads, 1, 3)).containsExactly(nodes(1, 2, 3));
@@ -63,7 +64,7 @@ class PlacementTest {
   }
 
   @Test
-  void addedPartitionsGoOnWhereTheTopicStopped() {
+  void addedPartitionsContinueRotation() {
     BrokerLoads loads = new BrokerLoads();
     List<List<NodeId>> first = place(nodes(1, 2, 3), loads, 2, 3);
 
@@ -72,7 +73,7 @@ class PlacementTest {
   }
 
   @Test
-  void emptyBrokerIsFilledByNewTopicsButNoTopicLeansOnItAlone() {
+  void newTopicsFillEmptyBrokerWithoutSkewingAnyTopic() {
     BrokerLoads loads = new BrokerLoads();
     place(nodes(1, 2, 3), loads, 20, 3);
 
@@ -83,39 +84,39 @@ class PlacementTest {
       place(brokers(4), loads, 1, 3);
     }
     assertThat(spread(brokers(4), loads::leaders)).isLessThanOrEqualTo(1);
-    assertThat(spread(brokers(4), loads::copies)).isLessThanOrEqualTo(3);
+    assertThat(spread(brokers(4), loads::replicaCount)).isLessThanOrEqualTo(3);
   }
 
   /**
-   * For random topics: brokers differ by at most one leader in each topic and overall, and by a few
+   * With random topics, brokers differ by at most one leader, per topic and overall, and by a few
    * replicas.
    */
   @Test
-  void loadStaysEvenOverManyTopicsOfAllShapes() {
+  void loadStaysBalancedAcrossRandomTopics() {
     for (long seed = 0; seed < 300; seed++) {
       Random random = new Random(seed);
       List<NodeId> brokers = brokers(1 + random.nextInt(9));
       BrokerLoads loads = new BrokerLoads();
       int topics = 1 + random.nextInt(60);
       boolean single = random.nextBoolean();
-      int copies = 1 + random.nextInt(Math.min(5, brokers.size()));
+      int replicationFactor = 1 + random.nextInt(Math.min(5, brokers.size()));
       for (int i = 0; i < topics; i++) {
         int partitions = single ? 1 : 1 + random.nextInt(20);
         BrokerLoads topic = new BrokerLoads();
-        for (List<NodeId> replicas : place(brokers, loads, partitions, copies)) {
-          assertThat(new HashSet<>(replicas)).hasSize(copies);
+        for (List<NodeId> replicas : place(brokers, loads, partitions, replicationFactor)) {
+          assertThat(new HashSet<>(replicas)).hasSize(replicationFactor);
           topic.add(replicas);
         }
         assertThat(spread(brokers, topic::leaders)).as("seed %d", seed).isLessThanOrEqualTo(1);
-        assertThat(spread(brokers, topic::copies)).as("seed %d", seed).isLessThanOrEqualTo(2);
+        assertThat(spread(brokers, topic::replicaCount)).as("seed %d", seed).isLessThanOrEqualTo(2);
       }
       assertThat(spread(brokers, loads::leaders)).as("seed %d", seed).isLessThanOrEqualTo(1);
-      assertThat(spread(brokers, loads::copies)).as("seed %d", seed).isLessThanOrEqualTo(2);
+      assertThat(spread(brokers, loads::replicaCount)).as("seed %d", seed).isLessThanOrEqualTo(2);
     }
   }
 
   @Test
-  void placingIsDeterministic() {
+  void placementIsDeterministic() {
     List<List<List<NodeId>>> runs = new ArrayList<>();
     for (int run = 0; run < 2; run++) {
       runs.add(place(brokers(7), new BrokerLoads(), 100, 3));
@@ -124,7 +125,7 @@ class PlacementTest {
   }
 
   @Test
-  void noTwoCopiesShareARackWhereThereAreRacksEnough() {
+  void replicasUseDistinctRacksWhenPossible() {
     Map<NodeId, String> racks = new HashMap<>();
     List<NodeId> six = IntStream.rangeClosed(1, 6).mapToObj(NodeId::new).toList();
     six.forEach(node -> racks.put(node, "r" + (node.value() + 1) / 2));
@@ -136,7 +137,7 @@ class PlacementTest {
       assertThat(placed.stream().filter(each -> each.contains(node)).count()).isEqualTo(6);
       assertThat(placed.stream().filter(each -> each.getFirst().equals(node))).hasSize(2);
     }
-    // With fewer racks than replicas, each partition still gets as many brokers as requested.
+    // With fewer racks than replicas, each partition still gets the requested number of brokers.
     six.forEach(node -> racks.put(node, "r" + node.value() % 2));
     assertThat(new Placement(six, new BrokerLoads(), List.of(), racks).place(4, 3))
         .allMatch(each -> each.stream().distinct().count() == 3)

@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Creating, growing and deleting topics: what is accepted, and the errors for what is refused. */
+/**
+ * Tests topic creation, partition creation and topic deletion, including the errors for invalid
+ * requests.
+ */
 class TopicCommandsTest {
   private final TestCluster cluster = TestCluster.of(3);
 
@@ -42,29 +45,30 @@ class TopicCommandsTest {
     return creation.result().error();
   }
 
-  private WireError errorOf(String name, int partitions, int copies) {
+  private WireError errorOf(String name, int partitions, int replicationFactor) {
     return errorOf(
         new Command.NewTopic(
-            cluster.freshId(), name, partitions, copies, List.of(), Map.of(), false));
+            cluster.freshId(), name, partitions, replicationFactor, List.of(), Map.of(), false));
   }
 
   private CommandResult.Result grow(
       String topic, int total, Optional<List<List<NodeId>>> assignments) {
-    CommandResult.PartitionsCreated answer =
+    CommandResult.PartitionsCreated response =
         (CommandResult.PartitionsCreated)
-            cluster.ask(
+            cluster.execute(
                 new Command.CreatePartitions(
                     List.of(new Command.Growth(topic, total, assignments)), false));
-    return answer.topics().getFirst().result();
+    return response.topics().getFirst().result();
   }
 
   private List<CommandResult.TopicDeletion> delete(Command.TopicRef... topics) {
-    return ((CommandResult.TopicsDeleted) cluster.ask(new Command.DeleteTopics(List.of(topics))))
+    return ((CommandResult.TopicsDeleted)
+            cluster.execute(new Command.DeleteTopics(List.of(topics))))
         .topics();
   }
 
   @Test
-  void sixPartitionsLieAsPromised() {
+  void sixPartitionsAreAssignedRoundRobin() {
     CommandResult.TopicCreation creation = cluster.create("order-topic", 6, -1);
 
     assertThat(creation.result()).isEqualTo(CommandResult.Result.DONE);
@@ -84,7 +88,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void defaultsAreOnePartitionAndThreeCopiesOrAsManyAsThereAreBrokers() {
+  void defaultsAreOnePartitionAndUpToThreeReplicas() {
     cluster.create(Command.NewTopic.withDefaults(cluster.freshId(), "t"));
     TestCluster alone = TestCluster.of(1);
     alone.create(Command.NewTopic.withDefaults(alone.freshId(), "t"));
@@ -95,7 +99,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void foundersThatHaveNotComeYetGetTheirCopies() {
+  void unregisteredInitialVotersReceiveReplicas() {
     TestCluster founded = TestCluster.ofFounders(1, 2, 3);
     founded.register(2);
 
@@ -107,8 +111,8 @@ class TopicCommandsTest {
   }
 
   @Test
-  void deadBrokerGetsACopyOnlyWhereItIsNeeded() {
-    cluster.gone(3);
+  void offlineBrokerReceivesReplicaOnlyIfRequired() {
+    cluster.disconnect(3);
 
     cluster.create("three", 3, 3);
     cluster.create("two", 3, 2);
@@ -121,7 +125,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void illegalNamesAreRefused() {
+  void illegalNamesAreRejected() {
     for (String name : List.of("", ".", "..", "a b", "토픽", "a/b", "x".repeat(250))) {
       assertThat(errorOf(name, 1, 1)).as(name).isEqualTo(WireError.INVALID_TOPIC_EXCEPTION);
     }
@@ -130,12 +134,12 @@ class TopicCommandsTest {
   }
 
   @Test
-  void nothingTakesThePlaceOfTheMetadataLog() {
+  void metadataTopicNameIsRejected() {
     assertThat(errorOf("__cluster_metadata", 1, 1)).isEqualTo(WireError.INVALID_REQUEST);
   }
 
   @Test
-  void namesThatExistOrCollideAreRefused() {
+  void existingOrCollidingNamesAreRejected() {
     cluster.create("a.b", 1, 1);
 
     assertThat(errorOf("a.b", 1, 1)).isEqualTo(WireError.TOPIC_ALREADY_EXISTS);
@@ -147,7 +151,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void numbersOutOfRangeAreRefused() {
+  void invalidPartitionCountOrReplicationFactorIsRejected() {
     assertThat(errorOf("t", 0, 1)).isEqualTo(WireError.INVALID_PARTITIONS);
     assertThat(errorOf("t", -2, 1)).isEqualTo(WireError.INVALID_PARTITIONS);
     assertThat(errorOf("t", 1, 0)).isEqualTo(WireError.INVALID_REPLICATION_FACTOR);
@@ -158,7 +162,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void clusterTakesNoMorePartitionsThanItsBound() {
+  void clusterPartitionLimitIsEnforced() {
     ControllerSettings small =
         new ControllerSettings(
             1_000,
@@ -185,7 +189,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void assignmentsOfTheClientAreTakenAsTheyAre() {
+  void manualAssignmentIsUsedUnchanged() {
     CommandResult.TopicCreation creation =
         cluster.create(
             assigned(
@@ -201,8 +205,8 @@ class TopicCommandsTest {
   }
 
   @Test
-  void wrongAssignmentsAreRefused() {
-    cluster.gone(3);
+  void invalidAssignmentsAreRejected() {
+    cluster.disconnect(3);
     List<Command.NewTopic> wrong =
         List.of(
             assigned("t", new Command.Assignment(0, nodes())),
@@ -231,7 +235,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void settingsAreCheckedAndKept() {
+  void topicSettingsAreValidatedAndStored() {
     assertThat(errorOf(configured("no.such", "1"))).isEqualTo(WireError.INVALID_CONFIG);
     assertThat(errorOf(configured("retention.ms", "x"))).isEqualTo(WireError.INVALID_CONFIG);
     assertThat(errorOf(configured("min.insync.replicas", "4"))).isEqualTo(WireError.INVALID_CONFIG);
@@ -243,23 +247,23 @@ class TopicCommandsTest {
   }
 
   @Test
-  void validatingMakesNothing() {
-    CommandResult.TopicsCreated answer =
+  void validateOnlyCreatesNoTopic() {
+    CommandResult.TopicsCreated response =
         (CommandResult.TopicsCreated)
-            cluster.ask(
+            cluster.execute(
                 new Command.CreateTopics(
                     List.of(Command.NewTopic.withDefaults(cluster.freshId(), "t")), true));
 
-    assertThat(answer.topics().getFirst().result().isDone()).isTrue();
-    assertThat(answer.topics().getFirst().replicationFactor()).isEqualTo(3);
+    assertThat(response.topics().getFirst().result().isDone()).isTrue();
+    assertThat(response.topics().getFirst().replicationFactor()).isEqualTo(3);
     assertThat(cluster.image.topics()).isEmpty();
   }
 
   @Test
-  void nameGivenTwiceInOneRequestIsRefusedTwice() {
-    CommandResult.TopicsCreated answer =
+  void duplicateNameInRequestFailsBothEntries() {
+    CommandResult.TopicsCreated response =
         (CommandResult.TopicsCreated)
-            cluster.ask(
+            cluster.execute(
                 new Command.CreateTopics(
                     List.of(
                         Command.NewTopic.withDefaults(cluster.freshId(), "t"),
@@ -267,13 +271,13 @@ class TopicCommandsTest {
                         Command.NewTopic.withDefaults(cluster.freshId(), "t")),
                     false));
 
-    assertThat(answer.topics())
+    assertThat(response.topics())
         .extracting(creation -> creation.result().error())
         .containsExactly(WireError.INVALID_REQUEST, WireError.NONE, WireError.INVALID_REQUEST);
   }
 
   @Test
-  void topicsOfTheClusterItselfAreMarked() {
+  void internalTopicsAreMarked() {
     cluster.create(Command.NewTopic.withDefaults(cluster.freshId(), "__consumer_offsets"));
     cluster.create(new Command.NewTopic(cluster.freshId(), "own", 1, 1, List.of(), Map.of(), true));
 
@@ -308,7 +312,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void aTopicNamedByNameAndByIdIsNotDeleted() {
+  void topicSpecifiedByBothNameAndIdIsNotDeleted() {
     cluster.create("a", 1, 1);
     cluster.create("b", 1, 1);
     TopicId a = cluster.topic("a").id();
@@ -327,7 +331,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void deletedTopicsGiveTheirPlaceBack() {
+  void deletedTopicNoLongerCountsForPlacement() {
     for (int i = 0; i < 3; i++) {
       cluster.create("t" + i, 1, 1);
     }
@@ -340,7 +344,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void partitionsAreOnlyEverAdded() {
+  void partitionCountCanOnlyIncrease() {
     cluster.create("t", 2, 3);
 
     assertThat(grow("t", 2, Optional.empty()).error()).isEqualTo(WireError.INVALID_PARTITIONS);
@@ -357,7 +361,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void addedPartitionsMayBeAssignedByTheClient() {
+  void addedPartitionsAcceptManualAssignment() {
     cluster.create("t", 1, 2);
 
     assertThat(grow("t", 3, Optional.of(List.of(nodes(3, 1)))).error())
@@ -369,7 +373,7 @@ class TopicCommandsTest {
   }
 
   @Test
-  void everyTopicIsMadeInOneBatch() {
+  void eachTopicIsCreatedInOneBatch() {
     cluster.batchSizes.clear();
     List<Command.NewTopic> topics = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -377,15 +381,14 @@ class TopicCommandsTest {
           new Command.NewTopic(cluster.freshId(), "t" + i, 4, 3, List.of(), Map.of(), false));
     }
 
-    cluster.ask(new Command.CreateTopics(topics, false));
+    cluster.execute(new Command.CreateTopics(topics, false));
 
-    // One record for the topic, and for each partition its creation, its leader and its in-sync
-    // replicas.
+    // One record for the topic, and three for each partition: its creation, its leader and its ISR.
     assertThat(cluster.batchSizes).containsExactly(13, 13, 13);
   }
 
   @Test
-  void allReplicasThatLiveAreInSyncWithANewPartition() {
+  void newPartitionHasAllLiveReplicasInIsr() {
     cluster.create("t", 2, 3);
 
     assertThat(cluster.partition("t", 0).inSync()).isEqualTo(Set.copyOf(nodes(1, 2, 3)));

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests both assignors. */
+/** Tests the uniform and range assignors. */
 class AssignorTest {
   private final Assignor uniform = new UniformAssignor();
   private final Assignor range = new RangeAssignor();
@@ -35,106 +35,109 @@ class AssignorTest {
     return id;
   }
 
-  private static Assignor.Reader reader(String id, Set<TopicId> topics) {
-    return reader(id, topics, PartitionSet.NONE);
+  private static Assignor.MemberSpec member(String id, Set<TopicId> topics) {
+    return member(id, topics, PartitionSet.NONE);
   }
 
-  private static Assignor.Reader reader(String id, Set<TopicId> topics, PartitionSet before) {
-    return new Assignor.Reader(id, Optional.empty(), Optional.empty(), topics, before);
+  private static Assignor.MemberSpec member(String id, Set<TopicId> topics, PartitionSet before) {
+    return new Assignor.MemberSpec(id, Optional.empty(), Optional.empty(), topics, before);
   }
 
-  private static List<Assignor.Reader> again(
-      List<Assignor.Reader> readers, Map<String, PartitionSet> dealt) {
-    return readers.stream()
+  private static List<Assignor.MemberSpec> withAssignment(
+      List<Assignor.MemberSpec> members, Map<String, PartitionSet> assignment) {
+    return members.stream()
         .map(r ->
-            new Assignor.Reader(
+            new Assignor.MemberSpec(
                 r.memberId(),
                 r.instanceId(),
                 r.rack(),
                 r.topics(),
-                dealt.getOrDefault(r.memberId(), PartitionSet.NONE)))
+                assignment.getOrDefault(r.memberId(), PartitionSet.NONE)))
         .toList();
   }
 
-  private static List<Integer> sizes(Map<String, PartitionSet> dealt) {
-    return dealt.values().stream().map(PartitionSet::size).sorted().toList();
+  private static List<Integer> sizes(Map<String, PartitionSet> assignment) {
+    return assignment.values().stream().map(PartitionSet::size).sorted().toList();
   }
 
-  private void assertComplete(List<Assignor.Reader> readers, Map<String, PartitionSet> dealt) {
+  private void assertComplete(
+      List<Assignor.MemberSpec> members, Map<String, PartitionSet> assignment) {
     var all = PartitionSet.NONE;
-    for (Assignor.Reader r : readers) {
-      PartitionSet its = dealt.getOrDefault(r.memberId(), PartitionSet.NONE);
+    for (Assignor.MemberSpec r : members) {
+      PartitionSet its = assignment.getOrDefault(r.memberId(), PartitionSet.NONE);
       assertThat(r.topics()).containsAll(its.topics());
-      assertThat(all.overlaps(its)).as("twice").isFalse();
+      assertThat(all.overlaps(its)).as("partition assigned twice").isFalse();
       all = all.plus(its);
     }
     for (Assignor.Topic t : topics.values()) {
-      boolean read = readers.stream().anyMatch(r -> r.topics().contains(t.id()));
+      boolean read = members.stream().anyMatch(r -> r.topics().contains(t.id()));
       assertThat(all.partitionsOf(t.id())).hasSize(read ? t.partitions() : 0);
     }
   }
 
   @Test
-  void uniformDealsEvenly() {
+  void uniformAssignsEvenly() {
     Set<TopicId> both = Set.of(topic("a", 5), topic("b", 6));
-    List<Assignor.Reader> readers =
-        List.of(reader("x", both), reader("y", both), reader("z", both));
-    Map<String, PartitionSet> dealt = uniform.assign(readers, topics);
-    assertComplete(readers, dealt);
-    assertThat(sizes(dealt)).containsExactly(3, 4, 4);
+    List<Assignor.MemberSpec> members =
+        List.of(member("x", both), member("y", both), member("z", both));
+    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+    assertComplete(members, assignment);
+    assertThat(sizes(assignment)).containsExactly(3, 4, 4);
   }
 
   @Test
-  void uniformMovesOnlyWhatANewcomerNeeds() {
+  void uniformMovesPartitionsOnlyToNewMember() {
     Set<TopicId> one = Set.of(topic("a", 12));
-    List<Assignor.Reader> readers = List.of(reader("x", one), reader("y", one), reader("z", one));
-    Map<String, PartitionSet> before = uniform.assign(readers, topics);
-    var more = new ArrayList<>(again(readers, before));
-    more.add(reader("w", one));
+    List<Assignor.MemberSpec> members =
+        List.of(member("x", one), member("y", one), member("z", one));
+    Map<String, PartitionSet> before = uniform.assign(members, topics);
+    var more = new ArrayList<>(withAssignment(members, before));
+    more.add(member("w", one));
     Map<String, PartitionSet> after = uniform.assign(more, topics);
     assertThat(sizes(after)).containsExactly(3, 3, 3, 3);
     before.forEach((member, had) ->
         assertThat(had.containsAll(after.getOrDefault(member, PartitionSet.NONE)))
-            .as(member + " gets nothing new")
+            .as(member + " receives no new partitions")
             .isTrue());
   }
 
   @Test
-  void uniformChangesNothingWhenNothingChanged() {
+  void uniformIsStableWithoutChanges() {
     Set<TopicId> both = Set.of(topic("a", 7), topic("b", 4));
-    List<Assignor.Reader> readers =
-        List.of(reader("x", both), reader("y", both), reader("z", both));
-    Map<String, PartitionSet> dealt = uniform.assign(readers, topics);
-    assertThat(uniform.assign(again(readers, dealt), topics)).isEqualTo(dealt);
+    List<Assignor.MemberSpec> members =
+        List.of(member("x", both), member("y", both), member("z", both));
+    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+    assertThat(uniform.assign(withAssignment(members, assignment), topics)).isEqualTo(assignment);
   }
 
   @Test
-  void uniformPrefersReadersNearBy() {
+  void uniformPrefersMembersInSameRack() {
     TopicId id = topic("a", List.of(Set.of("r1"), Set.of("r2"), Set.of("r1"), Set.of("r2")));
-    List<Assignor.Reader> readers =
+    List<Assignor.MemberSpec> members =
         List.of(
-            new Assignor.Reader(
+            new Assignor.MemberSpec(
                 "x", Optional.empty(), Optional.of("r2"), Set.of(id), PartitionSet.NONE),
-            new Assignor.Reader(
+            new Assignor.MemberSpec(
                 "y", Optional.empty(), Optional.of("r1"), Set.of(id), PartitionSet.NONE));
-    Map<String, PartitionSet> dealt = uniform.assign(readers, topics);
-    assertThat(dealt).containsEntry("x", PartitionSet.of(id, 1, 3));
-    assertThat(dealt).containsEntry("y", PartitionSet.of(id, 0, 2));
+    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+    assertThat(assignment).containsEntry("x", PartitionSet.of(id, 1, 3));
+    assertThat(assignment).containsEntry("y", PartitionSet.of(id, 0, 2));
   }
 
   @Test
-  void rangeCutsTopicsOfOneSizeAlike() {
+  void rangeCoPartitionsTopicsOfEqualSize() {
     TopicId a = topic("a", 5);
     TopicId b = topic("b", 5);
-    List<Assignor.Reader> readers = List.of(reader("y", Set.of(a, b)), reader("x", Set.of(a, b)));
-    Map<String, PartitionSet> dealt = range.assign(readers, topics);
-    assertComplete(readers, dealt);
-    PartitionSet x = dealt.getOrDefault("x", PartitionSet.NONE);
+    List<Assignor.MemberSpec> members =
+        List.of(member("y", Set.of(a, b)), member("x", Set.of(a, b)));
+    Map<String, PartitionSet> assignment = range.assign(members, topics);
+    assertComplete(members, assignment);
+    PartitionSet x = assignment.getOrDefault("x", PartitionSet.NONE);
     assertThat(x.partitionsOf(a)).containsExactly(0, 1, 2).isEqualTo(x.partitionsOf(b));
   }
 
   @Test
-  void whoeverReadsWhatAllIsDealtOnceAndFairly() {
+  void randomSubscriptionsAreAssignedCompletelyAndFairly() {
     for (long seed = 0; seed < 300; seed++) {
       var rng = new SimRng(seed);
       topics.clear();
@@ -142,12 +145,12 @@ class AssignorTest {
       for (int t = 0; t < 1 + rng.below(6); t++) {
         ids.add(topic("t" + t, 1 + rng.below(12)));
       }
-      List<Assignor.Reader> readers = new ArrayList<>();
-      Map<String, PartitionSet> dealt = new HashMap<>();
+      List<Assignor.MemberSpec> members = new ArrayList<>();
+      Map<String, PartitionSet> assignment = new HashMap<>();
       for (int round = 0; round < 6; round++) {
-        readers = new ArrayList<>(again(readers, dealt));
-        if (!readers.isEmpty() && rng.chance(400)) {
-          readers.remove(rng.below(readers.size()));
+        members = new ArrayList<>(withAssignment(members, assignment));
+        if (!members.isEmpty() && rng.chance(400)) {
+          members.remove(rng.below(members.size()));
         }
         var reads = new TreeSet<Integer>();
         for (int t = 0; t < ids.size(); t++) {
@@ -157,68 +160,69 @@ class AssignorTest {
         }
         var its = new LinkedHashSet<TopicId>();
         reads.forEach(t -> its.add(ids.get(t)));
-        readers.add(reader("m" + seed + "-" + round, its));
-        dealt = uniform.assign(readers, topics);
-        assertComplete(readers, dealt);
-        assertFair(readers, dealt);
-        assertComplete(readers, range.assign(readers, topics));
+        members.add(member("m" + seed + "-" + round, its));
+        assignment = uniform.assign(members, topics);
+        assertComplete(members, assignment);
+        assertFair(members, assignment);
+        assertComplete(members, range.assign(members, topics));
       }
     }
   }
 
-  private void assertFair(List<Assignor.Reader> readers, Map<String, PartitionSet> dealt) {
+  private void assertFair(List<Assignor.MemberSpec> members, Map<String, PartitionSet> assignment) {
     for (Assignor.Topic topic : topics.values()) {
-      List<Assignor.Reader> its =
-          readers.stream().filter(r -> r.topics().contains(topic.id())).toList();
-      for (Assignor.Reader rich : its) {
-        PartitionSet has = dealt.getOrDefault(rich.memberId(), PartitionSet.NONE);
-        for (Assignor.Reader poor : its) {
-          int poorSize = dealt.getOrDefault(poor.memberId(), PartitionSet.NONE).size();
-          assertThat(has.partitionsOf(topic.id()).isEmpty() || has.size() - poorSize < 2)
-              .as("%s has %d and %s %d", rich.memberId(), has.size(), poor.memberId(), poorSize)
+      List<Assignor.MemberSpec> its =
+          members.stream().filter(r -> r.topics().contains(topic.id())).toList();
+      for (Assignor.MemberSpec owner : its) {
+        PartitionSet has = assignment.getOrDefault(owner.memberId(), PartitionSet.NONE);
+        for (Assignor.MemberSpec other : its) {
+          int otherSize = assignment.getOrDefault(other.memberId(), PartitionSet.NONE).size();
+          assertThat(has.partitionsOf(topic.id()).isEmpty() || has.size() - otherSize < 2)
+              .as(
+                  "%s has %d partitions and %s has %d",
+                  owner.memberId(), has.size(), other.memberId(), otherSize)
               .isTrue();
         }
       }
     }
   }
 
-  /**
-   * An assignment runs on the event loop, so it must be short. The limit leaves room for a busy
-   * machine.
-   */
+  /** Assignment runs on the event loop, so it must be fast. The limits allow for a busy machine. */
   @Test
-  void aThousandReadersOfTenThousandPartitionsTakeMilliseconds() {
+  void assigningTenThousandPartitionsToThousandMembersIsFast() {
     var all = new LinkedHashSet<TopicId>();
     for (int t = 0; t < 10; t++) {
       all.add(topic("t" + t, 1_000));
     }
-    List<Assignor.Reader> readers = new ArrayList<>();
+    List<Assignor.MemberSpec> members = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
-      readers.add(reader("m" + i, all));
+      members.add(member("m" + i, all));
     }
-    var mixed = new ArrayList<Assignor.Reader>();
+    var mixed = new ArrayList<Assignor.MemberSpec>();
     List<TopicId> ids = List.copyOf(all);
     for (int i = 0; i < 1_000; i++) {
       mixed.add(
-          reader(
+          member(
               "m" + i,
               Stream.of(i % 10, (i + 1 + i % 7) % 10).map(ids::get).collect(Collectors.toSet())));
     }
-    Map<String, PartitionSet> dealt = uniform.assign(readers, topics);
+    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
     long best = Long.MAX_VALUE;
     long bestMixed = Long.MAX_VALUE;
     for (int round = 0; round < 10; round++) {
       long startNs = System.nanoTime();
-      uniform.assign(again(readers, dealt).subList(round, 1_000), topics);
+      uniform.assign(withAssignment(members, assignment).subList(round, 1_000), topics);
       best = Math.min(best, System.nanoTime() - startNs);
     }
-    Map<String, PartitionSet> dealtMixed = uniform.assign(mixed, topics);
+    Map<String, PartitionSet> mixedAssignment = uniform.assign(mixed, topics);
     for (int round = 0; round < 3; round++) {
       long startNs = System.nanoTime();
-      dealtMixed = uniform.assign(again(mixed, dealtMixed).subList(round, 1_000), topics);
+      mixedAssignment =
+          uniform.assign(withAssignment(mixed, mixedAssignment).subList(round, 1_000), topics);
       bestMixed = Math.min(bestMixed, System.nanoTime() - startNs);
     }
-    System.out.println("alike " + best / 1000 + " us, mixed " + bestMixed / 1000 + " us");
+    System.out.println(
+        "homogeneous " + best / 1000 + " us, heterogeneous " + bestMixed / 1000 + " us");
     assertThat(best / 1_000_000).isLessThan(200);
     assertThat(bestMixed / 1_000_000).isLessThan(1_000);
   }

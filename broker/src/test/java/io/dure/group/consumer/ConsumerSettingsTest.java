@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ConsumerSettingsTest {
   @Test
-  void whatAGroupHasOfItsOwnOutsideOfTheBoundsCountsAsTheNearest() {
+  void groupOverridesAreClampedToBounds() {
     var all =
         new ConsumerSettings(
             45_000,
@@ -28,7 +28,7 @@ class ConsumerSettingsTest {
   }
 
   @Test
-  void howOftenAGroupIsDealtOutLeavesItsTimesAlone() {
+  void assignmentIntervalIsIndependentOfTimeouts() {
     var times = ConsumerSettings.DEFAULTS.withTimes(20_000, 1_300);
 
     assertThat(times.withAssignmentInterval(700))
@@ -36,9 +36,12 @@ class ConsumerSettingsTest {
     assertThat(times.withAssignmentInterval(700).assignmentIntervalMs()).isEqualTo(700);
   }
 
-  /** A waiting member must not have a longer heartbeat interval than a settled one. */
+  /**
+   * A member that is waiting for partitions must not have a longer heartbeat interval than a stable
+   * member.
+   */
   @Test
-  void aSettlingGroupIsHeardOfAtLeastAsOftenAsASettledOne() {
+  void reconcilingHeartbeatIntervalNeverExceedsRegularInterval() {
     assertThat(ConsumerSettings.DEFAULTS.withTimes(45_000, 100).settlingHeartbeatMs())
         .isEqualTo(100);
   }

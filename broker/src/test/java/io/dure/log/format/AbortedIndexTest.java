@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Aborted transactions are found again, whatever happened to their index file. */
+/** Tests that aborted transactions are recovered regardless of the state of their index file. */
 class AbortedIndexTest {
-  private static final String FOLDER = "orders-0";
-  private static final String INDEX = FOLDER + "/00000000000000000000.txnindex";
+  private static final String DIRECTORY = "orders-0";
+  private static final String INDEX = DIRECTORY + "/00000000000000000000.txnindex";
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
-  private PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+  private PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
 
   private void transaction(long producer, boolean commit) {
     data(producer);
@@ -36,11 +36,11 @@ class AbortedIndexTest {
 
   private void reopen() {
     log.close();
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
   }
 
   @Test
-  void readersAreToldOfWhatConcernsTheirRangeOnly() {
+  void onlyAbortedTransactionsInRangeAreReturned() {
     transaction(1, false); // 0 to 2
     transaction(2, true); // 3 to 5
     transaction(3, false); // 6 to 8
@@ -53,7 +53,7 @@ class AbortedIndexTest {
   }
 
   @Test
-  void theyComeByTheirFirstOffset() {
+  void abortedTransactionsAreSortedByFirstOffset() {
     data(1); // 0
     transaction(2, false); // 2 to 4
     log.appendAsLeader(
@@ -64,7 +64,7 @@ class AbortedIndexTest {
   }
 
   @Test
-  void theFileIsInKafkasFormat() {
+  void indexFileUsesKafkaFormat() {
     transaction(7, false);
     reopen();
 
@@ -82,7 +82,7 @@ class AbortedIndexTest {
   }
 
   @Test
-  void aFileThatIsLostOrDamagedIsMadeAnewFromTheBatches() {
+  void missingOrCorruptIndexIsRebuiltFromBatches() {
     transaction(1, false);
     transaction(2, false);
     List<AbortedTxn> before = new ArrayList<>(log.abortedIn(0, 6));
@@ -91,7 +91,7 @@ class AbortedIndexTest {
 
     log.close();
     disk.delete(INDEX);
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
     assertThat(log.abortedIn(0, 6)).isEqualTo(before);
 
     transaction(3, false);
@@ -99,7 +99,7 @@ class AbortedIndexTest {
     try (DiskFile file = disk.open(INDEX)) {
       file.write(20, ByteBuffer.wrap(new byte[] {1, 2, 3}));
     }
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
     transaction(4, false);
     assertThat(log.abortedIn(0, 12))
         .extracting(AbortedTxn::producerId)
@@ -107,7 +107,7 @@ class AbortedIndexTest {
   }
 
   @Test
-  void aCutTakesWhatItEndedBack() {
+  void truncatingAbortMarkerReopensTransaction() {
     transaction(1, false);
     transaction(2, false);
     LogFixture.flush(log);

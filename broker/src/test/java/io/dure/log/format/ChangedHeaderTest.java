@@ -23,23 +23,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A log never serves a batch whose base offset, length or epoch has changed on disk. */
+/** Tests that a log never serves a batch whose base offset, length or epoch has changed on disk. */
 class ChangedHeaderTest {
-  private static final String FOLDER = "orders-0";
-  private static final String SEGMENT = FOLDER + "/00000000000000000000.log";
+  private static final String DIRECTORY = "orders-0";
+  private static final String SEGMENT = DIRECTORY + "/00000000000000000000.log";
   private static final LogSettings SETTINGS = LogSettings.DEFAULT.withIndexIntervalBytes(600);
   private static final int BATCHES = 7;
   private static final int RECORDS = 4;
   private static final int END = BATCHES * RECORDS;
 
-  /** A power of two, so that one changed bit of a length can lead to another batch. */
+  /** A power of two, so that one flipped bit in a length can point to another batch. */
   private static final int BATCH_BYTES = 256;
 
-  /** Base offset, length, epoch and magic, and the last offset delta. */
+  /** Byte positions in the base offset, length, epoch, magic and last offset delta. */
   private static final int[] HEADER_POSITIONS = {0, 4, 7, 8, 10, 11, 12, 15, 16, 23, 26};
 
   private final SimDisk disk = new SimDisk(new SimRng(7));
-  private PartitionLog log = PartitionLog.open(disk, FOLDER, SETTINGS);
+  private PartitionLog log = PartitionLog.open(disk, DIRECTORY, SETTINGS);
 
   private void write(boolean restarted) {
     for (int i = 0; i < BATCHES; i++) {
@@ -48,13 +48,13 @@ class ChangedHeaderTest {
     LogFixture.flush(log);
     if (restarted) {
       log.close();
-      log = PartitionLog.open(disk, FOLDER, SETTINGS);
+      log = PartitionLog.open(disk, DIRECTORY, SETTINGS);
     } else {
       log.releaseIdleResources();
     }
   }
 
-  /** The timestamp of each record is its offset. */
+  /** Returns a batch in which the timestamp of each record equals its offset. */
   private static ByteBuffer batch(int index) {
     var builder = new BatchBuilder();
     for (int i = 0; i < RECORDS; i++) {
@@ -174,9 +174,9 @@ class ChangedHeaderTest {
     for (int sequence = 0; sequence < 2; sequence++) {
       log.appendAsLeader(LogFixture.batch(1, 7, 0, sequence), 1, 0);
     }
-    disk.list(FOLDER).stream()
+    disk.list(DIRECTORY).stream()
         .filter(name -> name.endsWith(".snapshot"))
-        .forEach(name -> disk.delete(FOLDER + "/" + name));
+        .forEach(name -> disk.delete(DIRECTORY + "/" + name));
     setBaseOffset(0, 72);
 
     assertCorrupt(() -> log.truncateTo(1));
@@ -207,7 +207,7 @@ class ChangedHeaderTest {
   }
 
   @Test
-  void damagedStretchDoesNotEndAtBatchWithChangedBaseOffset() {
+  void damagedRangeDoesNotEndAtBatchWithChangedBaseOffset() {
     write(true);
     setBaseOffset(1, 72);
     setBaseOffset(2, 3 * RECORDS);
@@ -225,17 +225,17 @@ class ChangedHeaderTest {
     ByteBuffer copy = batch(1);
 
     BatchFormat.stamp(copy, 0, RECORDS, 2);
-    assertThat(log.repair().mending(damage, copy)).isEmpty();
+    assertThat(log.repair().prepareRepair(damage, copy)).isEmpty();
     assertThat(log.repair().patch(damage, copy)).isEmpty();
 
     BatchFormat.stamp(copy, 0, RECORDS, 1);
-    assertThat(log.repair().mending(damage, copy)).isPresent();
+    assertThat(log.repair().prepareRepair(damage, copy)).isPresent();
   }
 
   @Test
-  void repeatedLargeReadVerifiesNewBatchesAtOnceAndAllAfterOneSecond() {
+  void repeatedLargeReadVerifiesNewBatchesImmediatelyAndAllAfterOneSecond() {
     var nowMs = new AtomicLong();
-    log.readTimeFrom(nowMs::get);
+    log.setClock(nowMs::get);
     for (int i = 0; i < 400; i++) {
       log.appendAsLeader(batch(i), 1, 0);
     }
@@ -252,7 +252,7 @@ class ChangedHeaderTest {
 
   @Test
   void largeReadIsNotReusedAfterTruncation() {
-    log.readTimeFrom(() -> 0);
+    log.setClock(() -> 0);
     for (int i = 0; i < 300; i++) {
       log.appendAsLeader(batch(i), 1, 0);
     }
@@ -270,7 +270,7 @@ class ChangedHeaderTest {
         scrub.work().ifPresent(found::add);
       }
     }
-    found.forEach(damage -> assertThat(log.repair().noteDamage(damage)).isTrue());
+    found.forEach(damage -> assertThat(log.repair().recordDamage(damage)).isTrue());
     return found;
   }
 }

@@ -12,7 +12,7 @@ import io.dure.sim.SimRng;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads of a log in which compaction has left whole segments without a record. */
+/** Tests reads of a log in which compaction has emptied entire segments. */
 class CompactedLogReadsTest {
   private static final int ENOUGH_BYTES = 1 << 20;
 
@@ -22,9 +22,9 @@ class CompactedLogReadsTest {
           "compacted-0",
           LogSettings.DEFAULT
               .withSegmentBytes(300)
-              .withCleaning(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0)));
+              .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0)));
 
-  /** One record per segment, all with the same key; the first three are compacted away. */
+  /** Writes one record per segment, all with the same key, and compacts away the first three. */
   @BeforeEach
   void compact() {
     for (int i = 0; i < 5; i++) {
@@ -43,7 +43,7 @@ class CompactedLogReadsTest {
   }
 
   @Test
-  void goOnToTheNextRecordWhateverSegmentItIsIn() {
+  void readSkipsEmptySegments() {
     for (int offset = 0; offset <= 3; offset++) {
       LogSlice slice = log.readRecords(offset, ENOUGH_BYTES, 5);
 
@@ -54,7 +54,7 @@ class CompactedLogReadsTest {
   }
 
   @Test
-  void getTheLastEmptyBatchWhereNoRecordFollows() {
+  void readReturnsLastEmptyBatchWhenNoRecordFollows() {
     LogSlice slice = log.readRecords(0, ENOUGH_BYTES, 3);
 
     assertThat(slice.isEmptyBatch()).isTrue();
@@ -63,7 +63,7 @@ class CompactedLogReadsTest {
   }
 
   @Test
-  void getNothingAtTheEnd() {
+  void readAtLogEndIsEmpty() {
     assertThat(log.readRecords(5, ENOUGH_BYTES, 5).sizeBytes()).isZero();
   }
 }

@@ -27,16 +27,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A log whose files have lost or changed something says so, and keeps the unreadable bytes. */
+/**
+ * Tests that a log reports missing or corrupt data in its files and preserves the unreadable bytes.
+ */
 class DamagedLogTest {
-  private static final String FOLDER = "orders-0";
-  private static final String FIRST = FOLDER + "/00000000000000000000.log";
+  private static final String DIRECTORY = "orders-0";
+  private static final String FIRST = DIRECTORY + "/00000000000000000000.log";
   private static final LogSettings SMALL = LogSettings.DEFAULT.withSegmentBytes(1_000);
 
   private final SimDisk disk = new SimDisk(new SimRng(7));
 
   private PartitionLog written(LogSettings settings, int batches) {
-    PartitionLog log = PartitionLog.open(disk, FOLDER, settings);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, settings);
     for (int i = 0; i < batches; i++) {
       log.appendAsLeader(LogFixture.batch(1, 600, i), 1, 0);
     }
@@ -45,154 +47,163 @@ class DamagedLogTest {
   }
 
   @Test
-  void aSegmentThatIsTooShortEndsTheLogAndWhatFollowsIsKept() {
+  void shortSegmentEndsLogAndLaterSegmentsAreSetAside() {
     written(SMALL, 5).close();
-    disk.open(FOLDER + "/00000000000000000002.log").resize(500);
+    disk.open(DIRECTORY + "/00000000000000000002.log").resize(500);
 
-    PartitionLog log = PartitionLog.open(disk, FOLDER, SMALL);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, SMALL);
 
     assertThat(log.endOffset()).isEqualTo(2);
-    assertThat(log.lacks()).get().asString().contains("00000000000000000002.log has 500 bytes");
-    assertThat(disk.list(FOLDER)).contains("00000000000000000003.log.damaged");
+    assertThat(log.incompleteReason())
+        .get()
+        .asString()
+        .contains("00000000000000000002.log has 500 bytes");
+    assertThat(disk.list(DIRECTORY)).contains("00000000000000000003.log.damaged");
   }
 
   @Test
-  void aSegmentThatIsGoneEndsTheLogUntilAllIsCopiedAgain() {
+  void missingSegmentLeavesLogIncompleteUntilMarkedComplete() {
     written(SMALL, 5).close();
-    disk.delete(FOLDER + "/00000000000000000002.log");
-    PartitionLog log = PartitionLog.open(disk, FOLDER, SMALL);
+    disk.delete(DIRECTORY + "/00000000000000000002.log");
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, SMALL);
     assertThat(log.endOffset()).isEqualTo(2);
     log.appendAsLeader(LogFixture.batch(1, 600, 9), 2, 0);
     log.close();
 
-    log = PartitionLog.open(disk, FOLDER, SMALL);
+    log = PartitionLog.open(disk, DIRECTORY, SMALL);
     assertThat(log.endOffset()).isEqualTo(3);
-    assertThat(log.lacks()).isPresent();
+    assertThat(log.incompleteReason()).isPresent();
     log.markComplete();
     log.close();
 
-    assertThat(PartitionLog.open(disk, FOLDER, SMALL).lacks()).isEmpty();
-    assertThat(disk.list(FOLDER)).noneMatch(name -> name.endsWith(".damaged"));
+    assertThat(PartitionLog.open(disk, DIRECTORY, SMALL).incompleteReason()).isEmpty();
+    assertThat(disk.list(DIRECTORY)).noneMatch(name -> name.endsWith(".damaged"));
   }
 
   @Test
-  void aSegmentThatWasEmptyAtTheRecoveryPointIsMissedToo() {
+  void missingSegmentThatWasEmptyAtRecoveryPointIsDetected() {
     PartitionLog log = written(LogSettings.DEFAULT, 1);
     log.resetTo(93, ByteBuffer.allocate(0));
     log.appendAsLeader(LogFixture.batch(1, 600, 1), 2, 0);
     disk.crashProcess();
-    disk.delete(FOLDER + "/00000000000000000093.log");
+    disk.delete(DIRECTORY + "/00000000000000000093.log");
 
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT, 93, 2);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT, 93, 2);
 
     assertThat(log.endOffset()).isEqualTo(93);
-    assertThat(log.lacks()).get().asString().contains("00000000000000000093.log is missing");
+    assertThat(log.incompleteReason())
+        .get()
+        .asString()
+        .contains("00000000000000000093.log is missing");
   }
 
   @Test
-  void aResetThatEndedBeforeItMadeItsSegmentIsNoDamage() {
+  void resetInterruptedBeforeSegmentCreationIsNotDamage() {
     written(LogSettings.DEFAULT, 1).resetTo(93, ByteBuffer.allocate(0));
     disk.crashProcess();
-    disk.delete(FOLDER + "/00000000000000000093.log");
+    disk.delete(DIRECTORY + "/00000000000000000093.log");
 
-    assertThat(PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT, 1, 1).lacks()).isEmpty();
+    assertThat(PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT, 1, 1).incompleteReason())
+        .isEmpty();
   }
 
   @Test
-  void aPowerCutTakesNoEmptySegmentThatARecoveryPointLists() {
-    LongStream.range(0, 50).forEach(DamagedLogTest::cutPowerAfterNewSegments);
+  void emptySegmentListedInRecoveryPointSurvivesPowerLoss() {
+    LongStream.range(0, 50).forEach(DamagedLogTest::losePowerAfterNewSegments);
   }
 
-  private static void cutPowerAfterNewSegments(long seed) {
-    var cut = new SimDisk(new SimRng(seed));
+  private static void losePowerAfterNewSegments(long seed) {
+    var seededDisk = new SimDisk(new SimRng(seed));
     var expiring = LogSettings.DEFAULT.withRetention(new Retention(1, -1));
-    PartitionLog log = PartitionLog.open(cut, FOLDER, expiring);
+    PartitionLog log = PartitionLog.open(seededDisk, DIRECTORY, expiring);
     log.resetTo(93, ByteBuffer.allocate(0));
-    cut.crash();
-    log = PartitionLog.open(cut, FOLDER, expiring);
-    assertThat(log.lacks()).as("after a reset").isEmpty();
+    seededDisk.crash();
+    log = PartitionLog.open(seededDisk, DIRECTORY, expiring);
+    assertThat(log.incompleteReason()).as("after a reset").isEmpty();
 
     log.appendAsLeader(LogFixture.batch(1, 600, 1), 2, 0);
     LogFixture.flush(log);
-    assertThat(log.keptFrom(94, Long.MAX_VALUE / 2)).as("begins a segment").isEqualTo(94);
+    assertThat(log.retentionStartOffset(94, Long.MAX_VALUE / 2))
+        .as("rolls a new segment")
+        .isEqualTo(94);
     log.releaseIdleResources();
-    cut.crash();
+    seededDisk.crash();
 
-    assertThat(PartitionLog.open(cut, FOLDER, expiring).lacks()).isEmpty();
+    assertThat(PartitionLog.open(seededDisk, DIRECTORY, expiring).incompleteReason()).isEmpty();
   }
 
   @Test
-  void oneFlippedBitInWhatWasFlushedIsNoTornWrite() {
+  void flippedBitInFlushedBatchIsNotTornWrite() {
     written(LogSettings.DEFAULT, 3);
     disk.crashProcess();
     disk.flipBit(FIRST, 300, 3);
 
-    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
 
     assertThat(log.endOffset()).isZero();
-    assertThat(log.lacks()).get().asString().contains("damaged at byte 0, offset 0");
-    assertThat(disk.list(FOLDER)).contains("00000000000000000000.log.0.damaged");
+    assertThat(log.incompleteReason()).get().asString().contains("damaged at byte 0, offset 0");
+    assertThat(disk.list(DIRECTORY)).contains("00000000000000000000.log.0.damaged");
   }
 
   /**
-   * No checksum covers the length, and a batch that seems too long looks like an unfinished write.
+   * No checksum covers the length, and a batch that appears too long resembles an incomplete write.
    */
   @ParameterizedTest
   @ValueSource(ints = {8, 9, 10})
-  void aLengthThatHasChangedIsNoTornWrite(int at) {
+  void corruptLengthIsNotTornWrite(int at) {
     written(LogSettings.DEFAULT, 3);
     disk.crashProcess();
     long last = 2 * BatchFormat.sizeBytes(LogFixture.batch(1, 600, 0), 0);
     disk.flipBit(FIRST, last + at, 4);
 
-    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
 
     assertThat(log.endOffset()).isEqualTo(2);
-    assertThat(log.lacks()).isPresent();
+    assertThat(log.incompleteReason()).isPresent();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 4, 7})
-  void leadingZerosOfAnOffsetAreNoUnwrittenSector(int inFirstSector) {
+  void leadingZerosOfOffsetAreNotUnwrittenSector(int inFirstSector) {
     int valueBytes = 400;
     while (BatchFormat.sizeBytes(LogFixture.batch(1, valueBytes, 1), 0) != 512 - inFirstSector) {
       valueBytes++;
     }
-    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
     log.appendAsLeader(LogFixture.batch(1, valueBytes, 1), 1, 0);
     log.appendAsLeader(LogFixture.batch(1, valueBytes, 2), 1, 0);
     LogFixture.flush(log);
     disk.crashProcess();
     disk.flipBit(FIRST, 700, 1);
 
-    PartitionLog again = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    PartitionLog again = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
 
     assertThat(again.endOffset()).isEqualTo(1);
-    assertThat(again.lacks()).isPresent();
+    assertThat(again.incompleteReason()).isPresent();
   }
 
   @Test
-  void aLengthThatWasNeverWrittenIsATornWrite() {
+  void unwrittenLengthIsTornWrite() {
     int valueBytes = 400;
     while (BatchFormat.sizeBytes(LogFixture.batch(1, valueBytes, 1), 0) != 500) {
       valueBytes++;
     }
-    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
     log.appendAsLeader(LogFixture.batch(1, valueBytes, 1), 1, 0);
     log.appendAsLeader(LogFixture.batch(1, valueBytes, 2), 1, 0);
     LogFixture.flush(log);
     disk.crashProcess();
     disk.overwrite(FIRST, 500, new byte[12]); // to the end of the sector
 
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
 
     assertThat(log.endOffset()).isEqualTo(1);
-    assertThat(log.lacks()).isEmpty();
+    assertThat(log.incompleteReason()).isEmpty();
   }
 
   @Test
-  void aTornWriteOfWhichAPartFitsTheChecksumByChanceIsNoDamage() {
-    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+  void tornWriteWithAccidentallyMatchingChecksumIsNotDamage() {
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
     log.appendAsLeader(LogFixture.batch(1, 2_000, 1), 1, 0);
     int second = (int) BatchFormat.sizeBytes(LogFixture.batch(1, 2_000, 1), 0);
     log.appendAsLeader(LogFixture.batch(1, 2_000, 2), 1, 0);
@@ -205,32 +216,32 @@ class DamagedLogTest {
     int torn = (second / 512 + 3) * 512;
     disk.overwrite(FIRST, torn, new byte[disk.contents(FIRST).length - torn]);
 
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
 
     assertThat(log.endOffset()).isEqualTo(1);
-    assertThat(log.lacks()).isEmpty();
+    assertThat(log.incompleteReason()).isEmpty();
   }
 
   @Test
-  void damageBehindTheRecoveryPointKeepsNoLogClosedThatLacksItsIndexToo() {
+  void logWithMissingIndexAndDamageBelowRecoveryPointStillOpens() {
     written(LogSettings.DEFAULT, 20).close();
     written(LogSettings.DEFAULT, 20);
     disk.crashProcess();
     disk.delete(FIRST.replace(".log", ".index"));
     disk.flipBit(FIRST, 8, 4);
 
-    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
 
     assertThat(log.endOffset()).isZero();
-    assertThat(log.lacks()).isPresent();
+    assertThat(log.incompleteReason()).isPresent();
   }
 
   @Test
-  void theStartMovesIntoADamagedStretch() {
-    LogSettings ofFour = LogSettings.DEFAULT.withSegmentBytes(3_000);
-    written(ofFour, 9).close();
-    PartitionLog log = PartitionLog.open(disk, FOLDER, ofFour);
-    disk.flipBit(FOLDER + "/00000000000000000004.log", 8, 4);
+  void logStartOffsetCanMoveIntoDamagedRange() {
+    LogSettings fourBatchSegments = LogSettings.DEFAULT.withSegmentBytes(3_000);
+    written(fourBatchSegments, 9).close();
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, fourBatchSegments);
+    disk.flipBit(DIRECTORY + "/00000000000000000004.log", 8, 4);
 
     log.moveStart(6);
 
@@ -239,57 +250,57 @@ class DamagedLogTest {
   }
 
   /**
-   * No checksum covers the epoch. A replica that believed a far too late one would reject every
+   * No checksum covers the epoch. A replica that accepted a far too high epoch would reject every
    * leader.
    */
   @Test
-  void anEpochThatNobodyCanHaveReachedIsDamage() {
+  void impossiblyHighEpochIsDamage() {
     written(LogSettings.DEFAULT, 3);
     disk.crashProcess();
     disk.flipBit(FIRST, 12, 2);
 
-    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT, 0, 1);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT, 0, 1);
 
     assertThat(log.endOffset()).isZero();
-    assertThat(log.lacks()).isPresent();
+    assertThat(log.incompleteReason()).isPresent();
   }
 
   @Test
-  void anEpochThatTheNextBatchContradictsIsDamage() {
+  void epochContradictedByNextBatchIsDamage() {
     written(LogSettings.DEFAULT, 4);
     disk.crashProcess();
     long second = BatchFormat.sizeBytes(LogFixture.batch(1, 600, 0), 0);
     disk.flipBit(FIRST, second + 15, 3); // epoch 1 becomes 9
 
-    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT, 0, 1);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT, 0, 1);
 
     assertThat(log.history().position()).isEqualTo(new LogPosition(1, 1));
-    assertThat(log.lacks()).isPresent();
+    assertThat(log.incompleteReason()).isPresent();
   }
 
   @Test
-  void aTornWriteContradictsNoEpoch() {
+  void tornWriteDoesNotContradictEpoch() {
     int valueBytes = 400;
     while (BatchFormat.sizeBytes(LogFixture.batch(1, valueBytes, 1), 0) != 500) {
       valueBytes++;
     }
-    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
     log.appendAsLeader(LogFixture.batch(1, valueBytes, 1), 1, 0);
     log.appendAsLeader(LogFixture.batch(1, 2_000, 2), 1, 0);
     LogFixture.flush(log);
     disk.crashProcess();
-    disk.overwrite(FIRST, 512, new byte[512]); // begins with the second batch's epoch
+    disk.overwrite(FIRST, 512, new byte[512]); // starts at the second batch's epoch
 
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
 
     assertThat(log.endOffset()).isEqualTo(1);
-    assertThat(log.lacks()).isEmpty();
+    assertThat(log.incompleteReason()).isEmpty();
   }
 
   @Test
-  void aCutThatMeetsAChangedCountOfRecordsReportsDamage() {
+  void truncationAtCorruptRecordCountReportsDamage() {
     written(LogSettings.DEFAULT, 4).close();
-    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
     long second = BatchFormat.sizeBytes(LogFixture.batch(1, 600, 0), 0);
     disk.flipBit(FIRST, second + 26, 1); // the batch of offset 1 claims offsets 1 to 3
 
@@ -298,25 +309,25 @@ class DamagedLogTest {
   }
 
   @Test
-  void withoutRecoveryPointsALogIsReadFromItsFirstSegment() {
+  void logWithoutRecoveryPointsIsRecoveredFromFirstSegment() {
     PartitionLog log = written(SMALL, 6);
     log.advanceStart(2);
     log.close();
-    disk.delete(FOLDER + "/recovery-checkpoint-0");
-    disk.delete(FOLDER + "/recovery-checkpoint-1");
+    disk.delete(DIRECTORY + "/recovery-checkpoint-0");
+    disk.delete(DIRECTORY + "/recovery-checkpoint-1");
 
-    log = PartitionLog.open(disk, FOLDER, SMALL, 6, -1);
+    log = PartitionLog.open(disk, DIRECTORY, SMALL, 6, -1);
 
     assertThat(log.startOffset()).isEqualTo(2);
     assertThat(log.endOffset()).isEqualTo(6);
-    assertThat(log.lacks()).isPresent();
+    assertThat(log.incompleteReason()).isPresent();
   }
 
   @Test
-  void oneLostRecoveryPointBringsNoDeletedRecordsBack() {
+  void lostRecoveryPointDoesNotRestoreDeletedRecords() {
     for (int lost = 0; lost < 2; lost++) {
-      String folder = "lost-" + lost;
-      PartitionLog log = PartitionLog.open(disk, folder, LogSettings.DEFAULT);
+      String directory = "lost-" + lost;
+      PartitionLog log = PartitionLog.open(disk, directory, LogSettings.DEFAULT);
       for (int i = 0; i < 4; i++) {
         log.appendAsLeader(LogFixture.batch(1, 600, i), 1, 0);
       }
@@ -326,71 +337,75 @@ class DamagedLogTest {
       }
       assertThat(log.durableStart()).isEqualTo(2);
       disk.crash();
-      disk.open(folder + "/recovery-checkpoint-" + lost).resize(0);
+      disk.open(directory + "/recovery-checkpoint-" + lost).resize(0);
 
-      assertThat(PartitionLog.open(disk, folder, LogSettings.DEFAULT).startOffset()).isEqualTo(2);
+      assertThat(PartitionLog.open(disk, directory, LogSettings.DEFAULT).startOffset())
+          .isEqualTo(2);
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void aStartThatIsDurableOnReturnIsInBothRecoveryPoints(int lost) {
+  void durableLogStartOffsetIsInBothRecoveryPoints(int lost) {
     written(LogSettings.DEFAULT, 4).advanceStart(2);
     disk.crash();
-    disk.open(FOLDER + "/recovery-checkpoint-" + lost).resize(0);
+    disk.open(DIRECTORY + "/recovery-checkpoint-" + lost).resize(0);
 
-    assertThat(PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT).startOffset()).isEqualTo(2);
+    assertThat(PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT).startOffset()).isEqualTo(2);
   }
 
-  /** The other recovery point must not describe records that were cut. */
+  /** The other recovery point must not describe truncated records. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void oneDamagedRecoveryPointBringsNothingBackThatWasCut(int damaged) {
+  void damagedRecoveryPointDoesNotRestoreTruncatedRecords(int damaged) {
     PartitionLog log = written(SMALL, 4);
     log.close();
-    log = PartitionLog.open(disk, FOLDER, SMALL);
+    log = PartitionLog.open(disk, DIRECTORY, SMALL);
     log.truncateTo(1);
     for (int i = 0; i < 3; i++) {
       log.appendAsLeader(LogFixture.batch(1, 600, 10 + i), 2, 0);
     }
     disk.crashProcess();
-    disk.overwrite(FOLDER + "/recovery-checkpoint-" + damaged, 0, new byte[50]);
+    disk.overwrite(DIRECTORY + "/recovery-checkpoint-" + damaged, 0, new byte[50]);
 
-    log = PartitionLog.open(disk, FOLDER, SMALL);
+    log = PartitionLog.open(disk, DIRECTORY, SMALL);
 
     assertThat(log.endOffset()).isEqualTo(4);
     assertThat(log.history().epochAt(1)).isEqualTo(2);
-    assertThat(log.lacks()).isEmpty();
+    assertThat(log.incompleteReason()).isEmpty();
   }
 
   @Test
-  void damageBeforeTheRecoveryPointEndsTheLogWhereTheStartReadsIt() {
-    PartitionLog log = PartitionLog.open(disk, FOLDER, SMALL);
+  void damageBelowRecoveryPointFoundAtStartupEndsLog() {
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, SMALL);
     for (int i = 0; i < 60; i++) {
       log.appendAsLeader(LogFixture.batch(1, 5, 0, i), 1, 0);
     }
     LogFixture.flush(log);
     log.close();
     List<String> segments =
-        disk.list(FOLDER).stream().filter(name -> name.endsWith(".log")).toList();
-    disk.list(FOLDER).stream()
+        disk.list(DIRECTORY).stream().filter(name -> name.endsWith(".log")).toList();
+    disk.list(DIRECTORY).stream()
         .filter(name -> name.endsWith(".snapshot"))
-        .forEach(name -> disk.delete(FOLDER + "/" + name));
-    disk.overwrite(FOLDER + "/" + segments.get(2), 0, new byte[] {9, 9, 9, 9, 9, 9, 9, 9, 9, 9});
+        .forEach(name -> disk.delete(DIRECTORY + "/" + name));
+    disk.overwrite(DIRECTORY + "/" + segments.get(2), 0, new byte[] {9, 9, 9, 9, 9, 9, 9, 9, 9, 9});
 
-    log = PartitionLog.open(disk, FOLDER, SMALL);
+    log = PartitionLog.open(disk, DIRECTORY, SMALL);
 
     assertThat(segments).hasSizeGreaterThan(4);
     assertThat(log.endOffset()).isEqualTo(Long.parseLong(segments.get(2).replace(".log", "")));
-    assertThat(log.lacks()).get().asString().contains(segments.get(2) + " is corrupt at byte 0");
-    assertThat(disk.list(FOLDER)).contains(segments.get(3) + ".damaged");
+    assertThat(log.incompleteReason())
+        .get()
+        .asString()
+        .contains(segments.get(2) + " is corrupt at byte 0");
+    assertThat(disk.list(DIRECTORY)).contains(segments.get(3) + ".damaged");
   }
 
-  /** What a producer has written lies before the log's start, so only snapshots tell of it. */
+  /** The producer's batches are below the log start offset, so only snapshots contain its state. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aDamagedSnapshotDoesNotLetAProducerRepeatWhatWasDropped(boolean reset) {
-    PartitionLog log = PartitionLog.open(disk, FOLDER, SMALL);
+  void damagedSnapshotStillDetectsDuplicatesOfDeletedBatches(boolean reset) {
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, SMALL);
     for (int sequence = 0; sequence < 3; sequence++) {
       log.appendAsLeader(LogFixture.batch(1, 7, 0, sequence), 1, 0);
     }
@@ -405,12 +420,12 @@ class DamagedLogTest {
     }
     log.close();
 
-    for (String name : disk.list(FOLDER)) {
+    for (String name : disk.list(DIRECTORY)) {
       if (name.contains(".snapshot")) {
         DiskCopy whole = disk.copy();
-        disk.open(FOLDER + "/" + name).resize(1);
+        disk.open(DIRECTORY + "/" + name).resize(1);
         assertThat(
-                PartitionLog.open(disk, FOLDER, SMALL)
+                PartitionLog.open(disk, DIRECTORY, SMALL)
                     .producers()
                     .check(LogFixture.batch(1, 7, 0, 2)))
             .as(name)
@@ -422,24 +437,24 @@ class DamagedLogTest {
   }
 
   @Test
-  void incompleteMarkSurvivesPowerCut() {
-    PartitionLog.open(disk, FOLDER, SMALL).markIncomplete("too short");
+  void incompleteMarkSurvivesPowerLoss() {
+    PartitionLog.open(disk, DIRECTORY, SMALL).markIncomplete("too short");
     disk.crash();
 
-    assertThat(PartitionLog.open(disk, FOLDER, SMALL).lacks()).contains("too short");
+    assertThat(PartitionLog.open(disk, DIRECTORY, SMALL).incompleteReason()).contains("too short");
   }
 
-  /** One file is damaged in one way, after a stop of any kind. */
+  /** Damages one file in one way after a clean or unclean shutdown. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void whateverIsDamagedALogOpensWithAPrefixAndSaysWhatItLacks(long seed) {
+  void logWithAnyDamagedFileOpensWithPrefixAndReportsLoss(long seed) {
     var rng = new SimRng(seed);
     var random = new SimDisk(rng.split());
     LogSettings settings =
         LogSettings.DEFAULT
             .withSegmentBytes(2_000 + rng.below(5_000))
             .withCheckpointBytes(500 + rng.below(5_000));
-    PartitionLog log = PartitionLog.open(random, FOLDER, settings);
+    PartitionLog log = PartitionLog.open(random, DIRECTORY, settings);
     List<byte[]> batches = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
       AppendInfo info = log.appendAsLeader(LogFixture.batch(1, rng.below(900), 1 + i), 1, 0);
@@ -453,14 +468,19 @@ class DamagedLogTest {
       log.close();
     }
     random.crashProcess();
-    String file = rng.pick(random.list(FOLDER));
-    damage(random, FOLDER + "/" + file, rng);
+    String file = rng.pick(random.list(DIRECTORY));
+    damage(random, DIRECTORY + "/" + file, rng);
 
-    log = PartitionLog.open(random, FOLDER, settings, 30, -1);
+    log = PartitionLog.open(random, DIRECTORY, settings, 30, -1);
 
     var evidence =
         new Evidence(
-            new ReplicaState(1, 1), 30, false, log.lacks(), Unflushed.NONE, log.endOffset());
+            new ReplicaState(1, 1),
+            30,
+            false,
+            log.incompleteReason(),
+            Unflushed.NONE,
+            log.endOffset());
     assertThat(log.endOffset() == 30 || Completeness.loss(evidence).isPresent())
         .as("damaged: " + file)
         .isTrue();

@@ -8,7 +8,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.params.provider.Arguments;
 
 /**
- * Batches that a leader accepts, and whose records cannot be unpacked, or not in bounded memory.
+ * Batches that a leader accepts but whose records cannot be decompressed, at least not in bounded
+ * memory.
  */
 public final class HostileBatches {
   /** The largest timestamp in the header of each batch. */
@@ -25,23 +26,26 @@ public final class HostileBatches {
         Arguments.of("uncompressed records marked snappy", marked(2, new byte[50])),
         Arguments.of("uncompressed records marked lz4", marked(3, new byte[50])),
         Arguments.of("uncompressed records marked zstd", marked(4, new byte[50])),
-        Arguments.of("a snappy chunk of a negative size", marked(2, snappyStream(-5))),
+        Arguments.of("a snappy chunk with a negative size", marked(2, snappyStream(-5))),
         Arguments.of("a snappy chunk of 1 GiB", marked(2, snappyStream(1 << 30))),
         Arguments.of("a snappy chunk of 500 MB", marked(2, snappyStream(500_000_000))),
-        Arguments.of("a snappy chunk that says it unpacks to 2 GiB", marked(2, snappyChunk())),
-        Arguments.of("a snappy block that says it unpacks to 2 GiB", marked(2, snappyBlock())),
-        Arguments.of("a record of 200 MB", packed(new byte[200_000_000])),
+        Arguments.of(
+            "a snappy chunk that declares an uncompressed size of 2 GiB", marked(2, snappyChunk())),
+        Arguments.of(
+            "a snappy block that declares an uncompressed size of 2 GiB", marked(2, snappyBlock())),
+        Arguments.of("a record of 200 MB", compressed(new byte[200_000_000])),
         Arguments.of(
             "many records of 10 MB each",
-            packed(Stream.generate(() -> new byte[10_000_000]).limit(30).toArray(byte[][]::new))));
+            compressed(
+                Stream.generate(() -> new byte[10_000_000]).limit(30).toArray(byte[][]::new))));
   }
 
-  /** A batch of one record that says it is compressed, and is not. */
+  /** Returns a batch of one record that is marked as compressed but is not. */
   public static ByteBuffer notGzip() {
     return marked(1, new byte[50]);
   }
 
-  /** A batch of one record whose content is {@code content}, marked as compressed. */
+  /** Returns a batch of one record with the given content, marked as compressed. */
   private static ByteBuffer marked(int codec, byte[] content) {
     ByteBuffer batch = LogFixture.batch(1, 1, NEWEST_MS);
     ByteBuffer marked = ByteBuffer.allocate(BatchFormat.HEADER_BYTES + content.length);
@@ -71,12 +75,12 @@ public final class HostileBatches {
         .array();
   }
 
-  /** A block begins with its unpacked size, as an unsigned varint. */
+  /** Returns a block that starts with its uncompressed size as an unsigned varint. */
   private static byte[] snappyBlock() {
     return ByteBuffer.allocate(20).put(new byte[] {-1, -1, -1, -1, 7}).array();
   }
 
-  private static ByteBuffer packed(byte[]... values) {
+  private static ByteBuffer compressed(byte[]... values) {
     var records = new SimpleRecord[values.length];
     for (int i = 0; i < values.length; i++) {
       records[i] = new SimpleRecord(NEWEST_MS, new byte[] {(byte) i}, values[i]);

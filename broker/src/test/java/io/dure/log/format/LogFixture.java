@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Batches for tests. */
+/** Builds record batches for tests. */
 public final class LogFixture {
   private LogFixture() {}
 
@@ -21,7 +21,7 @@ public final class LogFixture {
     return builder.build();
   }
 
-  /** A batch of an idempotent producer. */
+  /** Returns a batch of an idempotent producer. */
   public static ByteBuffer batch(
       int records, long producerId, int producerEpoch, int baseSequence) {
     ByteBuffer batch = batch(records, 10, 1_000);
@@ -32,7 +32,7 @@ public final class LogFixture {
     return batch;
   }
 
-  /** Makes the batch one of a transaction. */
+  /** Marks the batch as transactional. */
   public static void transactional(
       ByteBuffer batch, long producerId, int producerEpoch, int baseSequence) {
     batch.putShort(21, (short) (batch.getShort(21) | BatchFormat.TRANSACTIONAL));

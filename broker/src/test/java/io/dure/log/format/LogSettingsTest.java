@@ -16,16 +16,16 @@ import java.util.TreeSet;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 
-/** Each setting that a topic has for its logs changes what a log does. */
+/** Tests that each log setting of a topic changes the behavior of the log. */
 class LogSettingsTest {
-  private static final String FOLDER = "tuned-0";
+  private static final String DIRECTORY = "tuned-0";
   private static final int EPOCH = 1;
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private int opened;
 
   private PartitionLog log(LogSettings settings) {
-    return PartitionLog.open(disk, FOLDER + opened++, settings);
+    return PartitionLog.open(disk, DIRECTORY + opened++, settings);
   }
 
   private static Retention keeping(long ms, long bytes) {
@@ -38,8 +38,8 @@ class LogSettingsTest {
   }
 
   /**
-   * Segments of one record each, with timestamps a second apart, all flushed; the last one is
-   * active.
+   * Returns a flushed log with one record per segment and timestamps one second apart. The last
+   * segment is active.
    */
   private PartitionLog ofSegments(LogSettings settings, int count) {
     PartitionLog log = log(settings.withSegmentBytes(300));
@@ -50,28 +50,28 @@ class LogSettingsTest {
     return log;
   }
 
-  /** The same, with one key and with compaction. */
+  /** Returns a log as {@link #ofSegments} does, with a single key and compaction enabled. */
   private PartitionLog ofOneKey(CompactionSettings compactionSettings, int count) {
-    return ofSegments(LogSettings.DEFAULT.withCleaning(compactionSettings), count);
+    return ofSegments(LogSettings.DEFAULT.withCompaction(compactionSettings), count);
   }
 
-  private static long files(SimDisk disk, String folder) {
-    return disk.list(folder).stream().filter(name -> name.endsWith(".log")).count();
+  private static long files(SimDisk disk, String directory) {
+    return disk.list(directory).stream().filter(name -> name.endsWith(".log")).count();
   }
 
   // ---- segments
 
   @Test
-  void segmentBytesCloseASegment() {
+  void segmentRollsAtSegmentBytes() {
     PartitionLog log = log(LogSettings.DEFAULT.withSegmentBytes(1_000));
     log.appendAsLeader(LogFixture.batch(1, 600, 0), EPOCH, 0);
     log.appendAsLeader(LogFixture.batch(1, 600, 0), EPOCH, 0);
 
-    assertThat(files(disk, FOLDER + 0)).isEqualTo(2);
+    assertThat(files(disk, DIRECTORY + 0)).isEqualTo(2);
   }
 
   @Test
-  void segmentMsCloseASegment() {
+  void segmentRollsAfterSegmentMs() {
     PartitionLog log = log(LogSettings.DEFAULT.withSegmentMs(60_000));
     log.appendAsLeader(LogFixture.batch(1, 10, 1_000), EPOCH, 0);
 
@@ -80,7 +80,7 @@ class LogSettingsTest {
   }
 
   @Test
-  void segmentJitterSpreadsTheTimesOfClosing() {
+  void segmentJitterSpreadsRollTimes() {
     var ages = new TreeSet<Long>();
     for (int i = 0; i < 20; i++) {
       PartitionLog log = log(LogSettings.DEFAULT.withSegmentMs(60_000).withSegmentJitterMs(30_000));
@@ -98,7 +98,7 @@ class LogSettingsTest {
   }
 
   @Test
-  void indexIntervalDecidesHowManyEntriesThereAre() {
+  void indexIntervalControlsNumberOfEntries() {
     long many = indexBytes(LogSettings.DEFAULT.withIndexIntervalBytes(100));
     long few = indexBytes(LogSettings.DEFAULT.withIndexIntervalBytes(4_000));
 
@@ -111,89 +111,89 @@ class LogSettingsTest {
       log.appendAsLeader(LogFixture.batch(1, 200, i), EPOCH, 0);
     }
     log.close();
-    return disk.open(FOLDER + (opened - 1) + "/00000000000000000000.index").size();
+    return disk.open(DIRECTORY + (opened - 1) + "/00000000000000000000.index").size();
   }
 
   @Test
-  void aFullIndexClosesASegment() {
+  void segmentRollsWhenIndexIsFull() {
     PartitionLog log = log(LogSettings.DEFAULT.withIndexIntervalBytes(100).withIndexBytes(80));
     for (int i = 0; i < 20; i++) {
       log.appendAsLeader(LogFixture.batch(1, 200, i), EPOCH, 0);
     }
 
-    assertThat(files(disk, FOLDER + 0)).isGreaterThan(1);
+    assertThat(files(disk, DIRECTORY + 0)).isGreaterThan(1);
   }
 
   @Test
-  void preallocatedSegmentsHaveTheirFullSizeAtOnce() {
+  void preallocatedSegmentIsCreatedAtFullSize() {
     PartitionLog log = log(LogSettings.DEFAULT.withSegmentBytes(100_000).withPreallocate(true));
     log.appendAsLeader(LogFixture.batch(1, 60_000, 0), EPOCH, 0);
     log.appendAsLeader(LogFixture.batch(1, 60_000, 0), EPOCH, 0);
 
-    assertThat(disk.open(FOLDER + 0 + "/00000000000000000001.log").size()).isEqualTo(100_000);
+    assertThat(disk.open(DIRECTORY + 0 + "/00000000000000000001.log").size()).isEqualTo(100_000);
   }
 
   // ---- retention
 
   @Test
-  void retentionMsDropsWhatIsOld() {
+  void retentionMsDeletesOldSegments() {
     PartitionLog log =
         ofSegments(LogSettings.DEFAULT.withRetention(keeping(10_000, -1)), 5); // 0 to 4 s
 
-    assertThat(log.keptFrom(5, 10_000)).isZero();
-    assertThat(log.keptFrom(5, 12_500)).isEqualTo(3);
-    assertThat(log.keptFrom(5, 1_000_000)).isEqualTo(5);
-    assertThat(log.keptFrom(2, 1_000_000)).isLessThanOrEqualTo(2);
+    assertThat(log.retentionStartOffset(5, 10_000)).isZero();
+    assertThat(log.retentionStartOffset(5, 12_500)).isEqualTo(3);
+    assertThat(log.retentionStartOffset(5, 1_000_000)).isEqualTo(5);
+    assertThat(log.retentionStartOffset(2, 1_000_000)).isLessThanOrEqualTo(2);
   }
 
   @Test
-  void whatCompactionHasEmptiedIsAsOldAsWhatFollows() {
+  void emptiedSegmentExpiresWithFollowingSegment() {
     PartitionLog log = ofOneKey(compacting(0, 0, Long.MAX_VALUE, 0), 5);
-    compact(log, 5, 10_000); // leaves records 3 and 4, of 3 and 4 s
+    compact(log, 5, 10_000); // leaves records 3 and 4, with timestamps of 3 and 4 s
     log.settings(log.settings().withRetention(keeping(10_000, -1)));
 
-    assertThat(log.keptFrom(5, 13_000)).isZero();
-    assertThat(log.keptFrom(5, 13_500)).isEqualTo(4);
+    assertThat(log.retentionStartOffset(5, 13_000)).isZero();
+    assertThat(log.retentionStartOffset(5, 13_500)).isEqualTo(4);
   }
 
   @Test
-  void retentionBytesDropWhatIsTooMuch() {
+  void retentionBytesDeletesExcessSegments() {
     long each = ofSegments(LogSettings.DEFAULT, 1).sizeBytes();
     PartitionLog log = ofSegments(LogSettings.DEFAULT.withRetention(keeping(-1, 2 * each)), 5);
 
-    assertThat(log.keptFrom(5, 0)).isEqualTo(3);
+    assertThat(log.retentionStartOffset(5, 0)).isEqualTo(3);
   }
 
   @Test
-  void withoutDeleteInTheCleanupPolicyNothingIsDropped() {
+  void nothingExpiresWithoutDeletePolicy() {
     PartitionLog log = ofSegments(LogSettings.DEFAULT.withRetention(Retention.FOREVER), 5);
 
-    assertThat(log.keptFrom(5, Long.MAX_VALUE / 2)).isZero();
+    assertThat(log.retentionStartOffset(5, Long.MAX_VALUE / 2)).isZero();
   }
 
   // ---- compaction
 
   @Test
-  void compactInTheCleanupPolicyKeepsTheLastOfAKey() {
+  void compactPolicyRetainsLastValueOfKey() {
     PartitionLog log = ofOneKey(compacting(0, 0, Long.MAX_VALUE, 0), 5);
 
     compact(log, 5, 10_000);
 
-    assertThat(offsets(log)).containsExactly(3L, 4L); // 3 is the last of what may be compacted
-    assertThat(ofOneKey(CompactionSettings.OFF, 5).worthCompacting(5, 10_000)).isZero();
+    assertThat(offsets(log)).containsExactly(3L, 4L); // 3 is the last offset that can be compacted
+    assertThat(ofOneKey(CompactionSettings.OFF, 5).compactionPriority(5, 10_000)).isZero();
   }
 
   @Test
-  void theDirtyRatioSaysWhenCompactionIsWorthIt() {
+  void dirtyRatioControlsWhenCompactionRuns() {
     PartitionLog log = halfDirty();
 
-    log.settings(log.settings().withCleaning(compacting(0.3, 0, Long.MAX_VALUE, 0)));
-    assertThat(log.worthCompacting(6, 100_000)).isPositive();
-    log.settings(log.settings().withCleaning(compacting(0.9, 0, Long.MAX_VALUE, 0)));
-    assertThat(log.worthCompacting(6, 100_000)).isZero();
+    log.settings(log.settings().withCompaction(compacting(0.3, 0, Long.MAX_VALUE, 0)));
+    assertThat(log.compactionPriority(6, 100_000)).isPositive();
+    log.settings(log.settings().withCompaction(compacting(0.9, 0, Long.MAX_VALUE, 0)));
+    assertThat(log.compactionPriority(6, 100_000)).isZero();
   }
 
-  /** A log with one segment that was compacted, one that may be, and an active one. */
+  /** Returns a log with one compacted segment, one compactable segment and an active segment. */
   private PartitionLog halfDirty() {
     PartitionLog log = ofOneKey(compacting(0, 0, Long.MAX_VALUE, 0), 5);
     compact(log, 5, 10_000);
@@ -203,51 +203,54 @@ class LogSettingsTest {
   }
 
   @Test
-  void theLeastLagProtectsWhatIsYoung() {
+  void minCompactionLagProtectsRecentRecords() {
     PartitionLog log = ofOneKey(compacting(0, 60_000, Long.MAX_VALUE, 0), 5);
 
-    assertThat(log.worthCompacting(5, 10_000)).isZero();
-    assertThat(log.worthCompacting(5, 100_000)).isPositive();
+    assertThat(log.compactionPriority(5, 10_000)).isZero();
+    assertThat(log.compactionPriority(5, 100_000)).isPositive();
   }
 
   @Test
-  void theGreatestLagOverrulesTheRatio() {
+  void maxCompactionLagOverridesDirtyRatio() {
     PartitionLog log = halfDirty();
 
-    log.settings(log.settings().withCleaning(compacting(0.9, 0, 60_000, 0)));
+    log.settings(log.settings().withCompaction(compacting(0.9, 0, 60_000, 0)));
 
-    assertThat(log.worthCompacting(6, 20_000)).isZero();
-    assertThat(log.worthCompacting(6, 100_000)).isPositive();
+    assertThat(log.compactionPriority(6, 20_000)).isZero();
+    assertThat(log.compactionPriority(6, 100_000)).isPositive();
   }
 
   @Test
-  void theGreatestLagIsThatOfTheOldestRecord() {
-    PartitionLog log = log(LogSettings.DEFAULT.withCleaning(compacting(1, 0, 60_000, 0)));
+  void maxCompactionLagIsMeasuredFromOldestRecord() {
+    PartitionLog log = log(LogSettings.DEFAULT.withCompaction(compacting(1, 0, 60_000, 0)));
     for (int i = 0; i < 6; i++) {
       log.appendAsLeader(LogFixture.batch(1, 200, 1_000L + 10_000 * i), EPOCH, 0);
     }
     assertThat(log.rollIfOld(61_000)).isTrue();
-    log.settings(log.settings().withCleaning(compacting(1, 0, 80_000, 0)));
+    log.settings(log.settings().withCompaction(compacting(1, 0, 80_000, 0)));
     log.appendAsLeader(LogFixture.batch(1, 200, 61_000), EPOCH, 0);
     LogFixture.flush(log);
 
-    assertThat(log.worthCompacting(7, 80_999)).isLessThanOrEqualTo(1);
-    assertThat(log.worthCompacting(7, 81_000)).isGreaterThan(1);
+    assertThat(log.compactionPriority(7, 80_999)).isLessThanOrEqualTo(1);
+    assertThat(log.compactionPriority(7, 81_000)).isGreaterThan(1);
   }
 
   @Test
-  void tombstonesOutliveTheFirstCleaning() {
+  void tombstonesAreRetainedForDeleteRetention() {
     assertThat(offsetsWithTombstone(1_000_000)).contains(1L);
     assertThat(offsetsWithTombstone(0)).doesNotContain(1L);
   }
 
-  /** A value, its tombstone and others, compacted twice a minute apart. */
+  /**
+   * Writes a value, its tombstone and other records, compacts twice one minute apart, and returns
+   * the remaining offsets.
+   */
   private List<Long> offsetsWithTombstone(long tombstoneMs) {
     PartitionLog log =
         log(
             LogSettings.DEFAULT
                 .withSegmentBytes(300)
-                .withCleaning(compacting(0, 0, Long.MAX_VALUE, tombstoneMs)));
+                .withCompaction(compacting(0, 0, Long.MAX_VALUE, tombstoneMs)));
     byte[] key = "gone".getBytes(StandardCharsets.UTF_8);
     log.appendAsLeader(
         new BatchBuilder().add(key, Optional.of(new byte[200]), 0).build(), EPOCH, 0);
@@ -276,7 +279,7 @@ class LogSettingsTest {
     log.compacted(running);
   }
 
-  /** The offsets of the records that the log has. */
+  /** Returns the offsets of the records in the log. */
   private static List<Long> offsets(PartitionLog log) {
     var offsets = new TreeSet<Long>();
     long next = log.startOffset();

@@ -27,10 +27,10 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** Appends, reads, cuts and recovery of one log. */
+/** Tests appends, reads, truncation and recovery of a single log. */
 class PartitionLogTest {
-  private static final String FOLDER = "orders-0";
-  private static final String FIRST = FOLDER + "/00000000000000000000.log";
+  private static final String DIRECTORY = "orders-0";
+  private static final String FIRST = DIRECTORY + "/00000000000000000000.log";
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private PartitionLog log = open(LogSettings.DEFAULT);
@@ -56,7 +56,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void followerHoldsTheSameBytes() {
+  void followerStoresIdenticalBytes() {
     var follower = PartitionLog.open(disk, "orders-1", LogSettings.DEFAULT);
     for (int i = 0; i < 20; i++) {
       log.appendAsLeader(LogFixture.batch(1 + i % 3, 50, i), i / 7, 0);
@@ -71,9 +71,9 @@ class PartitionLogTest {
         .isEqualTo(LogFixture.bytes(log.read(0, 1 << 20, log.endOffset())));
   }
 
-  /** As earlier releases did where the system's language has digits of its own. */
+  /** Earlier releases wrote such file names in locales that have their own digits. */
   @Test
-  void aLogWhoseFilesAreNumberedInOtherDigitsIsReadOnAndWrittenOn() {
+  void filesNamedWithNonAsciiDigitsAreRenamedAndRead() {
     LogSettings settings = LogSettings.DEFAULT.withSegmentBytes(1_000);
     log = PartitionLog.open(disk, "old-0", settings);
     for (int i = 0; i < 20; i++) {
@@ -98,7 +98,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void spanReadFromDiskEqualsTheOneInMemory() {
+  void spanReadFromDiskEqualsSpanInMemory() {
     log = open(LogSettings.DEFAULT.withTailBytes(0));
     AppendInfo info = log.appendAsLeader(LogFixture.batch(3, 10, 1_000), 4, 0);
 
@@ -109,7 +109,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void firstBatchComesWholeAndNothingPastTheEndAskedFor() {
+  void readReturnsWholeFirstBatchAndStopsAtRequestedEnd() {
     int size = LogFixture.batch(3, 100, 0).limit();
     for (int i = 0; i < 10; i++) {
       log.appendAsLeader(LogFixture.batch(3, 100, i), 1, 0);
@@ -124,7 +124,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void recordsAreFoundByTimeThroughCompressionAndSegments() {
+  void timestampLookupWorksAcrossCompressedBatchesAndSegments() {
     log = open(LogSettings.DEFAULT.withSegmentBytes(4_000).withIndexIntervalBytes(500));
     for (int i = 0; i < 100; i++) {
       ByteBuffer batch =
@@ -157,20 +157,20 @@ class PartitionLogTest {
     log.appendAsLeader(LogFixture.batch(1, 600, 0), 1, 0);
     log.appendAsLeader(LogFixture.batch(1, 10, 61_000), 1, 0);
 
-    assertThat(disk.list(FOLDER))
+    assertThat(disk.list(DIRECTORY))
         .contains(
             "00000000000000000000.log", "00000000000000000001.log", "00000000000000000002.log");
   }
 
   @Test
-  void restartReadsOnlyWhatCameAfterTheRecoveryPoint() {
+  void recoveryReadsOnlyAfterRecoveryPoint() {
     for (int i = 0; i < 50; i++) {
       log.appendAsLeader(LogFixture.batch(1, 1_000, i), 1, 0);
     }
     log.close();
     disk.flipBit(FIRST, 5_000, 3);
 
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
 
     assertThat(log.endOffset()).isEqualTo(50);
     assertThat(log.bytesSinceCheckpoint()).isZero();
@@ -178,13 +178,13 @@ class PartitionLogTest {
   }
 
   @Test
-  void corruptionOfWhatWasFlushedIsReportedWhenRead() {
+  void corruptionOfFlushedRecordsIsReportedOnRead() {
     for (int i = 0; i < 50; i++) {
       log.appendAsLeader(LogFixture.batch(1, 1_000, i), 1, 0);
     }
     log.close();
     disk.flipBit(FIRST, 5_000, 3);
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
 
     assertThatThrownBy(() -> log.readSpan(0, 1 << 20, 50))
         .isInstanceOf(DiskException.class)
@@ -194,7 +194,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void lostOrWrongIndexFilesAreMadeAnew() {
+  void missingOrCorruptIndexFilesAreRebuilt() {
     LogSettings settings =
         LogSettings.DEFAULT.withSegmentBytes(20_000).withIndexIntervalBytes(500).withTailBytes(0);
     log = open(settings);
@@ -204,9 +204,9 @@ class PartitionLogTest {
     log.close();
     disk.delete(FIRST.replace(".log", ".timeindex"));
     disk.flipBit(FIRST.replace(".log", ".index"), 15, 2);
-    disk.delete(FOLDER + "/00000000000000000053.index");
+    disk.delete(DIRECTORY + "/00000000000000000053.index");
 
-    log = PartitionLog.open(disk, FOLDER, settings);
+    log = PartitionLog.open(disk, DIRECTORY, settings);
 
     for (int i = 0; i < 100; i++) {
       assertThat(log.read(i, 1, 100).from()).isEqualTo(i);
@@ -215,7 +215,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void restingLogHasNoZeroTailAndGoesOn() {
+  void idleLogIsTrimmedAndAcceptsAppends() {
     log.appendAsLeader(LogFixture.batch(1, 100, 0), 1, 0);
     assertThat((long) disk.contents(FIRST).length).isGreaterThan(log.sizeBytes());
     LogFixture.flush(log);
@@ -226,27 +226,27 @@ class PartitionLogTest {
     log.appendAsLeader(LogFixture.batch(1, 100, 0), 1, 0);
     assertThat(log.read(1, 1, 2).sizeBytes()).isPositive();
     disk.crashProcess();
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
     assertThat(log.endOffset()).isEqualTo(2);
     assertThat((long) disk.contents(FIRST).length).isEqualTo(log.sizeBytes());
   }
 
   @Test
-  void aLogGrowsByWholeChunksThatBeginSmall() {
+  void logGrowsInChunksOfIncreasingSize() {
     log.appendAsLeader(LogFixture.batch(1, 100, 0), 1, 0);
-    assertThat(disk.contents(FIRST)).hasSize(LogSettings.LEAST_CHUNK_BYTES);
+    assertThat(disk.contents(FIRST)).hasSize(LogSettings.MIN_CHUNK_BYTES);
 
     for (int i = 1; i <= 40; i++) {
       log.appendAsLeader(LogFixture.batch(1, i % 7 == 0 ? 200_000 : 15_000, 0), 1, 0);
     }
 
-    long chunks = Math.ceilDiv(log.sizeBytes(), LogSettings.LARGEST_CHUNK_BYTES);
-    assertThat(disk.contents(FIRST).length).isEqualTo(chunks * LogSettings.LARGEST_CHUNK_BYTES);
+    long chunks = Math.ceilDiv(log.sizeBytes(), LogSettings.MAX_CHUNK_BYTES);
+    assertThat(disk.contents(FIRST).length).isEqualTo(chunks * LogSettings.MAX_CHUNK_BYTES);
     assertThat(log.readSpan(0, Integer.MAX_VALUE, 41).end()).isEqualTo(41);
   }
 
   @Test
-  void sliceStaysReadableAfterItsSegmentIsGone() {
+  void sliceStaysReadableAfterSegmentIsDeleted() {
     AppendInfo info = log.appendAsLeader(LogFixture.batch(3, 100, 0), 1, 0);
     LogSlice slice = log.read(0, 1, 3);
 
@@ -258,19 +258,19 @@ class PartitionLogTest {
   }
 
   @Test
-  void aLogThatStartsAnewKnowsWhoHasWrittenWhatWasDropped() {
+  void resetLogKeepsProducerStateOfDeletedRecords() {
     for (int sequence = 0; sequence < 8; sequence++) {
       log.appendAsLeader(LogFixture.batch(1, 7, 0, sequence), 1, 0);
     }
     LogFixture.flush(log);
     log.moveStart(6);
     SimDisk otherDisk = new SimDisk(new SimRng(2));
-    PartitionLog other = PartitionLog.open(otherDisk, FOLDER, LogSettings.DEFAULT);
+    PartitionLog other = PartitionLog.open(otherDisk, DIRECTORY, LogSettings.DEFAULT);
     other.appendAsLeader(LogFixture.batch(1, 9, 0, 0), 1, 0);
 
     other.resetTo(6, log.producersAtStart());
 
-    for (int life = 0; life < 3; life++) {
+    for (int restart = 0; restart < 3; restart++) {
       assertThat(other.endOffset()).isEqualTo(6);
       assertThat(other.producers().check(LogFixture.batch(1, 7, 0, 5)))
           .isInstanceOfSatisfying(
@@ -279,25 +279,26 @@ class PartitionLogTest {
       assertThat(other.producers().check(LogFixture.batch(1, 7, 0, 6)))
           .isInstanceOf(ProducerVerdict.Accepted.class);
       assertThat(other.producers().check(LogFixture.batch(1, 9, 0, 5)))
-          .as("forgotten with the log it wrote to")
+          .as("the producer state was discarded with the old log")
           .isInstanceOf(ProducerVerdict.Accepted.class);
       otherDisk.crash();
-      other = PartitionLog.open(otherDisk, FOLDER, LogSettings.DEFAULT);
+      other = PartitionLog.open(otherDisk, DIRECTORY, LogSettings.DEFAULT);
     }
     other.append(log.readSpan(6, 1_000, 8));
     assertThat(other.producers().encode()).isEqualTo(log.producers().encode());
   }
 
   @Test
-  void aDamagedBatchBeforeTheStartDoesNotKeepANewReplicaFromBeginning() {
+  void damagedBatchBelowLogStartDoesNotBlockNewReplica() {
     for (int sequence = 0; sequence < 8; sequence++) {
       log.appendAsLeader(LogFixture.batch(1, 7, 0, sequence), 1, 0);
       log.appendAsLeader(LogFixture.batch(1, 9, 0, sequence), 1, 0);
     }
     LogFixture.flush(log);
     log.moveStart(15);
-    disk.flipBit(FOLDER + "/00000000000000000000.log", 70, 2);
-    PartitionLog other = PartitionLog.open(new SimDisk(new SimRng(2)), FOLDER, LogSettings.DEFAULT);
+    disk.flipBit(DIRECTORY + "/00000000000000000000.log", 70, 2);
+    PartitionLog other =
+        PartitionLog.open(new SimDisk(new SimRng(2)), DIRECTORY, LogSettings.DEFAULT);
 
     other.resetTo(15, log.producersAtStart());
 
@@ -309,7 +310,7 @@ class PartitionLogTest {
 
   /** A follower learns that records are committed, and deleted, before it has flushed them. */
   @Test
-  void whatIsFlushedBehindDeletedSegmentsSurvivesAPowerCut() {
+  void recordsFlushedAfterDeletedSegmentsSurvivePowerLoss() {
     LogSettings small = LogSettings.DEFAULT.withSegmentBytes(1_000);
     PartitionLog segmented = PartitionLog.open(disk, "small-0", small);
     segmented.appendAsLeader(LogFixture.batch(1, 600, 0), 1, 0);
@@ -328,7 +329,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void flushOfAnOlderGenerationTellsNothing() {
+  void flushOfOlderGenerationIsIgnored() {
     log.appendAsLeader(LogFixture.batch(3, 100, 0), 1, 0);
     log.appendAsLeader(LogFixture.batch(3, 100, 0), 1, 0);
     FlushTicket ticket = log.beginFlush();
@@ -342,21 +343,21 @@ class PartitionLogTest {
   }
 
   @Test
-  void cutWithinABatchIsRefused() {
+  void truncationInsideBatchIsRejected() {
     log.appendAsLeader(LogFixture.batch(3, 100, 0), 1, 0);
 
     assertThatThrownBy(() -> log.truncateTo(2)).isInstanceOf(CheckFailed.class);
   }
 
   @Test
-  void appendElsewhereThanAtTheEndIsRefused() {
+  void appendNotAtLogEndIsRejected() {
     AppendInfo info = log.appendAsLeader(LogFixture.batch(3, 100, 0), 1, 0);
 
     assertThatThrownBy(() -> log.append(info.records())).isInstanceOf(CheckFailed.class);
   }
 
   @Test
-  void appendTimeReplacesTheProducersTime() {
+  void logAppendTimeReplacesProducerTimestamp() {
     log = open(LogSettings.DEFAULT.withAppendTime(true));
 
     AppendInfo info = log.appendAsLeader(LogFixture.batch(2, 100, 7), 1, 9_999);
@@ -373,7 +374,7 @@ class PartitionLogTest {
     log.appendAsLeader(LogFixture.batch(2, 7, 0, 0), 1, 0);
     log.appendAsLeader(LogFixture.batch(2, 7, 0, 2), 1, 0);
     log.close();
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
     assertThat(log.producers().check(LogFixture.batch(2, 7, 0, 0)))
         .isEqualTo(new ProducerVerdict.Duplicate(0, 2, 1_001));
 
@@ -386,19 +387,19 @@ class PartitionLogTest {
   }
 
   @Test
-  void aProducerThatWasSilentForLongEnoughIsForgotten() {
+  void idleProducerExpires() {
     log = open(LogSettings.DEFAULT.withProducerExpiryMs(5_000));
     log.appendAsLeader(LogFixture.batch(2, 7, 0, 0), 1, 1_001);
 
     log.appendAsLeader(LogFixture.batch(1, 8, 0, 0), 1, 700_000);
 
     assertThat(log.producers().check(LogFixture.batch(2, 7, 0, 0)))
-        .as("no repetition of anything that is remembered")
+        .as("the expired producer's batch is not a duplicate")
         .isInstanceOf(ProducerVerdict.Accepted.class);
   }
 
   @Test
-  void whoAsksIsToldOfNoProducerThatWasSilentForLongEnough() {
+  void expiredProducersAreNotDescribed() {
     log.appendAsLeader(LogFixture.batch(2, 7, 0, 0), 1, 1_001);
     assertThat(log.producerStates(6_002)).hasSize(1);
 
@@ -409,7 +410,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void recordsOfOurOwnBatchesComeBack() {
+  void batchBuilderRecordsRoundTrip() {
     var builder = new BatchBuilder();
     byte[] large = new byte[100_000];
     Arrays.fill(large, (byte) 7);
@@ -434,6 +435,6 @@ class PartitionLogTest {
   }
 
   private PartitionLog open(LogSettings settings) {
-    return PartitionLog.open(disk, FOLDER, settings);
+    return PartitionLog.open(disk, DIRECTORY, settings);
   }
 }

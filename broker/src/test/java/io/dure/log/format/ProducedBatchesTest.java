@@ -10,10 +10,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** Batches that producers must not send are refused, with the kind of the flaw. */
+/** Tests that invalid producer batches are rejected with the correct kind of error. */
 class ProducedBatchesTest {
   @Test
-  void whatKafkasOwnProducerWritesPasses() {
+  void batchesFromKafkaProducerAreAccepted() {
     for (Compression codec :
         new Compression[] {
           Compression.NONE,
@@ -34,7 +34,7 @@ class ProducedBatchesTest {
   }
 
   @Test
-  void flippedBitsAreFound() {
+  void flippedBitsAreDetected() {
     ByteBuffer whole = LogFixture.batch(3, 40, 1_000);
     for (int at = 16; at < whole.limit(); at++) {
       ByteBuffer batch = copy(whole);
@@ -45,7 +45,7 @@ class ProducedBatchesTest {
   }
 
   @Test
-  void cutOffBatchesAreCorrupt() {
+  void truncatedBatchesAreCorrupt() {
     ByteBuffer whole = LogFixture.batch(3, 40, 1_000);
     for (int size = 1; size < whole.limit(); size++) {
       assertKind(copy(whole).limit(size), ProducedBatches.Kind.CORRUPT);
@@ -53,7 +53,7 @@ class ProducedBatchesTest {
   }
 
   @Test
-  void noBatchIsInvalid() {
+  void emptyBufferIsInvalid() {
     assertKind(ByteBuffer.allocate(0), ProducedBatches.Kind.INVALID);
   }
 
@@ -76,7 +76,7 @@ class ProducedBatchesTest {
   }
 
   @Test
-  void unknownCodecIsToldApart() {
+  void unknownCodecHasDistinctError() {
     assertKind(changed(b -> b.putShort(21, (short) 5)), ProducedBatches.Kind.UNKNOWN_COMPRESSION);
   }
 
@@ -92,9 +92,9 @@ class ProducedBatchesTest {
 
   /** Sarama before 1.45.1 sends -1. */
   @Test
-  void theLargestTimestampIsThatOfTheRecords() {
-    for (long told : new long[] {-1, 0, 1_000, 5_000}) {
-      ByteBuffer batch = changed(b -> b.putLong(35, told));
+  void maxTimestampIsCorrectedFromRecords() {
+    for (long declared : new long[] {-1, 0, 1_000, 5_000}) {
+      ByteBuffer batch = changed(b -> b.putLong(35, declared));
 
       assertThat(ProducedBatches.check(batch)).isEmpty();
 

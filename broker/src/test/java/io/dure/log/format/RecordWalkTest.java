@@ -11,23 +11,23 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** Records passed to a reader one by one, from batches that are far larger when unpacked. */
+/** Tests streaming records to a reader from batches that are far larger when decompressed. */
 class RecordWalkTest {
   private static final int GIANT_BYTES = BatchRecords.MAX_RECORD_BYTES;
 
-  private final List<String> shown = new ArrayList<>();
+  private final List<String> visited = new ArrayList<>();
 
   private final RecordWalk.Reader all =
       new RecordWalk.Reader() {
         @Override
         public boolean record(LogRecord record) {
-          shown.add(StandardCharsets.UTF_8.decode(record.value().orElseThrow()).toString());
-          return !shown.getLast().equals("enough");
+          visited.add(StandardCharsets.UTF_8.decode(record.value().orElseThrow()).toString());
+          return !visited.getLast().equals("enough");
         }
 
         @Override
         public boolean unreadable(long from, long to) {
-          shown.add("unreadable " + from + " to " + to);
+          visited.add("unreadable " + from + " to " + to);
           return true;
         }
       };
@@ -53,7 +53,7 @@ class RecordWalkTest {
   }
 
   @Test
-  void aRecordThatUnpacksToMoreThanMemoryShouldHoldIsPassedOverWithTheRestOfItsBatch() {
+  void oversizedRecordIsSkippedWithRestOfBatch() {
     ByteBuffer stored =
         batches(
             batch(0, bytes("a"), new byte[GIANT_BYTES], bytes("lost with it")),
@@ -62,11 +62,11 @@ class RecordWalkTest {
 
     RecordWalk.walk(stored, 0, all);
 
-    assertThat(shown).containsExactly("a", "unreadable 1 to 3", "b");
+    assertThat(visited).containsExactly("a", "unreadable 1 to 3", "b");
   }
 
   @Test
-  void aBatchThatWasChangedOnTheDiskIsPassedOver() {
+  void corruptBatchIsSkipped() {
     MemoryRecords first = batch(0, bytes("a".repeat(100)), bytes("b".repeat(100)));
     int size = first.sizeInBytes();
     ByteBuffer stored = batches(first, batch(2, bytes("c")));
@@ -76,11 +76,11 @@ class RecordWalkTest {
 
     RecordWalk.walk(stored, 0, all);
 
-    assertThat(shown).containsExactly("unreadable 0 to 2", "c");
+    assertThat(visited).containsExactly("unreadable 0 to 2", "c");
   }
 
   @Test
-  void itBeginsWithTheBatchAskedForAndEndsWithTheRecordThatIsEnough() {
+  void walkStartsAtRequestedBatchAndStopsWhenReaderIsDone() {
     ByteBuffer stored =
         batches(
             batch(0, bytes("before")),
@@ -90,6 +90,6 @@ class RecordWalkTest {
 
     RecordWalk.walk(stored, 2, all);
 
-    assertThat(shown).containsExactly("a", "b", "enough");
+    assertThat(visited).containsExactly("a", "b", "enough");
   }
 }

@@ -17,18 +17,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Recovery verifies the epochs of batches past the recovery point against the epoch file. */
+/**
+ * Tests that recovery verifies the epochs of batches past the recovery point against the epoch
+ * file.
+ */
 class RecordedEpochsTest {
-  private static final String FOLDER = "orders-0";
-  private static final String SEGMENT = FOLDER + "/00000000000000000000.log";
-  private static final String EPOCHS = FOLDER + "/leader-epochs";
+  private static final String DIRECTORY = "orders-0";
+  private static final String SEGMENT = DIRECTORY + "/00000000000000000000.log";
+  private static final String EPOCHS = DIRECTORY + "/leader-epochs";
   private static final LogSettings SETTINGS = LogSettings.DEFAULT.withRecordsEpochs(true);
   private static final int BATCH_BYTES = LogFixture.batch(1, 100, 0).remaining();
 
   private static final int ADOPTED_EPOCH = 8;
 
   private SimDisk disk = new SimDisk(new SimRng(7));
-  private PartitionLog log = PartitionLog.open(disk, FOLDER, SETTINGS, 0, ADOPTED_EPOCH);
+  private PartitionLog log = PartitionLog.open(disk, DIRECTORY, SETTINGS, 0, ADOPTED_EPOCH);
 
   private void append(int... epochs) {
     for (int epoch : epochs) {
@@ -47,11 +50,11 @@ class RecordedEpochsTest {
   }
 
   private void reopen() {
-    log = PartitionLog.open(disk, FOLDER, SETTINGS, 0, ADOPTED_EPOCH);
+    log = PartitionLog.open(disk, DIRECTORY, SETTINGS, 0, ADOPTED_EPOCH);
   }
 
-  /** Cuts the power after the segment, but not the epoch file, has reached the disk. */
-  private void cutPowerAfterSegment() {
+  /** Simulates a power loss after the segment, but not the epoch file, has reached the disk. */
+  private void losePowerAfterSegmentFlush() {
     try (DiskFile segment = disk.open(SEGMENT)) {
       segment.flush();
     }
@@ -98,32 +101,32 @@ class RecordedEpochsTest {
     reopen();
 
     assertThat(log.endOffset()).isEqualTo(2);
-    assertThat(log.lacks()).isPresent();
+    assertThat(log.incompleteReason()).isPresent();
   }
 
   @Test
   void epochThatIsNotAdoptedYetIsDurableBeforeItsFirstBatch() {
     appendAndFlush(2);
     append(ADOPTED_EPOCH + 1);
-    cutPowerAfterSegment();
+    losePowerAfterSegmentFlush();
 
     reopen();
 
     assertThat(log.history().position()).isEqualTo(new LogPosition(ADOPTED_EPOCH + 1, 2));
-    assertThat(log.lacks()).isEmpty();
+    assertThat(log.incompleteReason()).isEmpty();
   }
 
   @Test
   void loweredEpochOfLastBatchIsDamage() {
     appendAndFlush(2, 2);
     appendAndFlush(3);
-    cutPowerAfterSegment();
+    losePowerAfterSegmentFlush();
     setEpoch(2, 2);
 
     reopen();
 
     assertThat(log.endOffset()).isEqualTo(2);
-    assertThat(log.lacks()).isPresent();
+    assertThat(log.incompleteReason()).isPresent();
   }
 
   @ParameterizedTest
@@ -136,19 +139,19 @@ class RecordedEpochsTest {
     reopen();
 
     assertThat(log.endOffset()).isEqualTo(1);
-    assertThat(log.lacks()).isPresent();
+    assertThat(log.incompleteReason()).isPresent();
   }
 
   @Test
   void batchThatReachedDiskBeforeEpochFileIsTornWrite() {
     appendAndFlush(2, 2);
     append(2, 3, 3);
-    cutPowerAfterSegment();
+    losePowerAfterSegmentFlush();
 
     reopen();
 
     assertThat(log.history().position()).isEqualTo(new LogPosition(2, 3));
-    assertThat(log.lacks()).isEmpty();
+    assertThat(log.incompleteReason()).isEmpty();
   }
 
   @Test
@@ -159,7 +162,7 @@ class RecordedEpochsTest {
     append(4);
     log.flushRecords();
     assertEpochFileIsDurable();
-    cutPowerAfterSegment();
+    losePowerAfterSegmentFlush();
 
     reopen();
 
@@ -174,7 +177,7 @@ class RecordedEpochsTest {
     reopen();
     LogFixture.flush(log);
     assertEpochFileIsDurable();
-    cutPowerAfterSegment();
+    losePowerAfterSegmentFlush();
 
     reopen();
 
@@ -196,12 +199,12 @@ class RecordedEpochsTest {
     appendAndFlush(2, 4);
     log.truncateTo(1);
     append(2, 2);
-    cutPowerAfterSegment();
+    losePowerAfterSegmentFlush();
 
     reopen();
 
     assertThat(log.history().position()).isEqualTo(new LogPosition(2, 3));
-    assertThat(log.lacks()).isEmpty();
+    assertThat(log.incompleteReason()).isEmpty();
   }
 
   @Test
@@ -215,7 +218,7 @@ class RecordedEpochsTest {
       reopen();
 
       assertThat(log.history().position()).isEqualTo(new LogPosition(3, 3));
-      assertThat(log.lacks()).isEmpty();
+      assertThat(log.incompleteReason()).isEmpty();
       LogFixture.flush(log);
       assertThat(disk.contents(EPOCHS)).isEqualTo(written);
     }
@@ -230,7 +233,7 @@ class RecordedEpochsTest {
     if (missing) {
       disk.lose(EPOCHS);
     } else {
-      disk.wearOut(EPOCHS, 0, 1);
+      disk.failPermanently(EPOCHS, 0, 1);
     }
 
     reopen();
@@ -252,7 +255,7 @@ class RecordedEpochsTest {
     reopen();
 
     assertThat(log.history().position()).isEqualTo(new LogPosition(3, 3));
-    assertThat(log.lacks()).isEmpty();
+    assertThat(log.incompleteReason()).isEmpty();
   }
 
   @Test
@@ -264,15 +267,15 @@ class RecordedEpochsTest {
     appendAndFlush(2);
     log.close();
 
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT, 0, ADOPTED_EPOCH);
+    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT, 0, ADOPTED_EPOCH);
     appendAndFlush(3);
-    cutPowerAfterSegment();
+    losePowerAfterSegmentFlush();
     reopen();
 
     assertThat(log.history().position()).isEqualTo(new LogPosition(3, 3));
   }
 
-  /** After a truncation or a reset a follower may copy a lower epoch than it had before. */
+  /** After a truncation or a reset, a follower may replicate a lower epoch than it had before. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void crashesKeepFlushedBatchesAndAreNeverDamage(long seed) {
@@ -282,7 +285,7 @@ class RecordedEpochsTest {
         SETTINGS
             .withSegmentBytes(1_000 + rng.below(3_000))
             .withCheckpointBytes(1 + rng.below(5_000));
-    log = PartitionLog.open(disk, FOLDER, settings, 0, ADOPTED_EPOCH);
+    log = PartitionLog.open(disk, DIRECTORY, settings, 0, ADOPTED_EPOCH);
     for (int step = 0; step < 300; step++) {
       EpochHistory history = log.history();
       switch (rng.below(12)) {
@@ -301,8 +304,8 @@ class RecordedEpochsTest {
             disk.crashProcess();
             kept = history.end();
           }
-          log = PartitionLog.open(disk, FOLDER, settings, 0, ADOPTED_EPOCH);
-          assertThat(log.lacks()).isEmpty();
+          log = PartitionLog.open(disk, DIRECTORY, settings, 0, ADOPTED_EPOCH);
+          assertThat(log.incompleteReason()).isEmpty();
           assertThat(log.endOffset()).isGreaterThanOrEqualTo(kept);
           assertThat(epochs(history))
               .containsSequence(epochs(log.history()).toArray(Integer[]::new));
@@ -313,7 +316,7 @@ class RecordedEpochsTest {
     }
   }
 
-  /** The epoch of each offset, after a -1 that marks the start. */
+  /** Returns the epoch of each offset, preceded by a -1 that marks the start. */
   private static List<Integer> epochs(EpochHistory history) {
     List<Integer> epochs = new ArrayList<>(List.of(-1));
     LongStream.range(history.start(), history.end()).forEach(at -> epochs.add(history.epochAt(at)));

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The damage that a scrub finds in a log, and its repair from another replica. */
+/** Tests the damage that a scrub detects in a log, and its repair from another replica. */
 class SegmentScrubTest {
-  private static final String FOLDER = "orders-0";
+  private static final String DIRECTORY = "orders-0";
   private static final int BATCHES = 40;
   private static final LogSettings SMALL = LogSettings.DEFAULT.withSegmentBytes(5_000);
 
@@ -31,14 +31,14 @@ class SegmentScrubTest {
   private final SimDisk otherDisk = new SimDisk(new SimRng(8));
 
   private static PartitionLog written(SimDisk disk) {
-    PartitionLog log = PartitionLog.open(disk, FOLDER, SMALL);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, SMALL);
     var rng = new SimRng(3);
     for (int i = 0; i < BATCHES; i++) {
       log.appendAsLeader(LogFixture.batch(1 + rng.below(3), 1 + rng.below(900), i), 1 + i / 9, 0);
     }
     LogFixture.flush(log);
     log.close();
-    return PartitionLog.open(disk, FOLDER, SMALL);
+    return PartitionLog.open(disk, DIRECTORY, SMALL);
   }
 
   private static List<Damage> scrub(PartitionLog log) {
@@ -60,7 +60,7 @@ class SegmentScrubTest {
   private static ByteBuffer from(PartitionLog other, Damage damage) {
     var bytes = new ByteArrayOutputStream();
     for (long next = damage.from(); next < damage.end(); ) {
-      BatchSpan span = other.repair().asWritten(next, damage.end()).orElseThrow();
+      BatchSpan span = other.repair().readAsWritten(next, damage.end()).orElseThrow();
       bytes.writeBytes(LogFixture.bytes(span));
       next = span.end();
     }
@@ -68,17 +68,17 @@ class SegmentScrubTest {
   }
 
   @Test
-  void whatIsWholeIsFoundWhole() {
+  void intactLogHasNoDamage() {
     assertThat(scrub(written(disk))).isEmpty();
   }
 
   @Test
-  void whoeverAsksForADamagedStretchIsRefusedAndOthersAreServed() {
+  void readOfDamagedRangeFailsAndOtherReadsSucceed() {
     PartitionLog log = written(disk);
-    disk.flipBit(FOLDER + "/00000000000000000000.log", 1_500, 2);
+    disk.flipBit(DIRECTORY + "/00000000000000000000.log", 1_500, 2);
     Damage damage = scrub(log).getFirst();
 
-    assertThat(log.repair().noteDamage(damage)).isTrue();
+    assertThat(log.repair().recordDamage(damage)).isTrue();
 
     assertThat(log.read(0, 1 << 20, log.endOffset()).end()).isEqualTo(damage.from());
     assertThatThrownBy(() -> log.read(damage.from(), 1 << 20, log.endOffset()))
@@ -87,42 +87,43 @@ class SegmentScrubTest {
   }
 
   @Test
-  void recordsThatDoNotFitAreNotTaken() {
+  void repairWithMismatchedRecordsIsRejected() {
     PartitionLog log = written(disk);
-    disk.flipBit(FOLDER + "/00000000000000000000.log", 1_500, 2);
+    disk.flipBit(DIRECTORY + "/00000000000000000000.log", 1_500, 2);
     Damage damage = scrub(log).getFirst();
-    log.repair().noteDamage(damage);
+    log.repair().recordDamage(damage);
 
-    assertThat(log.repair().mending(damage, EmptyBatch.of(damage.from(), damage.end(), 1)))
+    assertThat(log.repair().prepareRepair(damage, EmptyBatch.of(damage.from(), damage.end(), 1)))
         .isEmpty();
     assertThat(log.repair().damages()).containsExactly(damage);
   }
 
   @Test
-  void whatWasCutMeanwhileIsNoDamage() {
+  void damageFoundBeforeTruncationIsIgnored() {
     PartitionLog log = written(disk);
     SegmentScrub scrub = log.repair().scrub(0).orElseThrow();
-    disk.flipBit(FOLDER + "/00000000000000000000.log", 70, 2);
+    disk.flipBit(DIRECTORY + "/00000000000000000000.log", 70, 2);
     Optional<Damage> damage = scrub.work();
 
     log.truncateTo(log.read(log.endOffset() - 1, 0, log.endOffset()).from());
 
-    assertThat(log.repair().noteDamage(damage.orElseThrow())).isFalse();
+    assertThat(log.repair().recordDamage(damage.orElseThrow())).isFalse();
   }
 
   /**
-   * Any number of bytes in any place, changed or unreadable: after the repair both logs are equal.
+   * Corrupts random byte ranges or makes them unreadable. After the repair, both logs must be
+   * equal.
    */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void anotherReplicaMendsAnyDamage(long seed) {
+  void anyDamageIsRepairedFromAnotherReplica(long seed) {
     PartitionLog log = written(disk);
     PartitionLog other = written(otherDisk);
     var rng = new SimRng(seed);
     List<String> segments =
-        disk.list(FOLDER).stream().filter(name -> name.endsWith(".log")).toList();
+        disk.list(DIRECTORY).stream().filter(name -> name.endsWith(".log")).toList();
     for (int i = 0; i <= rng.below(3); i++) {
-      String file = FOLDER + "/" + rng.pick(segments);
+      String file = DIRECTORY + "/" + rng.pick(segments);
       int size = disk.contents(file).length;
       int from = rng.below(size);
       int bytes = 1 + rng.below(Math.min(2_000, size - from));
@@ -134,14 +135,14 @@ class SegmentScrubTest {
     }
 
     for (Damage damage : scrub(log)) {
-      assertThat(log.repair().noteDamage(damage)).isTrue();
-      log.repair().mending(damage, from(other, damage)).orElseThrow().run();
-      log.repair().mended(damage);
+      assertThat(log.repair().recordDamage(damage)).isTrue();
+      log.repair().prepareRepair(damage, from(other, damage)).orElseThrow().run();
+      log.repair().markRepaired(damage);
     }
 
     for (String segment : segments) {
-      assertThat(disk.contents(FOLDER + "/" + segment))
-          .isEqualTo(otherDisk.contents(FOLDER + "/" + segment));
+      assertThat(disk.contents(DIRECTORY + "/" + segment))
+          .isEqualTo(otherDisk.contents(DIRECTORY + "/" + segment));
     }
     assertThat(scrub(log)).isEmpty();
   }

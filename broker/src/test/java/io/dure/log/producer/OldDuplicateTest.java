@@ -8,14 +8,17 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** A batch older than the last five is a duplicate only if the log has received its sequences. */
+/**
+ * Tests that a batch older than the last five is a duplicate only if the log has received its
+ * sequence numbers.
+ */
 class OldDuplicateTest {
   private static final long ID = 42;
 
   private final ProducerTable table = new ProducerTable();
   private long nextOffset;
 
-  /** The header of a batch; the table reads nothing else. */
+  /** Returns a batch header, which is all that the table reads. */
   private static ByteBuffer batch(int epoch, int sequence, int records) {
     return ByteBuffer.allocate(BatchFormat.HEADER_BYTES)
         .putInt(23, records - 1)
@@ -24,7 +27,7 @@ class OldDuplicateTest {
         .putInt(53, sequence & Integer.MAX_VALUE);
   }
 
-  /** Appends {@code batches} consecutive batches, beginning with {@code sequence}. */
+  /** Appends {@code batches} consecutive batches, starting at {@code sequence}. */
   private void append(int epoch, int sequence, int batches, int recordsEach) {
     for (int i = 0; i < batches; i++) {
       table.apply(batch(epoch, sequence + i * recordsEach, recordsEach).putLong(0, nextOffset), 0);
@@ -41,7 +44,7 @@ class OldDuplicateTest {
     append(0, 10, 10, 2);
 
     assertThat(isOldDuplicate(table, 0, 10, 10)).isTrue();
-    assertThat(isOldDuplicate(table, 0, 9, 2)).as("begins too early").isFalse();
+    assertThat(isOldDuplicate(table, 0, 9, 2)).as("starts too early").isFalse();
     assertThat(isOldDuplicate(table, 0, 19, 2)).as("overlaps a kept batch").isFalse();
     assertThat(isOldDuplicate(table, 0, 31, 2)).as("is ahead").isFalse();
   }
@@ -80,7 +83,7 @@ class OldDuplicateTest {
     append(0, 0, 4_096, 1 << 20);
 
     assertThat(table.check(batch(0, 0, 1))).isInstanceOf(ProducerVerdict.Accepted.class);
-    assertThat(table.check(batch(0, 1_000, 1))).isInstanceOf(ProducerVerdict.Refused.class);
+    assertThat(table.check(batch(0, 1_000, 1))).isInstanceOf(ProducerVerdict.Rejected.class);
     assertThat(isOldDuplicate(table, 0, -(10 << 20), 1)).isTrue();
   }
 

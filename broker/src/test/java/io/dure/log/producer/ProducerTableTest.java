@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Repeated batches are recognized and missing ones noticed, as by Kafka's leaders. */
+/** Tests that duplicate batches and sequence gaps are detected as in Apache Kafka. */
 class ProducerTableTest {
   private static final long ID = 42;
 
@@ -54,26 +54,26 @@ class ProducerTableTest {
   }
 
   @Test
-  void gapIsRefused() {
+  void gapIsRejected() {
     append(3, 0, 0);
 
-    assertRefused(
+    assertRejected(
         LogFixture.batch(1, ID, 0, 4), ProducerVerdict.Reason.OUT_OF_ORDER_SEQUENCE_NUMBER);
   }
 
   @Test
-  void overlapThatIsNoRepetitionIsRefused() {
+  void overlapThatIsNotADuplicateIsRejected() {
     append(3, 0, 0);
 
-    assertRefused(
+    assertRejected(
         LogFixture.batch(4, ID, 0, 0), ProducerVerdict.Reason.OUT_OF_ORDER_SEQUENCE_NUMBER);
   }
 
   @Test
-  void olderEpochIsRefused() {
+  void olderEpochIsRejected() {
     append(3, 5, 0);
 
-    assertRefused(LogFixture.batch(1, ID, 4, 3), ProducerVerdict.Reason.INVALID_PRODUCER_EPOCH);
+    assertRejected(LogFixture.batch(1, ID, 4, 3), ProducerVerdict.Reason.INVALID_PRODUCER_EPOCH);
   }
 
   @Test
@@ -82,17 +82,17 @@ class ProducerTableTest {
 
     assertThat(table.check(LogFixture.batch(1, ID, 6, 0)))
         .isInstanceOf(ProducerVerdict.Accepted.class);
-    assertRefused(
+    assertRejected(
         LogFixture.batch(1, ID, 6, 3), ProducerVerdict.Reason.OUT_OF_ORDER_SEQUENCE_NUMBER);
   }
 
   @Test
-  void batchesOfAnOlderEpochAreForgotten() {
+  void batchesOfOlderEpochAreDiscarded() {
     append(3, 5, 0);
     append(1, 6, 0);
 
     assertThat(table.check(LogFixture.batch(3, ID, 6, 0)))
-        .isInstanceOf(ProducerVerdict.Refused.class);
+        .isInstanceOf(ProducerVerdict.Rejected.class);
     assertThat(table.check(LogFixture.batch(1, ID, 6, 0)))
         .isInstanceOf(ProducerVerdict.Duplicate.class);
   }
@@ -118,7 +118,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void snapshotKeepsAllOfIt() {
+  void snapshotPreservesAllState() {
     for (int i = 0; i < 4; i++) {
       append(3, 7, 3 * i);
     }
@@ -147,7 +147,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void silentProducersAreForgotten() {
+  void idleProducersExpire() {
     append(3, 0, 0);
 
     table.expire(1_002 + 999, 1_000);
@@ -157,14 +157,14 @@ class ProducerTableTest {
   }
 
   @Test
-  void theNumberOfProducersIsBounded() {
-    for (int id = 0; id < ProducerTable.MOST + 10; id++) {
+  void numberOfProducersIsBounded() {
+    for (int id = 0; id < ProducerTable.MAX_PRODUCERS + 10; id++) {
       ByteBuffer batch = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
       batch.putLong(43, id);
       table.apply(batch, 0);
     }
 
-    assertThat(table.size()).isEqualTo(ProducerTable.MOST);
+    assertThat(table.size()).isEqualTo(ProducerTable.MAX_PRODUCERS);
   }
 
   // ---- transactions
@@ -196,7 +196,7 @@ class ProducerTableTest {
   private void assertVerdict(ProducerVerdict verdict, ProducerVerdict.Reason reason) {
     assertThat(verdict)
         .isInstanceOfSatisfying(
-            ProducerVerdict.Refused.class, r -> assertThat(r.reason()).isEqualTo(reason));
+            ProducerVerdict.Rejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
   }
 
   private static void assertAccepted(ProducerVerdict verdict) {
@@ -204,7 +204,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void aTransactionBeginsOnlyWithItsCoordinatorsWord() {
+  void transactionBeginsOnlyAfterVerification() {
     assertVerdict(
         table.check(transactional(2, 0, 0), VerificationGuard.NONE),
         ProducerVerdict.Reason.INVALID_TXN_STATE);
@@ -217,7 +217,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void aMarkerMakesTheWordOfBeforeVoid() {
+  void markerInvalidatesEarlierVerificationGuard() {
     append(transactional(1, 0, 0));
     VerificationGuard taken = guardNow();
     end(0, 1, false);
@@ -230,7 +230,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void aMarkerMakesTheWordVoidAlsoWhenItsProducerWasForgottenSince() {
+  void markerInvalidatesGuardEvenAfterProducerExpires() {
     VerificationGuard taken = guardNow();
     end(0, 1, false);
     table.expire(1_000_000, 1_000);
@@ -241,7 +241,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void insideATransactionNothingElseOfItsProducerIsTaken() {
+  void openTransactionRejectsOtherBatchesOfItsProducer() {
     append(transactional(1, 4, 0));
 
     assertVerdict(
@@ -255,7 +255,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void theBatchThatWasAnnouncedFirstComesFirst() {
+  void lowestAnnouncedSequenceMustBeAppendedFirst() {
     table.announce(ID, (short) 0, 7, false);
     table.announce(ID, (short) 0, 5, false);
 
@@ -268,7 +268,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void aProducerWithAnEpochPerTransactionBeginsAtZero() {
+  void transactionV2ProducerMustStartAtSequenceZero() {
     table.announce(ID, (short) 0, 3, true);
 
     assertVerdict(
@@ -278,7 +278,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void aMarkerOfAnEpochOfItsOwnOpensTheNextTransactionAtSequenceZero() {
+  void markerWithEpochBumpResetsSequenceToZero() {
     append(transactional(2, 0, 0));
     append(ControlBatch.of(marker(1, 1, true, 2), 2_000));
 
@@ -292,7 +292,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void markersOfAnOlderEpochAreRefused() {
+  void markersOfAnOlderEpochAreRejected() {
     append(transactional(1, 4, 0));
 
     assertVerdict(
@@ -304,7 +304,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void aMarkerOfAnEpochOfItsOwnMayComeAgainWhileNothingIsOpen() {
+  void markerWithEpochBumpMayBeRetriedUntilNextTransaction() {
     append(transactional(1, 4, 0));
     append(ControlBatch.of(marker(5, 1, true, 2), 2_000));
 
@@ -315,7 +315,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void aCoordinatorThatWasReplacedEndsNothing() {
+  void markerFromOlderCoordinatorEpochIsFenced() {
     append(transactional(1, 0, 0));
     end(0, 7, true);
 
@@ -325,24 +325,24 @@ class ProducerTableTest {
   }
 
   @Test
-  void whatIsAbortedIsToldWithItsExtent() {
+  void abortMarkerReturnsAbortedOffsetRange() {
     append(transactional(3, 0, 0));
     append(LogFixture.batch(2, 43, 0, 0));
 
     assertThat(end(0, 1, false)).contains(new AbortedTxn(ID, 0, 5, 6));
-    assertThat(end(0, 1, false)).as("again").isEmpty();
+    assertThat(end(0, 1, false)).as("a repeated marker").isEmpty();
     append(transactional(1, 0, 3));
     assertThat(end(0, 1, true)).as("committed").isEmpty();
   }
 
   @Test
-  void aTransactionIsUnstableUntilItsMarkerIsCommitted() {
+  void transactionIsUnstableUntilMarkerIsCommitted() {
     append(2, 0, 0);
     append(transactional(3, 0, 2));
     assertThat(table.firstUnstable()).isEqualTo(2);
 
     end(0, 1, true);
-    assertThat(table.firstUnstable()).as("the marker stands at 5").isEqualTo(2);
+    assertThat(table.firstUnstable()).as("the marker is at offset 5").isEqualTo(2);
     table.committedTo(5);
     assertThat(table.firstUnstable()).isEqualTo(2);
     table.committedTo(6);
@@ -350,7 +350,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void theOldestOfSeveralTransactionsDecides() {
+  void oldestTransactionDeterminesFirstUnstableOffset() {
     var open = new OpenTransactions();
     open.began(10, 1);
     open.began(20, 2);
@@ -385,9 +385,9 @@ class ProducerTableTest {
   }
 
   @Test
-  void producersInATransactionAreNeitherForgottenNorCrowdedOut() {
+  void producersWithOpenTransactionAreNotExpiredOrEvicted() {
     append(transactional(1, 0, 0));
-    for (int id = 100; id < ProducerTable.MOST + 200; id++) {
+    for (int id = 100; id < ProducerTable.MAX_PRODUCERS + 200; id++) {
       ByteBuffer batch = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
       batch.putLong(43, id);
       table.apply(batch, 0);
@@ -406,7 +406,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void packedProducersAreRecognizedAsBefore() {
+  void packingPreservesProducerState() {
     for (int i = 0; i < 6; i++) {
       append(3, 2, 3 * i);
     }
@@ -422,7 +422,7 @@ class ProducerTableTest {
   }
 
   @Test
-  void packingLosesNothingOfATransactionAtAnyStage() {
+  void packingPreservesTransactionStateAtEveryStage() {
     table.announce(ID, (short) 0, 0, false);
     assertVerdict(
         afterPacking().check(transactional(1, 0, 7), guardNow()),
@@ -451,9 +451,9 @@ class ProducerTableTest {
     table.apply(batch, 0);
   }
 
-  private void assertRefused(ByteBuffer batch, ProducerVerdict.Reason reason) {
+  private void assertRejected(ByteBuffer batch, ProducerVerdict.Reason reason) {
     assertThat(table.check(batch))
         .isInstanceOfSatisfying(
-            ProducerVerdict.Refused.class, r -> assertThat(r.reason()).isEqualTo(reason));
+            ProducerVerdict.Rejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
   }
 }

@@ -17,15 +17,15 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The file of a deleted segment stays open for a while, for its readers; then it is closed, which
- * frees its disk space.
+ * Tests that the file of a deleted segment stays open for its readers for a grace period, and is
+ * then closed to free its disk space.
  */
 class DeletedFilesTest {
   private final DeletedFiles deleted = new DeletedFiles();
   private final DiskFile file = new SimDisk(new SimRng(1)).open("a");
 
   @Test
-  void aFileStaysReadableForAWhileAndIsThenClosed() {
+  void deletedFileIsClosedAfterGracePeriod() {
     deleted.add(file);
 
     deleted.close(5_000);
@@ -38,7 +38,7 @@ class DeletedFilesTest {
   }
 
   @Test
-  void whenTheLogClosesAllAreClosed() {
+  void closeAllClosesEveryFile() {
     DiskFile other = new SimDisk(new SimRng(1)).open("b");
     deleted.add(file);
     deleted.close(0);
@@ -50,12 +50,12 @@ class DeletedFilesTest {
     assertThatThrownBy(other::size).hasMessageContaining("closed");
   }
 
-  // ---- of a log: whatever takes a segment out of it
+  // ---- segments removed from a log
 
   private static final LogSettings SMALL =
       LogSettings.DEFAULT
           .withSegmentBytes(300)
-          .withCleaning(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0));
+          .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0));
 
   private final PartitionLog log = PartitionLog.open(new SimDisk(new SimRng(2)), "t-0", SMALL);
 
@@ -68,7 +68,7 @@ class DeletedFilesTest {
     return LongStream.range(0, 5).mapToObj(offset -> log.read(offset, 300, 5)).toList();
   }
 
-  private void timeForReaders() {
+  private void passGracePeriod() {
     log.closeDeleted(0);
     log.closeDeleted(DeletedFiles.HELD_MS);
   }
@@ -82,19 +82,19 @@ class DeletedFilesTest {
   }
 
   @Test
-  void whatIsCutOffIsClosed() {
+  void truncatedSegmentsAreClosed() {
     List<LogSlice> slices = fiveSegments();
 
     log.truncateTo(2);
     assertThat(slices).noneMatch(DeletedFilesTest::isClosed);
 
-    timeForReaders();
+    passGracePeriod();
     assertThat(slices.stream().map(DeletedFilesTest::isClosed))
-        .containsExactly(false, false, false, true, true); // the third is the active one now
+        .containsExactly(false, false, false, true, true); // the third segment is now active
   }
 
   @Test
-  void whatWasCompactedIsClosed() {
+  void compactedSegmentsAreClosed() {
     List<LogSlice> slices = fiveSegments();
 
     Compaction running = log.beginCompaction(5, 1_000).orElseThrow();
@@ -108,15 +108,16 @@ class DeletedFilesTest {
     log.compacted(running);
     assertThat(slices).noneMatch(DeletedFilesTest::isClosed);
 
-    timeForReaders();
+    passGracePeriod();
     assertThat(slices.stream().map(DeletedFilesTest::isClosed))
-        .containsExactly(true, true, true, false, false); // the fourth has nothing to drop
+        .containsExactly(
+            true, true, true, false, false); // the fourth segment has nothing to remove
   }
 
-  // ---- of a log: what nobody uses
+  // ---- unused segments of a log
 
   @Test
-  void whatNobodyHasUsedForLongIsClosedAndOpenedAgainWhenNeeded() {
+  void unusedSegmentsAreClosedAndReopenedOnDemand() {
     log.closeDeleted(0);
     List<LogSlice> slices = fiveSegments();
 
@@ -134,7 +135,7 @@ class DeletedFilesTest {
   }
 
   @Test
-  void whatIsNotFlushedStaysOpen() {
+  void unflushedSegmentStaysOpen() {
     log.appendAsLeader(LogFixture.batch(1, 20, 0), 1, 0);
     LogSlice slice = log.read(0, 300, 1);
 
@@ -146,7 +147,7 @@ class DeletedFilesTest {
   }
 
   @Test
-  void withoutDescriptorsForOthersTheyAreClosedSooner() {
+  void unusedSegmentsCloseSoonerWhenDescriptorsAreExhausted() {
     var disk = new SimDisk(new SimRng(3));
     PartitionLog quiet = PartitionLog.open(disk, "t-1", SMALL);
     quiet.appendAsLeader(LogFixture.batch(1, 20, 0), 1, 0);
@@ -155,7 +156,7 @@ class DeletedFilesTest {
     disk.outOfFiles(true);
 
     for (int i = 0; i < 4; i++) {
-      quiet.closeDeleted(i * LogState.UNUSED_WHEN_SHORT_MS);
+      quiet.closeDeleted(i * LogState.UNUSED_LOW_DESCRIPTORS_MS);
     }
 
     assertThat(isClosed(slice)).isTrue();

@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.UUID;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
-/** Users for tests: some in settings, some stored as the cluster's metadata would have them. */
+/**
+ * Users for tests, defined either in settings or as stored credentials from the cluster metadata.
+ */
 public final class Accounts implements StoredPasswords {
   private static final Clock CLOCK = new SystemClock();
 
@@ -23,13 +25,13 @@ public final class Accounts implements StoredPasswords {
   private List<Mechanism> mechanisms =
       List.of(Mechanism.PLAIN, Mechanism.SCRAM_SHA_256, Mechanism.SCRAM_SHA_512);
   private Map<String, String> tokens = Map.of();
-  private Optional<Mechanism> betweenBrokers = Optional.empty();
+  private Optional<Mechanism> interBrokerMechanism = Optional.empty();
   private long failureDelayMs = 100;
   private long maxSessionMs;
   private final UUID clusterId = UUID.randomUUID();
   private volatile boolean known = true;
 
-  /** PLAIN's users, given as name and password in turn. */
+  /** Adds PLAIN users, given as alternating names and passwords. */
   public Accounts plain(String... users) {
     var options = new ArrayList<String>();
     for (int i = 0; i < users.length; i += 2) {
@@ -38,9 +40,9 @@ public final class Accounts implements StoredPasswords {
     return jaas(Mechanism.PLAIN, String.join(" ", options));
   }
 
-  /** The user as which brokers log in. */
+  /** Sets the user that brokers authenticate as. */
   public Accounts brokers(Mechanism mechanism, String user, String password) {
-    betweenBrokers = Optional.of(mechanism);
+    interBrokerMechanism = Optional.of(mechanism);
     return jaas(mechanism, "username=\"%s\" password=\"%s\"".formatted(user, password));
   }
 
@@ -75,7 +77,7 @@ public final class Accounts implements StoredPasswords {
     stored.put(List.of(mechanism, user), credential);
   }
 
-  /** Lets clients log in by tokens, too. */
+  /** Also lets clients authenticate with bearer tokens. */
   public Accounts tokens(Map<String, String> settings) {
     tokens = settings;
     return only(Mechanism.PLAIN, Mechanism.OAUTHBEARER);
@@ -86,12 +88,12 @@ public final class Accounts implements StoredPasswords {
     return this;
   }
 
-  public Accounts answerFailuresAfter(long delayMs) {
+  public Accounts withFailureDelay(long delayMs) {
     failureDelayMs = delayMs;
     return this;
   }
 
-  public Accounts renewWithin(long sessionMs) {
+  public Accounts withMaxSession(long sessionMs) {
     maxSessionMs = sessionMs;
     return this;
   }
@@ -103,7 +105,13 @@ public final class Accounts implements StoredPasswords {
   public Logins logins() throws GeneralSecurityException {
     var settings =
         new LoginSettings(
-            mechanisms, jaas, tokens, betweenBrokers, maxSessionMs, 512 << 10, failureDelayMs);
+            mechanisms,
+            jaas,
+            tokens,
+            interBrokerMechanism,
+            maxSessionMs,
+            512 << 10,
+            failureDelayMs);
     return Logins.of(settings, "SASL_PLAINTEXT", true, this, CLOCK);
   }
 
@@ -123,7 +131,7 @@ public final class Accounts implements StoredPasswords {
   }
 
   @Override
-  public boolean areKnown() {
+  public boolean isLoaded() {
     return known;
   }
 }

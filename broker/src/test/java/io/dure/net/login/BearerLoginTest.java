@@ -21,11 +21,11 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logins with tokens of an issuer, by OAUTHBEARER. */
+/** Tests OAUTHBEARER authentication with tokens from an issuer. */
 class BearerLoginTest {
   private static final String NEVER = "\"exp\":9000000000";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static ByteBuffer request(ApiKeys api, ApiMessage body) {
     return RequestFrame.encode(api, (short) 1, 7, "test", body);
@@ -39,7 +39,7 @@ class BearerLoginTest {
     return ((LoginStep.Compute) step).work().get();
   }
 
-  private static LoginStep logIn(IncomingLogin login, String token) {
+  private static LoginStep authenticate(IncomingLogin login, String token) {
     login.onFrame(
         request(
             ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism("OAUTHBEARER")));
@@ -51,55 +51,55 @@ class BearerLoginTest {
     return new SaslAuthenticateResponseData(new ByteBufferAccessor(bytes.position(8)), (short) 1);
   }
 
-  /** Waits until the issuer's keys are there. */
+  /** Creates the authenticator and waits until the issuer's keys are loaded. */
   private static Logins logins(Map<String, String> settings, String token) throws Exception {
     Logins logins = new Accounts().tokens(settings).logins();
-    await().until(() -> !(logIn(logins.begin(), token) instanceof LoginStep.HangUp));
+    await().until(() -> !(authenticate(logins.begin(), token) instanceof LoginStep.Disconnect));
     return logins;
   }
 
   @Test
-  void aTokenOfTheIssuerLogsInForAsLongAsItIsGood() throws Exception {
-    var issuer = TokenIssuer.create(folder);
+  void validTokenAuthenticatesUntilItExpires() throws Exception {
+    var issuer = TokenIssuer.create(directory);
     String token = issuer.token("alice");
     Logins logins = logins(issuer.settings(), token);
 
-    var complete = (LoginStep.Complete) logIn(logins.begin(), token);
+    var complete = (LoginStep.Complete) authenticate(logins.begin(), token);
 
     assertThat(complete.session().principal()).isEqualTo("User:alice");
-    assertThat(complete.session().endsMs()).isPresent();
-    assertThat(answer(complete.answer()).sessionLifetimeMs()).isBetween(3_000_000L, 3_600_000L);
-    assertThat(logIn(logins.begin(), issuer.withClaims(NEVER + ",\"sub\":\"alice\"")))
+    assertThat(complete.session().expiresMs()).isPresent();
+    assertThat(answer(complete.response()).sessionLifetimeMs()).isBetween(3_000_000L, 3_600_000L);
+    assertThat(authenticate(logins.begin(), issuer.withClaims(NEVER + ",\"sub\":\"alice\"")))
         .as("without iat")
         .isInstanceOf(LoginStep.Complete.class);
   }
 
   @Test
-  void anyOtherTokenIsRefusedInTwoSteps() throws Exception {
-    var issuer = TokenIssuer.create(folder);
+  void invalidTokenIsRejectedInTwoSteps() throws Exception {
+    var issuer = TokenIssuer.create(directory);
     Logins logins = logins(issuer.settings(), issuer.token("alice"));
-    Path elsewhere = folder.resolve("other");
+    Path elsewhere = directory.resolve("other");
     assertThat(elsewhere.toFile().mkdir()).isTrue();
-    var refused = new HashMap<String, String>();
-    refused.put(issuer.token("a", "https://issuer.example", "dure", -600), "expired");
-    refused.put(issuer.token("a", "https://issuer.example", "others", 600), "audience");
-    refused.put(issuer.token("a", "https://other.example", "dure", 600), "issuer");
-    refused.put(TokenIssuer.create(elsewhere).token("a"), "signature");
-    refused.put(issuer.unsigned("a"), "no signature");
-    refused.put(issuer.withClaims("\"sub\":\"a\""), "no expiration time");
-    refused.put(issuer.withClaims(NEVER), "no user name in the claim sub");
-    refused.put(issuer.withClaims(NEVER + ",\"sub\":\"a\",\"nbf\":8000000000"), "not valid yet");
-    refused.put("abc", "cannot be read");
+    var rejected = new HashMap<String, String>();
+    rejected.put(issuer.token("a", "https://issuer.example", "dure", -600), "expired");
+    rejected.put(issuer.token("a", "https://issuer.example", "others", 600), "audience");
+    rejected.put(issuer.token("a", "https://other.example", "dure", 600), "issuer");
+    rejected.put(TokenIssuer.create(elsewhere).token("a"), "signature");
+    rejected.put(issuer.unsigned("a"), "not signed with any of the issuer's keys");
+    rejected.put(issuer.withClaims("\"sub\":\"a\""), "the expiration time (exp) is missing");
+    rejected.put(issuer.withClaims(NEVER), "the claim sub contains no user name");
+    rejected.put(issuer.withClaims(NEVER + ",\"sub\":\"a\",\"nbf\":8000000000"), "not valid yet");
+    rejected.put("abc", "malformed");
 
-    refused.forEach((token, reason) -> {
+    rejected.forEach((token, reason) -> {
       IncomingLogin login = logins.begin();
-      var told = (LoginStep.Answer) logIn(login, token);
-      assertThat(answer(told.frame()).errorCode()).isZero();
-      assertThat(new String(answer(told.frame()).authBytes(), StandardCharsets.UTF_8))
+      var challenge = (LoginStep.Respond) authenticate(login, token);
+      assertThat(answer(challenge.frame()).errorCode()).isZero();
+      assertThat(new String(answer(challenge.frame()).authBytes(), StandardCharsets.UTF_8))
           .contains("invalid_token");
 
       var failed = (LoginStep.Fail) send(login, new byte[] {1});
-      assertThat(answer(failed.answer().orElseThrow()).errorCode())
+      assertThat(answer(failed.response().orElseThrow()).errorCode())
           .isEqualTo(WireError.SASL_AUTHENTICATION_FAILED.code());
       assertThat(failed.reason()).contains(reason);
       for (String part : List.of(token.split("\\."))) {
@@ -109,14 +109,15 @@ class BearerLoginTest {
   }
 
   @Test
-  void withoutTheKeysNobodyIsToldThatATokenIsWrong() throws Exception {
-    var issuer = TokenIssuer.create(folder);
+  void missingKeysCloseConnectionInsteadOfRejectingToken() throws Exception {
+    var issuer = TokenIssuer.create(directory);
     var settings = new HashMap<>(issuer.settings());
     settings.put(
-        "sasl.oauthbearer.jwks.endpoint.url", folder.resolve("missing").toUri().toString());
+        "sasl.oauthbearer.jwks.endpoint.url", directory.resolve("missing").toUri().toString());
 
     Logins logins = new Accounts().tokens(settings).logins();
 
-    assertThat(logIn(logins.begin(), issuer.token("alice"))).isInstanceOf(LoginStep.HangUp.class);
+    assertThat(authenticate(logins.begin(), issuer.token("alice")))
+        .isInstanceOf(LoginStep.Disconnect.class);
   }
 }

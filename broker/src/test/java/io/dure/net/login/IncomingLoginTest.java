@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The order of a login's requests, and what each is answered. */
+/** Tests the order of SASL requests and the response to each. */
 class IncomingLoginTest {
   @SuppressWarnings("NullAway.Init")
   private Accounts accounts;
@@ -75,11 +75,11 @@ class IncomingLoginTest {
     return step instanceof LoginStep.Compute compute ? compute.work().get() : step;
   }
 
-  /** The body of an answer, whose header has no tagged fields. */
+  /** Returns the body of a response whose header has no tagged fields. */
   private static ByteBufferAccessor body(ResponseFrame frame) {
     ByteBuffer bytes = ((ResponseFrame.Bytes) frame).bytes().duplicate();
     assertThat(bytes.getInt()).isEqualTo(bytes.remaining());
-    assertThat(bytes.getInt()).as("correlation id").isEqualTo(7);
+    assertThat(bytes.getInt()).as("correlation ID").isEqualTo(7);
     return new ByteBufferAccessor(bytes);
   }
 
@@ -91,63 +91,64 @@ class IncomingLoginTest {
 
   private static SaslAuthenticateResponseData failure(LoginStep step) {
     assertThat(step).isInstanceOf(LoginStep.Fail.class);
-    return authenticated(((LoginStep.Fail) step).answer().orElseThrow());
+    return authenticated(((LoginStep.Fail) step).response().orElseThrow());
   }
 
-  private LoginStep logIn(String mechanism, byte[] token) throws Exception {
+  private LoginStep authenticate(String mechanism, byte[] token) throws Exception {
     IncomingLogin login = accounts.logins().begin();
-    assertThat(step(login, handshake(mechanism, 1))).isInstanceOf(LoginStep.Answer.class);
+    assertThat(step(login, handshake(mechanism, 1))).isInstanceOf(LoginStep.Respond.class);
     return step(login, token(token));
   }
 
-  /** Logs in as brokers do, by any mechanism; returns the last step. */
-  private LoginStep logIn(Mechanism mechanism, String user, String password) throws Exception {
+  /** Authenticates as a broker does, with any mechanism, and returns the last step. */
+  private LoginStep authenticate(Mechanism mechanism, String user, String password)
+      throws Exception {
     var client = new OutgoingLogin(new BrokerAccount(mechanism, user, password));
     IncomingLogin login = accounts.logins().begin();
     OutgoingLogin.Step next = client.begin();
     LoginStep last = new LoginStep.Dispatch();
     while (next instanceof OutgoingLogin.Step.Send(ByteBuffer frame)) {
       last = step(login, frame.slice(4, frame.remaining() - 4));
-      ResponseFrame answer =
+      ResponseFrame response =
           switch (last) {
-            case LoginStep.Answer(var sent) -> sent;
+            case LoginStep.Respond(var sent) -> sent;
             case LoginStep.Complete(var _, var sent) -> sent;
             case LoginStep.Fail(var sent, var _) -> sent.orElseThrow();
             default -> throw new AssertionError(last.toString());
           };
-      ByteBuffer bytes = ((ResponseFrame.Bytes) answer).bytes();
-      next = client.onAnswer(bytes.slice(4, bytes.remaining() - 4));
+      ByteBuffer bytes = ((ResponseFrame.Bytes) response).bytes();
+      next = client.onResponse(bytes.slice(4, bytes.remaining() - 4));
     }
     assertThat(next)
         .isInstanceOf(
             last instanceof LoginStep.Complete
                 ? OutgoingLogin.Step.Complete.class
-                : OutgoingLogin.Step.Refused.class);
+                : OutgoingLogin.Step.Rejected.class);
     return last;
   }
 
-  // ---- the usual order
+  // ---- the expected request order
 
   @Test
-  void aLoginByPlainIsAnsweredWithAnEmptyToken() throws Exception {
+  void plainAuthenticationReturnsEmptyToken() throws Exception {
     IncomingLogin login = accounts.logins().begin();
 
     assertThat(step(login, apiVersions("test"))).isInstanceOf(LoginStep.Dispatch.class);
-    assertThat(step(login, handshake("PLAIN", 1))).isInstanceOf(LoginStep.Answer.class);
+    assertThat(step(login, handshake("PLAIN", 1))).isInstanceOf(LoginStep.Respond.class);
     LoginStep last = step(login, token(plain("alice", "wonder")));
 
     var complete = (LoginStep.Complete) last;
     assertThat(complete.session().principal()).isEqualTo("User:alice");
-    assertThat(authenticated(complete.answer()).authBytes()).isEmpty();
-    assertThat(authenticated(complete.answer()).sessionLifetimeMs()).isZero();
+    assertThat(authenticated(complete.response()).authBytes()).isEmpty();
+    assertThat(authenticated(complete.response()).sessionLifetimeMs()).isZero();
   }
 
   @ParameterizedTest
   @EnumSource(names = "OAUTHBEARER", mode = EnumSource.Mode.EXCLUDE)
-  void aStoredPasswordServesEveryMechanism(Mechanism mechanism) throws Exception {
-    assertThat(logIn(mechanism, "bob", "builder")).isInstanceOf(LoginStep.Complete.class);
-    assertThat(logIn(mechanism, "bob", "Builder")).isInstanceOf(LoginStep.Fail.class);
-    assertThat(logIn(mechanism, "bo", "builder")).isInstanceOf(LoginStep.Fail.class);
+  void storedPasswordWorksWithEveryMechanism(Mechanism mechanism) throws Exception {
+    assertThat(authenticate(mechanism, "bob", "builder")).isInstanceOf(LoginStep.Complete.class);
+    assertThat(authenticate(mechanism, "bob", "Builder")).isInstanceOf(LoginStep.Fail.class);
+    assertThat(authenticate(mechanism, "bo", "builder")).isInstanceOf(LoginStep.Fail.class);
   }
 
   @Test
@@ -158,31 +159,33 @@ class IncomingLoginTest {
     LoginStep last = step(login, ByteBuffer.wrap(plain("alice", "wonder")));
 
     assertThat(last).isInstanceOf(LoginStep.Complete.class);
-    var answer = (ResponseFrame.Bytes) ((LoginStep.Complete) last).answer();
-    assertThat(answer.bytes()).isEqualTo(ByteBuffer.allocate(4)); // a length of 0
+    var response = (ResponseFrame.Bytes) ((LoginStep.Complete) last).response();
+    assertThat(response.bytes()).isEqualTo(ByteBuffer.allocate(4)); // a length of 0
 
     IncomingLogin wrong = accounts.logins().begin();
     step(wrong, handshake("PLAIN", 0));
     LoginStep failed = step(wrong, ByteBuffer.wrap(plain("alice", "no")));
-    assertThat(((LoginStep.Fail) failed).answer()).as("they could not read one").isEmpty();
+    assertThat(((LoginStep.Fail) failed).response())
+        .as("old clients cannot parse an error response")
+        .isEmpty();
   }
 
-  // ---- another order
+  // ---- unexpected requests
 
   @Test
-  void whoDoesNotLogInIsHungUpOn() throws Exception {
+  void requestBeforeHandshakeClosesConnection() throws Exception {
     for (ByteBuffer first :
         List.of(
             request(ApiKeys.METADATA, 9, new MetadataRequestData()),
             token(plain("alice", "wonder")),
             ByteBuffer.wrap("GET / HTTP/1.1".getBytes(StandardCharsets.US_ASCII)),
             ByteBuffer.allocate(0))) {
-      assertThat(step(accounts.logins().begin(), first)).isInstanceOf(LoginStep.HangUp.class);
+      assertThat(step(accounts.logins().begin(), first)).isInstanceOf(LoginStep.Disconnect.class);
     }
   }
 
   @Test
-  void theApiVersionsAreToldOnceUnlessTheRequestWasRefused() throws Exception {
+  void apiVersionsMayBeRepeatedOnlyAfterRejection() throws Exception {
     IncomingLogin login = accounts.logins().begin();
     ByteBuffer future = apiVersions("test");
     future.putShort(2, (short) 99);
@@ -190,12 +193,12 @@ class IncomingLoginTest {
     assertThat(step(login, future)).isInstanceOf(LoginStep.Dispatch.class);
     assertThat(step(login, apiVersions("not a name"))).isInstanceOf(LoginStep.Dispatch.class);
     assertThat(step(login, apiVersions("test"))).isInstanceOf(LoginStep.Dispatch.class);
-    assertThat(step(login, apiVersions("test"))).isInstanceOf(LoginStep.HangUp.class);
-    assertThat(step(login, future)).isInstanceOf(LoginStep.HangUp.class);
+    assertThat(step(login, apiVersions("test"))).isInstanceOf(LoginStep.Disconnect.class);
+    assertThat(step(login, future)).isInstanceOf(LoginStep.Disconnect.class);
   }
 
   @Test
-  void aRequestInTheMiddleOfALoginIsAnsweredWithIllegalState() throws Exception {
+  void requestDuringAuthenticationReturnsIllegalSaslState() throws Exception {
     IncomingLogin login = accounts.logins().begin();
     step(login, handshake("PLAIN", 1));
 
@@ -204,37 +207,38 @@ class IncomingLoginTest {
             .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName("t")));
     LoginStep step = step(login, request(ApiKeys.METADATA, 8, request));
 
-    var answer =
-        new MetadataResponseData(body(((LoginStep.Fail) step).answer().orElseThrow()), (short) 8);
-    assertThat(answer.topics().iterator().next().errorCode())
+    var response =
+        new MetadataResponseData(body(((LoginStep.Fail) step).response().orElseThrow()), (short) 8);
+    assertThat(response.topics().iterator().next().errorCode())
         .isEqualTo(WireError.ILLEGAL_SASL_STATE.code());
   }
 
   @Test
-  void aMechanismThatIsNotEnabledIsAnsweredWithThoseThatAre() throws Exception {
+  void disabledMechanismReturnsEnabledMechanisms() throws Exception {
     accounts.only(Mechanism.SCRAM_SHA_512);
     for (String other : List.of("PLAIN", "GSSAPI", "x\ny")) {
       LoginStep step = step(accounts.logins().begin(), handshake(other, 1));
 
       var failed = (LoginStep.Fail) step;
       assertThat(failed.reason()).contains("SCRAM-SHA-512").doesNotContain("\n");
-      var answer = new SaslHandshakeResponseData(body(failed.answer().orElseThrow()), (short) 1);
-      assertThat(answer.errorCode()).isEqualTo(WireError.UNSUPPORTED_SASL_MECHANISM.code());
-      assertThat(answer.mechanisms()).containsExactly("SCRAM-SHA-512");
+      var response =
+          new SaslHandshakeResponseData(body(failed.response().orElseThrow()), (short) 1);
+      assertThat(response.errorCode()).isEqualTo(WireError.UNSUPPORTED_SASL_MECHANISM.code());
+      assertThat(response.mechanisms()).containsExactly("SCRAM-SHA-512");
     }
   }
 
   // ---- failures
 
   @Test
-  void nobodyLearnsWhichUsersExist() throws Exception {
+  void failureResponseDoesNotRevealWhetherUserExists() throws Exception {
     for (Mechanism mechanism : List.of(Mechanism.PLAIN, Mechanism.SCRAM_SHA_256)) {
-      List<SaslAuthenticateResponseData> answers = new ArrayList<>();
+      List<SaslAuthenticateResponseData> responses = new ArrayList<>();
       for (String user : List.of("bob", "alice", "nobody")) {
-        answers.add(failureOf(mechanism, user));
+        responses.add(failureOf(mechanism, user));
       }
-      assertThat(answers).allMatch(answers.getFirst()::equals);
-      assertThat(answers.getFirst().errorCode())
+      assertThat(responses).allMatch(responses.getFirst()::equals);
+      assertThat(responses.getFirst().errorCode())
           .isEqualTo(WireError.SASL_AUTHENTICATION_FAILED.code());
     }
   }
@@ -242,22 +246,22 @@ class IncomingLoginTest {
   /** OutgoingLogin sends version 1 of SaslAuthenticate, whose header has no tagged fields. */
   private SaslAuthenticateResponseData failureOf(Mechanism mechanism, String user)
       throws Exception {
-    var failed = (LoginStep.Fail) logIn(mechanism, user, "wrong");
-    ByteBuffer bytes = ((ResponseFrame.Bytes) failed.answer().orElseThrow()).bytes().duplicate();
+    var failed = (LoginStep.Fail) authenticate(mechanism, user, "wrong");
+    ByteBuffer bytes = ((ResponseFrame.Bytes) failed.response().orElseThrow()).bytes().duplicate();
     bytes.position(8);
     return new SaslAuthenticateResponseData(new ByteBufferAccessor(bytes), (short) 1);
   }
 
   @Test
-  void theSaltOfAUserWhoDoesNotExistLooksLikeOthersAndStays() throws Exception {
+  void unknownUserGetsStablePerUserSalt() throws Exception {
     Logins logins = accounts.logins();
     List<String> challenges = new ArrayList<>();
     for (String user : List.of("nobody", "nobody", "somebody")) {
       IncomingLogin login = logins.begin();
       step(login, handshake("SCRAM-SHA-256", 1));
       byte[] first = ("n,,n=" + user + ",r=abc").getBytes(StandardCharsets.UTF_8);
-      var answer = (LoginStep.Answer) step(login, token(first));
-      String text = new String(authenticated(answer.frame()).authBytes(), StandardCharsets.UTF_8);
+      var response = (LoginStep.Respond) step(login, token(first));
+      String text = new String(authenticated(response.frame()).authBytes(), StandardCharsets.UTF_8);
       challenges.add(text.replaceFirst("r=[^,]*", ""));
     }
 
@@ -266,14 +270,14 @@ class IncomingLoginTest {
   }
 
   private static String text(LoginStep step) {
-    byte[] token = authenticated(((LoginStep.Answer) step).frame()).authBytes();
+    byte[] token = authenticated(((LoginStep.Respond) step).frame()).authBytes();
     return new String(token, StandardCharsets.UTF_8);
   }
 
-  /** Salt and iterations, from a broker that has just started. */
+  /** Returns the salt and iteration count that a freshly started broker sends. */
   private String challenge(String mechanism, String user) throws Exception {
     byte[] first = ("n,,n=" + user + ",r=abc").getBytes(StandardCharsets.UTF_8);
-    return text(logIn(mechanism, first)).replaceFirst("r=[^,]*,", "");
+    return text(authenticate(mechanism, first)).replaceFirst("r=[^,]*,", "");
   }
 
   private static byte[] salt(String challenge) {
@@ -281,7 +285,7 @@ class IncomingLoginTest {
   }
 
   @Test
-  void unknownUserGetsTheIterationsOfStoredOnesAndTheSameSaltFromEveryBroker() throws Exception {
+  void unknownUserGetsStoredIterationCountAndSameSaltFromEveryBroker() throws Exception {
     accounts.brokers(Mechanism.SCRAM_SHA_512, "broker", "between us");
     for (String user : List.of("bob", "nobody", "broker")) {
       String challenge = challenge("SCRAM-SHA-512", user);
@@ -295,7 +299,7 @@ class IncomingLoginTest {
   }
 
   @Test
-  void unknownUserGetsABinarySaltWhereStoredOnesHaveOne() throws Exception {
+  void unknownUserGetsBinarySaltWhenStoredSaltsAreBinary() throws Exception {
     accounts = new Accounts();
     String binary = Base64.getEncoder().encodeToString(new byte[24]);
     accounts.store(ScramMechanism.SHA_256, "admin", new ScramCredential(binary, "", "", 8_192));
@@ -323,19 +327,19 @@ class IncomingLoginTest {
           .allSatisfy(each ->
               assertThat(each)
                   .contains("librdkafka before 2.6.1", "sasl.mechanism=PLAIN")
-                  .doesNotContain("wrong", "invalid credentials"));
+                  .doesNotContain("wrong", "incorrect password", "invalid credentials"));
     }
   }
 
   @Test
-  void logDoesNotCallAPasswordWrongThatWasCorrectOrNotChecked() throws Exception {
+  void logReportsWrongPasswordOnlyAfterFailedCheck() throws Exception {
     byte[] asBob = "bob\0alice\0wonder".getBytes(StandardCharsets.UTF_8);
     byte[] garbage = "s3cret".getBytes(StandardCharsets.UTF_8);
 
-    assertThat(reason(logIn("PLAIN", asBob))).contains("authorization id");
-    assertThat(reason(logIn("PLAIN", garbage))).endsWith("malformed");
-    assertThat(reason(logIn("SCRAM-SHA-256", garbage))).endsWith("malformed");
-    assertThat(reason(logIn(Mechanism.SCRAM_SHA_256, "alice", "wonder")))
+    assertThat(reason(authenticate("PLAIN", asBob))).contains("authorization ID");
+    assertThat(reason(authenticate("PLAIN", garbage))).endsWith("malformed");
+    assertThat(reason(authenticate("SCRAM-SHA-256", garbage))).endsWith("malformed");
+    assertThat(reason(authenticate(Mechanism.SCRAM_SHA_256, "alice", "wonder")))
         .contains("no password for this mechanism");
   }
 
@@ -359,57 +363,62 @@ class IncomingLoginTest {
   }
 
   @Test
-  void theLogNamesOnlyUsersWhoExist() throws Exception {
-    assertThat(((LoginStep.Fail) logIn("PLAIN", plain("alice", "no"))).reason()).contains("alice");
-    assertThat(((LoginStep.Fail) logIn("PLAIN", plain("s3cret", "no"))).reason())
+  void logIncludesOnlyExistingUserNames() throws Exception {
+    assertThat(((LoginStep.Fail) authenticate("PLAIN", plain("alice", "no"))).reason())
+        .contains("alice");
+    assertThat(((LoginStep.Fail) authenticate("PLAIN", plain("s3cret", "no"))).reason())
         .doesNotContain("s3cret");
   }
 
   @Test
-  void anAuthorizationIdOtherThanTheUserIsRefused() throws Exception {
+  void authorizationIdDifferentFromUserIsRejected() throws Exception {
     byte[] asBob = "bob\0alice\0wonder".getBytes(StandardCharsets.UTF_8);
 
-    assertThat(failure(logIn("PLAIN", asBob)).errorMessage()).contains("authorization id");
+    assertThat(failure(authenticate("PLAIN", asBob)).errorMessage()).contains("authorization id");
   }
 
   @Test
-  void untilTheUsersAreKnownNobodyIsToldThatAPasswordIsWrong() throws Exception {
+  void connectionClosesWithoutFailureUntilCredentialsAreLoaded() throws Exception {
     accounts.setKnown(false);
 
-    assertThat(logIn("PLAIN", plain("bob", "builder"))).isInstanceOf(LoginStep.HangUp.class);
-    assertThat(logIn("SCRAM-SHA-256", "n,,n=bob,r=a".getBytes(StandardCharsets.UTF_8)))
-        .isInstanceOf(LoginStep.HangUp.class);
-    assertThat(logIn("PLAIN", plain("alice", "wonder"))).isInstanceOf(LoginStep.Complete.class);
+    assertThat(authenticate("PLAIN", plain("bob", "builder")))
+        .isInstanceOf(LoginStep.Disconnect.class);
+    assertThat(authenticate("SCRAM-SHA-256", "n,,n=bob,r=a".getBytes(StandardCharsets.UTF_8)))
+        .isInstanceOf(LoginStep.Disconnect.class);
+    assertThat(authenticate("PLAIN", plain("alice", "wonder")))
+        .isInstanceOf(LoginStep.Complete.class);
   }
 
   // ---- brokers
 
   @ParameterizedTest
   @EnumSource(names = "OAUTHBEARER", mode = EnumSource.Mode.EXCLUDE)
-  void brokersLogInBeforeAnyMetadataAreKnown(Mechanism mechanism) throws Exception {
+  void brokersAuthenticateBeforeMetadataIsLoaded(Mechanism mechanism) throws Exception {
     accounts.brokers(mechanism, "broker", "between us").setKnown(false);
 
-    assertThat(logIn(mechanism, "broker", "between us")).isInstanceOf(LoginStep.Complete.class);
+    assertThat(authenticate(mechanism, "broker", "between us"))
+        .isInstanceOf(LoginStep.Complete.class);
     accounts.setKnown(true);
-    assertThat(logIn(mechanism, "broker", "other")).isInstanceOf(LoginStep.Fail.class);
+    assertThat(authenticate(mechanism, "broker", "other")).isInstanceOf(LoginStep.Fail.class);
   }
 
-  /** Otherwise whoever changes that user's password ends the connections between brokers. */
+  /** Otherwise changing that user's stored password would break the connections between brokers. */
   @Test
-  void aStoredPasswordOfTheBrokersUserDoesNotKeepThemOut() throws Exception {
+  void storedPasswordOfBrokerUserDoesNotLockOutBrokers() throws Exception {
     accounts
         .brokers(Mechanism.SCRAM_SHA_256, "broker", "between us")
         .store(ScramMechanism.SHA_256, "broker", "new", 4_096);
 
-    assertThat(logIn(Mechanism.SCRAM_SHA_256, "broker", "between us"))
+    assertThat(authenticate(Mechanism.SCRAM_SHA_256, "broker", "between us"))
         .isInstanceOf(LoginStep.Complete.class);
-    assertThat(logIn("PLAIN", plain("broker", "new"))).isInstanceOf(LoginStep.Complete.class);
+    assertThat(authenticate("PLAIN", plain("broker", "new")))
+        .isInstanceOf(LoginStep.Complete.class);
   }
 
-  // ---- logging in again
+  // ---- re-authentication
 
   @Test
-  void aSessionIsRenewedByTheSameUserAndMechanism() throws Exception {
+  void reauthenticationRequiresSameUserAndMechanism() throws Exception {
     Logins logins = accounts.plain("carol", "c").logins();
     var before = new Session(Mechanism.PLAIN, "alice", OptionalLong.of(5));
 
@@ -423,7 +432,7 @@ class IncomingLoginTest {
         .startsWith("Cannot change principals during re-authentication");
 
     IncomingLogin changed = logins.renew(before);
-    assertThat(step(changed, handshake("SCRAM-SHA-256", 1))).isInstanceOf(LoginStep.Answer.class);
+    assertThat(step(changed, handshake("SCRAM-SHA-256", 1))).isInstanceOf(LoginStep.Respond.class);
     assertThat(step(changed, token(new byte[0]))).isInstanceOf(LoginStep.Fail.class);
   }
 }

@@ -10,7 +10,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.util.Base64;
 import java.util.Map;
 
-/** An issuer of tokens (JWT) for tests, whose keys (JWKS) are in a file. */
+/** A JWT issuer for tests that stores its keys (JWKS) in a file. */
 public final class TokenIssuer {
   private static final String NAME = "https://issuer.example";
   private static final String AUDIENCE = "dure";
@@ -24,7 +24,7 @@ public final class TokenIssuer {
     this.file = file;
   }
 
-  public static TokenIssuer create(Path folder) throws Exception {
+  public static TokenIssuer create(Path directory) throws Exception {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
     generator.initialize(2_048);
     KeyPair key = generator.generateKeyPair();
@@ -32,7 +32,7 @@ public final class TokenIssuer {
     return new TokenIssuer(
         key,
         Files.writeString(
-            folder.resolve("keys.json"),
+            directory.resolve("keys.json"),
             """
             {"keys": [{"kty": "RSA", "kid": "one", "use": "sig", "alg": "RS256", "n": "%s", "e": "%s"}]}
             """
@@ -49,7 +49,7 @@ public final class TokenIssuer {
     return base64(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Kafka's settings of a broker that accepts the tokens. */
+  /** Returns the Kafka settings for a broker that accepts this issuer's tokens. */
   public Map<String, String> settings() {
     return Map.of(
         "sasl.oauthbearer.jwks.endpoint.url",
@@ -60,7 +60,7 @@ public final class TokenIssuer {
         AUDIENCE);
   }
 
-  /** A token for a user, good for an hour. */
+  /** Returns a token for a user that is valid for one hour. */
   public String token(String user) throws Exception {
     return token(user, NAME, AUDIENCE, HOUR_S);
   }
@@ -69,7 +69,10 @@ public final class TokenIssuer {
     return signed(content("RS256", user, issuer, audience, lifetimeS));
   }
 
-  /** A token with the right issuer and audience, and these other claims, given as JSON members. */
+  /**
+   * Returns a token with the correct issuer and audience and the given additional claims, as JSON
+   * members.
+   */
   String withClaims(String claims) throws Exception {
     return signed(
         base64("{\"alg\":\"RS256\",\"kid\":\"one\"}")
@@ -84,7 +87,7 @@ public final class TokenIssuer {
     return content + "." + base64(signature.sign());
   }
 
-  /** A token that nobody has signed. */
+  /** Returns a token without a signature. */
   String unsigned(String user) {
     return content("none", user, NAME, AUDIENCE, HOUR_S) + ".";
   }

@@ -16,11 +16,11 @@ public final class CertificateAuthority {
     PrivateKeyEntry issue(String subject, int days) throws Exception;
   }
 
-  private final Path folder;
+  private final Path directory;
   private final Issuer issuer;
 
-  private CertificateAuthority(Path folder, PrivateKeyEntry ca, Issuer issuer) throws Exception {
-    this.folder = folder;
+  private CertificateAuthority(Path directory, PrivateKeyEntry ca, Issuer issuer) throws Exception {
+    this.directory = directory;
     this.issuer = issuer;
     Files.writeString(certificate(), pem("CERTIFICATE", ca.getCertificate().getEncoded()));
   }
@@ -28,12 +28,12 @@ public final class CertificateAuthority {
   /**
    * Creates a CA that signs in this process, within milliseconds.
    *
-   * @param name of its directory; CAs with different names do not trust each other
+   * @param name the name of the CA's directory; CAs with different names do not trust each other
    */
-  public static CertificateAuthority create(Path folder, String name) throws Exception {
+  public static CertificateAuthority create(Path directory, String name) throws Exception {
     PrivateKeyEntry ca = TestCertificates.newCa("CN=" + name);
     return new CertificateAuthority(
-        Files.createDirectories(folder.resolve(name)),
+        Files.createDirectories(directory.resolve(name)),
         ca,
         (subject, days) -> TestCertificates.issue(ca, subject, Duration.ofDays(days)));
   }
@@ -42,26 +42,30 @@ public final class CertificateAuthority {
    * Creates a CA that signs with {@code keytool}, as an operator does, so that its certificates do
    * not depend on the product's code. Each certificate takes about a second.
    */
-  public static CertificateAuthority createWithKeytool(Path folder, String name) throws Exception {
-    Path own = Files.createDirectories(folder.resolve(name));
+  public static CertificateAuthority createWithKeytool(Path directory, String name)
+      throws Exception {
+    Path own = Files.createDirectories(directory.resolve(name));
     var keytool = new Keytool(own.resolve("all.p12"));
     return new CertificateAuthority(own, keytool.newCa("CN=" + name), keytool::issue);
   }
 
-  /** The file with the authority's certificate, as a trust store. */
+  /** Returns the file with the CA certificate, for use as a trust store. */
   public Path certificate() {
-    return folder.resolve("ca.pem");
+    return directory.resolve("ca.pem");
   }
 
-  /** The file with the key and the certificate of {@code name}, as a key store. */
+  /** Returns the file with the key and certificate of {@code name}, for use as a key store. */
   public Path file(String name) {
-    return folder.resolve(name + ".pem");
+    return directory.resolve(name + ".pem");
   }
 
-  /** Issues a certificate and writes {@link #file}; an earlier one of that name is replaced. */
+  /**
+   * Issues a certificate and writes it to {@link #file}, replacing any earlier certificate with
+   * that name.
+   */
   public PrivateKeyEntry issue(String name, int days) throws Exception {
     PrivateKeyEntry entry = issuer.issue("CN=" + name, days);
-    Path fresh = folder.resolve(name + ".new");
+    Path fresh = directory.resolve(name + ".new");
     Files.writeString(
         fresh,
         pem("PRIVATE KEY", entry.getPrivateKey().getEncoded())
@@ -70,13 +74,16 @@ public final class CertificateAuthority {
     return entry;
   }
 
-  /** Kafka's settings for who trusts this authority and has no certificate. */
+  /** Returns the Kafka settings for a client that trusts this CA and has no certificate. */
   public Map<String, String> trusting() {
     return Map.of(
         "ssl.truststore.type", "PEM", "ssl.truststore.location", certificate().toString());
   }
 
-  /** Kafka's settings for who has the certificate {@code name} and trusts this authority. */
+  /**
+   * Returns the Kafka settings for a client or broker that has the certificate {@code name} and
+   * trusts this CA.
+   */
   public Map<String, String> settings(String name) {
     var settings = new TreeMap<>(trusting());
     settings.put("ssl.keystore.type", "PEM");
@@ -84,8 +91,8 @@ public final class CertificateAuthority {
     return settings;
   }
 
-  private static String pem(String what, byte[] content) {
+  private static String pem(String label, byte[] content) {
     String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-    return "-----BEGIN %s-----%n%s%n-----END %s-----%n".formatted(what, text, what);
+    return "-----BEGIN %s-----%n%s%n-----END %s-----%n".formatted(label, text, label);
   }
 }

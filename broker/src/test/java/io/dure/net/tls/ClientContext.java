@@ -19,14 +19,16 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * The TLS context of a client that shows its certificate even if the server trusts another
- * authority. Usual clients show none then.
+ * The TLS context of a client that presents its certificate even if the server trusts a different
+ * CA. Ordinary clients present no certificate in that case.
  */
 public final class ClientContext {
   private ClientContext() {}
 
   /**
-   * @param ssl Kafka's settings of the client; without a key store it shows no certificate
+   * Creates the context.
+   *
+   * @param ssl the client's Kafka settings; without a key store, no certificate is presented
    */
   public static SSLContext of(Map<String, String> ssl) throws Exception {
     var keys = new ConfigDef();
@@ -40,25 +42,25 @@ public final class ClientContext {
       SSLContext context = SSLContext.getInstance("TLS");
       KeyManager[] managers =
           Optional.ofNullable(stores.keystore()).isPresent()
-              ? new KeyManager[] {showing(stores.keystore())}
+              ? new KeyManager[] {alwaysPresenting(stores.keystore())}
               : new KeyManager[0];
       context.init(managers, trust.getTrustManagers(), null);
       return context;
     }
   }
 
-  private static KeyManager showing(KeyStore store) throws Exception {
+  private static KeyManager alwaysPresenting(KeyStore store) throws Exception {
     var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(store, null);
-    return new AlwaysShowing(
+    return new FixedAliasKeyManager(
         (X509ExtendedKeyManager) keys.getKeyManagers()[0], store.aliases().nextElement());
   }
 
-  private static final class AlwaysShowing extends X509ExtendedKeyManager {
+  private static final class FixedAliasKeyManager extends X509ExtendedKeyManager {
     private final X509ExtendedKeyManager keys;
     private final String alias;
 
-    AlwaysShowing(X509ExtendedKeyManager keys, String storeAlias) {
+    FixedAliasKeyManager(X509ExtendedKeyManager keys, String storeAlias) {
       this.keys = keys;
       String[] known = keys.getClientAliases("EC", new Principal[0]);
       this.alias = known == null ? storeAlias : known[0];
@@ -90,13 +92,13 @@ public final class ClientContext {
     }
 
     @Override
-    public X509Certificate[] getCertificateChain(String which) {
-      return keys.getCertificateChain(which);
+    public X509Certificate[] getCertificateChain(String keyAlias) {
+      return keys.getCertificateChain(keyAlias);
     }
 
     @Override
-    public PrivateKey getPrivateKey(String which) {
-      return keys.getPrivateKey(which);
+    public PrivateKey getPrivateKey(String keyAlias) {
+      return keys.getPrivateKey(keyAlias);
     }
   }
 }

@@ -11,23 +11,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reading certificates, and taking up changed ones. */
+/** Tests loading certificates and reloading changed ones. */
 class TlsTest {
   private static final long DAY_MS = 86_400_000;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @SuppressWarnings("NullAway.Init")
-  private CertificateAuthority authority;
+  private CertificateAuthority ca;
 
   @BeforeEach
   void issue() throws Exception {
-    authority = CertificateAuthority.create(folder, "ours");
-    authority.issue("broker", 2);
+    ca = CertificateAuthority.create(directory, "ours");
+    ca.issue("broker", 2);
   }
 
   private Tls tls() throws Exception {
-    return Tls.of(new TlsSettings(authority.settings("broker"), false));
+    return Tls.of(new TlsSettings(ca.settings("broker"), false));
   }
 
   private static long daysLeft(Tls tls) {
@@ -35,39 +35,39 @@ class TlsTest {
   }
 
   @Test
-  void aChangedFileIsTakenUpOnceItHasSettled() throws Exception {
+  void changedFileIsReloadedOnceStable() throws Exception {
     Tls tls = tls();
     assertThat(tls.reload()).isFalse();
     assertThat(daysLeft(tls)).isEqualTo(2);
 
-    authority.issue("broker", 9);
+    ca.issue("broker", 9);
 
-    assertThat(tls.reload()).as("it may be written just now").isFalse();
+    assertThat(tls.reload()).as("the file may still be being written").isFalse();
     assertThat(tls.reload()).isTrue();
     assertThat(daysLeft(tls)).isEqualTo(9);
     assertThat(tls.reload()).isFalse();
   }
 
   @Test
-  void aBrokenFileLeavesTheEarlierCertificateInUse() throws Exception {
+  void invalidFileKeepsPreviousCertificate() throws Exception {
     Tls tls = tls();
     var before = tls.context();
 
-    Files.writeString(authority.file("broker"), "not a certificate");
+    Files.writeString(ca.file("broker"), "not a certificate");
     assertThat(tls.reload() || tls.reload()).isFalse();
-    Files.delete(authority.file("broker"));
+    Files.delete(ca.file("broker"));
     assertThat(tls.reload() || tls.reload()).isFalse();
     assertThat(tls.context()).isSameAs(before);
 
-    authority.issue("broker", 9);
+    ca.issue("broker", 9);
     assertThat(tls.reload() || tls.reload()).isTrue();
     assertThat(daysLeft(tls)).isEqualTo(9);
   }
 
   @Test
-  void aCertificateMustBeTrustedByTheOtherBrokers() throws Exception {
-    var others = CertificateAuthority.create(folder, "others");
-    Map<String, String> mixed = new HashMap<>(authority.settings("broker"));
+  void certificateMustBeTrustedByOtherBrokers() throws Exception {
+    var others = CertificateAuthority.create(directory, "others");
+    Map<String, String> mixed = new HashMap<>(ca.settings("broker"));
     mixed.putAll(others.trusting());
 
     assertThatThrownBy(() -> Tls.of(new TlsSettings(mixed, false)))
@@ -75,23 +75,23 @@ class TlsTest {
   }
 
   @Test
-  void clientsAloneMayMeetACertificateThatTheBrokersDoNotTrust() throws Exception {
-    var others = CertificateAuthority.create(folder, "others");
-    Map<String, String> mixed = new HashMap<>(authority.settings("broker"));
+  void clientOnlyListenerMayUseCertificateUntrustedByBrokers() throws Exception {
+    var others = CertificateAuthority.create(directory, "others");
+    Map<String, String> mixed = new HashMap<>(ca.settings("broker"));
     mixed.putAll(others.trusting());
-    Map<String, String> own = new HashMap<>(authority.settings("broker"));
+    Map<String, String> own = new HashMap<>(ca.settings("broker"));
     own.keySet().removeIf(key -> key.startsWith("ssl.truststore"));
 
     assertThat(daysLeft(Tls.of(new TlsSettings(mixed, false), false))).isEqualTo(2);
     assertThat(daysLeft(Tls.of(new TlsSettings(own, false), false))).isEqualTo(2);
     own.put("ssl.client.auth", "required");
     assertThatThrownBy(() -> Tls.of(new TlsSettings(own, false), false))
-        .hasMessageContaining("give ssl.truststore.location");
+        .hasMessageContaining("ssl.truststore.location must be set");
   }
 
   @Test
-  void anOldFormatOfKeysIsNamedWithTheCommandThatConverts() throws Exception {
-    Path file = authority.file("broker");
+  void legacyKeyFormatErrorIncludesConversionCommand() throws Exception {
+    Path file = ca.file("broker");
     String certificate = Files.readString(file).replaceFirst("(?s).*END PRIVATE KEY-----", "");
     Files.writeString(
         file,
@@ -102,8 +102,8 @@ class TlsTest {
   }
 
   @Test
-  void certificatesMayBeGivenAsText() throws Exception {
-    String own = Files.readString(authority.file("broker"));
+  void certificatesMayBeConfiguredInline() throws Exception {
+    String own = Files.readString(ca.file("broker"));
     Map<String, String> inline =
         Map.of(
             "ssl.keystore.type",
@@ -115,24 +115,24 @@ class TlsTest {
             "ssl.truststore.type",
             "PEM",
             "ssl.truststore.certificates",
-            Files.readString(authority.certificate()));
+            Files.readString(ca.certificate()));
 
     assertThat(daysLeft(Tls.of(new TlsSettings(inline, false)))).isEqualTo(2);
   }
 
   @Test
-  void aPortWithTlsNeedsACertificate() {
-    assertThatThrownBy(() -> Tls.of(new TlsSettings(authority.trusting(), false)))
+  void tlsListenerRequiresCertificate() {
+    assertThatThrownBy(() -> Tls.of(new TlsSettings(ca.trusting(), false)))
         .hasMessageContaining("ssl.keystore.location");
   }
 
-  /** Otherwise whoever has a certificate of a public authority could act as a broker. */
+  /** Otherwise anyone with a certificate from a public CA could act as a broker. */
   @Test
-  void aPortWithTlsDoesNotTrustThePublicAuthoritiesByDefault() {
-    Map<String, String> own = new HashMap<>(authority.settings("broker"));
+  void tlsListenerDoesNotTrustPublicCasByDefault() {
+    Map<String, String> own = new HashMap<>(ca.settings("broker"));
     own.keySet().removeIf(key -> key.startsWith("ssl.truststore"));
 
     assertThatThrownBy(() -> Tls.of(new TlsSettings(own, false)))
-        .hasMessageContaining("give ssl.truststore.location");
+        .hasMessageContaining("ssl.truststore.location must be set");
   }
 }

@@ -14,25 +14,28 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a journal without the node that has it. */
+/** Reads a journal directly, bypassing the node that owns it. */
 public final class JournalProbe {
   private static final Pattern MARK = Pattern.compile("\njournal ([0-9]{1,18}) ");
 
-  private record Decoded(ByteBuffer bytes, Found.Whole found) {}
+  private record Decoded(ByteBuffer bytes, Found.Intact found) {}
 
-  /** Groups by their checksum and size. The simulator asks for the same ones after each commit. */
+  /**
+   * Decoded groups, keyed by checksum and size. The simulator requests the same groups after each
+   * commit.
+   */
   private final Map<Long, Decoded> decoded = new HashMap<>();
 
   /**
-   * The batches that count for a log.
+   * Returns the journaled batches that are valid for a log.
    *
-   * @param files the content of a file of the data folder by its name
+   * @param files maps the name of a file in the data directory to its content
    */
   public List<ByteBuffer> batches(
-      Function<String, Optional<ByteBuffer>> files, PartitionId partition, String folder) {
+      Function<String, Optional<ByteBuffer>> files, PartitionId partition, String directory) {
     String mark =
         files
-            .apply(folder + "/unflushed")
+            .apply(directory + "/unflushed")
             .map(bytes -> StandardCharsets.UTF_8.decode(bytes.duplicate()).toString())
             .orElse("");
     Matcher number = MARK.matcher(mark);
@@ -40,7 +43,7 @@ public final class JournalProbe {
       return List.of();
     }
     var found = new ArrayList<ByteBuffer>();
-    for (int file = 0; file < JournalGroup.MOST_FILES; file++) {
+    for (int file = 0; file < JournalGroup.MAX_FILES; file++) {
       files
           .apply("journal." + file)
           .filter(bytes -> bytes.limit() >= Long.BYTES)
@@ -52,7 +55,7 @@ public final class JournalProbe {
   private void read(ByteBuffer bytes, PartitionId partition, long mark, List<ByteBuffer> found) {
     int at = 0;
     long number = bytes.getLong(0);
-    while (group(bytes, at, number) instanceof Found.Whole(JournalGroup group)) {
+    while (group(bytes, at, number) instanceof Found.Intact(JournalGroup group)) {
       for (Entry entry : group.entries()) {
         if (entry.partition().equals(partition) && entry.mark() == mark) {
           found.addAll(entry.batches());
@@ -73,14 +76,14 @@ public final class JournalProbe {
       return known.found();
     }
     Found found = new JournalGroup.Reader(reader(file)).read(at, number);
-    if (found instanceof Found.Whole whole) {
+    if (found instanceof Found.Intact whole) {
       ByteBuffer bytes = bytesOf(whole, file, at);
       decoded.put(key, new Decoded(ByteBuffer.allocate(bytes.limit()).put(bytes).flip(), whole));
     }
     return found;
   }
 
-  private static ByteBuffer bytesOf(Found.Whole found, ByteBuffer file, int at) {
+  private static ByteBuffer bytesOf(Found.Intact found, ByteBuffer file, int at) {
     return file.slice(at, Math.min(found.group().blockBytes(), file.limit() - at));
   }
 

@@ -31,14 +31,17 @@ class JournalTest {
     return new PartitionId(new TopicId(new UUID(7, 9)), index);
   }
 
-  /** One process of a node: its logs' marks, and what the journal has confirmed. */
-  private final class Life {
+  /**
+   * One process of a node, with the marks of its logs and the entries that the journal has
+   * confirmed.
+   */
+  private final class NodeProcess {
     private final Journal journal;
     private final long[] marks = new long[LOGS];
     private final Map<Integer, List<Integer>> confirmed = new HashMap<>();
     private int files;
 
-    Life(SimDisk disk) {
+    NodeProcess(SimDisk disk) {
       journal = Journal.open(disk, flushes, SMALL);
       journal.forgetIf(_ -> true);
       flushes.runAll();
@@ -55,7 +58,7 @@ class JournalTest {
           marks[log],
           value + 1,
           List.of(ByteBuffer.allocate(bytes).putInt(0, value)),
-          new HereLoop(),
+          new DirectLoop(),
           file -> {
             if (file.isPresent()) {
               confirmed.get(log).add(value);
@@ -74,24 +77,24 @@ class JournalTest {
   }
 
   @Test
-  void whatWasConfirmedIsThereAfterAPowerCut() {
+  void confirmedEntriesSurvivePowerLoss() {
     var disk = new SimDisk(new SimRng(1));
-    var life = new Life(disk);
-    life.add(0, 0, 700);
-    life.add(1, 0, 3_000);
+    var process = new NodeProcess(disk);
+    process.add(0, 0, 700);
+    process.add(1, 0, 3_000);
     flushes.runAll();
-    life.add(0, 1, 40);
+    process.add(0, 1, 40);
     flushes.runAll();
     disk.crash();
 
     Journal after = Journal.open(disk, flushes, SMALL);
-    assertThat(values(after, 0, life.marks[0])).containsExactly(0, 1);
-    assertThat(values(after, 1, life.marks[1])).containsExactly(0);
-    assertThat(values(after, 1, life.marks[0])).isEmpty();
+    assertThat(values(after, 0, process.marks[0])).containsExactly(0, 1);
+    assertThat(values(after, 1, process.marks[1])).containsExactly(0);
+    assertThat(values(after, 1, process.marks[0])).isEmpty();
   }
 
   @Test
-  void aFileThatManyLogsNeedGrowsAndIsReadWhole() {
+  void fileSharedByManyLogsGrowsAndIsFullyRecovered() {
     var disk = new SimDisk(new SimRng(1));
     var settings = new JournalSettings(100_000, 1, 10_000);
     Journal journal = Journal.open(disk, flushes, settings);
@@ -101,7 +104,7 @@ class JournalTest {
     for (int round = 0; round < 5; round++) {
       List<ByteBuffer> batch = List.of(ByteBuffer.allocate(4).putInt(0, round));
       for (int i = 0; i < logs; i++) {
-        journal.add(log(i), mark, round + 1, batch, new HereLoop(), _ -> {});
+        journal.add(log(i), mark, round + 1, batch, new DirectLoop(), _ -> {});
       }
       flushes.runAll();
       newest.add(journal.newest());
@@ -116,35 +119,35 @@ class JournalTest {
   @Test
   void entriesAreRecoveredWithoutReboot() {
     var disk = new SimDisk(new SimRng(1));
-    var life = new Life(disk);
-    life.add(0, 0, 700);
+    var process = new NodeProcess(disk);
+    process.add(0, 0, 700);
     flushes.runAll();
     disk.dropCache();
 
-    assertThat(values(Journal.open(disk, flushes, SMALL), 0, life.marks[0])).containsExactly(0);
+    assertThat(values(Journal.open(disk, flushes, SMALL), 0, process.marks[0])).containsExactly(0);
   }
 
-  /** Files are used again, and power is cut at any flush. */
+  /** Journal files are reused, and power is lost at an arbitrary flush. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-  void noPowerCutTakesWhatIsNeeded(int part) {
+  void powerLossAtAnyFlushLosesNoRequiredEntry(int part) {
     for (int seed = part * 1_000; seed < part * 1_000 + Seeds.scaled(250); seed++) {
       var rng = new SimRng(seed);
       var disk = new SimDisk(rng.split());
       for (int cut = 0; cut < 4; cut++) {
-        var life = new Life(disk);
+        var process = new NodeProcess(disk);
         int[] next = new int[LOGS];
         int[] flushed = new int[LOGS];
         disk.failFlushAfter(rng.below(60));
         for (int step = 0; step < 60; step++) {
           int log = rng.below(LOGS);
-          life.add(log, next[log]++, 4 + rng.below(4_000));
+          process.add(log, next[log]++, 4 + rng.below(4_000));
           if (rng.below(2) == 0) {
             flushes.runAll();
           }
           if (rng.below(4) == 0) {
             flushed[log] = next[log];
-            life.journal.flushed(log(log), next[log]);
+            process.journal.flushed(log(log), next[log]);
           }
         }
         flushes.forget();
@@ -153,9 +156,9 @@ class JournalTest {
         Journal after = Journal.open(disk, flushes, SMALL);
         for (int log = 0; log < LOGS; log++) {
           int from = flushed[log];
-          assertThat(values(after, log, life.marks[log]))
-              .as("seed %d, cut %d, log %d from %d", seed, cut, log, from)
-              .containsAll(life.confirmed.get(log).stream().filter(v -> v >= from).toList())
+          assertThat(values(after, log, process.marks[log]))
+              .as("seed %d, power loss %d, log %d from %d", seed, cut, log, from)
+              .containsAll(process.confirmed.get(log).stream().filter(v -> v >= from).toList())
               .isSorted();
         }
         after.forgetIf(_ -> true);
@@ -165,44 +168,47 @@ class JournalTest {
     }
   }
 
-  /** A process may end before it has opened the logs, so the next one has to notice it too. */
+  /**
+   * A process may exit before it has opened the logs, so the next process must also detect the
+   * loss.
+   */
   @Test
-  void theLossOfTheOnlyFileIsNoticedByEveryStartUntilNoLogReliesOnIt() {
+  void missingOnlyFileIsDetectedAtEveryStartupWhileLogsDependOnIt() {
     var disk = new SimDisk(new SimRng(1));
-    var life = new Life(disk);
-    disk.makeFolder("t-0");
-    new UnflushedMark(disk.bootId(), OptionalLong.of(life.marks[0])).write(disk, "t-0");
-    life.add(0, 0, 700);
+    var process = new NodeProcess(disk);
+    disk.createDirectory("t-0");
+    new UnflushedMark(disk.bootId(), OptionalLong.of(process.marks[0])).write(disk, "t-0");
+    process.add(0, 0, 700);
     flushes.runAll();
     disk.delete("journal.0");
-    disk.flushFolder("");
+    disk.flushDirectory("");
     disk.crash();
 
     for (int start = 0; start < 3; start++) {
       Journal after = Journal.open(disk, flushes, SMALL);
-      assertThat(after.recovered(log(0), life.marks[0], 0)).as("start %d", start).isEmpty();
-      after.rest();
+      assertThat(after.recovered(log(0), process.marks[0], 0)).as("start %d", start).isEmpty();
+      after.shrinkIfIdle();
       flushes.runAll();
       after.close();
     }
 
     Journal last = Journal.open(disk, flushes, SMALL);
     UnflushedMark.delete(disk, "t-0");
-    last.rest();
+    last.shrinkIfIdle();
     flushes.runAll();
     assertThat(last.isOpen()).isTrue();
   }
 
-  /** A bit that changed, or a file that is gone, is noticed if records are lost with it. */
+  /** A flipped bit or a missing file is detected if it causes records to be lost. */
   @Test
-  void damageIsNoticed() {
+  void corruptionIsDetected() {
     int noticed = 0;
     for (int seed = 0; seed < 400; seed++) {
       var rng = new SimRng(seed);
       var disk = new SimDisk(rng.split());
-      var life = new Life(disk);
+      var process = new NodeProcess(disk);
       for (int i = 0; i < 2 + rng.below(20); i++) {
-        life.add(0, i, 4 + rng.below(3_000));
+        process.add(0, i, 4 + rng.below(3_000));
         flushes.runAll();
       }
       List<String> files =
@@ -210,10 +216,10 @@ class JournalTest {
       String file = files.get(rng.below(files.size()));
       if (rng.below(4) == 0) {
         disk.delete(file);
-        disk.flushFolder("");
+        disk.flushDirectory("");
       } else {
         try (var open = disk.open(file)) {
-          // In its first eight bytes a sector has the number of its group. A wrong one looks like a
+          // The first eight bytes of a sector contain its group number. A wrong number looks like a
           // torn write.
           long at = rng.below((int) open.size() / 512) * 512 + 8 + rng.below(504);
           ByteBuffer one = ByteBuffer.allocate(1);
@@ -223,9 +229,9 @@ class JournalTest {
         }
       }
       disk.crash();
-      var found = Journal.open(disk, flushes, SMALL).recovered(log(0), life.marks[0], 0);
+      var found = Journal.open(disk, flushes, SMALL).recovered(log(0), process.marks[0], 0);
       if (found.isPresent()) {
-        assertThat(found.get()).as("seed %d", seed).hasSize(life.confirmed.get(0).size());
+        assertThat(found.get()).as("seed %d", seed).hasSize(process.confirmed.get(0).size());
       } else {
         noticed++;
       }
@@ -234,51 +240,51 @@ class JournalTest {
   }
 
   @Test
-  void entriesAreRefusedWhileNoFileIsFree() {
+  void entriesAreRejectedWhileNoFileIsFree() {
     var disk = new SimDisk(new SimRng(1));
-    var life = new Life(disk);
+    var process = new NodeProcess(disk);
     int added = 0;
-    while (life.journal.isOpen()) {
-      life.add(0, added++, 9_000);
+    while (process.journal.isOpen()) {
+      process.add(0, added++, 9_000);
       flushes.runAll();
       assertThat(added).isLessThan(100);
     }
-    assertThat(life.confirmed.get(0)).hasSize(added - 1);
+    assertThat(process.confirmed.get(0)).hasSize(added - 1);
 
-    life.journal.flushed(log(0), added);
-    assertThat(life.journal.isOpen()).isTrue();
-    life.add(0, added, 9_000);
+    process.journal.flushed(log(0), added);
+    assertThat(process.journal.isOpen()).isTrue();
+    process.add(0, added, 9_000);
     flushes.runAll();
-    assertThat(life.confirmed.get(0)).endsWith(added);
+    assertThat(process.confirmed.get(0)).endsWith(added);
   }
 
   @Test
-  void whatNobodyNeedsTakesNoSpace() {
+  void obsoleteEntriesUseNoDiskSpace() {
     var disk = new SimDisk(new SimRng(1));
-    var life = new Life(disk);
+    var process = new NodeProcess(disk);
     for (int i = 0; i < 7; i++) {
-      life.add(0, i, 9_000);
+      process.add(0, i, 9_000);
       flushes.runAll();
     }
-    life.journal.rest();
+    process.journal.shrinkIfIdle();
     flushes.runAll();
-    life.journal.rest();
+    process.journal.shrinkIfIdle();
     flushes.runAll();
     assertThat(disk.usedBytes()).isGreaterThan(40_000);
 
-    life.journal.flushed(log(0), 7);
-    life.journal.rest();
+    process.journal.flushed(log(0), 7);
+    process.journal.shrinkIfIdle();
     flushes.runAll();
     assertThat(disk.usedBytes()).isLessThan(5_000);
 
-    life.add(0, 7, 100);
+    process.add(0, 7, 100);
     flushes.runAll();
     disk.crash();
-    assertThat(values(Journal.open(disk, flushes, SMALL), 0, life.marks[0])).containsExactly(7);
+    assertThat(values(Journal.open(disk, flushes, SMALL), 0, process.marks[0])).containsExactly(7);
   }
 
-  /** Runs everything at once. */
-  private static final class HereLoop implements Loop {
+  /** A loop that runs every task immediately. */
+  private static final class DirectLoop implements Loop {
     @Override
     public void execute(Runnable task) {
       task.run();

@@ -14,36 +14,36 @@ class JournaledLogsTest {
   private final JournaledLogs logs =
       new JournaledLogs(() -> nowMs, () -> newestFile, () -> wantedFile);
   private final List<String> flushed = new ArrayList<>();
-  private final ArrayDeque<Runnable> underWay = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> inProgress = new ArrayDeque<>();
 
   private JournaledLogs.Log add(String name) {
     JournaledLogs.Log log =
         done -> {
           flushed.add(name);
-          underWay.add(done);
+          inProgress.add(done);
         };
     logs.add(log);
     return log;
   }
 
-  private void endFlushes() {
-    while (!underWay.isEmpty()) {
-      assertThat(underWay).hasSize(1);
-      underWay.remove().run();
+  private void completeFlushes() {
+    while (!inProgress.isEmpty()) {
+      assertThat(inProgress).hasSize(1);
+      inProgress.remove().run();
     }
   }
 
   @Test
-  void oneOldLogIsFlushedInATick() {
+  void oneOldLogIsFlushedPerTick() {
     add("a");
     add("b");
-    nowMs = JournaledLogs.AGE_MS - 1;
+    nowMs = JournaledLogs.MAX_AGE_MS - 1;
     logs.onTick();
     assertThat(flushed).isEmpty();
 
     nowMs++;
     logs.onTick();
-    endFlushes();
+    completeFlushes();
     assertThat(flushed).containsExactly("a");
 
     logs.onTick();
@@ -51,7 +51,7 @@ class JournaledLogsTest {
   }
 
   @Test
-  void logsOfAFileThatTheJournalNeedsDoNotWaitForTicks() {
+  void logsBlockingFileReuseAreFlushedImmediately() {
     add("a");
     add("b");
     newestFile++;
@@ -60,13 +60,13 @@ class JournaledLogsTest {
 
     logs.flushNext();
     logs.onTick();
-    endFlushes();
+    completeFlushes();
 
     assertThat(flushed).containsExactly("a", "b");
   }
 
   @Test
-  void aLogThatWasFlushedOutOfTurnIsLeftOut() {
+  void logFlushedOutOfOrderIsSkipped() {
     logs.remove(add("a"));
     add("b");
     newestFile++;

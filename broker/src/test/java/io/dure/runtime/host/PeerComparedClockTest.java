@@ -11,7 +11,7 @@ import io.dure.sim.SimCluster;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A wrong wall clock is noticed, and deletes nothing. */
+/** Tests that a wrong wall clock is detected and causes no deletion. */
 class PeerComparedClockTest {
   private static final long DAYS_8 = TimeUnit.DAYS.toMillis(8);
   private static final NodeId N2 = new NodeId(2);
@@ -39,17 +39,17 @@ class PeerComparedClockTest {
   }
 
   @Test
-  void aJumpIsBelievedAfterAnHourWhereNobodyElseWasHeard() {
+  void clockJumpIsTrustedAfterOneHourWithoutPeers() {
     aheadMs = DAYS_8;
     assertThat(clock.wallIsPlausible()).isFalse();
-    nowMs += PeerComparedClock.BELIEVED_AFTER_MS - 1;
+    nowMs += PeerComparedClock.ACCEPT_JUMP_AFTER_MS - 1;
     assertThat(clock.wallIsPlausible()).isFalse();
     nowMs++;
     assertThat(clock.wallIsPlausible()).isTrue();
   }
 
   @Test
-  void aClockThatIsSetBackIsBelievedAtOnce() {
+  void correctedClockIsTrustedImmediately() {
     aheadMs = -DAYS_8;
     assertThat(clock.wallIsPlausible()).isFalse();
     aheadMs = 500;
@@ -57,20 +57,20 @@ class PeerComparedClockTest {
   }
 
   @Test
-  void whoDisagreesWithMostIsWrongHoweverLongItLasts() {
+  void clockThatDisagreesWithMajorityIsNeverTrusted() {
     aheadMs = DAYS_8;
     clock.onPeerTime(N2, trueMs());
     clock.onPeerTime(N3, trueMs() + 1_000);
     assertThat(clock.wallIsPlausible()).isFalse();
-    nowMs += 10 * PeerComparedClock.BELIEVED_AFTER_MS;
+    nowMs += 10 * PeerComparedClock.ACCEPT_JUMP_AFTER_MS;
     assertThat(clock.wallIsPlausible()).isFalse();
 
     aheadMs = 0;
-    assertThat(clock.wallIsPlausible()).as("without being told anew").isTrue();
+    assertThat(clock.wallIsPlausible()).as("without a new time from the peers").isTrue();
   }
 
   @Test
-  void oneWrongClockOfThreeIsOutvotedAndOneOfTwoIsNot() {
+  void wrongPeerClockIsOutvotedWithThreeNodesButNotTwo() {
     clock.onPeerTime(N2, trueMs() + DAYS_8);
     assertThat(clock.wallIsPlausible()).isFalse();
     clock.onPeerTime(N3, trueMs());
@@ -82,26 +82,28 @@ class PeerComparedClockTest {
   }
 
   @Test
-  void aPlausibleTimeIsTheOneOfMostAndElseTheLastOneThatWas() {
+  void plausibleTimeFollowsMajorityOrLastTrustedTime() {
     assertThat(clock.plausibleWallMs()).isEqualTo(trueMs());
     aheadMs = DAYS_8;
     nowMs += 10_000;
-    assertThat(clock.plausibleWallMs()).as("alone, after a jump").isEqualTo(trueMs());
+    assertThat(clock.plausibleWallMs()).as("no peers, after a jump").isEqualTo(trueMs());
 
     clock.onPeerTime(N2, trueMs() - 3 * DAYS_8);
-    assertThat(clock.plausibleWallMs()).as("two that disagree").isEqualTo(trueMs());
+    assertThat(clock.plausibleWallMs()).as("two clocks disagree").isEqualTo(trueMs());
 
     clock.onPeerTime(N2, trueMs() + 1_000);
     clock.onPeerTime(N3, trueMs() + 1_000);
     nowMs += 10_000;
-    assertThat(clock.plausibleWallMs()).as("of most").isEqualTo(trueMs() + 1_000);
+    assertThat(clock.plausibleWallMs()).as("the majority's time").isEqualTo(trueMs() + 1_000);
 
     aheadMs = 500;
-    assertThat(clock.plausibleWallMs()).as("set right").isEqualTo(trueMs() + 500);
+    assertThat(clock.plausibleWallMs())
+        .as("after the clock is corrected")
+        .isEqualTo(trueMs() + 500);
   }
 
   @Test
-  void manySmallCorrectionsAreNoDisagreement() {
+  void manySmallCorrectionsKeepClockTrusted() {
     clock.onPeerTime(N2, trueMs());
     for (int day = 0; day < 100; day++) {
       aheadMs += 4_000;
@@ -110,7 +112,7 @@ class PeerComparedClockTest {
   }
 
   @Test
-  void noRecordIsDeletedByAgeWhileTheLeadersClockIsWrong() {
+  void timeRetentionIsSuspendedWhileLeaderClockIsWrong() {
     var cluster = new SimCluster(5, 1, 1).startAll();
     var client = new SimClient(cluster);
     client.awaitServing();
@@ -118,16 +120,16 @@ class PeerComparedClockTest {
     var partition = new PartitionId(client.createTopic("t", 1, 1), 0);
     client.produceUntilCommitted(partition, "kept");
 
-    cluster.sim(node).setWallAheadMs(DAYS_8);
+    cluster.sim(node).setClockSkewMs(DAYS_8);
     cluster.runForMs(TimeUnit.MINUTES.toMillis(11));
-    cluster.sim(node).setWallAheadMs(0);
+    cluster.sim(node).setClockSkewMs(0);
     cluster.runForMs(TimeUnit.MINUTES.toMillis(6));
     assertThat(client.values(node, partition)).containsExactly("kept");
 
-    cluster.sim(node).setWallAheadMs(DAYS_8);
+    cluster.sim(node).setClockSkewMs(DAYS_8);
     cluster.runForMs(TimeUnit.MINUTES.toMillis(71));
     assertThat(client.read(node, partition, 0))
-        .as("the new time has lasted")
-        .isInstanceOf(ReadOutcome.Refused.class);
+        .as("the new time has persisted")
+        .isInstanceOf(ReadOutcome.Rejected.class);
   }
 }

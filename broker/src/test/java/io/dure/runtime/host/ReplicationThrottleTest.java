@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** How fast learners may copy. */
+/** Tests the replication rate limits of learners. */
 class ReplicationThrottleTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId TO = new NodeId(2);
@@ -32,7 +32,7 @@ class ReplicationThrottleTest {
       for (int allowed = 1; allowed > 0; ) {
         allowed = rates.allowed(limits, chunk, nowMs);
         if (allowed > 0) {
-          rates.sent(limits, chunk, nowMs); // a batch goes whole
+          rates.sent(limits, chunk, nowMs); // a batch is never split
           copied += chunk;
         }
       }
@@ -41,7 +41,7 @@ class ReplicationThrottleTest {
   }
 
   @Test
-  void aLimitHoldsOverTimeHoweverLargeTheBatches() {
+  void averageRateRespectsLimitForAnyBatchSize() {
     for (int chunk : new int[] {100, 10_000, 400_000}) {
       long copied =
           copiedIn(new ReplicationThrottle(), List.of(new Limit(RATE, TO, 100_000)), 20_000, chunk);
@@ -50,7 +50,7 @@ class ReplicationThrottleTest {
   }
 
   @Test
-  void nodesHaveBucketsOfTheirOwnAndTheTightestLimitCounts() {
+  void bucketsArePerNodeAndLowestLimitApplies() {
     List<Limit> two = List.of(new Limit(RATE, TO, 1_000), new Limit(LEADER, SELF, 500));
     assertThat(copiedIn(rates, two, 10_000, 50)).isBetween(4_900L, 5_200L);
     assertThat(rates.allowed(List.of(new Limit(RATE, new NodeId(3), 1_000)), 100, 20_000))
@@ -58,14 +58,14 @@ class ReplicationThrottleTest {
   }
 
   @Test
-  void zeroStopsAndAnotherRateCountsAtOnce() {
+  void zeroRatePausesAndNewRateAppliesImmediately() {
     assertThat(rates.allowed(List.of(new Limit(RATE, TO, 0)), 100, 1_000)).isZero();
     assertThat(rates.allowed(List.of(new Limit(RATE, TO, 0)), 100, 100_000)).isZero();
     assertThat(rates.allowed(List.of(new Limit(RATE, TO, 10_000)), 100, 100_100)).isPositive();
   }
 
   @Test
-  void ratesAreThoseOfTheBrokersAndThrottlesOnlyForWhomTheTopicNames() {
+  void brokerThrottlesApplyOnlyToReplicasListedByTopic() {
     ClusterImage image = image(Map.of());
     PartitionId partition = new PartitionId(TOPIC, 3);
     assertThat(ReplicationThrottle.limits(image, SELF, partition, TO))

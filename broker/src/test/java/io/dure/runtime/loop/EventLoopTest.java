@@ -14,10 +14,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a loop promises to what lives on it. */
+/** Tests the guarantees that an event loop gives to its tasks. */
 class EventLoopTest {
-  /** Sockets that are never ready; counts how often it was woken. */
-  private static final class Quiet implements IoSource {
+  /** An I/O source that is never ready and counts its wakeups. */
+  private static final class IdleIoSource implements IoSource {
     private final Semaphore wakeUps = new Semaphore(0);
     private final AtomicInteger woken = new AtomicInteger();
     private volatile Runnable whenFlushed = () -> {};
@@ -48,7 +48,7 @@ class EventLoopTest {
     public void close() {}
   }
 
-  private final Quiet io = new Quiet();
+  private final IdleIoSource io = new IdleIoSource();
   private final List<String> fatal = new CopyOnWriteArrayList<>();
   private final EventLoop loop =
       new EventLoop("test-loop", io, new SystemClock(), (reason, _) -> fatal.add(reason));
@@ -59,7 +59,7 @@ class EventLoopTest {
   }
 
   @Test
-  void tasksRunOneAtATimeInTheOrderPosted() throws InterruptedException {
+  void tasksRunSequentiallyInSubmissionOrder() throws InterruptedException {
     loop.start();
     var seen = new ArrayList<Integer>();
     var all = new CountDownLatch(1);
@@ -73,9 +73,9 @@ class EventLoopTest {
     assertThat(seen).hasSize(10_000).isSorted();
   }
 
-  /** No other task, timer or socket has the loop go on. */
+  /** No other task, timer or socket wakes the loop. */
   @Test
-  void whatSendingPostsDoesNotWaitForTheNextTurn() throws InterruptedException {
+  void tasksPostedDuringFlushRunWithoutDelay() throws InterruptedException {
     var ran = new CountDownLatch(2);
     io.whenFlushed =
         () -> {
@@ -89,7 +89,7 @@ class EventLoopTest {
   }
 
   @Test
-  void whatATurnPostsRunsInTheSameTurnAndItsEndComesLast() throws InterruptedException {
+  void postedTasksRunInSameTurnBeforeTurnEndTasks() throws InterruptedException {
     loop.start();
     var seen = new CopyOnWriteArrayList<String>();
     var all = new CountDownLatch(1);
@@ -108,7 +108,7 @@ class EventLoopTest {
   }
 
   @Test
-  void postingFromTheLoopItselfWakesNobody() throws InterruptedException {
+  void postingFromLoopThreadCausesNoWakeup() throws InterruptedException {
     loop.start();
     var all = new CountDownLatch(1);
     loop.execute(() -> chain(1_000, all));
@@ -126,7 +126,7 @@ class EventLoopTest {
   }
 
   @Test
-  void timersRunInTheOrderTheyAreDue() {
+  void timersRunInDeadlineOrder() {
     loop.start();
     var seen = new CopyOnWriteArrayList<String>();
     loop.schedule(60, () -> seen.add("later"));
@@ -140,7 +140,7 @@ class EventLoopTest {
   }
 
   @Test
-  void aTaskThatFailsStopsTheNode() {
+  void failedTaskStopsNode() {
     loop.start();
     loop.execute(() -> {
       throw new IllegalStateException("broken");
@@ -151,7 +151,7 @@ class EventLoopTest {
   }
 
   @Test
-  void aCancelledTimeoutDoesNotRun() throws InterruptedException {
+  void canceledTimeoutDoesNotRun() throws InterruptedException {
     loop.start();
     var seen = new ArrayList<String>();
     var last = new CountDownLatch(1);

@@ -11,41 +11,41 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What waits for the disk. */
+/** Tests the thread pool that runs blocking disk work. */
 class FlusherTest {
   private final List<String> fatal = new CopyOnWriteArrayList<>();
 
   @Test
-  void everyWorkIsDoneAndToldToItsOwner() throws InterruptedException {
+  void everyTaskRunsAndNotifiesItsOwner() throws InterruptedException {
     try (Flusher flusher = new Flusher("test-flush", 4, (reason, _) -> fatal.add(reason))) {
       var worked = new AtomicInteger();
-      var told = new CountDownLatch(500);
+      var notified = new CountDownLatch(500);
       for (int i = 0; i < 500; i++) {
-        flusher.submit(worked::incrementAndGet, Runnable::run, told::countDown);
+        flusher.submit(worked::incrementAndGet, Runnable::run, notified::countDown);
       }
 
-      assertThat(told.await(5, TimeUnit.SECONDS)).isTrue();
+      assertThat(notified.await(5, TimeUnit.SECONDS)).isTrue();
       assertThat(worked.get()).isEqualTo(500);
       assertThat(fatal).isEmpty();
     }
   }
 
   @Test
-  void aWorkThatFailsIsFatalAndNothingIsTriedAgain() {
+  void failedTaskIsFatalAndNotRetried() {
     try (Flusher flusher = new Flusher("test-flush", 4, (reason, _) -> fatal.add(reason))) {
-      var told = new AtomicInteger();
+      var notified = new AtomicInteger();
       flusher.submit(
           () -> {
             throw new IllegalStateException("the device is gone");
           },
           Runnable::run,
-          told::incrementAndGet);
+          notified::incrementAndGet);
 
       await().atMost(Duration.ofSeconds(5)).until(() -> !fatal.isEmpty());
-      flusher.submit(told::incrementAndGet, Runnable::run, told::incrementAndGet);
+      flusher.submit(notified::incrementAndGet, Runnable::run, notified::incrementAndGet);
 
       assertThat(fatal).hasSize(1).first().asString().contains("the device is gone");
-      assertThat(told.get()).isZero();
+      assertThat(notified.get()).isZero();
     }
   }
 
@@ -53,13 +53,13 @@ class FlusherTest {
    * A request waits for the flushes of all its partitions, so they must not wait for each other.
    */
   @Test
-  void workOverlapsUpToTheNumberOfThreads() throws InterruptedException {
+  void tasksRunConcurrentlyUpToThreadCount() throws InterruptedException {
     try (Flusher flusher = new Flusher("test-flush", 4, (reason, _) -> fatal.add(reason))) {
       for (int round = 0; round < 100; round++) {
         var together = new CountDownLatch(4);
         var done = new CountDownLatch(4);
         for (int i = 0; i < 4; i++) {
-          flusher.submit(() -> meet(together), Runnable::run, done::countDown);
+          flusher.submit(() -> awaitOthers(together), Runnable::run, done::countDown);
         }
         assertThat(done.await(5, TimeUnit.SECONDS)).isTrue();
       }
@@ -68,11 +68,11 @@ class FlusherTest {
   }
 
   @Test
-  void whatAllPartitionsDependOnPassesTheLogsThatWait() {
+  void priorityTaskRunsBeforeQueuedLogFlushes() {
     try (Flusher flusher = new Flusher("test-flush", 1, (reason, _) -> fatal.add(reason))) {
       var submitted = new CountDownLatch(2);
       var order = new CopyOnWriteArrayList<String>();
-      flusher.submit(() -> meet(submitted), Runnable::run, () -> {});
+      flusher.submit(() -> awaitOthers(submitted), Runnable::run, () -> {});
       flusher.submit(() -> order.add("log"), Runnable::run, () -> {});
       flusher.submitFirst(() -> order.add("journal"), Runnable::run, () -> {});
       submitted.countDown();
@@ -83,7 +83,7 @@ class FlusherTest {
   }
 
   @Test
-  void aThreadTakesTheWorkThatFollowsItsOwn() {
+  void followUpTaskRunsOnSameThread() {
     try (Flusher flusher = new Flusher("test-flush", 4, (reason, _) -> fatal.add(reason))) {
       var threads = new CopyOnWriteArrayList<Thread>();
       Runnable work = () -> threads.add(Thread.currentThread());
@@ -94,11 +94,11 @@ class FlusherTest {
     }
   }
 
-  private static void meet(CountDownLatch all) {
+  private static void awaitOthers(CountDownLatch all) {
     all.countDown();
     try {
       if (!all.await(5, TimeUnit.SECONDS)) {
-        throw new IllegalStateException("the others did not begin");
+        throw new IllegalStateException("the other tasks did not start");
       }
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);

@@ -3,29 +3,29 @@ package io.dure.runtime.loop;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 
-/** Runs a flush when the test says so. */
+/** A flush queue that runs flushes only when the test requests it. */
 public final class ManualFlushes implements FlushQueue {
-  private final ArrayDeque<Runnable> works = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
   @Override
   public void submit(Runnable work, Executor owner, Runnable done) {
-    works.add(() -> {
+    tasks.add(() -> {
       work.run();
       owner.execute(done);
     });
   }
 
-  /** The process is over: what was not run never will be. */
+  /** Discards the pending flushes, as a process exit does. */
   public void forget() {
-    works.clear();
+    tasks.clear();
   }
 
   void runOne() {
-    works.remove().run();
+    tasks.remove().run();
   }
 
   public void runAll() {
-    while (!works.isEmpty()) {
+    while (!tasks.isEmpty()) {
       runOne();
     }
   }

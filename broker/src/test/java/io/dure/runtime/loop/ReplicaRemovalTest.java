@@ -8,8 +8,8 @@ import io.dure.replication.ReplicaState;
 import io.dure.runtime.durability.Journal;
 import io.dure.runtime.partition.ReplicaRemoval;
 import io.dure.runtime.settings.JournalSettings;
-import io.dure.runtime.storage.FolderLocks;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.DirectoryLocks;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.ReplicaStates;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -18,8 +18,8 @@ import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class ReplicaRemovalTest {
-  private static final Executor HERE = Runnable::run;
-  private static final String FOLDER = "orders-0";
+  private static final Executor DIRECT = Runnable::run;
+  private static final String DIRECTORY = "orders-0";
   private static final PartitionId PARTITION = new PartitionId(new TopicId(new UUID(1, 2)), 0);
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
@@ -27,55 +27,56 @@ class ReplicaRemovalTest {
   private final ManualFlushes chores = new ManualFlushes();
   private final ReplicaStates states = ReplicaStates.open(disk, flushes);
   private final Journal journal = Journal.open(disk, flushes, JournalSettings.DEFAULT);
-  private final FolderLocks folders = new FolderLocks();
+  private final DirectoryLocks directories = new DirectoryLocks();
   private final ReplicaRemoval removal =
-      new ReplicaRemoval(disk, states, journal, folders, chores, HERE);
+      new ReplicaRemoval(disk, states, journal, directories, chores, DIRECT);
 
   private void open() {
-    assertThat(folders.claim(FOLDER, PARTITION, HERE, () -> {})).isTrue();
-    disk.makeFolder(FOLDER);
-    PartitionFolders.mark(disk, FOLDER, PARTITION.topic());
+    assertThat(directories.claim(DIRECTORY, PARTITION, DIRECT, () -> {})).isTrue();
+    disk.createDirectory(DIRECTORY);
+    PartitionDirectories.mark(disk, DIRECTORY, PARTITION.topic());
   }
 
   @Test
-  void whatWasJoinedIsForgottenBeforeTheLogGoes() {
-    states.persist(PARTITION, new ReplicaState(3, 3), HERE, () -> {});
+  void replicaStateIsClearedBeforeLogIsDeleted() {
+    states.persist(PARTITION, new ReplicaState(3, 3), DIRECT, () -> {});
     flushes.runAll();
     open();
 
-    removal.delete(FOLDER, PARTITION);
+    removal.delete(DIRECTORY, PARTITION);
     chores.runAll();
-    assertThat(disk.exists(FOLDER)).isTrue();
+    assertThat(disk.exists(DIRECTORY)).isTrue();
 
     flushes.runAll();
     chores.runAll();
-    assertThat(disk.exists(FOLDER)).isFalse();
+    assertThat(disk.exists(DIRECTORY)).isFalse();
     assertThat(states.of(PARTITION)).isEqualTo(ReplicaState.INITIAL);
   }
 
   @Test
-  void whatAnEarlierLifeLeftGoesToo() {
-    disk.makeFolder(FOLDER);
-    PartitionFolders.mark(disk, FOLDER, PARTITION.topic());
+  void directoryLeftByEarlierIncarnationIsDeleted() {
+    disk.createDirectory(DIRECTORY);
+    PartitionDirectories.mark(disk, DIRECTORY, PARTITION.topic());
 
-    removal.deleteUnopened(FOLDER, PARTITION);
+    removal.deleteUnopened(DIRECTORY, PARTITION);
     flushes.runAll();
     chores.runAll();
 
-    assertThat(disk.exists(FOLDER)).isFalse();
+    assertThat(disk.exists(DIRECTORY)).isFalse();
   }
 
   @Test
-  void aCopyThatIsWantedAgainIsNotDeletedForHavingBeenUnwantedTwice() {
+  void reassignedReplicaIsNotDeletedByDuplicateRemoval() {
     open();
-    removal.delete(FOLDER, PARTITION);
-    removal.deleteUnopened(FOLDER, PARTITION); // wanted and unwanted again before it was opened
+    removal.delete(DIRECTORY, PARTITION);
+    removal.deleteUnopened(
+        DIRECTORY, PARTITION); // assigned and unassigned again before it was opened
     flushes.runAll();
     chores.runOne();
 
     open();
     chores.runAll();
 
-    assertThat(disk.exists(FOLDER)).isTrue();
+    assertThat(disk.exists(DIRECTORY)).isTrue();
   }
 }

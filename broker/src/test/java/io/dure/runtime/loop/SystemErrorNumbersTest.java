@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Errors are recognised in every language that the system speaks. */
+/** Tests that system errors are recognized in any locale. */
 class SystemErrorNumbersTest {
   private static final String NO_SPACE = "장치에 남은 공간이 없음";
   private static final String OVER_QUOTA = "디스크 할당량이 초과됨";
@@ -25,7 +25,7 @@ class SystemErrorNumbersTest {
           number -> Optional.ofNullable(Map.of(28, NO_SPACE, 122, OVER_QUOTA).get(number)));
 
   @Test
-  void aFullDiskIsRecognisedInTheLanguageOfTheSystem() {
+  void fullDiskIsRecognizedInSystemLocale() {
     assertThat(korean.isNoSpace(new IOException(NO_SPACE))).isTrue();
     assertThat(korean.isNoSpace(new FileSystemException("a", null, NO_SPACE))).isTrue();
     assertThat(korean.isNoSpace(new IOException("No space left on device"))).isTrue();
@@ -34,14 +34,14 @@ class SystemErrorNumbersTest {
   }
 
   @Test
-  void aNameOfAFileIsNotTakenForTheText() {
+  void fileNameIsNotMistakenForErrorMessage() {
     assertThat(korean.isNoSpace(new FileSystemException("No space left", null, "입력/출력 오류")))
         .isFalse();
     assertThat(korean.isNoSpace(new FileSystemException("No space left"))).isFalse();
   }
 
   @Test
-  void aQuotaThatIsUsedUpIsRecognised() {
+  void exceededQuotaIsRecognized() {
     assertThat(korean.isOverQuota(new IOException("Disk quota exceeded"))).isTrue();
     assertThat(
             new SystemErrorNumbers(_ -> Optional.of(OVER_QUOTA))
@@ -50,9 +50,9 @@ class SystemErrorNumbersTest {
   }
 
   @Test
-  void theSystemIsAskedForWhatJavaPassesOn() throws IOException {
+  void strerrorMatchesJavaExceptionMessage() throws IOException {
     Path full = Path.of("/dev/full");
-    assumeTrue(Files.exists(full), "skipped: this system has no device that is always full");
+    assumeTrue(Files.exists(full), "skipped: this system has no /dev/full");
     try (var channel = FileChannel.open(full, StandardOpenOption.WRITE)) {
       IOException error =
           catchThrowableOfType(IOException.class, () -> channel.write(ByteBuffer.allocate(1)));
@@ -62,7 +62,7 @@ class SystemErrorNumbersTest {
   }
 
   @Test
-  void tooManyOpenFilesAreRecognised() {
+  void tooManyOpenFilesIsRecognized() {
     assertThat(korean.isOutOfFiles(new FileSystemException("a", null, "Too many open files")))
         .isTrue();
     assertThat(korean.isOutOfFiles(new FileSystemException("a", null, NO_SPACE))).isFalse();

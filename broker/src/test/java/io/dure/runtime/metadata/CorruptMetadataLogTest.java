@@ -6,7 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.peer.PeerMessage;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
@@ -15,25 +15,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A voter whose metadata log is corrupt in records that its snapshot covers. */
+/** Tests a voter whose metadata log is corrupt in records that its snapshot covers. */
 class CorruptMetadataLogTest {
-  private static final NodeId ABSENT = new NodeId(1);
+  private static final NodeId OFFLINE = new NodeId(1);
   private static final NodeId DAMAGED = new NodeId(2);
   private static final NodeId LAGGING = new NodeId(3);
-  private static final String SEGMENT = PartitionFolders.METADATA + "/00000000000000000000.log";
+  private static final String SEGMENT = PartitionDirectories.METADATA + "/00000000000000000000.log";
   private static final int SNAPSHOT_RECORDS = 30;
 
   private final SimCluster cluster =
       new SimCluster(1, 3, 1)
-          .tuned(settings ->
+          .withTuning(settings ->
               settings
                   .withSnapshotRecords(SNAPSHOT_RECORDS)
-                  .withScrubEveryMs(0)
+                  .withScrubIntervalMs(0)
                   .withUncleanRestartWaitMs(0))
           .startAll();
   private final SimClient client = new SimClient(cluster);
 
-  /** The positions are those of the epoch and the CRC of a batch, which a start does not read. */
+  /** The positions are those of the batch's epoch and CRC, which are not read at startup. */
   @ParameterizedTest
   @ValueSource(ints = {15, 20})
   void leaderSendsSnapshotInsteadOfCorruptRecords(int positionInBatch) {
@@ -48,7 +48,7 @@ class CorruptMetadataLogTest {
       client.createTopic("t" + i, 1, 2);
     }
     cluster.runForMs(100);
-    cluster.stop(ABSENT);
+    cluster.stop(OFFLINE);
     cluster.stop(DAMAGED);
     disk.flipBit(SEGMENT, batch + positionInBatch, 0);
 
@@ -72,9 +72,9 @@ class CorruptMetadataLogTest {
       client.createTopic("t" + i, 1, 2);
       cluster.runForMs(20);
     }
-    cluster.kill(ABSENT);
+    cluster.kill(OFFLINE);
     cluster.kill(DAMAGED);
-    cluster.disk(DAMAGED).cutShort(SEGMENT, sizeBeforeLastTopic);
+    cluster.disk(DAMAGED).truncate(SEGMENT, sizeBeforeLastTopic);
 
     cluster.start(DAMAGED);
     cluster.start(LAGGING);
@@ -82,7 +82,7 @@ class CorruptMetadataLogTest {
 
     assertThat(cluster.sim(DAMAGED).fatal()).isEmpty();
     assertThat(cluster.node(DAMAGED).metadataHost().isIncomplete()).isTrue();
-    cluster.start(ABSENT);
+    cluster.start(OFFLINE);
     client.awaitServing();
   }
 
@@ -95,12 +95,12 @@ class CorruptMetadataLogTest {
     }
     long sizeBytes = cluster.node(LAGGING).metadataHost().log().sizeBytes();
     cluster.stop(LAGGING);
-    cluster.disk(LAGGING).cutShort(SEGMENT, sizeBytes - 1);
+    cluster.disk(LAGGING).truncate(SEGMENT, sizeBytes - 1);
     cluster.runForMs(5_000);
     MetadataHost leader = client.controller().metadataHost();
-    NodeId leaderId = client.controller() == cluster.node(ABSENT) ? ABSENT : DAMAGED;
+    NodeId leaderId = client.controller() == cluster.node(OFFLINE) ? OFFLINE : DAMAGED;
     SimNode voter = cluster.start(LAGGING);
-    cluster.lose(PeerMessage.Replication.class::isInstance);
+    cluster.dropMessages(PeerMessage.Replication.class::isInstance);
     cluster.runForMs(100);
     MetadataHost recovered = voter.node().metadataHost();
     long before = recovered.highWatermark();

@@ -10,7 +10,7 @@ import io.dure.base.TopicId;
 import io.dure.metadata.PartitionImage;
 import io.dure.runtime.metadata.MetadataRecovery.Found;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.sim.Seeds;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
@@ -31,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Most voters of the metadata are lost for good, at any moment: whoever is left and knows most goes
- * on, the others follow, and no partition that has a majority of its copies loses anything.
+ * Tests recovery after a majority of the voters is permanently lost at an arbitrary point. The most
+ * up-to-date survivor continues, the others follow it, and no partition that retains a majority of
+ * its replicas loses data.
  */
 class MetadataRecoveryTest {
   private static final UUID RECOVERED = new UUID(7, 7);
@@ -47,12 +48,12 @@ class MetadataRecoveryTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void whoIsLeftGoesOn(long seed) {
+  void survivorsRecoverAfterLossOfQuorum(long seed) {
     var random = new Random(seed);
     var cluster = new SimCluster(seed, NODES, 1).startAll();
     var client = new SimClient(cluster);
     client.awaitServing();
-    live(cluster, client, random);
+    runWorkload(cluster, client, random);
 
     var order = new ArrayList<>(cluster.voters());
     Collections.shuffle(order, random);
@@ -61,15 +62,15 @@ class MetadataRecoveryTest {
     order.forEach(random.nextBoolean() ? cluster::kill : cluster::powerOff);
     Map<NodeId, Found> found = new HashMap<>();
     left.forEach(
-        node -> found.put(node, MetadataRecovery.look(cluster.disk(node), cluster.voters())));
+        node -> found.put(node, MetadataRecovery.inspect(cluster.disk(node), cluster.voters())));
     NodeId best = Collections.max(left, Comparator.comparing(found::get));
     NodeId other = left.get(left.getFirst().equals(best) ? 1 : 0);
     Map<PartitionId, PartitionImage> before = new HashMap<>();
     partitions.forEach(partition ->
         before.put(partition, found.get(best).image().partition(partition).orElseThrow()));
-    MetadataRecovery.goOnAlone(cluster.disk(best), best, cluster.voters(), RECOVERED);
-    MetadataRecovery.startAnew(cluster.disk(other));
-    cluster.foundedBy(List.of(best));
+    MetadataRecovery.becomeSoleVoter(cluster.disk(best), best, cluster.voters(), RECOVERED);
+    MetadataRecovery.deleteMetadata(cluster.disk(other));
+    cluster.withFounders(List.of(best));
     left.forEach(cluster::start);
 
     client.awaitServing();
@@ -79,11 +80,11 @@ class MetadataRecoveryTest {
         .doesNotContainAnyElementsOf(lost);
     for (PartitionId partition : partitions) {
       PartitionImage was = before.get(partition);
-      // While replicas change, those of before are asked as well.
+      // During a reassignment, the previous replica set must also have a quorum.
       if (was.votingSets().stream()
           .allMatch(set ->
               set.replicas().stream().filter(left::contains).count() >= set.commitQuorum())) {
-        goesOn(cluster, client, partition);
+        assertPartitionRecovers(cluster, client, partition);
         assertThat(client.controller().image().partition(partition).orElseThrow().epoch())
             .isGreaterThan(was.epoch() + 999);
       } else {
@@ -91,16 +92,16 @@ class MetadataRecoveryTest {
       }
     }
     cluster.runUntil(
-        "who is lost is known to be away",
+        "the lost brokers are marked offline",
         15_000,
         () -> lost.stream().noneMatch(client.controller().image()::isLive));
     TopicId topic = client.createTopic("afterwards", 1, 2);
     client.produceUntilCommitted(new PartitionId(topic, 0), "new");
   }
 
-  /** A person who has to choose among what is left is told. */
+  /** The operator needs this information to choose among the surviving voters. */
   @Test
-  void aCopyThatLostWhatItHadAcknowledgedIsToldAsIncomplete() {
+  void replicaThatLostAcknowledgedRecordsIsReportedIncomplete() {
     var cluster = new SimCluster(1, 3, 1).startAll();
     var client = new SimClient(cluster);
     client.awaitServing();
@@ -109,21 +110,21 @@ class MetadataRecoveryTest {
     NodeId node = cluster.voters().getFirst();
     cluster.kill(node);
 
-    Found whole = MetadataRecovery.look(cluster.disk(node), cluster.voters());
+    Found whole = MetadataRecovery.inspect(cluster.disk(node), cluster.voters());
     assertThat(whole.log().flaw()).isEmpty();
     assertThat(whole.log().end()).isEqualTo(whole.end()).isPositive();
 
     Disk disk = cluster.disk(node);
-    disk.list(PartitionFolders.METADATA)
-        .forEach(file -> disk.delete(PartitionFolders.METADATA + "/" + file));
-    Found damaged = MetadataRecovery.look(cluster.disk(node), cluster.voters());
+    disk.list(PartitionDirectories.METADATA)
+        .forEach(file -> disk.delete(PartitionDirectories.METADATA + "/" + file));
+    Found damaged = MetadataRecovery.inspect(cluster.disk(node), cluster.voters());
     assertThat(damaged.log().flaw()).isPresent();
     assertThat(damaged.log().end()).isZero();
   }
 
-  /** Whichever write or flush fails, and though the power goes then. */
+  /** Covers the failure of each write or flush, followed by a power loss. */
   @Test
-  void aStepDuringWhichTheDiskFailsSaysSoAndCanBeRepeated() {
+  void stepInterruptedByDiskFailureReportsErrorAndCanBeRetried() {
     var cluster = new SimCluster(1, 3, 1).startAll();
     var client = new SimClient(cluster);
     client.awaitServing();
@@ -131,15 +132,18 @@ class MetadataRecoveryTest {
     cluster.runForMs(2_000);
     cluster.voters().forEach(cluster::kill);
     NodeId alone = cluster.voters().getFirst();
-    NodeId follows = cluster.voters().getLast();
+    NodeId follower = cluster.voters().getLast();
 
     failAtEach(
         cluster.disk(alone),
-        () -> MetadataRecovery.goOnAlone(cluster.disk(alone), alone, cluster.voters(), RECOVERED));
-    failAtEach(cluster.disk(follows), () -> MetadataRecovery.startAnew(cluster.disk(follows)));
+        () ->
+            MetadataRecovery.becomeSoleVoter(
+                cluster.disk(alone), alone, cluster.voters(), RECOVERED));
+    failAtEach(
+        cluster.disk(follower), () -> MetadataRecovery.deleteMetadata(cluster.disk(follower)));
 
-    cluster.foundedBy(List.of(alone));
-    List.of(alone, follows).forEach(cluster::start);
+    cluster.withFounders(List.of(alone));
+    List.of(alone, follower).forEach(cluster::start);
     client.awaitServing();
     assertThat(client.controller().image().topic("t")).isPresent();
   }
@@ -160,8 +164,10 @@ class MetadataRecoveryTest {
     }
   }
 
-  private void goesOn(SimCluster cluster, SimClient client, PartitionId partition) {
-    cluster.runUntil("led " + partition, 8_000, () -> client.leader(partition).isPresent());
+  private void assertPartitionRecovers(
+      SimCluster cluster, SimClient client, PartitionId partition) {
+    cluster.runUntil(
+        "a leader for " + partition, 8_000, () -> client.leader(partition).isPresent());
     client.produceUntilCommitted(partition, "afterwards");
     NodeId leader = client.leader(partition).orElseThrow();
     assertThat(client.values(leader, partition))
@@ -169,39 +175,39 @@ class MetadataRecoveryTest {
         .endsWith("afterwards");
   }
 
-  /** Topics are made and written while nodes die and come back. */
-  private void live(SimCluster cluster, SimClient client, Random random) {
+  /** Creates topics and writes to them while nodes crash and restart. */
+  private void runWorkload(SimCluster cluster, SimClient client, Random random) {
     for (int i = 0; i < 3; i++) {
       TopicId topic = client.createTopic("t" + i, 3, 3);
       for (int index = 0; index < 3; index++) {
         partitions.add(new PartitionId(topic, index));
       }
     }
-    Optional<NodeId> away = Optional.empty();
+    Optional<NodeId> offline = Optional.empty();
     int actions = 5 + random.nextInt(30);
     for (int i = 0; i < actions; i++) {
       if (random.nextInt(4) == 0) {
-        if (away.isPresent()) {
-          cluster.start(away.get());
-          away = Optional.empty();
+        if (offline.isPresent()) {
+          cluster.start(offline.get());
+          offline = Optional.empty();
         } else {
-          away = Optional.of(cluster.voters().get(random.nextInt(NODES)));
-          cluster.kill(away.get());
+          offline = Optional.of(cluster.voters().get(random.nextInt(NODES)));
+          cluster.kill(offline.get());
         }
       }
       write(cluster, client, partitions.get(random.nextInt(partitions.size())), "v" + i);
       cluster.runForMs(random.nextInt(400));
     }
-    away.ifPresent(cluster::start);
+    offline.ifPresent(cluster::start);
     cluster.runForMs(random.nextInt(50));
   }
 
   private void write(SimCluster cluster, SimClient client, PartitionId partition, String value) {
     Optional<NodeId> leader = client.leader(partition);
     if (leader.isPresent()) {
-      Pending<AppendOutcome> answer = client.send(leader.get(), partition, value);
+      Pending<AppendOutcome> response = client.send(leader.get(), partition, value);
       cluster.runForMs(50);
-      if (answer.isThere() && answer.get() instanceof AppendOutcome.Committed) {
+      if (response.isDone() && response.get() instanceof AppendOutcome.Committed) {
         acknowledged.computeIfAbsent(partition, _ -> new ArrayList<>()).add(value);
       }
     }

@@ -6,14 +6,17 @@ import io.dure.base.PartitionId;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.Node;
 import io.dure.runtime.peer.PeerMessage;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** The metadata log is not reset before a durable snapshot covers the records that it drops. */
+/**
+ * Tests that the metadata log is not reset until a durable snapshot covers the records that the
+ * reset drops.
+ */
 class MetadataSnapshotterTest {
   private final SimCluster cluster = new SimCluster(1, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
@@ -40,7 +43,7 @@ class MetadataSnapshotterTest {
   }
 
   private boolean hasDurableSnapshot(SimNode node) {
-    return cluster.disk(node.id()).durableFiles(PartitionFolders.METADATA).keySet().stream()
+    return cluster.disk(node.id()).durableFiles(PartitionDirectories.METADATA).keySet().stream()
         .anyMatch(name -> name.endsWith(".checkpoint"));
   }
 }

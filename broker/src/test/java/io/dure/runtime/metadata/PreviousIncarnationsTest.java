@@ -2,7 +2,7 @@ package io.dure.runtime.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.DataFolderHistory;
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** A running broker tells a peer which of its processes the peer's data folder has forgotten. */
+/**
+ * Tests that a running broker reports to a peer which of the peer's processes are missing from its
+ * data directory history.
+ */
 class PreviousIncarnationsTest {
   private static final NodeId PEER = new NodeId(2);
   private static final UUID FIRST = new UUID(0, 1);
@@ -44,11 +47,11 @@ class PreviousIncarnationsTest {
           2);
 
   private Optional<UUID> connect(UUID... processes) {
-    return incarnations.onConnected(image, PEER, new DataFolderHistory(List.of(processes), 1));
+    return incarnations.onConnected(image, PEER, new DataDirectoryHistory(List.of(processes), 1));
   }
 
   @Test
-  void aProcessThatWasHeardAndNeverRegisteredIsMissed() {
+  void seenButUnregisteredProcessIsReportedMissing() {
     assertThat(connect(FIRST, SECOND)).isEmpty();
     incarnations.onHeard(PEER, SECOND);
 
@@ -58,9 +61,9 @@ class PreviousIncarnationsTest {
     assertThat(connect(FIRST, SECOND, THIRD, new UUID(0, 5))).isEmpty();
   }
 
-  /** Its disk was replaced, and filled again. */
+  /** The peer's disk was replaced and then repopulated. */
   @Test
-  void whoKnowsOfOneMissingProcessIsNotToldOfThoseBeforeIt() {
+  void processesBeforeKnownMissingProcessAreNotReported() {
     assertThat(connect(FIRST, SECOND)).isEmpty();
     incarnations.onHeard(PEER, SECOND);
     assertThat(connect(FIRST, THIRD)).contains(SECOND);
@@ -72,9 +75,12 @@ class PreviousIncarnationsTest {
     assertThat(connect(fourth, SECOND, new UUID(0, 5))).isEmpty();
   }
 
-  /** Its disk was replaced, and another broker has told it of the last process before that. */
+  /**
+   * The peer's disk was replaced, and another broker has reported the last process before the
+   * replacement.
+   */
   @Test
-  void whoeverRemembersAProcessHasWhatItsFolderHadBefore() {
+  void recordedProcessCoversItsPredecessors() {
     assertThat(connect(FIRST, SECOND)).isEmpty();
     incarnations.onHeard(PEER, SECOND);
     assertThat(connect(FIRST, SECOND, THIRD)).isEmpty();
@@ -85,9 +91,9 @@ class PreviousIncarnationsTest {
     assertThat(connect(FIRST, SECOND, fourth)).contains(THIRD);
   }
 
-  /** It may have ended before its data folder remembered it. */
+  /** The process may have exited before it was recorded in its data directory. */
   @Test
-  void aProcessThatOnlyConnectedIsNotMissed() {
+  void processThatOnlyConnectedIsNotReportedMissing() {
     assertThat(connect(FIRST, SECOND)).isEmpty();
     incarnations.onHeard(PEER, FIRST); // a late message
 
@@ -95,7 +101,7 @@ class PreviousIncarnationsTest {
   }
 
   @Test
-  void aPeerThatWasRemovedFromTheClusterMayReturnWithAnotherFolder() {
+  void removedPeerMayRejoinWithNewDataDirectory() {
     connect(FIRST);
     incarnations.onHeard(PEER, FIRST);
     incarnations.onRecord(new MetadataRecord.BrokerRemoved(PEER));

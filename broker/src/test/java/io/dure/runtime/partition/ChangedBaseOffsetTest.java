@@ -14,7 +14,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A consumer gets a storage error for a changed base offset until the batch is repaired. */
+/**
+ * Tests that a consumer gets a storage error for a corrupt base offset until the batch is repaired.
+ */
 class ChangedBaseOffsetTest {
   private static final String SEGMENT = "t-0/00000000000000000000.log";
   private static final int BATCH_BYTES = SimClient.batch("v0").remaining();
@@ -24,7 +26,7 @@ class ChangedBaseOffsetTest {
   private static final int REPAIRED_WITHIN_MS = 5_000;
 
   private final SimCluster cluster =
-      new SimCluster(21, 3, 1).tuned(settings -> settings.withScrubEveryMs(0)).startAll();
+      new SimCluster(21, 3, 1).withTuning(settings -> settings.withScrubIntervalMs(0)).startAll();
   private final SimClient client = new SimClient(cluster);
   private PartitionId partition;
 
@@ -45,7 +47,7 @@ class ChangedBaseOffsetTest {
 
   @Test
   void changeInFirstBatchOfReadAfterRestartIsRejectedAndRepaired() {
-    cluster.runForMs(2 * NodeSettings.REST_MS); // so that recovery does not read the batches
+    cluster.runForMs(2 * NodeSettings.IDLE_MS); // so that recovery does not read the batches
     cluster.voters().forEach(cluster::kill);
     cluster.startAll();
     client.awaitServing();
@@ -60,8 +62,8 @@ class ChangedBaseOffsetTest {
   private void assertRejectedThenRepaired(NodeId leader, long offset) {
     assertThat(client.read(leader, partition, offset))
         .isInstanceOfSatisfying(
-            ReadOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR));
+            ReadOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR));
     for (int ms = 0; ms < REPAIRED_WITHIN_MS; ms += 500) {
       cluster.runForMs(500);
       client.read(leader, partition, offset);

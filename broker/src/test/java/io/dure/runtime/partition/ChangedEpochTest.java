@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A batch whose epoch has changed on disk never takes the place of a committed one. */
+/** Tests that a batch whose epoch has changed on disk never replaces a committed batch. */
 class ChangedEpochTest {
   private static final String SEGMENT = "t-0/00000000000000000000.log";
 
@@ -19,7 +19,7 @@ class ChangedEpochTest {
   private final SimClient client = new SimClient(cluster);
 
   private PartitionLog log(NodeId node, PartitionId partition) {
-    return cluster.node(node).shards().getFirst().host(partition).orElseThrow().log();
+    return cluster.node(node).replicasByLoop().getFirst().host(partition).orElseThrow().log();
   }
 
   @Test
@@ -28,11 +28,13 @@ class ChangedEpochTest {
     var partition = new PartitionId(client.createTopic("t", 1, 3), 0);
     client.produceUntilCommitted(partition, "first");
     NodeId old = client.awaitLeader(partition);
-    cluster.voters().stream().filter(id -> !id.equals(old)).forEach(id -> cluster.cut(old, id));
+    cluster.voters().stream()
+        .filter(id -> !id.equals(old))
+        .forEach(id -> cluster.disconnect(old, id));
     client.send(old, partition, "alone");
     cluster.runUntil("the batch is flushed", 5_000, () -> log(old, partition).flushedEnd() == 2);
     cluster.kill(old);
-    cluster.mendAll();
+    cluster.reconnectAll();
     assertThat(client.produceUntilCommitted(partition, "acked")).isEqualTo(1);
     int epoch = log(client.awaitLeader(partition), partition).history().lastEpoch();
     cluster
@@ -59,6 +61,6 @@ class ChangedEpochTest {
     cluster.runForMs(1_000);
 
     assertThat(cluster.voters())
-        .allMatch(id -> cluster.disk(id).exists(PartitionFolders.METADATA + "/leader-epochs"));
+        .allMatch(id -> cluster.disk(id).exists(PartitionDirectories.METADATA + "/leader-epochs"));
   }
 }

@@ -45,7 +45,7 @@ final class CompactedCluster {
 
   final SimCluster nodes =
       new SimCluster(6, 4, 1)
-          .tuned(settings -> settings.withCompactionCheckMs(100).withScrubEveryMs(5_000))
+          .withTuning(settings -> settings.withCompactionCheckMs(100).withScrubIntervalMs(5_000))
           .startAll();
   final SimClient client = new SimClient(nodes);
   final PartitionId partition;
@@ -126,12 +126,12 @@ final class CompactedCluster {
     });
   }
 
-  /** Sends a write to the leader, and repeats it if the leader changes meanwhile. */
+  /** Sends a write to the leader, and retries it if the leader changes. */
   private void write(BiConsumer<NodeId, Pending<AppendOutcome>> send) {
     for (int attempt = 0; attempt < 5; attempt++) {
       var outcome = new Pending<AppendOutcome>();
       send.accept(leader(), outcome);
-      nodes.runUntil("the write is answered", 10_000, outcome::isThere);
+      nodes.runUntil("the write completes", 10_000, outcome::isDone);
       if (outcome.get() instanceof AppendOutcome.Committed) {
         return;
       }
@@ -148,7 +148,7 @@ final class CompactedCluster {
   void command(Command command) {
     var result = new Pending<Optional<CommandResult>>();
     client.controller().command(command, Runnable::run, result);
-    client.until(result);
+    client.awaitResponse(result);
   }
 
   void setTopicConfig(String key, String value) {
@@ -178,7 +178,7 @@ final class CompactedCluster {
   }
 
   Optional<ReplicaHost> findHost(NodeId node) {
-    return nodes.node(node).shards().getFirst().host(partition);
+    return nodes.node(node).replicasByLoop().getFirst().host(partition);
   }
 
   ReplicaHost host(NodeId node) {
@@ -203,7 +203,7 @@ final class CompactedCluster {
 
   // ---- reading ----
 
-  /** Whether the replica's log has a record or tombstone of {@code key}. */
+  /** Returns whether the replica's log has a record or tombstone for {@code key}. */
   boolean hasRecordOf(NodeId node, String key) {
     PartitionLog log = log(node);
     for (long offset = log.history().start(); offset < log.endOffset(); ) {

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All replicas of a compacted partition serve the same committed values, whenever they copy. */
+/**
+ * Tests that all replicas of a compacted partition serve the same committed values, regardless of
+ * when they replicate.
+ */
 class CompactedReplicasTest {
   /** Several times {@code delete.retention.ms}. */
   private static final int LONG_SECONDS = 10;
@@ -145,7 +148,7 @@ class CompactedReplicasTest {
     abortAndDelete(cluster);
     cluster.reassign(ONE, TWO, THREE);
     cluster.nodes.start(ONE);
-    cluster.nodes.lose(message ->
+    cluster.nodes.dropMessages(message ->
         message instanceof PeerMessage.Replication(var id, ReplicaMessage.Append _)
             && id.equals(cluster.partition));
 
@@ -156,12 +159,12 @@ class CompactedReplicasTest {
     cluster.nodes.powerOff(ONE);
 
     cluster.nodes.start(ONE);
-    cluster.nodes.lose(message ->
+    cluster.nodes.dropMessages(message ->
         message instanceof PeerMessage.Replication(var id, ReplicaMessage.Append _)
             && id.equals(cluster.partition));
     cluster.nodes.runForMs(3_000);
     assertThat(cluster.host(ONE).incomplete()).isPresent();
-    cluster.nodes.lose(_ -> false);
+    cluster.nodes.dropMessages(_ -> false);
     cluster.assertServesCommittedValues(ONE);
     assertThat(cluster.host(ONE).incomplete()).isEmpty();
   }
@@ -177,7 +180,7 @@ class CompactedReplicasTest {
     cluster.setCopyRate(20_000);
     cluster.reassign(ONE, TWO, THREE, FOUR);
     cluster.nodes.runUntil(
-        "the copy has begun",
+        "replication has started",
         10_000,
         () -> cluster.findHost(FOUR).filter(host -> host.log().endOffset() > 2).isPresent());
     assertThat(cluster.log(FOUR).endOffset())
@@ -195,7 +198,7 @@ class CompactedReplicasTest {
 
     for (int i = 0; i < 5; i++) {
       cluster.commitTransactionsFor(4);
-      cluster.nodes.mendAll(); // every connection is a new one
+      cluster.nodes.reconnectAll(); // re-establishes every connection
     }
 
     cluster.assertServesCommittedValues(FOUR);
@@ -238,9 +241,9 @@ class CompactedReplicasTest {
     LogSlice emptied = cluster.log(TWO).read(1, 1, cluster.log(TWO).endOffset());
     cluster.nodes.disk(TWO).flipBit("t-0/00000000000000000000.log", emptied.position() + 30, 1);
     cluster.nodes.runUntil(
-        "the damage is found", 60_000, () -> !cluster.log(TWO).repair().damages().isEmpty());
+        "the corruption is detected", 60_000, () -> !cluster.log(TWO).repair().damages().isEmpty());
     cluster.nodes.runUntil(
-        "the damage is repaired", 90_000, () -> cluster.log(TWO).repair().damages().isEmpty());
+        "the corruption is repaired", 90_000, () -> cluster.log(TWO).repair().damages().isEmpty());
 
     cluster.nodes.start(THREE);
     cluster.assertServesCommittedValues(TWO);
@@ -250,7 +253,7 @@ class CompactedReplicasTest {
   void purgedRangeDoesNotRepairReplicaThatStillNeedsItsTombstone() {
     CompactedCluster cluster = withUndecidedRecords("t");
     abortAndDelete(cluster);
-    LoopReplicas responder = cluster.nodes.node(TWO).shards().getFirst();
+    LoopReplicas responder = cluster.nodes.node(TWO).replicasByLoop().getFirst();
     ReplicaHost host = responder.host(cluster.partition).orElseThrow();
     long purgedEnd = cluster.log(TWO).purgeGuard().purgedEnd();
 
@@ -289,9 +292,9 @@ class CompactedReplicasTest {
     cluster.nodes.disk(TWO).flipBit("t-0/00000000000000000000.log", 70, 1);
 
     cluster.nodes.runUntil(
-        "the damage is found", 60_000, () -> !cluster.log(TWO).repair().damages().isEmpty());
+        "the corruption is detected", 60_000, () -> !cluster.log(TWO).repair().damages().isEmpty());
     cluster.nodes.runUntil(
-        "the damage is repaired", 90_000, () -> cluster.log(TWO).repair().damages().isEmpty());
+        "the corruption is repaired", 90_000, () -> cluster.log(TWO).repair().damages().isEmpty());
     cluster.assertServesCommittedValues(TWO);
   }
 }

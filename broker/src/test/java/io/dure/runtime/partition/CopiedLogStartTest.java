@@ -13,13 +13,16 @@ import io.dure.sim.SimCluster;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A copy of a log begins with a whole batch, although records in that batch may be deleted. */
+/**
+ * Tests that a replicated log starts with a complete batch, even if some records in that batch are
+ * deleted.
+ */
 class CopiedLogStartTest {
   private final SimCluster cluster = new SimCluster(3, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
 
   @Test
-  void aFollowerThatHasLostItsLogLearnsAgainWhereItStarts() {
+  void followerThatLostItsLogRestoresLogStartOffset() {
     client.awaitServing();
     var partition = new PartitionId(client.createTopic("t", 1, 3), 0);
     NodeId leader = client.awaitLeader(partition);
@@ -27,14 +30,14 @@ class CopiedLogStartTest {
     for (int i = 0; i < 5; i++) {
       batch.add(Optional.empty(), Optional.empty(), 1_700_000_000_000L);
     }
-    client.until(client.send(leader, partition, batch.build(), 5_000));
+    client.awaitResponse(client.send(leader, partition, batch.build(), 5_000));
     Pending<DeleteOutcome> deleted = new Pending<>();
     long deadlineMs = cluster.scheduler().nowMs() + 5_000;
     cluster
         .node(leader)
         .partitions()
         .deleteRecords(partition, 3, deadlineMs, Runnable::run, deleted);
-    client.until(deleted);
+    client.awaitResponse(deleted);
     cluster.runForMs(1_000);
     NodeId follower =
         cluster.voters().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
@@ -45,8 +48,9 @@ class CopiedLogStartTest {
     cluster.runForMs(3_000);
 
     assertThat(client.leader(partition)).contains(leader);
-    ReplicaHost copy = cluster.node(follower).shards().getFirst().host(partition).orElseThrow();
-    assertThat(copy.log().endOffset()).isEqualTo(5);
-    assertThat(copy.log().durableStart()).isEqualTo(3);
+    ReplicaHost replica =
+        cluster.node(follower).replicasByLoop().getFirst().host(partition).orElseThrow();
+    assertThat(replica.log().endOffset()).isEqualTo(5);
+    assertThat(replica.log().durableStart()).isEqualTo(3);
   }
 }

@@ -12,7 +12,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A log whose only records were never committed is cut to nothing. That is no loss. */
+/**
+ * Tests that truncating a log that has only uncommitted records to empty is not treated as data
+ * loss.
+ */
 class EmptiedLogTest {
   static LongStream seeds() {
     return LongStream.range(0, 5);
@@ -20,32 +23,34 @@ class EmptiedLogTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void itsReplicaIsCompleteIfThePowerFailsRightAfterTheCut(long seed) {
+  void replicaIsCompleteAfterPowerLossFollowingTruncation(long seed) {
     SimCluster cluster = new SimCluster(seed, 3, 1).startAll();
     var client = new SimClient(cluster);
     client.awaitServing();
     var partition = new PartitionId(client.createTopic("t", 1, 3), 0);
     NodeId first = client.awaitLeader(partition);
     List<NodeId> others = cluster.voters().stream().filter(id -> !id.equals(first)).toList();
-    others.forEach(other -> cluster.cut(first, other));
+    others.forEach(other -> cluster.disconnect(first, other));
     client.send(first, partition, "never committed");
     cluster.runForMs(5_000);
     assertThat(host(cluster, first, partition).log().flushedEnd()).isEqualTo(1);
 
-    cluster.mendAll();
+    cluster.reconnectAll();
     cluster.runUntil(
-        "it is cut", 10_000, () -> host(cluster, first, partition).log().endOffset() == 0);
+        "the log is truncated",
+        10_000,
+        () -> host(cluster, first, partition).log().endOffset() == 0);
     cluster.powerOff(first);
     cluster.start(first);
 
     cluster.runUntil(
-        "it is open",
+        "the replica is open",
         10_000,
-        () -> cluster.node(first).shards().getFirst().host(partition).isPresent());
+        () -> cluster.node(first).replicasByLoop().getFirst().host(partition).isPresent());
     assertThat(host(cluster, first, partition).incomplete()).isEmpty();
   }
 
   private static ReplicaHost host(SimCluster cluster, NodeId node, PartitionId partition) {
-    return cluster.node(node).shards().getFirst().host(partition).orElseThrow();
+    return cluster.node(node).replicasByLoop().getFirst().host(partition).orElseThrow();
   }
 }

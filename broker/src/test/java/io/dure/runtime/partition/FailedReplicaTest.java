@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The disk fails under one replica: the replica is out of use, its node and all others go on. */
+/**
+ * Tests that a disk failure takes only the affected replica offline, while its node and all other
+ * replicas continue.
+ */
 class FailedReplicaTest {
   private final SimCluster cluster = new SimCluster(21, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
@@ -34,19 +37,19 @@ class FailedReplicaTest {
   }
 
   private List<Failure> failures(NodeId node) {
-    var answer = new Pending<List<Failure>>();
-    cluster.node(node).partitions().failures(Runnable::run, answer);
-    client.until(answer);
-    return answer.get();
+    var response = new Pending<List<Failure>>();
+    cluster.node(node).partitions().failures(Runnable::run, response);
+    client.awaitResponse(response);
+    return response.get();
   }
 
   private NodeId leader(PartitionId partition) {
-    cluster.runUntil("a leader", 5_000, () -> client.leader(partition).isPresent());
+    cluster.runUntil("a leader is elected", 5_000, () -> client.leader(partition).isPresent());
     return client.leader(partition).orElseThrow();
   }
 
   @Test
-  void aLeaderWhoseFlushFailsIsReplacedAndItsNodeGoesOn() {
+  void leaderWithFailedFlushIsReplacedAndNodeKeepsRunning() {
     PartitionId partition = topic("t");
     PartitionId other = new PartitionId(client.createTopic("u", 1, 3), 0);
     commit(partition, "before");
@@ -56,10 +59,10 @@ class FailedReplicaTest {
 
     cluster.disk(failing).failFlushAfter(0);
     client.send(failing, partition, "may be lost or not");
-    cluster.runUntil("it is noticed", 2_000, () -> !failures(failing).isEmpty());
+    cluster.runUntil("the failure is detected", 2_000, () -> !failures(failing).isEmpty());
 
     cluster.runUntil(
-        "another leads",
+        "another replica leads",
         5_000,
         () -> client.leader(partition).filter(node -> !node.equals(failing)).isPresent());
     commit(partition, "after");
@@ -69,14 +72,14 @@ class FailedReplicaTest {
         .singleElement()
         .satisfies(failure -> {
           assertThat(failure.partition()).isEqualTo(partition);
-          assertThat(failure.folder()).isEqualTo("t-0");
+          assertThat(failure.directory()).isEqualTo("t-0");
           assertThat(failure.reason()).contains("flush");
         });
     assertThat(client.values(leader(partition), partition)).containsAll(committed);
   }
 
   @Test
-  void aFollowerThatFailedIsMissedByNobodyAndCatchesUpAfterARestart() {
+  void failedFollowerDoesNotBlockCommitsAndCatchesUpAfterRestart() {
     PartitionId partition = topic("t");
     commit(partition, "before");
     cluster.runForMs(1_000);
@@ -88,11 +91,11 @@ class FailedReplicaTest {
     for (int i = 0; i < 20; i++) {
       commit(partition, "v" + i);
     }
-    cluster.runUntil("it is noticed", 2_000, () -> !failures(failing).isEmpty());
+    cluster.runUntil("the failure is detected", 2_000, () -> !failures(failing).isEmpty());
     commit(partition, "without it");
     assertThat(leader(partition)).isEqualTo(leader);
 
-    // Power is cut there, too: what the failed flush left in memory alone is gone.
+    // The node also loses power, so the data that the failed flush left only in memory is lost.
     cluster.powerOff(failing);
     cluster.start(failing);
     cluster.runForMs(5_000);
@@ -108,7 +111,7 @@ class FailedReplicaTest {
   }
 
   @Test
-  void anAppendOnWhichTheDiskFailsIsRefusedAsTryAgain() {
+  void diskFailureDuringAppendReturnsRetriableError() {
     PartitionId partition = topic("t");
     commit(partition, "before");
     cluster.runForMs(1_000);
@@ -119,15 +122,15 @@ class FailedReplicaTest {
 
     assertThat(outcome)
         .isInstanceOfSatisfying(
-            AppendOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR));
+            AppendOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR));
     commit(partition, "by the others");
     assertThat(cluster.sim(failing).isDead()).isFalse();
     assertThat(client.values(leader(partition), partition)).containsExactlyElementsOf(committed);
   }
 
   @Test
-  void aReplicaThatCannotBeOpenedKeepsNothingElseFromServing() {
+  void replicaThatFailsToOpenDoesNotAffectOtherReplicas() {
     PartitionId partition = topic("t");
     PartitionId other = new PartitionId(client.createTopic("u", 1, 3), 0);
     commit(partition, "before");
@@ -140,14 +143,14 @@ class FailedReplicaTest {
     cluster.start(failing);
     cluster.runForMs(3_000);
 
-    assertThat(failures(failing)).extracting(Failure::folder).containsExactly("t-0");
+    assertThat(failures(failing)).extracting(Failure::directory).containsExactly("t-0");
     commit(partition, "after");
     client.produceUntilCommitted(other, "after");
     assertThat(client.values(leader(partition), partition)).containsExactlyElementsOf(committed);
   }
 
   @Test
-  void anOldSegmentThatCannotBeReadForCompactionCostsOneReplicaAndNotTheNode() {
+  void unreadableSegmentDuringCompactionFailsOnlyThatReplica() {
     client.awaitServing();
     PartitionId partition =
         new PartitionId(
@@ -174,13 +177,13 @@ class FailedReplicaTest {
     cluster.runForMs(90_000);
 
     assertThat(cluster.sim(failing).isDead()).isFalse();
-    assertThat(failures(failing)).extracting(Failure::folder).containsExactly("t-0");
+    assertThat(failures(failing)).extracting(Failure::directory).containsExactly("t-0");
     client.produceUntilCommitted(other, "after");
     commit(partition, "after");
   }
 
   @Test
-  void replicaThatIsDamagedWhereItTruncatesCopiesTheLogAgain() {
+  void replicaCorruptAtTruncationPointReplicatesLogAgain() {
     String segment = "t-0/00000000000000000000.log";
     PartitionId partition = topic("t");
     commit(partition, "before");
@@ -188,7 +191,7 @@ class FailedReplicaTest {
     NodeId former = leader(partition);
     cluster.voters().stream()
         .filter(node -> !node.equals(former))
-        .forEach(node -> cluster.cut(former, node));
+        .forEach(node -> cluster.disconnect(former, node));
     client.send(former, partition, "uncommitted");
     cluster.runUntil(
         "another replica leads",
@@ -196,11 +199,11 @@ class FailedReplicaTest {
         () ->
             cluster.voters().stream()
                 .anyMatch(node -> !node.equals(former) && leads(node, partition)));
-    cluster.runForMs(2 * NodeSettings.REST_MS); // the log forgets the positions of its appends
+    cluster.runForMs(2 * NodeSettings.IDLE_MS); // the log discards the positions of its appends
     commit(partition, "after");
     cluster.disk(former).flipBit(segment, 26, 1); // the first batch now claims offsets 0 to 2
 
-    cluster.mendAll();
+    cluster.reconnectAll();
 
     cluster.runUntil("the preferred replica leads again", 60_000, () -> leads(former, partition));
     assertThat(failures(former)).isEmpty();

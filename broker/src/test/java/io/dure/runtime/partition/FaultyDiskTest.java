@@ -22,11 +22,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whole nodes of which one has a faulty disk. The worst restart order follows: the damaged broker
- * and a stale one start first, and the only sound broker later.
+ * Tests complete nodes, one of which has a faulty disk. The nodes restart in the worst order: the
+ * damaged broker and a stale broker start first, and the only healthy broker starts later.
  */
 class FaultyDiskTest {
-  private static final NodeId SOUND = new NodeId(1);
+  private static final NodeId HEALTHY = new NodeId(1);
   private static final NodeId DAMAGED = new NodeId(2);
   private static final NodeId STALE = new NodeId(3);
   private static final String SEGMENT = "/00000000000000000000.log";
@@ -38,11 +38,14 @@ class FaultyDiskTest {
 
   private JournalSettings journal = new JournalSettings(8 << 20, 1, 64 << 10);
 
-  /** Elections do not wait for the sound broker, so that only the disk's evidence protects. */
+  /**
+   * Starts a cluster whose elections do not wait for the healthy broker, so that only the evidence
+   * on disk protects the records.
+   */
   private void start(int nodes, int partitionCount, String durability) {
     cluster =
         new SimCluster(7, nodes, 1)
-            .tuned(node -> node.withJournal(journal).withUncleanRestartWaitMs(0))
+            .withTuning(node -> node.withJournal(journal).withUncleanRestartWaitMs(0))
             .startAll();
     client = new SimClient(cluster);
     client.awaitServing();
@@ -82,7 +85,7 @@ class FaultyDiskTest {
     cluster.start(DAMAGED);
     cluster.start(STALE);
     cluster.runForMs(5_000);
-    cluster.start(SOUND);
+    cluster.start(HEALTHY);
     cluster.runForMs(3_000);
   }
 
@@ -97,9 +100,9 @@ class FaultyDiskTest {
     start(1, 3, "flushed");
     commit(20);
     killRunning();
-    remount(SOUND);
+    remount(HEALTHY);
 
-    cluster.start(SOUND);
+    cluster.start(HEALTHY);
 
     assertNothingIsLost();
   }
@@ -140,7 +143,7 @@ class FaultyDiskTest {
     cluster.runForMs(40_000);
     int epoch = joinedEpoch(DAMAGED);
     killRunning();
-    cluster.start(SOUND);
+    cluster.start(HEALTHY);
     cluster.start(DAMAGED);
     cluster.runUntil("a later epoch is joined", 10_000, () -> joinedEpoch(DAMAGED) > epoch);
     killRunning();
@@ -187,7 +190,9 @@ class FaultyDiskTest {
     assertNothingIsLost();
   }
 
-  /** An event loop flushes 20 journaled logs a second, so most of these are not flushed yet. */
+  /**
+   * An event loop flushes 20 journaled logs per second, so most of these logs are not flushed yet.
+   */
   @Test
   void lossOfJournalEndIsDetectedBeforeLogsAreFlushed() {
     start(3, 150, "flushed");
@@ -205,7 +210,7 @@ class FaultyDiskTest {
   }
 
   /**
-   * No replica can detect this fault, and the sound broker returns too late to prevent the loss.
+   * No replica can detect this fault, and the healthy broker returns too late to prevent the loss.
    */
   @Test
   void committedRecordsThatTheLeaderLacksAreSetAside() {
@@ -221,16 +226,17 @@ class FaultyDiskTest {
     cluster.start(STALE);
     cluster.runForMs(5_000);
 
-    cluster.start(SOUND);
+    cluster.start(HEALTHY);
     cluster.runForMs(5_000);
 
-    SimDisk disk = cluster.disk(SOUND);
+    SimDisk disk = cluster.disk(HEALTHY);
     List<String> aside = disk.list("").stream().filter(name -> name.endsWith(".stray")).toList();
     assertThat(aside).hasSize(1);
     assertThat(PartitionLog.open(disk, aside.getFirst(), LogSettings.DEFAULT).endOffset())
         .isEqualTo(committed.size());
-    assertThat(NodeProbe.isComplete(cluster.node(SOUND))).isTrue();
-    assertThat(cluster.node(SOUND).describe(partitions.getFirst())).contains(" end " + kept + " ");
+    assertThat(NodeProbe.isComplete(cluster.node(HEALTHY))).isTrue();
+    assertThat(cluster.node(HEALTHY).describe(partitions.getFirst()))
+        .contains(" end " + kept + " ");
   }
 
   private int joinedEpoch(NodeId node) {
@@ -251,7 +257,7 @@ class FaultyDiskTest {
     var files = new TreeMap<>(now.files());
     files.keySet().removeIf(name -> name.startsWith(prefix));
     files.putAll(older.files().subMap(prefix, prefix + Character.MAX_VALUE));
-    cluster.disk(DAMAGED).restore(new DiskCopy(files, now.folders()));
+    cluster.disk(DAMAGED).restore(new DiskCopy(files, now.directories()));
   }
 
   private static void truncateLastBatch(SimDisk disk, String directory) {
@@ -261,6 +267,6 @@ class FaultyDiskTest {
       last = at;
       at += 12 + bytes.getInt(at + 8);
     }
-    disk.cutShort(directory + SEGMENT, last);
+    disk.truncate(directory + SEGMENT, last);
   }
 }

@@ -11,7 +11,10 @@ import io.dure.sim.SimNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A replaced controller cannot finish an election, so its late requests must not start one. */
+/**
+ * Tests that late requests from a replaced controller do not start an election, which it could not
+ * finish.
+ */
 class FenceHandlerTest {
   private final SimCluster cluster = new SimCluster(1, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole nodes that pass small appends to their journal. */
+/** Tests complete nodes that write small appends to their journal. */
 class JournaledRecordsTest {
   private static final JournalSettings ALWAYS = new JournalSettings(1 << 20, 1, 64 << 10);
   private static final int PARTITIONS = 3;
-  private static final int REST_MS = 5_000;
+  private static final int IDLE_MS = 5_000;
 
   private final List<List<String>> committed =
       IntStream.range(0, PARTITIONS).<List<String>>mapToObj(_ -> new ArrayList<>()).toList();
@@ -33,7 +33,7 @@ class JournaledRecordsTest {
   private void start(int nodes) {
     cluster =
         new SimCluster(7, nodes, 1)
-            .tuned(settings -> settings.withRestMs(REST_MS).withJournal(ALWAYS))
+            .withTuning(settings -> settings.withIdleMs(IDLE_MS).withJournal(ALWAYS))
             .startAll();
     client = new SimClient(cluster);
     client.awaitServing();
@@ -56,7 +56,7 @@ class JournaledRecordsTest {
     }
   }
 
-  private void assertThatAllIsThere() {
+  private void assertNoRecordIsLost() {
     for (int index = 0; index < PARTITIONS; index++) {
       PartitionId partition = partition(index);
       assertThat(client.values(client.awaitLeader(partition), partition))
@@ -68,13 +68,13 @@ class JournaledRecordsTest {
     return cluster.disk(node).exists("t-0/unflushed");
   }
 
-  /** What a power cut would leave of a log. */
+  /** Returns the log content that would survive a power loss. */
   private ByteBuffer flushed(NodeId node) {
     return cluster.disk(node).durableFiles("t-0").get("00000000000000000000.log");
   }
 
   @Test
-  void whatTheLogsLackAfterAPowerCutComesFromTheJournal() {
+  void unflushedRecordsAreRecoveredFromJournalAfterPowerLoss() {
     start(1);
     NodeId node = cluster.voters().getFirst();
     commit(1);
@@ -86,14 +86,14 @@ class JournaledRecordsTest {
     for (int i = 0; i < 3; i++) {
       cluster.powerOff(node);
       cluster.start(node);
-      assertThatAllIsThere();
+      assertNoRecordIsLost();
       commit(3);
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"unflushed", "unflushed.copy"})
-  void oneOfTheMarksIsEnough(String lost) {
+  void eitherMarkerFileIsSufficientForRecovery(String lost) {
     start(1);
     NodeId node = cluster.voters().getFirst();
     commit(5);
@@ -101,22 +101,22 @@ class JournaledRecordsTest {
     assertThat(cluster.disk(node).exists("t-0/" + lost)).isTrue();
     cluster.disk(node).delete("t-0/" + lost);
     cluster.start(node);
-    assertThatAllIsThere();
+    assertNoRecordIsLost();
   }
 
   @Test
-  void allMayLoseTheirMemoryTogether() {
+  void simultaneousPowerLossOnAllNodesLosesNoRecord() {
     start(3);
     for (int i = 0; i < 4; i++) {
       commit(5);
       cluster.voters().forEach(cluster::powerOff);
       cluster.voters().forEach(cluster::start);
-      assertThatAllIsThere();
+      assertNoRecordIsLost();
     }
   }
 
   @Test
-  void withoutItsJournalAReplicaCountsForNothingUntilItHasCopiedWhatItLacks() {
+  void replicaWithoutJournalIsIncompleteUntilCaughtUp() {
     start(3);
     commit(5);
     NodeId leader = client.awaitLeader(partition(0));
@@ -125,32 +125,35 @@ class JournaledRecordsTest {
     commit(1);
     cluster.start(leader);
     cluster.runForMs(1_000);
-    assertThatAllIsThere();
+    assertNoRecordIsLost();
     commit(1);
-    assertThatAllIsThere();
+    assertNoRecordIsLost();
   }
 
   @Test
-  void aLogThatRestsDoesNotRelyOnTheJournal() {
+  void idleLogDoesNotDependOnJournal() {
     start(1);
     NodeId node = cluster.voters().getFirst();
     assertThat(isMarked(node)).isTrue();
-    cluster.runForMs(3L * REST_MS);
+    cluster.runForMs(3L * IDLE_MS);
     assertThat(isMarked(node)).isFalse();
   }
 
-  /** With the mark, a power cut would bring the records back from the journal. */
+  /**
+   * If the marker reappeared, recovery after a power loss would restore the truncated records from
+   * the journal.
+   */
   @Test
-  void aMarkThatAnEarlierProcessHasRemovedCannotReturnAfterACut() {
+  void markerRemovedByEarlierProcessCannotReappearAfterTruncation() {
     start(1);
     NodeId node = cluster.voters().getFirst();
-    // As if the process were killed while it removes the mark.
+    // Simulate a process that is killed while it removes the marker.
     cluster.kill(node);
     cluster.disk(node).delete("t-0/unflushed");
     cluster.disk(node).delete("t-0/unflushed.copy");
     cluster.start(node);
-    LoopReplicas replicas = cluster.node(node).shards().getFirst();
-    cluster.runUntil("it is open", 10_000, () -> replicas.host(partition(0)).isPresent());
+    LoopReplicas replicas = cluster.node(node).replicasByLoop().getFirst();
+    cluster.runUntil("the replica is open", 10_000, () -> replicas.host(partition(0)).isPresent());
     assertThat(cluster.disk(node).durableFiles("t-0")).containsKey("unflushed");
 
     replicas.host(partition(0)).orElseThrow().groupCommitLog().truncateTo(4);
@@ -160,7 +163,7 @@ class JournaledRecordsTest {
   }
 
   @Test
-  void manyLogsWithFewAppendsShareTheirFlushes() {
+  void manyLowTrafficLogsShareFlushes() {
     start(1);
     NodeId node = cluster.voters().getFirst();
     int partitions = 400;
@@ -183,7 +186,7 @@ class JournaledRecordsTest {
   }
 
   @Test
-  void aLargeBatchIsFlushedInItsLog() {
+  void largeBatchBypassesJournal() {
     start(1);
     String value = "x".repeat(ALWAYS.entryBytes() / 2);
 

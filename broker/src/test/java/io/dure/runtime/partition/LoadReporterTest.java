@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What the controller hears of how heavy partitions are, and how soon. */
+/** Tests which partition loads are reported to the controller, and how quickly. */
 class LoadReporterTest {
   private static final int PARTITIONS = 9;
 
-  /** Two rounds of looks, and a look of the controller's. */
+  /** The time for two rounds of sampling and one controller check. */
   private static final long SOON_MS = 60_000;
 
   private static final long MB = 1L << 20;
@@ -30,11 +30,11 @@ class LoadReporterTest {
   private final SimCluster cluster = new SimCluster(7, 3, 2).startAll();
   private final SimClient client = new SimClient(cluster);
 
-  private Map<NodeId, CommandResult.Carried> loads() {
-    Pending<Optional<CommandResult>> answer = new Pending<>();
-    client.controller().command(new Command.DescribeBalance(), Runnable::run, answer);
-    client.until(answer);
-    return ((CommandResult.Balance) answer.get().orElseThrow()).loads();
+  private Map<NodeId, CommandResult.BrokerLoad> loads() {
+    Pending<Optional<CommandResult>> response = new Pending<>();
+    client.controller().command(new Command.DescribeBalance(), Runnable::run, response);
+    client.awaitResponse(response);
+    return ((CommandResult.Balance) response.get().orElseThrow()).loads();
   }
 
   private static ByteBuffer megabytes(int count) {
@@ -46,22 +46,22 @@ class LoadReporterTest {
   private PartitionId topic() {
     client.awaitServing();
     TopicId topic = client.createTopic("t", PARTITIONS, 3);
-    // What comes before the first look is not counted.
+    // Traffic before the first sample is not counted.
     cluster.runForMs(15_000);
     return new PartitionId(topic, 0);
   }
 
   private NodeId write(PartitionId partition, int megabytes) {
     NodeId leader = client.leader(partition).orElseThrow();
-    var answer = client.send(leader, partition, megabytes(megabytes), 10_000);
-    client.until(answer);
-    assertThat(answer.get()).isInstanceOf(AppendOutcome.Committed.class);
+    var response = client.send(leader, partition, megabytes(megabytes), 10_000);
+    client.awaitResponse(response);
+    assertThat(response.get()).isInstanceOf(AppendOutcome.Committed.class);
     return leader;
   }
 
-  private void awaitKnown(NodeId leader, long atLeast) {
+  private void awaitReported(NodeId leader, long atLeast) {
     cluster.runUntil(
-        "it is known",
+        "the controller has the load",
         SOON_MS,
         () -> {
           cluster.runForMs(1_000);
@@ -73,15 +73,15 @@ class LoadReporterTest {
   }
 
   @Test
-  void theControllerSoonKnowsWhatIsHeavy() {
+  void loadIsReportedToControllerPromptly() {
     PartitionId partition = topic();
     NodeId leader = write(partition, 10);
 
-    awaitKnown(leader, 10 * MB);
+    awaitReported(leader, 10 * MB);
     write(partition, 8);
-    awaitKnown(leader, 18 * MB);
+    awaitReported(leader, 18 * MB);
 
-    // Nobody else took anything in.
+    // No other broker received writes from clients.
     assertThat(loads())
         .allSatisfy((node, load) -> {
           if (!node.equals(leader)) {
@@ -92,10 +92,10 @@ class LoadReporterTest {
   }
 
   @Test
-  void aNewControllerHearsAllOfItAgain() {
+  void newControllerReceivesFullLoadReports() {
     PartitionId partition = topic();
     NodeId leader = write(partition, 10);
-    awaitKnown(leader, 10 * MB);
+    awaitReported(leader, 10 * MB);
     NodeId old =
         cluster.alive().stream()
             .filter(node -> node.node().metadata().controllerHere())
@@ -105,7 +105,7 @@ class LoadReporterTest {
 
     cluster.kill(old);
     cluster.runUntil(
-        "another",
+        "another controller is elected",
         5_000,
         () -> cluster.alive().stream().anyMatch(n -> n.node().metadata().controllerHere()));
     assertThat(loads()).isEmpty();
@@ -113,7 +113,7 @@ class LoadReporterTest {
 
     client.awaitServing();
     cluster.runUntil(
-        "it is known",
+        "the controller has the load",
         SOON_MS,
         () -> {
           cluster.runForMs(1_000);
@@ -122,9 +122,9 @@ class LoadReporterTest {
         });
   }
 
-  /** It has followed, and so seen the same records come. */
+  /** As a follower, the new leader has already observed the same traffic. */
   @Test
-  void whoLeadsNextKnowsTheTrafficAtOnce() {
+  void newLeaderReportsTrafficImmediately() {
     TopicId topic = topic().topic();
     PartitionId partition =
         IntStream.range(0, PARTITIONS)
@@ -148,9 +148,9 @@ class LoadReporterTest {
     assertThat(loads().get(next).bytesPerSecond()).isGreaterThan(MB / 3);
   }
 
-  /** Nobody says that a report was lost; it is said again. */
+  /** The sender is not notified of a lost report, so reports are repeated. */
   @Test
-  void whatWasLostIsToldAgain() {
+  void lostReportIsResent() {
     PartitionId partition = topic();
     NodeId leader = write(partition, 10);
     NodeId controller =
@@ -160,17 +160,17 @@ class LoadReporterTest {
             .findFirst()
             .orElseThrow();
     for (int i = 0; i < 5; i++) {
-      // For a moment only: nobody misses the other.
+      // The disconnect is too short for failure detection.
       for (NodeId node : cluster.voters()) {
         if (!node.equals(controller)) {
-          cluster.cut(controller, node);
+          cluster.disconnect(controller, node);
         }
       }
       cluster.runForMs(300);
-      cluster.mendAll();
+      cluster.reconnectAll();
       cluster.runForMs(1_500);
     }
 
-    awaitKnown(leader, 10 * MB);
+    awaitReported(leader, 10 * MB);
   }
 }

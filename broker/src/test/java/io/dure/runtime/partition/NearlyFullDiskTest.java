@@ -16,14 +16,15 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whole nodes whose disks fill up: what is refused, what goes on, and what comes back by itself.
+ * Tests which writes are rejected while a node's disk is nearly full, and that the node recovers
+ * automatically.
  */
 class NearlyFullDiskTest {
   private static final long RESERVE = 200_000;
 
   private final SimCluster cluster =
       new SimCluster(11, 3, 1)
-          .tuned(settings ->
+          .withTuning(settings ->
               settings.withDiskReserveBytes(RESERVE).withStarted("log.segment.bytes", "20000"))
           .startAll();
   private final SimClient client = new SimClient(cluster);
@@ -39,14 +40,14 @@ class NearlyFullDiskTest {
     committed.add(value);
   }
 
-  /** Leaves so much room on a node's disk, and time to notice. */
-  private void leave(NodeId node, long bytes) {
+  /** Leaves {@code bytes} of free space on a node's disk, and waits for the node to detect it. */
+  private void limitFreeSpace(NodeId node, long bytes) {
     SimDisk disk = cluster.disk(node);
     disk.capacity(disk.usedBytes() + bytes);
     cluster.runForMs(500);
   }
 
-  private void makeRoom(NodeId node) {
+  private void freeDiskSpace(NodeId node) {
     cluster.disk(node).capacity(Long.MAX_VALUE);
     cluster.runForMs(500);
   }
@@ -55,47 +56,49 @@ class NearlyFullDiskTest {
     return cluster.voters().stream().filter(node -> !node.equals(leader)).toList();
   }
 
-  private static void assertRefused(AppendOutcome outcome) {
+  private static void assertRejected(AppendOutcome outcome) {
     assertThat(outcome)
         .isInstanceOfSatisfying(
-            AppendOutcome.Refused.class,
-            refused -> {
-              assertThat(refused.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR);
-              assertThat(refused.reason()).contains("nearly full");
+            AppendOutcome.Rejected.class,
+            rejected -> {
+              assertThat(rejected.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR);
+              assertThat(rejected.reason()).contains("low on disk space");
             });
   }
 
   @Test
-  void aLeaderRefusesRecordsServesReadsAndGoesOnWhenThereIsRoom() {
+  void leaderLowOnDiskRejectsWritesAndServesReadsUntilSpaceIsFreed() {
     PartitionId partition = topic("t");
     commit(partition, "before");
     NodeId leader = client.leader(partition).orElseThrow();
 
-    leave(leader, RESERVE - 50_000);
-    assertRefused(client.produce(leader, partition, "refused"));
+    limitFreeSpace(leader, RESERVE - 50_000);
+    assertRejected(client.produce(leader, partition, "refused"));
     assertThat(client.values(leader, partition)).containsExactly("before");
 
-    makeRoom(leader);
+    freeDiskSpace(leader);
     assertThat(client.produce(leader, partition, "after"))
         .isInstanceOf(AppendOutcome.Committed.class);
     assertThat(client.values(leader, partition)).containsExactly("before", "after");
   }
 
   @Test
-  void aFollowerWithoutRoomHoldsUpNothingAndCatchesUp() {
+  void followerLowOnDiskDoesNotBlockCommitsAndCatchesUp() {
     PartitionId partition = topic("t");
     commit(partition, "before");
     NodeId leader = client.leader(partition).orElseThrow();
     NodeId full = followers(leader).getFirst();
     NodeId other = followers(leader).getLast();
 
-    leave(full, RESERVE / 4);
+    limitFreeSpace(full, RESERVE / 4);
     for (int i = 0; i < 50; i++) {
       commit(partition, "v" + i);
     }
-    assertThat(cluster.disk(full).usableBytes()).as("nothing was written there").isPositive();
+    assertThat(cluster.disk(full).usableBytes())
+        .as("nothing was written to the full disk")
+        .isPositive();
 
-    makeRoom(full);
+    freeDiskSpace(full);
     cluster.runForMs(3_000);
     cluster.kill(other);
     commit(partition, "with the one that was full");
@@ -104,10 +107,10 @@ class NearlyFullDiskTest {
   }
 
   /**
-   * Whoever connects in that moment is told that the disk is low, and has to hear that it is not.
+   * A peer that connects at that moment sees the disk as low and must be notified when it recovers.
    */
   @Test
-  void aDiskThatWasLowForAMomentHoldsNothingUp() {
+  void brieflyLowDiskDoesNotBlockWrites() {
     PartitionId partition = topic("t");
     commit(partition, "before");
     NodeId leader = client.leader(partition).orElseThrow();
@@ -118,96 +121,98 @@ class NearlyFullDiskTest {
     for (int moment = 0; moment < 20; moment++) {
       cluster.runForMs(500 + 13 * moment);
       disk.capacity(disk.usedBytes() + RESERVE / 2);
-      // So much is written that the broker looks at its disk at once.
+      // The write is large enough to make the broker check its free space immediately.
       commit(partition, "x".repeat((int) RESERVE / 12));
       cluster.node(needed).peerConnected(leader);
       cluster.runForMs(5);
       disk.capacity(Long.MAX_VALUE);
       cluster.runForMs(500);
       assertThat(client.produce(leader, partition, "after"))
-          .as("moment %d", moment)
+          .as("round %d", moment)
           .isInstanceOf(AppendOutcome.Committed.class);
     }
   }
 
-  /** A follower that acknowledges all the time has no other reason to send a heartbeat. */
+  /** A follower that acknowledges continuously has no other reason to send a heartbeat. */
   @Test
-  void aLateHeartbeatThatSaysThatADiskIsLowIsCorrected() {
+  void staleLowDiskHeartbeatIsCorrected() {
     PartitionId busy = topic("busy");
     NodeId leader = client.leader(busy).orElseThrow();
     NodeId needed = followers(leader).getFirst();
     cluster.kill(followers(leader).getLast());
     commit(busy, "before");
     cluster.runForMs(2_000);
-    UUID process = cluster.node(needed).lives().processes().getLast();
-    Runnable talk =
+    UUID process = cluster.node(needed).directoryHistory().processes().getLast();
+    Runnable exchangeMessages =
         () -> {
-          cluster.node(leader).peerConnected(needed); // a Begin, which the follower answers
+          cluster
+              .node(leader)
+              .peerConnected(needed); // sends a Begin, to which the follower responds
           cluster.runForMs(50);
         };
-    talk.run();
+    exchangeMessages.run();
 
     cluster.node(leader).onPeerMessage(needed, new PeerMessage.Heartbeat(process, true));
-    assertRefused(client.produce(leader, busy, "refused"));
+    assertRejected(client.produce(leader, busy, "refused"));
     for (int i = 0; i < 110; i++) {
-      talk.run();
+      exchangeMessages.run();
     }
 
     assertThat(client.produce(leader, busy, "after")).isInstanceOf(AppendOutcome.Committed.class);
   }
 
   @Test
-  void aLeaderRefusesWhatNoMajorityHasRoomFor() {
+  void leaderRejectsWritesWhenMajorityIsLowOnDisk() {
     PartitionId partition = topic("t");
     commit(partition, "before");
     NodeId leader = client.leader(partition).orElseThrow();
 
-    followers(leader).forEach(node -> leave(node, RESERVE / 4));
-    assertRefused(client.produce(leader, partition, "refused"));
+    followers(leader).forEach(node -> limitFreeSpace(node, RESERVE / 4));
+    assertRejected(client.produce(leader, partition, "refused"));
 
-    followers(leader).forEach(this::makeRoom);
+    followers(leader).forEach(this::freeDiskSpace);
     commit(partition, "after");
     assertThat(client.values(leader, partition)).containsExactly("before", "after");
   }
 
   @Test
-  void whatCoordinatorsWriteGoesOnInTheReserve() {
+  void coordinatorWritesMayUseDiskReserve() {
     PartitionId partition = topic("__consumer_offsets");
     commit(partition, "before");
     NodeId leader = client.leader(partition).orElseThrow();
 
-    cluster.voters().forEach(node -> leave(node, RESERVE / 4));
+    cluster.voters().forEach(node -> limitFreeSpace(node, RESERVE / 4));
 
     assertThat(client.produce(leader, partition, "in the reserve"))
         .isInstanceOf(AppendOutcome.Committed.class);
   }
 
   @Test
-  void aTopicIsNoCoordinatorsForItsName() {
+  void userTopicWithInternalPrefixCannotUseDiskReserve() {
     PartitionId partition = topic("__mine");
     commit(partition, "before");
     NodeId leader = client.leader(partition).orElseThrow();
 
-    leave(leader, RESERVE - 50_000);
+    limitFreeSpace(leader, RESERVE - 50_000);
 
-    assertRefused(client.produce(leader, partition, "refused"));
+    assertRejected(client.produce(leader, partition, "refused"));
   }
 
   @Test
-  void aDiskThatIsFullAllTheSameLosesNothingAcknowledged() {
+  void completelyFullDiskLosesNoAcknowledgedRecord() {
     PartitionId partition = topic("t");
     commit(partition, "before");
     NodeId leader = client.leader(partition).orElseThrow();
 
-    // Others fill it between two looks.
+    // Another process fills the disk between two checks.
     SimDisk disk = cluster.disk(leader);
-    cluster.sim(leader).observed(() -> {});
+    cluster.sim(leader).afterEachTurn(() -> {});
     disk.capacity(disk.usedBytes());
     client.send(leader, partition, "no room for this".repeat(5_000));
-    cluster.runUntil("it stops", 2_000, () -> cluster.sim(leader).isDead());
+    cluster.runUntil("the node stops", 2_000, () -> cluster.sim(leader).isDead());
     commit(partition, "by the others");
 
-    makeRoom(leader);
+    freeDiskSpace(leader);
     disk.crashProcess();
     cluster.start(leader);
     cluster.runForMs(5_000);

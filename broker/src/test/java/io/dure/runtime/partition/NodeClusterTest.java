@@ -22,12 +22,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Whole nodes together: what the assembly of cores, logs and streams promises. */
+/** Tests the guarantees of complete nodes: protocol cores, logs and peer streams together. */
 class NodeClusterTest {
   private static final NodeId N1 = new NodeId(1);
 
   @Test
-  void aSingleNodeFormsAClusterAndCommitsAlone() {
+  void singleNodeFormsClusterAndCommits() {
     SimCluster cluster = new SimCluster(1, 1, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -51,7 +51,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void anAppendIsCommittedByAMajorityAndReadFromItsLeaderOnly() {
+  void appendIsCommittedByMajorityAndReadOnlyFromLeader() {
     SimCluster cluster = new SimCluster(3, 3, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -67,19 +67,19 @@ class NodeClusterTest {
     NodeId follower = others(cluster, leader).getFirst();
     assertThat(client.produce(follower, partition, "c"))
         .isInstanceOfSatisfying(
-            AppendOutcome.Refused.class,
-            refused -> {
-              assertThat(refused.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER);
-              assertThat(refused.where().orElseThrow().leader()).isEqualTo(leader);
+            AppendOutcome.Rejected.class,
+            rejected -> {
+              assertThat(rejected.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER);
+              assertThat(rejected.where().orElseThrow().leader()).isEqualTo(leader);
             });
     assertThat(client.read(follower, partition, 0))
         .isInstanceOfSatisfying(
-            ReadOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER));
+            ReadOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER));
   }
 
   @Test
-  void anotherReplicaLeadsWhenTheLeaderIsKilledAndNothingAcknowledgedIsLost() {
+  void leaderFailoverLosesNoAcknowledgedRecord() {
     SimCluster cluster = new SimCluster(4, 3, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -93,7 +93,8 @@ class NodeClusterTest {
 
     cluster.kill(leader);
     long tookMs =
-        cluster.runUntil("another leader", 2_000, () -> client.leader(partition).isPresent());
+        cluster.runUntil(
+            "another leader is elected", 2_000, () -> client.leader(partition).isPresent());
     client.produceUntilCommitted(partition, "after");
     sent.add("after");
 
@@ -104,21 +105,23 @@ class NodeClusterTest {
   }
 
   @Test
-  void aKilledLeaderComesBackAsFollowerAndLeadsAgainWithTheSameRecords() {
+  void killedLeaderRejoinsAsFollowerAndRegainsLeadership() {
     SimCluster cluster = new SimCluster(5, 3, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
     PartitionId partition = new PartitionId(client.createTopic("t", 1, 3), 0);
     NodeId leader = client.leader(partition).orElseThrow();
     client.produceUntilCommitted(partition, "a");
-    // Appended by the old leader alone: never acknowledged, to be cut when it comes back.
-    others(cluster, leader).forEach(other -> cluster.cut(leader, other));
+    // Only the old leader appends this record. It is never acknowledged and is truncated when the
+    // node restarts.
+    others(cluster, leader).forEach(other -> cluster.disconnect(leader, other));
     Pending<AppendOutcome> lost = client.send(leader, partition, "lost");
     cluster.runForMs(50);
     cluster.kill(leader);
-    assertThat(lost.isThere()).isFalse();
-    cluster.mendAll();
-    cluster.runUntil("another leader", 3_000, () -> client.leader(partition).isPresent());
+    assertThat(lost.isDone()).isFalse();
+    cluster.reconnectAll();
+    cluster.runUntil(
+        "another leader is elected", 3_000, () -> client.leader(partition).isPresent());
     client.produceUntilCommitted(partition, "b");
 
     cluster.start(leader);
@@ -132,7 +135,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void everythingAcknowledgedIsThereAfterAllNodesLostPower() {
+  void acknowledgedRecordsSurvivePowerLossOnAllNodes() {
     SimCluster cluster = new SimCluster(6, 3, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -147,7 +150,7 @@ class NodeClusterTest {
     client.awaitServing();
     for (int p = 0; p < 4; p++) {
       PartitionId partition = new PartitionId(topic, p);
-      cluster.runUntil("a leader", 3_000, () -> client.leader(partition).isPresent());
+      cluster.runUntil("a leader is elected", 3_000, () -> client.leader(partition).isPresent());
     }
 
     assertThat(cluster.scheduler().nowMs() - beforeMs).isLessThan(2_000);
@@ -163,7 +166,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void whoComesBackFirstDoesNotTakeWhatItKnowsForAllThereIs() {
+  void firstRestartedNodeDoesNotConsiderItsMetadataCurrent() {
     SimCluster cluster = new SimCluster(61, 3, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -178,12 +181,12 @@ class NodeClusterTest {
     assertThat(first.isCurrent()).isFalse();
 
     others(cluster, N1).forEach(cluster::start);
-    cluster.runUntil("it knows again", 3_000, first::isCurrent);
+    cluster.runUntil("the metadata is current", 3_000, first::isCurrent);
     assertThat(first.image().topic("t")).isPresent();
   }
 
   @Test
-  void theLastOfThreeRefusesWritesQuicklyAndServesReadsUntilAnotherIsBack() {
+  void soleSurvivorRejectsWritesQuicklyAndServesReads() {
     for (int survivor = 1; survivor <= 3; survivor++) {
       SimCluster cluster = new SimCluster(70 + survivor, 3, 1).startAll();
       SimClient client = new SimClient(cluster);
@@ -197,11 +200,11 @@ class NodeClusterTest {
       others(cluster, last).forEach(cluster::kill);
       cluster.runForMs(1_500);
       long beforeMs = cluster.scheduler().nowMs();
-      AppendOutcome refused = client.produce(last, partition, "refused");
+      AppendOutcome rejected = client.produce(last, partition, "refused");
 
-      assertThat(refused)
+      assertThat(rejected)
           .isInstanceOfSatisfying(
-              AppendOutcome.Refused.class,
+              AppendOutcome.Rejected.class,
               r -> assertThat(r.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER));
       assertThat(cluster.scheduler().nowMs() - beforeMs).isLessThan(100);
       assertThat(cluster.node(last).leaderForClients(partition).orElseThrow().leader())
@@ -218,7 +221,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void anAppendThatLosesItsMajorityIsAnsweredWithinTwoSeconds() {
+  void appendWithoutMajorityFailsWithinTwoSeconds() {
     SimCluster cluster = new SimCluster(8, 3, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -227,18 +230,18 @@ class NodeClusterTest {
     client.produceUntilCommitted(partition, "a");
 
     others(cluster, leader).forEach(other -> cluster.sim(other).freeze());
-    Pending<AppendOutcome> answer = client.send(leader, partition, "b");
-    long tookMs = cluster.runUntil("an answer", 2_000, answer::isThere);
+    Pending<AppendOutcome> response = client.send(leader, partition, "b");
+    long tookMs = cluster.runUntil("the response arrives", 2_000, response::isDone);
 
     assertThat(tookMs).isLessThan(1_500);
-    assertThat(answer.get())
+    assertThat(response.get())
         .isInstanceOfSatisfying(
-            AppendOutcome.Refused.class,
+            AppendOutcome.Rejected.class,
             r -> assertThat(r.error()).isEqualTo(WireError.NOT_ENOUGH_REPLICAS_AFTER_APPEND));
   }
 
   @Test
-  void aFrozenFollowerDoesNotHoldUpAcknowledgements() {
+  void frozenFollowerDoesNotDelayAcknowledgments() {
     SimCluster cluster = new SimCluster(9, 3, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -249,9 +252,10 @@ class NodeClusterTest {
     cluster.sim(others(cluster, leader).getLast()).freeze();
     long worstMs = 0;
     for (int i = 0; i < 300; i++) {
-      Pending<AppendOutcome> answer = client.send(leader, partition, "v" + i);
-      worstMs = Math.max(worstMs, cluster.runUntil("committed", 5_000, answer::isThere));
-      assertThat(answer.get()).isInstanceOf(AppendOutcome.Committed.class);
+      Pending<AppendOutcome> response = client.send(leader, partition, "v" + i);
+      worstMs =
+          Math.max(worstMs, cluster.runUntil("the record is committed", 5_000, response::isDone));
+      assertThat(response.get()).isInstanceOf(AppendOutcome.Committed.class);
       cluster.runForMs(10);
     }
 
@@ -259,7 +263,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void aFrozenLeaderIsReplacedAndWhatItDoesAfterwardsDoesNotCount() {
+  void frozenLeaderIsReplacedAndItsLaterWritesAreRejected() {
     SimCluster cluster = new SimCluster(10, 3, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -270,7 +274,7 @@ class NodeClusterTest {
     cluster.sim(leader).freeze();
     NodeId witness = others(cluster, leader).getFirst();
     cluster.runUntil(
-        "another leader",
+        "another leader is elected",
         2_000,
         () ->
             cluster.node(witness).image().partition(partition).orElseThrow().leader().stream()
@@ -280,14 +284,14 @@ class NodeClusterTest {
     Pending<AppendOutcome> stale = client.send(leader, partition, "stale");
     cluster.sim(leader).thaw();
     assertThat(client.produce(next, partition, "b")).isInstanceOf(AppendOutcome.Committed.class);
-    cluster.runUntil("the stale one is answered", 6_000, stale::isThere);
+    cluster.runUntil("the stale write completes", 6_000, stale::isDone);
 
-    assertThat(stale.get()).isInstanceOf(AppendOutcome.Refused.class);
+    assertThat(stale.get()).isInstanceOf(AppendOutcome.Rejected.class);
     assertThat(client.values(next, partition)).containsExactly("a", "b");
   }
 
   @Test
-  void aNodeThatComesBackServesWithinAQuarterOfASecond() {
+  void restartedNodeServesWithin250Ms() {
     for (int seed = 20; seed < 40; seed++) {
       SimCluster cluster = new SimCluster(seed, 3, 1).startAll();
       SimClient client = new SimClient(cluster);
@@ -299,7 +303,9 @@ class NodeClusterTest {
       cluster.runForMs(cluster.rng().below(3_000));
 
       cluster.start(node);
-      long tookMs = cluster.runUntil("serving again", 3_000, () -> cluster.node(node).isServing());
+      long tookMs =
+          cluster.runUntil(
+              "the node is serving again", 3_000, () -> cluster.node(node).isServing());
 
       assertThat(tookMs).as("seed %d", seed).isLessThan(250);
     }
@@ -324,7 +330,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void aNewReplicaCopiesNoFasterThanItMay() {
+  void newReplicaRespectsReplicationThrottle() {
     SimCluster cluster = new SimCluster(21, 3, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -336,40 +342,40 @@ class NodeClusterTest {
     NodeId other = others(cluster, leader).getFirst();
     set(client, "replica.copy.bytes.per.second", "40000");
 
-    var wish = new Command.Reassignment("t", 0, Optional.of(List.of(leader, other)));
+    var reassignment = new Command.Reassignment("t", 0, Optional.of(List.of(leader, other)));
     Pending<Optional<CommandResult>> taken = new Pending<>();
     client
         .controller()
-        .command(new Command.AlterReassignments(List.of(wish), true), Runnable::run, taken);
-    cluster.runUntil("the wish is taken", 2_000, taken::isThere);
+        .command(new Command.AlterReassignments(List.of(reassignment), true), Runnable::run, taken);
+    cluster.runUntil("the reassignment is accepted", 2_000, taken::isDone);
     cluster.runForMs(6_000);
     assertThat(inSync(cluster, leader, partition)).isFalse();
     client.produceUntilCommitted(partition, "not held up");
     set(client, "replica.copy.bytes.per.second", "100000000");
 
-    cluster.runUntil("the copy is made", 2_000, () -> inSync(cluster, leader, partition));
+    cluster.runUntil("the new replica is in sync", 2_000, () -> inSync(cluster, leader, partition));
   }
 
-  private static boolean inSync(SimCluster cluster, NodeId asked, PartitionId partition) {
-    return cluster.node(asked).image().partition(partition).orElseThrow().inSync().size() == 2;
+  private static boolean inSync(SimCluster cluster, NodeId observer, PartitionId partition) {
+    return cluster.node(observer).image().partition(partition).orElseThrow().inSync().size() == 2;
   }
 
   private static void set(SimClient client, String key, String value) {
     var change = new Command.ConfigChange(key, Command.Change.SET, value);
     var target = new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS);
-    Pending<Optional<CommandResult>> answer = new Pending<>();
+    Pending<Optional<CommandResult>> response = new Pending<>();
     client
         .controller()
         .command(
             new Command.AlterConfigs(
                 List.of(new Command.Alteration(target, false, List.of(change))), false),
             Runnable::run,
-            answer);
-    client.until(answer);
+            response);
+    client.awaitResponse(response);
   }
 
   @Test
-  void aDiskThatIsFullStopsTheNodeAndAnotherLeads() {
+  void fullDiskStopsNodeAndTriggersFailover() {
     SimCluster cluster = new SimCluster(72, 3, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -378,8 +384,8 @@ class NodeClusterTest {
     client.produce(leader, partition, "a");
     cluster.disk(leader).capacity(0);
 
-    // Whoever calls, and whatever it makes of the failure: a log half written to is not gone on
-    // with.
+    // The node never continues with a partially written log, regardless of how the caller handles
+    // the failure.
     assertThatThrownBy(() -> client.produce(leader, partition, "b".repeat(100_000)))
         .isInstanceOf(DiskException.class);
 
@@ -390,7 +396,7 @@ class NodeClusterTest {
   }
 
   @Test
-  void recordsThatCannotBeReadCostTheirReadersAnErrorAndNobodyElseTheNode() {
+  void unreadableRecordsReturnStorageErrorWithoutStoppingNode() {
     SimCluster cluster = new SimCluster(71, 1, 1).startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();
@@ -403,8 +409,8 @@ class NodeClusterTest {
 
     assertThat(client.read(N1, partition, 1))
         .isInstanceOfSatisfying(
-            ReadOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR));
+            ReadOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR));
     assertThat(client.produce(N1, partition, "b")).isInstanceOf(AppendOutcome.Committed.class);
   }
 

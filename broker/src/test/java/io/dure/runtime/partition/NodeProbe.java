@@ -7,29 +7,29 @@ import io.dure.quorum.Quorum;
 import io.dure.runtime.Node;
 import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.partition.replica.ReplicaHost;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Looks into a node of the simulator between two turns of its loops. */
+/** Inspects a simulated node between two turns of its event loops. */
 public final class NodeProbe {
   private NodeProbe() {}
 
   /**
-   * How one replica stands.
+   * The state of one replica.
    *
-   * @param host told apart by identity: a partition that was closed and opened again is another one
-   * @param joinedEpoch below 0: none that counts
-   * @param durablyJoined the same as it would be after a power cut now
-   * @param ledEpoch -1: it does not lead
-   * @param commitQuorum of the newest epoch known to the node
-   * @param heldEnd what it counts as flushed (exclusive)
-   * @param lacks why its own files tell that records are missing
+   * @param host compared by identity; a partition that was closed and reopened has a different host
+   * @param joinedEpoch the joined epoch, or a negative value if there is no valid one
+   * @param durablyJoined the joined epoch that would survive a power loss now
+   * @param ledEpoch the epoch that the replica leads, or -1 if it is not the leader
+   * @param commitQuorum the commit quorum of the newest epoch known to the node
+   * @param heldEnd the offset (exclusive) up to which the replica considers its log flushed
+   * @param lacks the reason, if the replica's own files show that records are missing
    */
   public record Replica(
       PartitionId partition,
-      String folder,
+      String directory,
       Object host,
       PartitionLog log,
       int epoch,
@@ -43,10 +43,10 @@ public final class NodeProbe {
       Optional<String> lacks) {}
 
   /**
-   * Who votes as a node's metadata log says.
+   * The voter set according to a node's metadata log.
    *
-   * @param ledEpoch -1: the node does not lead
-   * @param settled whether the node leads and the newest set is committed
+   * @param ledEpoch the epoch that the node leads, or -1 if it is not the leader
+   * @param settled whether the node is the leader and the newest voter set is committed
    */
   public record Voters(List<NodeId> nodes, int ledEpoch, boolean settled) {}
 
@@ -56,13 +56,13 @@ public final class NodeProbe {
     return new Voters(quorum.voters(), ledEpoch, quorum.isSettled());
   }
 
-  /** All replicas of a node, its share in the metadata included. */
-  public static void each(Node node, Consumer<Replica> look) {
+  /** Visits all replicas of a node, including its metadata replica. */
+  public static void each(Node node, Consumer<Replica> visitor) {
     MetadataHost metadata = node.metadataHost();
-    look.accept(
+    visitor.accept(
         new Replica(
             PartitionId.METADATA,
-            PartitionFolders.METADATA,
+            PartitionDirectories.METADATA,
             metadata,
             metadata.log(),
             metadata.quorum().replica().epoch(),
@@ -73,13 +73,13 @@ public final class NodeProbe {
             metadata.controller().isActive(),
             metadata.highWatermark(),
             metadata.quorum().replica().flushedEnd(),
-            metadata.log().lacks()));
-    for (LoopReplicas loopReplicas : node.shards()) {
+            metadata.log().incompleteReason()));
+    for (LoopReplicas loopReplicas : node.replicasByLoop()) {
       for (ReplicaHost host : loopReplicas.hosts()) {
-        look.accept(
+        visitor.accept(
             new Replica(
                 host.id(),
-                PartitionFolders.name(host.topicName(), host.id().index()),
+                PartitionDirectories.name(host.topicName(), host.id().index()),
                 host,
                 host.log(),
                 host.replica().epoch(),
@@ -91,39 +91,40 @@ public final class NodeProbe {
                 host.partition().highWatermark(),
                 host.replica().flushedEnd(),
                 host.log()
-                    .lacks()
+                    .incompleteReason()
                     .or(() -> host.incomplete().filter(why -> why.contains("journal")))));
       }
     }
   }
 
   /**
-   * Whether every replica of the node counts as one that holds all it has acknowledged, also after
-   * a power cut.
+   * Returns whether every replica of the node is considered to have all the records that it has
+   * acknowledged, even after a power loss.
    */
   public static boolean isComplete(Node node) {
     return isComplete(node.metadataHost().quorum().replica())
-        && node.shards().stream()
+        && node.replicasByLoop().stream()
             .flatMap(loopReplicas -> loopReplicas.hosts().stream())
             .allMatch(host -> isComplete(host.replica()));
   }
 
-  /** Whether the node has opened every replica that its image assigns to it. */
+  /** Returns whether the node has opened every replica that its image assigns to it. */
   public static boolean hasOpenedAll(Node node, NodeId self) {
     long assigned =
         node.image().topics().stream()
             .flatMap(topic -> topic.partitions().stream())
             .filter(partition -> partition.hasMember(self))
             .count();
-    return node.shards().stream().mapToLong(loop -> loop.hosts().size()).sum() >= assigned;
+    return node.replicasByLoop().stream().mapToLong(loop -> loop.hosts().size()).sum() >= assigned;
   }
 
   private static boolean isComplete(io.dure.replication.Replica replica) {
     return !replica.state().isIncomplete() && !replica.durable().isIncomplete();
   }
 
-  /** Whether the disk failed under some replica, so that it is out of use until a restart. */
+  /** Returns whether a disk failure has taken any replica offline until the next restart. */
   public static boolean hasFailed(Node node) {
-    return node.shards().stream().anyMatch(loopReplicas -> loopReplicas.failed().count() > 0);
+    return node.replicasByLoop().stream()
+        .anyMatch(loopReplicas -> loopReplicas.failed().count() > 0);
   }
 }

@@ -16,7 +16,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** Retries of an idempotent producer that are older than its last five batches, on whole nodes. */
+/**
+ * Tests, on complete nodes, retries of an idempotent producer that are older than its last five
+ * batches.
+ */
 class OldRetryTest {
   private final SimCluster cluster = new SimCluster(5, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
@@ -41,7 +44,7 @@ class OldRetryTest {
 
   private AppendOutcome produce(int sequence) {
     Pending<AppendOutcome> response = send(client.awaitLeader(partition), sequence);
-    client.until(response);
+    client.awaitResponse(response);
     return response.get();
   }
 
@@ -54,7 +57,8 @@ class OldRetryTest {
   private static void assertError(AppendOutcome outcome, WireError error) {
     assertThat(outcome)
         .isInstanceOfSatisfying(
-            AppendOutcome.Refused.class, refused -> assertThat(refused.error()).isEqualTo(error));
+            AppendOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(error));
   }
 
   @Test
@@ -69,7 +73,7 @@ class OldRetryTest {
     cluster.voters().forEach(cluster::kill);
     cluster.startAll();
     client.awaitServing();
-    cluster.runUntil("a leader", 60_000, () -> client.leader(partition).isPresent());
+    cluster.runUntil("a leader is elected", 60_000, () -> client.leader(partition).isPresent());
 
     assertError(produce(0), WireError.DUPLICATE_SEQUENCE_NUMBER);
     assertThat(client.values(client.awaitLeader(partition), partition)).hasSize(10);
@@ -101,7 +105,7 @@ class OldRetryTest {
   }
 
   @Test
-  void establishedLeaderAcceptsAnyFirstSequenceAtOnce() {
+  void establishedLeaderAcceptsAnyFirstSequenceImmediately() {
     cluster.runForMs(60_000);
     commit(40, 42);
   }
@@ -118,10 +122,10 @@ class OldRetryTest {
 
     Pending<AppendOutcome> retry = send(leader, 0);
     cluster.runForMs(100);
-    assertThat(retry.isThere()).isFalse();
+    assertThat(retry.isDone()).isFalse();
 
     followers.forEach(node -> cluster.sim(node).thaw());
-    client.until(retry);
+    client.awaitResponse(retry);
     assertError(retry.get(), WireError.DUPLICATE_SEQUENCE_NUMBER);
   }
 }

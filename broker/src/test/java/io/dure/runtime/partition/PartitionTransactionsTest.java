@@ -34,7 +34,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Transactions on one partition of three replicas, as its handlers and coordinators use it. */
+/**
+ * Tests transactions on a partition with three replicas, through the interface that handlers and
+ * coordinators use.
+ */
 class PartitionTransactionsTest {
   private static final long PRODUCER = 77;
 
@@ -43,7 +46,7 @@ class PartitionTransactionsTest {
   private PartitionId partition = PartitionId.METADATA;
 
   @BeforeEach
-  void aPartitionOfThreeReplicas() {
+  void createPartitionWithThreeReplicas() {
     cluster.voters().forEach(cluster::start);
     client.awaitServing();
     partition = new PartitionId(client.createTopic("t", 1, 3), 0);
@@ -54,7 +57,7 @@ class PartitionTransactionsTest {
     return client.leader(partition).orElseThrow();
   }
 
-  private Partitions leading() {
+  private Partitions leaderPartitions() {
     return cluster.node(leader()).partitions();
   }
 
@@ -62,17 +65,17 @@ class PartitionTransactionsTest {
     return cluster.scheduler().nowMs() + 5_000;
   }
 
-  private <T> T await(Pending<T> answer) {
-    cluster.runUntil("answered", 6_000, answer::isThere);
-    return answer.get();
+  private <T> T await(Pending<T> response) {
+    cluster.runUntil("the request completes", 6_000, response::isDone);
+    return response.get();
   }
 
   private VerificationGuard guard() {
-    Pending<Preparation> answer = new Pending<>();
-    leading()
+    Pending<Preparation> response = new Pending<>();
+    leaderPartitions()
         .prepareTransactional(
-            partition, new TxnWriter(PRODUCER, (short) 0, 0, false), Runnable::run, answer);
-    return await(answer) instanceof Preparation.ToConfirm(VerificationGuard guard)
+            partition, new TxnWriter(PRODUCER, (short) 0, 0, false), Runnable::run, response);
+    return await(response) instanceof Preparation.NeedsVerification(VerificationGuard guard)
         ? guard
         : VerificationGuard.NONE;
   }
@@ -82,28 +85,28 @@ class PartitionTransactionsTest {
         new BatchBuilder()
             .add(Optional.empty(), Optional.of(bytes("v" + sequence)), 1_000)
             .buildTransactional(PRODUCER, (short) 0, sequence);
-    Pending<AppendOutcome> answer = new Pending<>();
-    leading().append(partition, batch, -1, guard, deadline(), Runnable::run, answer);
-    return await(answer);
+    Pending<AppendOutcome> response = new Pending<>();
+    leaderPartitions().append(partition, batch, -1, guard, deadline(), Runnable::run, response);
+    return await(response);
   }
 
   private AppendOutcome end(boolean commit, int coordinatorEpoch) {
-    Pending<AppendOutcome> answer = new Pending<>();
-    leading()
+    Pending<AppendOutcome> response = new Pending<>();
+    leaderPartitions()
         .appendMarker(
             partition,
             new TxnMarker(PRODUCER, (short) 0, coordinatorEpoch, commit, (short) 1),
             deadline(),
             Runnable::run,
-            answer);
-    return await(answer);
+            response);
+    return await(response);
   }
 
   private ReadOutcome.Found read(Isolation isolation) {
-    Pending<ReadOutcome> answer = new Pending<>();
-    leading()
-        .read(partition, new ReadRequest(0, 1 << 20, -1, -1, isolation), Runnable::run, answer);
-    return (ReadOutcome.Found) await(answer);
+    Pending<ReadOutcome> response = new Pending<>();
+    leaderPartitions()
+        .read(partition, new ReadRequest(0, 1 << 20, -1, -1, isolation), Runnable::run, response);
+    return (ReadOutcome.Found) await(response);
   }
 
   private static byte[] bytes(String text) {
@@ -116,35 +119,35 @@ class PartitionTransactionsTest {
             AppendOutcome.Committed.class, c -> assertThat(c.baseOffset()).isEqualTo(offset));
   }
 
-  private static void assertRefused(AppendOutcome outcome, WireError error) {
+  private static void assertRejected(AppendOutcome outcome, WireError error) {
     assertThat(outcome)
         .isInstanceOfSatisfying(
-            AppendOutcome.Refused.class, r -> assertThat(r.error()).isEqualTo(error));
+            AppendOutcome.Rejected.class, r -> assertThat(r.error()).isEqualTo(error));
   }
 
   @Test
-  void aNewerTransactionIsNotConfirmedBeforeTheMarkerOfTheOneBeforeIsHere() {
+  void newTransactionIsRejectedUntilPreviousMarkerIsWritten() {
     write(guard(), 0);
 
     assertThat(prepareInEpoch((short) 1))
         .isInstanceOfSatisfying(
-            Preparation.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.CONCURRENT_TRANSACTIONS));
+            Preparation.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.CONCURRENT_TRANSACTIONS));
 
     end(true, 0);
-    assertThat(prepareInEpoch((short) 1)).isInstanceOf(Preparation.ToConfirm.class);
+    assertThat(prepareInEpoch((short) 1)).isInstanceOf(Preparation.NeedsVerification.class);
   }
 
   private Preparation prepareInEpoch(short epoch) {
-    Pending<Preparation> answer = new Pending<>();
-    leading()
+    Pending<Preparation> response = new Pending<>();
+    leaderPartitions()
         .prepareTransactional(
-            partition, new TxnWriter(PRODUCER, epoch, 0, true), Runnable::run, answer);
-    return await(answer);
+            partition, new TxnWriter(PRODUCER, epoch, 0, true), Runnable::run, response);
+    return await(response);
   }
 
   @Test
-  void anOpenTransactionIsSeenByNobodyWhoReadsCommittedOnesAlsoAfterAFailover() {
+  void openTransactionIsHiddenFromReadCommittedAcrossFailover() {
     client.produceUntilCommitted(partition, "before");
     assertCommitted(write(guard(), 0), 1);
     client.produceUntilCommitted(partition, "after");
@@ -157,7 +160,9 @@ class PartitionTransactionsTest {
     assertThat(read(Isolation.READ_COMMITTED).slice().end()).isEqualTo(1);
     assertThat(locate(new Locate.Latest(Isolation.READ_COMMITTED))).isEqualTo(1);
     assertThat(locate(new Locate.Latest(Isolation.READ_UNCOMMITTED))).isEqualTo(3);
-    assertThat(guard()).as("it is open here, too").isEqualTo(VerificationGuard.NONE);
+    assertThat(guard())
+        .as("the transaction is also open on the new leader")
+        .isEqualTo(VerificationGuard.NONE);
     assertCommitted(end(false, 1), 3);
     assertThat(read(Isolation.READ_COMMITTED).slice().end()).isEqualTo(4);
     assertThat(read(Isolation.READ_COMMITTED).aborted())
@@ -165,20 +170,20 @@ class PartitionTransactionsTest {
   }
 
   private long locate(Locate what) {
-    Pending<LocateOutcome> answer = new Pending<>();
-    leading().locate(partition, what, -1, Runnable::run, answer);
-    return ((LocateOutcome.Found) await(answer)).offset();
+    Pending<LocateOutcome> response = new Pending<>();
+    leaderPartitions().locate(partition, what, -1, Runnable::run, response);
+    return ((LocateOutcome.Found) await(response)).offset();
   }
 
   @Test
-  void aBatchThatComesAfterItsTransactionWasAbortedOpensNone() {
+  void lateBatchAfterAbortDoesNotOpenTransaction() {
     assertCommitted(write(guard(), 0), 0);
     end(false, 1);
     VerificationGuard beforeTheEnd = guard();
     end(false, 1);
 
-    assertRefused(write(VerificationGuard.NONE, 1), WireError.INVALID_TXN_STATE);
-    assertRefused(write(beforeTheEnd, 1), WireError.NOT_ENOUGH_REPLICAS);
+    assertRejected(write(VerificationGuard.NONE, 1), WireError.INVALID_TXN_STATE);
+    assertRejected(write(beforeTheEnd, 1), WireError.NOT_ENOUGH_REPLICAS);
     assertCommitted(write(guard(), 1), 3);
   }
 
@@ -187,7 +192,7 @@ class PartitionTransactionsTest {
     VerificationGuard before = guard();
     cluster.kill(leader());
 
-    assertRefused(write(before, 0), WireError.NOT_ENOUGH_REPLICAS);
+    assertRejected(write(before, 0), WireError.NOT_ENOUGH_REPLICAS);
     assertCommitted(write(guard(), 0), 0);
   }
 
@@ -196,8 +201,8 @@ class PartitionTransactionsTest {
     VerificationGuard before = guard();
     cluster.kill(leader());
     var recorder = new Recorder(new ArrayList<>());
-    leading().listen("t", recorder);
-    cluster.runUntil("opened", 1_000, () -> recorder.led.isPresent());
+    leaderPartitions().listen("t", recorder);
+    cluster.runUntil("the partition is opened", 1_000, () -> recorder.led.isPresent());
     LedPartition led = recorder.led.orElseThrow();
 
     Pending<AppendOutcome> response = new Pending<>();
@@ -206,42 +211,42 @@ class PartitionTransactionsTest {
         .execute(
             () -> led.appendTransactional(PRODUCER, (short) 0, before, List.of(offset), response));
 
-    assertRefused(await(response), WireError.NOT_ENOUGH_REPLICAS);
+    assertRejected(await(response), WireError.NOT_ENOUGH_REPLICAS);
   }
 
   @Test
-  void aCoordinatorThatWasReplacedIsTurnedAway() {
+  void markerFromReplacedCoordinatorIsFenced() {
     write(guard(), 0);
     assertCommitted(end(true, 5), 1);
 
-    assertRefused(end(true, 4), WireError.TRANSACTION_COORDINATOR_FENCED);
+    assertRejected(end(true, 4), WireError.TRANSACTION_COORDINATOR_FENCED);
     cluster.kill(leader());
-    assertRefused(end(true, 4), WireError.TRANSACTION_COORDINATOR_FENCED);
+    assertRejected(end(true, 4), WireError.TRANSACTION_COORDINATOR_FENCED);
   }
 
   @Test
-  void aMarkerForAnotherLeadershipIsTurnedAway() {
+  void markerWithUnknownLeaderEpochIsRejected() {
     write(guard(), 0);
-    Pending<AppendOutcome> answer = new Pending<>();
-    leading()
+    Pending<AppendOutcome> response = new Pending<>();
+    leaderPartitions()
         .appendMarker(
             partition,
             new TxnMarker(PRODUCER, (short) 0, 1, true, (short) 1),
             9,
             deadline(),
             Runnable::run,
-            answer);
+            response);
 
-    assertRefused(await(answer), WireError.UNKNOWN_LEADER_EPOCH);
+    assertRejected(await(response), WireError.UNKNOWN_LEADER_EPOCH);
   }
 
   @Test
-  void readersOfCommittedTransactionsAreWokenWhenOneEnds() {
+  void readCommittedFetchIsWokenWhenTransactionEnds() {
     write(guard(), 0);
     List<String> woken = new ArrayList<>();
-    leading()
+    leaderPartitions()
         .watch(partition, 0, Isolation.READ_COMMITTED, Runnable::run, () -> woken.add("stable"));
-    leading()
+    leaderPartitions()
         .watch(partition, 1, Isolation.READ_UNCOMMITTED, Runnable::run, () -> woken.add("all"));
 
     client.produceUntilCommitted(partition, "more");
@@ -253,24 +258,24 @@ class PartitionTransactionsTest {
   @Test
   void producersAreDescribed() {
     write(guard(), 0);
-    Pending<ProducersOutcome> answer = new Pending<>();
-    leading().describeProducers(partition, Runnable::run, answer);
+    Pending<ProducersOutcome> response = new Pending<>();
+    leaderPartitions().describeProducers(partition, Runnable::run, response);
 
-    assertThat(await(answer))
+    assertThat(await(response))
         .isEqualTo(
             new ProducersOutcome.Found(
                 List.of(new ProducerState(PRODUCER, (short) 0, 0, 1_000, -1, 0))));
   }
 
-  /** Who looks for transactions that hang on one broker asks it for all its replicas. */
+  /** A tool that searches a broker for hanging transactions queries all of its replicas. */
   @Test
-  void followersDescribeProducersToo() {
+  void followerDescribesProducers() {
     write(guard(), 0);
     NodeId follower = cluster.voters().stream().filter(n -> !n.equals(leader())).findFirst().get();
-    Pending<ProducersOutcome> answer = new Pending<>();
-    cluster.node(follower).partitions().describeProducers(partition, Runnable::run, answer);
+    Pending<ProducersOutcome> response = new Pending<>();
+    cluster.node(follower).partitions().describeProducers(partition, Runnable::run, response);
 
-    assertThat(await(answer))
+    assertThat(await(response))
         .isInstanceOfSatisfying(
             ProducersOutcome.Found.class,
             found ->
@@ -279,13 +284,13 @@ class PartitionTransactionsTest {
                     .containsExactly(PRODUCER));
   }
 
-  /** A coordinator that notes what it hears, in its order. */
+  /** A coordinator that records its notifications in order. */
   private static final class Recorder implements LeadershipListener {
-    private final List<String> heard;
+    private final List<String> events;
     private Optional<LedPartition> led = Optional.empty();
 
-    Recorder(List<String> heard) {
-      this.heard = heard;
+    Recorder(List<String> events) {
+      this.events = events;
     }
 
     @Override
@@ -303,22 +308,23 @@ class PartitionTransactionsTest {
 
     @Override
     public void markerCommitted(PartitionId partition, TxnMarker marker, long offset) {
-      heard.add((marker.commit() ? "commit at " : "abort at ") + offset);
+      events.add((marker.commit() ? "commit at " : "abort at ") + offset);
     }
   }
 
   @Test
-  void aCoordinatorHearsOfTheEndBeforeWhoeverOrderedIt() {
-    List<String> heard = new ArrayList<>();
-    var recorder = new Recorder(heard);
+  void coordinatorIsNotifiedOfMarkerBeforeRequester() {
+    List<String> events = new ArrayList<>();
+    var recorder = new Recorder(events);
     NodeId leader = leader();
     cluster.node(leader).partitions().listen("t", recorder);
-    cluster.runUntil("opened", 1_000, () -> recorder.led.isPresent());
+    cluster.runUntil("the partition is opened", 1_000, () -> recorder.led.isPresent());
     LedPartition led = recorder.led.orElseThrow();
     Pending<AppendOutcome> written = new Pending<>();
     led.loop()
         .execute(() -> {
-          var preparation = (Preparation.ToConfirm) led.prepareTransactional(PRODUCER, (short) 0);
+          var preparation =
+              (Preparation.NeedsVerification) led.prepareTransactional(PRODUCER, (short) 0);
           led.appendTransactional(
               PRODUCER,
               (short) 0,
@@ -338,19 +344,19 @@ class PartitionTransactionsTest {
             deadline(),
             Runnable::run,
             outcome -> {
-              heard.add("answered");
+              events.add("answered");
               ended.accept(outcome);
             });
     await(ended);
 
-    assertThat(heard).containsExactly("commit at 1", "answered");
-    Pending<Boolean> refused = new Pending<>();
+    assertThat(events).containsExactly("commit at 1", "answered");
+    Pending<Boolean> rejected = new Pending<>();
     led.loop()
         .execute(() ->
-            refused.accept(
-                led.transactionalRefusal(PRODUCER, (short) 0, VerificationGuard.NONE)
+            rejected.accept(
+                led.transactionalRejection(PRODUCER, (short) 0, VerificationGuard.NONE)
                     .filter(r -> r.error() == WireError.INVALID_TXN_STATE)
                     .isPresent()));
-    assertThat(await(refused)).isTrue();
+    assertThat(await(rejected)).isTrue();
   }
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** Whole nodes count the producer state of their replicas, and the metadata. */
+/** Tests that complete nodes account for the memory of producer state and metadata. */
 class ReplicaMemoryTest {
   private final SimCluster cluster = new SimCluster(5, 3, 2).startAll();
   private final SimClient client = new SimClient(cluster);
@@ -35,7 +35,7 @@ class ReplicaMemoryTest {
         MemoryRecords.withIdempotentRecords(
             Compression.NONE, producerId, (short) 0, sequence, record);
     var response = client.send(client.awaitLeader(partition), partition, batch.buffer(), 5_000);
-    client.until(response);
+    client.awaitResponse(response);
     return response.get();
   }
 
@@ -76,8 +76,8 @@ class ReplicaMemoryTest {
 
     assertThat(produce(2, 0))
         .isInstanceOfSatisfying(
-            AppendOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.NOT_ENOUGH_REPLICAS));
+            AppendOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.NOT_ENOUGH_REPLICAS));
     assertThat(produce(1, 0)).isInstanceOf(AppendOutcome.Committed.class);
     assertThat(produce(1, 1)).isInstanceOf(AppendOutcome.Committed.class);
     assertThat(client.values(client.awaitLeader(partition), partition)).hasSize(2);

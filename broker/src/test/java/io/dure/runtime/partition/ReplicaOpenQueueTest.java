@@ -22,12 +22,12 @@ class ReplicaOpenQueueTest {
   private final ReplicaOpenQueue replicaOpenQueue = new ReplicaOpenQueue(loop, 3, this::open);
 
   private void open(PartitionId partition, LogSettings settings) {
-    if (replicaOpenQueue.isDue(partition, "t-" + partition.index(), settings)) {
+    if (replicaOpenQueue.admitOrEnqueue(partition, "t-" + partition.index(), settings)) {
       opened.add(partition.index());
     }
   }
 
-  private void wantThese(int from, int to) {
+  private void requestOpen(int from, int to) {
     replicaOpenQueue.begin();
     for (int i = from; i < to; i++) {
       open(new PartitionId(TOPIC, i), SETTINGS);
@@ -35,9 +35,9 @@ class ReplicaOpenQueueTest {
   }
 
   @Test
-  void aFewAreOpenedAtOnceAndOthersHaveTheirTurnBeforeTheNext() {
+  void replicasOpenInBatchesThatYieldToOtherTasks() {
     loop.execute(() -> {
-      wantThese(0, 8);
+      requestOpen(0, 8);
       loop.execute(() -> opened.add(-1));
     });
     scheduler.runForMs(10);
@@ -46,9 +46,9 @@ class ReplicaOpenQueueTest {
   }
 
   @Test
-  void whoIsAskedForComesFirst() {
+  void requestedReplicaOpensFirst() {
     loop.execute(() -> {
-      wantThese(0, 8);
+      requestOpen(0, 8);
       replicaOpenQueue.openFirst(new PartitionId(TOPIC, 7));
       replicaOpenQueue.openFirst(new PartitionId(TOPIC, 9));
     });
@@ -58,11 +58,11 @@ class ReplicaOpenQueueTest {
   }
 
   @Test
-  void newsOpenAsManyAsHaveTheirTurn() {
+  void expeditedOpensAreLimitedToBatchSize() {
     loop.execute(() -> {
-      wantThese(0, 9);
+      requestOpen(0, 9);
       for (int i = 8; i >= 3; i--) {
-        replicaOpenQueue.hurryIfFew(new PartitionId(TOPIC, i));
+        replicaOpenQueue.tryOpenEarly(new PartitionId(TOPIC, i));
       }
       loop.execute(() -> opened.add(-1));
     });
@@ -72,12 +72,12 @@ class ReplicaOpenQueueTest {
   }
 
   @Test
-  void whatIsToBeDoneComesRightAfterItIsOpenUnlessItIsNotWantedAnyMore() {
+  void callbackRunsRightAfterOpenUnlessCanceled() {
     loop.execute(() -> {
-      wantThese(0, 7);
+      requestOpen(0, 7);
       replicaOpenQueue.whenOpen(new PartitionId(TOPIC, 4), () -> opened.add(-4));
       replicaOpenQueue.whenOpen(new PartitionId(TOPIC, 5), () -> opened.add(-5));
-      wantThese(4, 5); // with other settings
+      requestOpen(4, 5); // with different settings
       assertThat(replicaOpenQueue.cancel(new PartitionId(TOPIC, 5))).contains("t-5");
     });
     scheduler.runForMs(10);
@@ -86,10 +86,10 @@ class ReplicaOpenQueueTest {
   }
 
   @Test
-  void whoComesLaterWaitsBehindTheOthers() {
+  void laterReplicasQueueBehindEarlierOnes() {
     loop.execute(() -> {
-      wantThese(0, 5);
-      wantThese(5, 7);
+      requestOpen(0, 5);
+      requestOpen(5, 7);
     });
     scheduler.runForMs(10);
 

@@ -7,11 +7,11 @@ import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import org.junit.jupiter.api.Test;
 
-/** How often replicas are ticked that nobody uses. */
+/** Tests how often idle replicas are ticked. */
 class ReplicaTickerTest {
   private static final int PARTITIONS = 100;
 
-  /** A replica that has settled is ticked every ten seconds, another idle one every second. */
+  /** A settled replica is ticked every ten seconds, and any other idle replica every second. */
   private static final long OFTEN_MS = 1_500;
 
   private static final long SELDOM_MS = 10_000;
@@ -21,14 +21,14 @@ class ReplicaTickerTest {
 
   private long notTickedFor(NodeId node, long ms) {
     long nowMs = cluster.scheduler().nowMs();
-    return cluster.node(node).shards().stream()
+    return cluster.node(node).replicasByLoop().stream()
         .flatMap(replicas -> replicas.hosts().stream())
         .filter(host -> host.activity().sinceTickMs(nowMs) > ms)
         .count();
   }
 
   @Test
-  void idleReplicasAreLeftAloneUntilABrokerIsOutOfReach() {
+  void idleReplicasAreRarelyTickedUntilBrokerIsUnreachable() {
     client.awaitServing();
     client.createTopic("quiet", PARTITIONS, 3);
     NodeId node = cluster.voters().getFirst();

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An idle replica drops its queues, but not while somebody waits for them. */
+/** Tests that an idle replica releases its queues only when no request is waiting in them. */
 class ReplicaWorkTest {
   private static final long IDLE_MS = 20_000;
 
@@ -35,11 +35,11 @@ class ReplicaWorkTest {
     partition = new PartitionId(client.createTopic("t", 1, 3), 0);
     client.produceUntilCommitted(partition, "first");
     leader = client.awaitLeader(partition);
-    host = cluster.node(leader).shards().getFirst().host(partition).orElseThrow();
+    host = cluster.node(leader).replicasByLoop().getFirst().host(partition).orElseThrow();
   }
 
   @Test
-  void aReaderThatWaitsAtAnIdleReplicaIsWokenByTheNextRecord() {
+  void fetchWaitingOnIdleReplicaIsWokenByNextRecord() {
     var woken = new AtomicBoolean();
     host.clients()
         .commitWatchers()
@@ -52,43 +52,47 @@ class ReplicaWorkTest {
     assertThat(woken).isTrue();
   }
 
-  /** Its coordinator has to hear of it if it is committed after all. */
+  /** The coordinator must be notified if the marker is committed later. */
   @Test
-  void aMarkerIsKeptAfterItsRequestHasTimedOut() {
-    cluster.lose(message ->
+  void markerIsRetainedAfterRequestTimeout() {
+    cluster.dropMessages(message ->
         message instanceof PeerMessage.Replication replication
             && replication.partition().equals(partition));
     var marker = new TxnMarker(5, (short) 0, 0, true, (short) 1);
     long nowMs = cluster.scheduler().nowMs();
-    List<AppendOutcome> answers = new ArrayList<>();
+    List<AppendOutcome> responses = new ArrayList<>();
     new TransactionalAppends(
             host,
-            cluster.node(client.awaitLeader(partition)).shards().getFirst().producerAdmission())
-        .appendMarker(marker, -1, nowMs + 100, Runnable::run, answers::add);
+            cluster
+                .node(client.awaitLeader(partition))
+                .replicasByLoop()
+                .getFirst()
+                .producerAdmission())
+        .appendMarker(marker, -1, nowMs + 100, Runnable::run, responses::add);
 
     host.onTick(nowMs + IDLE_MS);
 
-    assertThat(answers).singleElement().isInstanceOf(AppendOutcome.Refused.class);
+    assertThat(responses).singleElement().isInstanceOf(AppendOutcome.Rejected.class);
     List<TxnMarker> committed = new ArrayList<>();
     host.pendingMarkers().committed(host.log().endOffset(), (each, _) -> committed.add(each));
     assertThat(committed).containsExactly(marker);
   }
 
   @Test
-  void aFenceIsAnsweredHoweverLongTheDiskTakesForTheEpoch() {
-    NodeId asking =
+  void fenceCompletesEvenIfPersistingEpochIsSlow() {
+    NodeId requester =
         cluster.voters().stream().filter(id -> !id.equals(leader)).findAny().orElseThrow();
     int controllerEpoch = 77;
-    List<PeerMessage> answers = new ArrayList<>();
-    cluster.lose(message ->
+    List<PeerMessage> responses = new ArrayList<>();
+    cluster.dropMessages(message ->
         message instanceof PeerMessage.Fenced fenced
             && fenced.controllerEpoch() == controllerEpoch
-            && answers.add(message));
+            && responses.add(message));
 
-    host.onFence(new FenceRequest(asking, controllerEpoch), host.replica().epoch() + 1);
+    host.onFence(new FenceRequest(requester, controllerEpoch), host.replica().epoch() + 1);
     host.onTick(cluster.scheduler().nowMs() + IDLE_MS);
     cluster.runForMs(100);
 
-    assertThat(answers).hasSize(1);
+    assertThat(responses).hasSize(1);
   }
 }

@@ -11,7 +11,7 @@ import io.dure.sim.SimCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What whole nodes do when they start, and when somebody changes their settings later. */
+/** Tests the startup of complete nodes and later changes to their settings. */
 class RunningNodeTest {
   private static void set(SimClient client, ConfigResource resource, String key, String value) {
     var alteration =
@@ -25,22 +25,26 @@ class RunningNodeTest {
   }
 
   private static List<Long> compactionChecks(SimCluster cluster, NodeId node) {
-    return cluster.node(node).shards().stream().map(LoopReplicas::compactionCheckMs).toList();
+    return cluster.node(node).replicasByLoop().stream()
+        .map(LoopReplicas::compactionCheckMs)
+        .toList();
   }
 
   @Test
-  void aNodeRegistersAsSoonAsThereIsAController() {
+  void nodeRegistersAsSoonAsControllerIsElected() {
     var cluster = new SimCluster(1, 1, 1);
     NodeId alone = cluster.voters().getFirst();
     cluster.start(alone);
-    cluster.runUntil("a controller", 5_000, () -> cluster.node(alone).metadata().controllerHere());
+    cluster.runUntil(
+        "a controller is elected", 5_000, () -> cluster.node(alone).metadata().controllerHere());
 
-    assertThat(cluster.runUntil("serves", 5_000, () -> cluster.node(alone).isServing()))
+    assertThat(
+            cluster.runUntil("the node is serving", 5_000, () -> cluster.node(alone).isServing()))
         .isLessThan(50);
   }
 
   @Test
-  void whatIsSetForABrokerOrForAllHoldsInsteadOfWhatItWasStartedWith() {
+  void dynamicSettingsOverrideStartupSettings() {
     var cluster = new SimCluster(1, 3, 1);
     var client = new SimClient(cluster);
     cluster.startAll();

@@ -24,23 +24,23 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Stored records that a disk has changed are found by reading them again. */
+/** Tests that the scrubber detects records that were corrupted on disk. */
 class ScrubberTest {
   private static final String SEGMENT = "t-0/00000000000000000000.log";
-  private static final int IN_THE_LENGTH = 8;
-  private static final int IN_THE_RECORDS = 70;
+  private static final int LENGTH_POSITION = 8;
+  private static final int RECORDS_POSITION = 70;
 
-  /** Until what was written is below the recovery point, and was read again. */
+  /** The time until the written records are below the recovery point and have been scrubbed. */
   private static final int FOUND_WITHIN_MS = 60_000;
 
   private final SimCluster cluster =
       new SimCluster(21, 3, 1)
-          .tuned(
-              settings -> settings.withScrubEveryMs(5_000).withStarted("log.segment.bytes", "4000"))
+          .withTuning(settings ->
+              settings.withScrubIntervalMs(5_000).withStarted("log.segment.bytes", "4000"))
           .startAll();
   private final SimClient client = new SimClient(cluster);
 
-  private PartitionId written(int replicas) {
+  private PartitionId partitionWithRecords(int replicas) {
     client.awaitServing();
     var partition = new PartitionId(client.createTopic("t", 1, replicas), 0);
     client.produceUntilCommitted(partition, "first");
@@ -49,40 +49,43 @@ class ScrubberTest {
   }
 
   private List<Failure> failures(NodeId node) {
-    var answer = new Pending<List<Failure>>();
-    cluster.node(node).partitions().failures(Runnable::run, answer);
-    client.until(answer);
-    return answer.get();
+    var response = new Pending<List<Failure>>();
+    cluster.node(node).partitions().failures(Runnable::run, response);
+    client.awaitResponse(response);
+    return response.get();
   }
 
   @Test
-  void anotherReplicaMendsThem() {
-    PartitionId partition = written(3);
+  void corruptRecordsAreRepairedFromAnotherReplica() {
+    PartitionId partition = partitionWithRecords(3);
     NodeId leader = client.leader(partition).orElseThrow();
     byte[] before = cluster.disk(leader).contents(SEGMENT);
 
-    cluster.disk(leader).flipBit(SEGMENT, IN_THE_RECORDS, 1);
+    cluster.disk(leader).flipBit(SEGMENT, RECORDS_POSITION, 1);
 
     cluster.runUntil(
-        "they are as they were written",
+        "the original bytes are restored",
         FOUND_WITHIN_MS,
-        () -> cluster.disk(leader).contents(SEGMENT)[IN_THE_RECORDS] == before[IN_THE_RECORDS]);
+        () -> cluster.disk(leader).contents(SEGMENT)[RECORDS_POSITION] == before[RECORDS_POSITION]);
     assertThat(client.values(leader, partition)).containsExactly("first", "second");
     assertThat(failures(leader)).isEmpty();
   }
 
-  /** The damage hides where the first batch that is kept begins, and the others have deleted it. */
+  /**
+   * The corruption hides the start of the first retained batch, and the other replicas have deleted
+   * the corrupt batch.
+   */
   @Test
-  void deletedRecordsAreMendedWithoutAnotherReplica() {
-    PartitionId partition = written(3);
+  void deletedRecordsAreRepairedWithoutAnotherReplica() {
+    PartitionId partition = partitionWithRecords(3);
     client.produceUntilCommitted(partition, "third");
-    cluster.runForMs(2 * NodeSettings.REST_MS); // the log forgets the positions of its appends
+    cluster.runForMs(2 * NodeSettings.IDLE_MS); // the log discards the positions of its appends
     NodeId leader = client.leader(partition).orElseThrow();
     NodeId follower =
         cluster.voters().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
     PartitionLog log =
-        cluster.node(follower).shards().getFirst().host(partition).orElseThrow().log();
-    cluster.disk(follower).flipBit(SEGMENT, IN_THE_LENGTH, 4);
+        cluster.node(follower).replicasByLoop().getFirst().host(partition).orElseThrow().log();
+    cluster.disk(follower).flipBit(SEGMENT, LENGTH_POSITION, 4);
 
     var deleted = new Pending<DeleteOutcome>();
     long deadlineMs = cluster.scheduler().nowMs() + 5_000;
@@ -90,7 +93,7 @@ class ScrubberTest {
         .node(leader)
         .partitions()
         .deleteRecords(partition, 2, deadlineMs, Runnable::run, deleted);
-    client.until(deleted);
+    client.awaitResponse(deleted);
     assertThat(log.history().start()).isZero();
     cluster.runForMs(FOUND_WITHIN_MS);
 
@@ -99,60 +102,60 @@ class ScrubberTest {
   }
 
   @Test
-  void soonAfterAStartOnlyWhatItFoundIsRead() {
-    cluster.tuned(settings -> settings);
+  void firstScrubReadsOnlyRecordsPresentAtStartup() {
+    cluster.withTuning(settings -> settings);
     cluster.voters().forEach(cluster::kill);
     cluster.startAll();
-    NodeId node = client.awaitLeader(written(3));
-    cluster.runForMs(2 * ScrubTask.FIRST_AFTER_MS);
-    assertThat(cluster.disk(node).bytesRead(SEGMENT).get(IN_THE_RECORDS)).isFalse();
+    NodeId node = client.awaitLeader(partitionWithRecords(3));
+    cluster.runForMs(2 * ScrubTask.INITIAL_DELAY_MS);
+    assertThat(cluster.disk(node).bytesRead(SEGMENT).get(RECORDS_POSITION)).isFalse();
 
-    cluster.runForMs(NodeSettings.REST_MS); // so that recovery does not read the records
+    cluster.runForMs(NodeSettings.IDLE_MS); // so that recovery does not read the records
     cluster.kill(node);
-    byte before = cluster.disk(node).contents(SEGMENT)[IN_THE_RECORDS];
-    cluster.disk(node).flipBit(SEGMENT, IN_THE_RECORDS, 1);
+    byte before = cluster.disk(node).contents(SEGMENT)[RECORDS_POSITION];
+    cluster.disk(node).flipBit(SEGMENT, RECORDS_POSITION, 1);
     cluster.start(node);
 
     long tookMs =
         cluster.runUntil(
-            "it is mended",
+            "the corruption is repaired",
             FOUND_WITHIN_MS,
-            () -> cluster.disk(node).contents(SEGMENT)[IN_THE_RECORDS] == before);
-    assertThat(tookMs).isGreaterThanOrEqualTo(ScrubTask.FIRST_AFTER_MS);
+            () -> cluster.disk(node).contents(SEGMENT)[RECORDS_POSITION] == before);
+    assertThat(tookMs).isGreaterThanOrEqualTo(ScrubTask.INITIAL_DELAY_MS);
   }
 
-  /** Its log never rests, and is too small for a recovery point of its own accord. */
+  /** The log is never idle and is too small to advance its recovery point by size. */
   @Test
-  void theyAreFoundInATopicWithLittleTrafficToo() {
-    PartitionId partition = written(3);
+  void corruptionIsDetectedInLowTrafficTopic() {
+    PartitionId partition = partitionWithRecords(3);
     NodeId leader = client.leader(partition).orElseThrow();
     byte[] before = cluster.disk(leader).contents(SEGMENT);
-    cluster.disk(leader).flipBit(SEGMENT, IN_THE_RECORDS, 1);
+    cluster.disk(leader).flipBit(SEGMENT, RECORDS_POSITION, 1);
 
     for (int second = 0; second < 15; second++) {
       client.produceUntilCommitted(partition, "value " + second);
       cluster.runForMs(1_000);
     }
 
-    assertThat(cluster.disk(leader).contents(SEGMENT)[IN_THE_RECORDS])
-        .isEqualTo(before[IN_THE_RECORDS]);
+    assertThat(cluster.disk(leader).contents(SEGMENT)[RECORDS_POSITION])
+        .isEqualTo(before[RECORDS_POSITION]);
   }
 
   @Test
-  void whatTheDeviceCannotReadIsMendedToo() {
-    PartitionId partition = written(3);
+  void unreadableSectorIsRepaired() {
+    PartitionId partition = partitionWithRecords(3);
     NodeId leader = client.leader(partition).orElseThrow();
 
     cluster.disk(leader).failReads(SEGMENT, 0, 1);
 
-    cluster.runUntil("it can be read", FOUND_WITHIN_MS, () -> isReadable(leader));
+    cluster.runUntil("the segment is readable", FOUND_WITHIN_MS, () -> isReadable(leader));
     assertThat(client.values(leader, partition)).containsExactly("first", "second");
     assertThat(failures(leader)).isEmpty();
   }
 
   @Test
-  void whereTheDeviceTakesNothingMoreTheSegmentIsWrittenElsewhere() {
-    PartitionId partition = written(3);
+  void segmentWithUnwritableSectorIsRewritten() {
+    PartitionId partition = partitionWithRecords(3);
     var values = new ArrayList<>(List.of("first", "second"));
     for (int i = 0; i < 100; i++) {
       values.add("value " + i);
@@ -160,9 +163,9 @@ class ScrubberTest {
     }
     NodeId leader = client.leader(partition).orElseThrow();
 
-    cluster.disk(leader).wearOut(SEGMENT, 0, 1);
+    cluster.disk(leader).failPermanently(SEGMENT, 0, 1);
 
-    cluster.runUntil("it can be read", FOUND_WITHIN_MS, () -> isReadable(leader));
+    cluster.runUntil("the segment is readable", FOUND_WITHIN_MS, () -> isReadable(leader));
     assertThat(client.values(leader, partition)).isEqualTo(values);
     assertThat(failures(leader)).isEmpty();
   }
@@ -176,12 +179,12 @@ class ScrubberTest {
     }
   }
 
-  /** Each compaction fails at the same place, and asks for a scrub. */
+  /** Each compaction fails at the same position and requests a scrub. */
   @Test
-  void compactionFindsThemAgainAndAgainAndTheyAreMendedAllTheSame() {
+  void repeatedCompactionFailuresDoNotPreventRepair() {
     SimCluster compacting =
         new SimCluster(22, 3, 1)
-            .tuned(settings -> settings.withScrubEveryMs(0).withCompactionCheckMs(20))
+            .withTuning(settings -> settings.withScrubIntervalMs(0).withCompactionCheckMs(20))
             .startAll();
     var writer = new SimClient(compacting);
     writer.awaitServing();
@@ -198,28 +201,29 @@ class ScrubberTest {
     NodeId leader = writer.awaitLeader(partition);
     SimDisk disk = compacting.disk(leader);
     String damaged = "t-0/00000000000000000020.log";
-    byte before = disk.contents(damaged)[IN_THE_RECORDS];
-    disk.flipBit(damaged, IN_THE_RECORDS, 1);
+    byte before = disk.contents(damaged)[RECORDS_POSITION];
+    disk.flipBit(damaged, RECORDS_POSITION, 1);
 
     compacting.runUntil(
-        "it is as it was written",
+        "the original bytes are restored",
         FOUND_WITHIN_MS,
-        () -> disk.contents(damaged)[IN_THE_RECORDS] == before);
+        () -> disk.contents(damaged)[RECORDS_POSITION] == before);
   }
 
   @Test
-  void withoutAnotherReplicaNobodyIsGivenThemAndTheRestIsServed() {
-    PartitionId partition = written(1);
+  void singleReplicaWithholdsCorruptRecordsAndServesOthers() {
+    PartitionId partition = partitionWithRecords(1);
     NodeId leader = client.leader(partition).orElseThrow();
 
-    cluster.disk(leader).flipBit(SEGMENT, IN_THE_RECORDS, 1);
-    cluster.runUntil("it is found", FOUND_WITHIN_MS, () -> !failures(leader).isEmpty());
+    cluster.disk(leader).flipBit(SEGMENT, RECORDS_POSITION, 1);
+    cluster.runUntil(
+        "the corruption is detected", FOUND_WITHIN_MS, () -> !failures(leader).isEmpty());
 
     assertThat(failures(leader).getFirst().reason()).contains("damaged from offset 0 to 1");
     assertThat(client.read(leader, partition, 0))
         .isInstanceOfSatisfying(
-            ReadOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR));
+            ReadOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR));
     assertThat(client.read(leader, partition, 1)).isInstanceOf(ReadOutcome.Found.class);
     client.produceUntilCommitted(partition, "third");
   }

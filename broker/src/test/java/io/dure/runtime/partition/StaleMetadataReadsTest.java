@@ -17,7 +17,7 @@ import io.dure.wire.WireError;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A replaced leader that is cut off must not report that a client's position does not exist. */
+/** Tests that an isolated former leader does not report that a client's position does not exist. */
 class StaleMetadataReadsTest {
   private final SimCluster cluster = new SimCluster(5, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
@@ -27,7 +27,7 @@ class StaleMetadataReadsTest {
   private final int staleEpoch;
   private final int currentEpoch;
 
-  /** Replaces the leader while it is cut off. */
+  /** Replaces the leader while it is isolated. */
   StaleMetadataReadsTest() {
     client.awaitServing();
     partition = new PartitionId(client.createTopic("t", 1, 3), 0);
@@ -35,7 +35,7 @@ class StaleMetadataReadsTest {
     stale = client.awaitLeader(partition);
     staleEpoch = epochKnownBy(stale);
     var others = cluster.voters().stream().filter(node -> !node.equals(stale)).toList();
-    others.forEach(node -> cluster.cut(stale, node));
+    others.forEach(node -> cluster.disconnect(stale, node));
     cluster.runForMs(5_000);
     current =
         cluster
@@ -55,7 +55,7 @@ class StaleMetadataReadsTest {
   }
 
   private <T> T await(Pending<T> response) {
-    cluster.runUntil("a response", 6_000, response::isThere);
+    cluster.runUntil("the response arrives", 6_000, response::isDone);
     return response.get();
   }
 
@@ -81,10 +81,10 @@ class StaleMetadataReadsTest {
   @Test
   void endOfNewerEpochIsNotAvailableAtStaleLeader() {
     assertThat(endOfEpoch(stale, currentEpoch))
-        .isEqualTo(new LocateOutcome.Refused(WireError.OFFSET_NOT_AVAILABLE, Optional.empty()));
+        .isEqualTo(new LocateOutcome.Rejected(WireError.OFFSET_NOT_AVAILABLE, Optional.empty()));
   }
 
-  /** Consumers validate their position before they read, also from a broker without a majority. */
+  /** Consumers validate their position before they fetch, even from a broker without a majority. */
   @Test
   void staleLeaderReturnsEndOfItsOwnEpoch() {
     assertThat(endOfEpoch(stale, staleEpoch)).isEqualTo(new LocateOutcome.Found(1, -1, staleEpoch));
@@ -103,19 +103,19 @@ class StaleMetadataReadsTest {
 
     assertThat(client.read(stale, partition, request))
         .isInstanceOfSatisfying(
-            ReadOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.OFFSET_NOT_AVAILABLE));
+            ReadOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.OFFSET_NOT_AVAILABLE));
   }
 
   @Test
   void deleteRecordsPastTheEndIsOutOfRangeOnlyAtConfirmedLeader() {
     assertThat(deleteRecords(stale, 2))
         .isInstanceOfSatisfying(
-            DeleteOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER));
+            DeleteOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER));
     assertThat(deleteRecords(current, 3))
         .isInstanceOfSatisfying(
-            DeleteOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.OFFSET_OUT_OF_RANGE));
+            DeleteOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.OFFSET_OUT_OF_RANGE));
   }
 }

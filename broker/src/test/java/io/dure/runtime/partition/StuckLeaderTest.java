@@ -20,12 +20,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Links between a leader and its followers are broken, while all of them reach the controller. */
+/**
+ * Tests broken links between a leader and its followers while all of them can reach the controller.
+ */
 class StuckLeaderTest {
   private final SimCluster cluster = new SimCluster(41, 4, 1).startAll();
   private final SimClient client = new SimClient(cluster);
 
-  /** A partition with a committed record, led by another node than the controller's. */
+  /** Returns a partition that has a committed record and no replica on the controller's node. */
   private PartitionId partition() {
     client.awaitServing();
     NodeId controller = controller();
@@ -37,7 +39,7 @@ class StuckLeaderTest {
         return partition;
       }
     }
-    throw new AssertionError("no partition without the controller's node");
+    throw new AssertionError("every partition has a replica on the controller's node");
   }
 
   private NodeId controller() {
@@ -53,10 +55,10 @@ class StuckLeaderTest {
     return client.controller().image().partition(partition).orElseThrow();
   }
 
-  private void cutFromFollowers(PartitionId partition, NodeId leader) {
+  private void disconnectFromFollowers(PartitionId partition, NodeId leader) {
     image(partition).replicas().stream()
         .filter(node -> !node.equals(leader))
-        .forEach(node -> cluster.cut(leader, node));
+        .forEach(node -> cluster.disconnect(leader, node));
   }
 
   private boolean isLedByAnother(PartitionId partition, NodeId than) {
@@ -64,14 +66,16 @@ class StuckLeaderTest {
   }
 
   @Test
-  void anotherLeadsWhereTheLeaderReachesNoFollower() {
+  void leaderThatReachesNoFollowerIsReplaced() {
     PartitionId partition = partition();
     NodeId stuck = client.leader(partition).orElseThrow();
     cluster.runForMs(5_000);
-    cutFromFollowers(partition, stuck);
-    client.send(stuck, partition, "nobody else has it");
+    disconnectFromFollowers(partition, stuck);
+    client.send(stuck, partition, "unreplicated");
 
-    assertThat(cluster.runUntil("another leads", 6_000, () -> isLedByAnother(partition, stuck)))
+    assertThat(
+            cluster.runUntil(
+                "another replica leads", 6_000, () -> isLedByAnother(partition, stuck)))
         .isGreaterThan(2_500);
     NodeId next = client.leader(partition).orElseThrow();
     assertThat(client.produce(next, partition, "second"))
@@ -79,9 +83,9 @@ class StuckLeaderTest {
     int epoch = image(partition).epoch();
 
     cluster.runForMs(60_000);
-    assertThat(image(partition).epoch()).as("leadership does not move on").isEqualTo(epoch);
+    assertThat(image(partition).epoch()).as("leadership is stable").isEqualTo(epoch);
 
-    cluster.mendAll();
+    cluster.reconnectAll();
     cluster.runUntil(
         "the preferred replica leads again",
         30_000,
@@ -91,19 +95,19 @@ class StuckLeaderTest {
   }
 
   @Test
-  void anotherLeadsWhereNobodyWrites() {
+  void stuckLeaderIsReplacedWithoutWrites() {
     PartitionId partition = partition();
     NodeId stuck = client.leader(partition).orElseThrow();
-    cutFromFollowers(partition, stuck);
+    disconnectFromFollowers(partition, stuck);
 
-    cluster.runUntil("another leads", 6_000, () -> isLedByAnother(partition, stuck));
+    cluster.runUntil("another replica leads", 6_000, () -> isLedByAnother(partition, stuck));
   }
 
   @Test
-  void electionsGetRareWhereNobodyCanCommit() {
+  void electionsBackOffWhenNoReplicaCanCommit() {
     PartitionId partition = partition();
     List<NodeId> replicas = image(partition).replicas();
-    replicas.forEach(one -> replicas.forEach(other -> cut(one, other)));
+    replicas.forEach(one -> replicas.forEach(other -> disconnect(one, other)));
     int epoch = image(partition).epoch();
 
     cluster.runForMs(30_000);
@@ -111,20 +115,23 @@ class StuckLeaderTest {
     cluster.runForMs(120_000);
     assertThat(image(partition).epoch() - epoch).isBetween(2, 7);
 
-    cluster.mendAll();
+    cluster.reconnectAll();
     cluster.runForMs(5_000);
     client.produceUntilCommitted(partition, "second");
   }
 
-  private void cut(NodeId one, NodeId other) {
+  private void disconnect(NodeId one, NodeId other) {
     if (!one.equals(other)) {
-      cluster.cut(one, other);
+      cluster.disconnect(one, other);
     }
   }
 
-  /** An election would need an answer of one of them, and take the readers' leader meanwhile. */
+  /**
+   * An election would need a response from one of the followers and would leave consumers without a
+   * leader until then.
+   */
   @Test
-  void aLeaderWhoseFollowersAreFrozenOrDeadIsKept() {
+  void leaderWithFrozenOrDeadFollowersIsRetained() {
     PartitionId partition = partition();
     NodeId leader = client.leader(partition).orElseThrow();
     List<NodeId> others =
@@ -141,7 +148,7 @@ class StuckLeaderTest {
   }
 
   @Test
-  void aLeaderWaitsLongerForFollowersThatWorkOnItsOtherPartitions() {
+  void leaderWaitsLongerForFollowersActiveOnOtherPartitions() {
     client.awaitServing();
     TopicId topic = client.createTopic("busy", 8, 4);
     var slow = new PartitionId(topic, 0);
@@ -153,13 +160,13 @@ class StuckLeaderTest {
             .findFirst()
             .orElseThrow();
     int epoch = image(slow).epoch();
-    cluster.lose(
+    cluster.dropMessages(
         message -> message instanceof PeerMessage.Replication(var id, var _) && id.equals(slow));
     client.send(leader, slow, "waits");
 
     long sinceMs = cluster.scheduler().nowMs();
     for (int second = 0; second < 60 && image(slow).epoch() == epoch; second++) {
-      client.produceUntilCommitted(other, "goes on");
+      client.produceUntilCommitted(other, "progress");
       cluster.runForMs(1_000);
     }
 
@@ -167,21 +174,22 @@ class StuckLeaderTest {
   }
 
   @Test
-  void theFirstWriteAfterARestIsNotTakenForLost() {
+  void firstWriteAfterIdlePeriodGetsFullTimeout() {
     PartitionId partition = partition();
     NodeId leader = client.awaitLeader(partition);
     cluster.runForMs(45_000);
     var begins = new ArrayList<PeerMessage>();
-    cluster.lose(message ->
+    cluster.dropMessages(message ->
         switch (message) {
           case PeerMessage.Replication(var _, ReplicaMessage.Begin _) -> begins.add(message);
-          case PeerMessage.Replication(var id, ReplicaMessage.Acked _) -> id.equals(partition);
+          case PeerMessage.Replication(var id, ReplicaMessage.FollowerAck _) ->
+              id.equals(partition);
           default -> false;
         });
 
     client.send(leader, partition, "second");
 
-    assertThat(cluster.runUntil("it begins anew", 2_000, () -> !begins.isEmpty()))
+    assertThat(cluster.runUntil("the leader resends Begin", 2_000, () -> !begins.isEmpty()))
         .isGreaterThan(ReplicaSettings.DEFAULT.recordsTimeoutMs() - 50);
   }
 
@@ -190,8 +198,8 @@ class StuckLeaderTest {
     PartitionId partition = partition();
     NodeId former = client.awaitLeader(partition);
     cluster.kill(former);
-    cluster.lose(message ->
-        message instanceof PeerMessage.Replication(var id, ReplicaMessage.Acked _)
+    cluster.dropMessages(message ->
+        message instanceof PeerMessage.Replication(var id, ReplicaMessage.FollowerAck _)
             && id.equals(partition));
     cluster.runUntil(
         "another replica is elected",
@@ -200,7 +208,8 @@ class StuckLeaderTest {
     cluster.runForMs(500);
     PartitionImage elected = image(partition);
 
-    client.until(client.send(elected.leader().orElseThrow(), partition, SimClient.batch("a"), 500));
+    client.awaitResponse(
+        client.send(elected.leader().orElseThrow(), partition, SimClient.batch("a"), 500));
 
     cluster.runUntil("a new epoch", 10_000, () -> image(partition).epoch() > elected.epoch());
   }

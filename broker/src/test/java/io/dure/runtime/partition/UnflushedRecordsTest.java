@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Whole nodes with a topic that has {@code durability=replicated}. */
+/** Tests complete nodes with a topic that has {@code durability=replicated}. */
 class UnflushedRecordsTest {
-  /** Everything is flushed after this time without appends. */
+  /** The time without appends after which all records are flushed. */
   private static final long FLUSHED_MS = 3_000;
 
-  private static final long REST_MS = 5_000;
+  private static final long IDLE_MS = 5_000;
 
   private final List<String> committed = new ArrayList<>();
   private SimCluster cluster;
@@ -26,7 +26,7 @@ class UnflushedRecordsTest {
 
   private void start(int nodes) {
     cluster =
-        new SimCluster(7, nodes, 1).tuned(settings -> settings.withRestMs(REST_MS)).startAll();
+        new SimCluster(7, nodes, 1).withTuning(settings -> settings.withIdleMs(IDLE_MS)).startAll();
     client = new SimClient(cluster);
     client.awaitServing();
     var settings = Map.of("durability", Optional.of("replicated"));
@@ -52,7 +52,7 @@ class UnflushedRecordsTest {
   }
 
   @Test
-  void recordsCountBeforeTheyAreFlushed() {
+  void recordsAreCommittedBeforeFlush() {
     start(1);
     NodeId node = cluster.voters().getFirst();
     long before = cluster.disk(node).flushes();
@@ -63,11 +63,11 @@ class UnflushedRecordsTest {
     cluster.runForMs(FLUSHED_MS);
     cluster.powerOff(node);
     cluster.start(node);
-    assertThat(values()).as("flushed a little later").isEqualTo(committed);
+    assertThat(values()).as("the records were flushed in the background").isEqualTo(committed);
   }
 
   @Test
-  void aProcessThatEndsLosesNothing() {
+  void processCrashLosesNoRecord() {
     start(1);
     NodeId node = cluster.voters().getFirst();
     commit(10);
@@ -79,7 +79,7 @@ class UnflushedRecordsTest {
   }
 
   @Test
-  void aMachineThatLosesItsMemoryCountsForNothingUntilItHasCopiedWhatItLacks() {
+  void rebootedReplicaIsIncompleteUntilCaughtUp() {
     start(3);
     for (int i = 0; i < 6; i++) {
       commit(10);
@@ -93,7 +93,7 @@ class UnflushedRecordsTest {
   }
 
   @Test
-  void afterAllHaveLostTheirMemoryTheyGoOnWithWhatWasFlushed() {
+  void flushedRecordsSurviveRebootOfAllReplicas() {
     start(3);
     cluster.runForMs(FLUSHED_MS);
     int flushed = committed.size();
@@ -110,11 +110,11 @@ class UnflushedRecordsTest {
   }
 
   @Test
-  void afterAllHaveLostTheirMemoryALaterEpochCountsMoreThanALongerLog() {
+  void laterEpochWinsOverLongerLogAfterRebootOfAllReplicas() {
     start(3);
     NodeId former = client.awaitLeader(partition);
     List<NodeId> others = cluster.voters().stream().filter(id -> !id.equals(former)).toList();
-    others.forEach(other -> cluster.cut(former, other));
+    others.forEach(other -> cluster.disconnect(former, other));
     for (int i = 0; i < 20; i++) {
       client.send(former, partition, "never committed");
     }
@@ -124,19 +124,19 @@ class UnflushedRecordsTest {
     cluster.runForMs(FLUSHED_MS);
 
     others.forEach(cluster::powerOff);
-    cluster.mendAll();
+    cluster.reconnectAll();
     cluster.voters().forEach(cluster::start);
 
     assertThat(values()).isEqualTo(committed);
   }
 
   @Test
-  void aLogThatRestsIsNotDoubted() {
+  void idleLogClearsUnflushedMarker() {
     start(1);
     NodeId node = cluster.voters().getFirst();
     assertThat(isMarked(node)).isTrue();
 
-    cluster.runForMs(3 * REST_MS);
+    cluster.runForMs(3 * IDLE_MS);
 
     assertThat(isMarked(node)).isFalse();
     commit(3);

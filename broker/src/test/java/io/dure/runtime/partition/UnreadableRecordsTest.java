@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Records that a client wrote and nobody can unpack stop no node. */
+/** Tests that a client batch that cannot be decompressed does not stop any node. */
 class UnreadableRecordsTest {
   private final SimCluster cluster = new SimCluster(5, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
@@ -30,17 +30,17 @@ class UnreadableRecordsTest {
   }
 
   private void append(PartitionId partition, ByteBuffer batch) {
-    var answer = client.send(client.awaitLeader(partition), partition, batch, 5_000);
-    client.until(answer);
-    assertThat(answer.get()).isInstanceOf(AppendOutcome.Committed.class);
+    var response = client.send(client.awaitLeader(partition), partition, batch, 5_000);
+    client.awaitResponse(response);
+    assertThat(response.get()).isInstanceOf(AppendOutcome.Committed.class);
   }
 
   private void assertLocated(PartitionId partition, Locate what) {
     NodeId leader = client.awaitLeader(partition);
-    var answer = new SimClient.Pending<LocateOutcome>();
-    cluster.node(leader).partitions().locate(partition, what, -1, Runnable::run, answer);
-    client.until(answer);
-    assertThat(answer.get())
+    var response = new SimClient.Pending<LocateOutcome>();
+    cluster.node(leader).partitions().locate(partition, what, -1, Runnable::run, response);
+    client.awaitResponse(response);
+    assertThat(response.get())
         .isEqualTo(new LocateOutcome.Found(1, HostileBatches.NEWEST_MS, leaderEpoch(partition)));
   }
 
@@ -57,7 +57,7 @@ class UnreadableRecordsTest {
   }
 
   @Test
-  void theirLeaderFindsThemByTime() {
+  void timestampLookupFindsUnreadableBatch() {
     PartitionId partition = topic(Map.of());
     append(partition, LogFixture.batch(1, 10, 1_000));
     append(partition, HostileBatches.notGzip());
@@ -68,7 +68,7 @@ class UnreadableRecordsTest {
   }
 
   @Test
-  void theirReplicasCompactWhatIsAroundThem() {
+  void compactionSkipsUnreadableBatch() {
     PartitionId partition =
         topic(
             Map.of(

@@ -19,22 +19,25 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Most copies of a partition are lost for good: it waits for them until somebody says so. */
+/**
+ * Tests a partition that has permanently lost a majority of its replicas. It stays offline until an
+ * operator requests an unclean election.
+ */
 class UnsafeRecoveryTest {
   private final SimCluster cluster = new SimCluster(31, 5, 1).startAll();
   private final SimClient client = new SimClient(cluster);
 
   private WireError recover(String topic) {
-    var answer = new Pending<Optional<CommandResult>>();
+    var response = new Pending<Optional<CommandResult>>();
     client
         .controller()
         .command(
             new Command.ElectLeaders(
                 true, Optional.of(List.of(new Command.PartitionRef(topic, 0)))),
             Runnable::run,
-            answer);
-    client.until(answer);
-    return ((CommandResult.PartitionsDecided) answer.get().orElseThrow())
+            response);
+    client.awaitResponse(response);
+    return ((CommandResult.PartitionsDecided) response.get().orElseThrow())
         .partitions()
         .getFirst()
         .result()
@@ -42,7 +45,7 @@ class UnsafeRecoveryTest {
   }
 
   @Test
-  void whatIsLeftServesAloneWhenToldToAndWhoComesBackDoesNotBringTheOldBack() {
+  void survivorLeadsAfterUncleanElectionAndReturningReplicasFollow() {
     client.awaitServing();
     PartitionId partition = new PartitionId(client.createTopic("t", 1, 3), 0);
     client.produceUntilCommitted(partition, "before");
@@ -54,11 +57,13 @@ class UnsafeRecoveryTest {
 
     lost.forEach(cluster::powerOff);
     cluster.runForMs(10_000);
-    assertThat(client.leader(partition)).as("waits").isEmpty();
+    assertThat(client.leader(partition)).as("the partition stays offline").isEmpty();
 
     cluster.runUntil(
-        "it is done", 5_000, () -> recover("t") != WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE);
-    cluster.runUntil("it leads", 5_000, () -> client.leader(partition).isPresent());
+        "the unclean election is accepted",
+        5_000,
+        () -> recover("t") != WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    cluster.runUntil("a leader is elected", 5_000, () -> client.leader(partition).isPresent());
     assertThat(client.leader(partition)).contains(left);
     assertThat(client.produce(left, partition, "alone"))
         .isInstanceOf(AppendOutcome.Committed.class);
@@ -71,9 +76,9 @@ class UnsafeRecoveryTest {
     assertThat(client.values(leader, partition)).containsExactly("before", "alone", "after");
   }
 
-  /** Its broker lives, but nobody will ever hear how far that copy was. */
+  /** The broker is alive, but the failed replica will never report its log end offset. */
   @Test
-  void aCopyWhoseDiskHasFailedIsNotWaitedFor() {
+  void uncleanElectionDoesNotWaitForFailedReplica() {
     client.awaitServing();
     PartitionId partition = new PartitionId(client.createTopic("t", 1, 3), 0);
     client.produceUntilCommitted(partition, "before");
@@ -91,44 +96,44 @@ class UnsafeRecoveryTest {
 
     cluster.powerOff(leader);
     cluster.runForMs(10_000);
-    assertThat(client.leader(partition)).as("one of three says too little").isEmpty();
+    assertThat(client.leader(partition)).as("one replica of three is not a quorum").isEmpty();
 
     assertThat(recover("t")).isEqualTo(WireError.NONE);
-    cluster.runUntil("it leads", 5_000, () -> client.leader(partition).isPresent());
+    cluster.runUntil("a leader is elected", 5_000, () -> client.leader(partition).isPresent());
     assertThat(client.leader(partition)).contains(left);
     assertThat(cluster.sim(failing).isDead()).isFalse();
     client.produceUntilCommitted(partition, "alone");
     assertThat(client.values(left, partition)).containsExactly("before", "without it", "alone");
   }
 
-  /** Batches are kept whole, so the files may hold more. */
+  /** Batches are never split, so the files may contain deleted records. */
   @Test
-  void aCopyIsSaidToBeginWhereItsReadersDo() {
+  void replicaReportsLogStartOffsetVisibleToConsumers() {
     client.awaitServing();
     PartitionId partition = new PartitionId(client.createTopic("t", 1, 1), 0);
-    cluster.runUntil("it is led", 5_000, () -> client.leader(partition).isPresent());
+    cluster.runUntil("a leader is elected", 5_000, () -> client.leader(partition).isPresent());
     NodeId leader = client.leader(partition).orElseThrow();
     var three = new BatchBuilder();
     for (int i = 0; i < 3; i++) {
       three.add(Optional.empty(), Optional.of(new byte[] {1}), 1_700_000_000_000L);
     }
-    client.until(client.send(leader, partition, three.build(), 5_000));
+    client.awaitResponse(client.send(leader, partition, three.build(), 5_000));
     Partitions partitions = cluster.node(leader).partitions();
     var deleted = new Pending<DeleteOutcome>();
     long untilMs = cluster.scheduler().nowMs() + 5_000;
     partitions.deleteRecords(partition, 2, untilMs, Runnable::run, deleted);
-    client.until(deleted);
+    client.awaitResponse(deleted);
     assertThat(deleted.get()).isEqualTo(new DeleteOutcome.Deleted(2));
 
-    var holding = new Pending<Optional<Partitions.Holding>>();
-    partitions.holding(partition, Runnable::run, holding);
-    client.until(holding);
+    var holding = new Pending<Optional<Partitions.LogSummary>>();
+    partitions.describeLog(partition, Runnable::run, holding);
+    client.awaitResponse(holding);
     assertThat(holding.get().orElseThrow().start()).isEqualTo(2);
     assertThat(holding.get().orElseThrow().end()).isEqualTo(3);
   }
 
   @Test
-  void whatWasDeletedOfTheLostRecordsTakesNothingOfTheNewOnes() {
+  void logStartOffsetOfLostRecordsDoesNotDeleteNewRecords() {
     client.awaitServing();
     PartitionId partition = new PartitionId(client.createTopic("t", 1, 3), 0);
     client.produceUntilCommitted(partition, "before");
@@ -137,7 +142,7 @@ class UnsafeRecoveryTest {
         client.controller().image().partition(partition).orElseThrow().replicas();
     NodeId left = replicas.getLast();
     List<NodeId> lost = replicas.subList(0, 2);
-    cluster.voters().forEach(node -> cluster.cut(left, node));
+    cluster.voters().forEach(node -> cluster.disconnect(left, node));
     for (int i = 0; i < 6; i++) {
       client.produceUntilCommitted(partition, "lost" + i);
     }
@@ -146,34 +151,36 @@ class UnsafeRecoveryTest {
         .node(client.leader(partition).orElseThrow())
         .partitions()
         .deleteRecords(partition, 6, cluster.scheduler().nowMs() + 30_000, Runnable::run, deleted);
-    cluster.runUntil("deleted", 40_000, deleted::isThere);
+    cluster.runUntil("the records are deleted", 40_000, deleted::isDone);
     assertThat(deleted.get()).isEqualTo(new DeleteOutcome.Deleted(6));
     NodeId leader = client.leader(partition).orElseThrow();
     cluster.powerOff(leader);
     cluster.start(leader);
     client.produceUntilCommitted(partition, "lost too");
     assertThat(client.controller().image().partition(partition).orElseThrow().logStart())
-        .as("an election has heard of it")
+        .as("an election recorded the log start offset")
         .isEqualTo(6);
 
     lost.forEach(cluster::powerOff);
-    cluster.mendAll();
+    cluster.reconnectAll();
     cluster.runForMs(10_000);
     cluster.runUntil(
-        "it is done", 5_000, () -> recover("t") != WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE);
-    cluster.runUntil("it leads", 5_000, () -> client.leader(partition).isPresent());
+        "the unclean election is accepted",
+        5_000,
+        () -> recover("t") != WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    cluster.runUntil("a leader is elected", 5_000, () -> client.leader(partition).isPresent());
     for (int i = 0; i < 8; i++) {
       client.produceUntilCommitted(partition, "new" + i);
     }
     cluster.runForMs(2_000);
 
     assertThat(client.read(left, partition, 0))
-        .as("one record was left, and was to be deleted; the new ones are all there")
+        .as("the only surviving record is deleted, and all new records are retained")
         .isInstanceOfSatisfying(
-            ReadOutcome.Refused.class,
-            refused -> {
-              assertThat(refused.logStart()).isEqualTo(1);
-              assertThat(refused.highWatermark()).isEqualTo(9);
+            ReadOutcome.Rejected.class,
+            rejected -> {
+              assertThat(rejected.logStart()).isEqualTo(1);
+              assertThat(rejected.highWatermark()).isEqualTo(9);
             });
   }
 }

@@ -26,14 +26,14 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Every message comes out as it went in, and no bytes do harm. */
+/** Tests that every message round-trips and that malformed input is rejected safely. */
 class PeerCodecTest {
   private static final int KINDS = 22;
 
   private final Random random = new Random(42);
 
   @Test
-  void everyMessageComesOutAsItWentIn() {
+  void everyMessageRoundTrips() {
     for (int round = 0; round < 500; round++) {
       for (int kind = 0; kind < KINDS; kind++) {
         PeerMessage message = message(kind);
@@ -43,7 +43,7 @@ class PeerCodecTest {
   }
 
   @Test
-  void aFrameKeepsTheOrderOfItsMessages() {
+  void framePreservesMessageOrder() {
     List<PeerMessage> messages =
         IntStream.range(0, 200).mapToObj(_ -> message(random.nextInt(KINDS))).toList();
 
@@ -74,12 +74,12 @@ class PeerCodecTest {
   }
 
   @Test
-  void aFrameCutShortIsRefusedAndNeverTakenForAnother() {
+  void truncatedFrameIsRejected() {
     for (int kind = 0; kind < KINDS; kind++) {
       ByteBuffer whole = bytes(List.of(message(kind)));
       for (int length = 1; length < Math.min(whole.remaining(), 400); length++) {
-        ByteBuffer cut = whole.slice(0, length);
-        assertThatMalformed(cut);
+        ByteBuffer truncated = whole.slice(0, length);
+        assertThatMalformed(truncated);
       }
     }
   }
@@ -93,7 +93,7 @@ class PeerCodecTest {
   }
 
   @Test
-  void garbageIsRefusedAndNothingElseHappens() {
+  void corruptFrameThrowsOnlyMalformedData() {
     for (int round = 0; round < 20_000; round++) {
       byte[] bytes = bytes(List.of(message(random.nextInt(KINDS)))).array();
       for (int flips = 1 + random.nextInt(6); flips > 0; flips--) {
@@ -125,7 +125,8 @@ class PeerCodecTest {
       case 2 -> replication(new ReplicaMessage.Began(epoch(), offset()));
       case 3 -> replication(new ReplicaMessage.Append(epoch(), span(), offset()));
       case 4 -> replication(new ReplicaMessage.CommitAdvanced(epoch(), offset()));
-      case 5 -> replication(new ReplicaMessage.Acked(epoch(), random.nextBoolean(), offset()));
+      case 5 ->
+          replication(new ReplicaMessage.FollowerAck(epoch(), random.nextBoolean(), offset()));
       case 6 -> replication(new ReplicaMessage.ResetLog(epoch(), offset(), blob(3_000)));
       case 7 ->
           new PeerMessage.Quorum(

@@ -33,7 +33,7 @@ class PeerLivenessTest {
   }
 
   @Test
-  void whoIsSilentForASecondIsOutOfReach() {
+  void peerSilentForOneSecondIsUnreachable() {
     assertThat(peerLiveness.reachable(PEER)).isFalse();
     peerLiveness.onHeard(PEER);
     nowMs += 1_000;
@@ -43,7 +43,7 @@ class PeerLivenessTest {
   }
 
   @Test
-  void whoCameBackJustInTimeIsWaitedForLonger() {
+  void peerThatNearlyTimedOutGetsLongerTimeout() {
     peerLiveness.onHeard(PEER);
     nowMs += 900;
     peerLiveness.onHeard(PEER);
@@ -56,48 +56,48 @@ class PeerLivenessTest {
   private void image(boolean live) {
     var records = new ArrayList<MetadataRecord>();
     for (int id = 1; id <= 2; id++) {
-      var life = new Incarnation(id);
+      var incarnation = new Incarnation(id);
       records.add(
           new MetadataRecord.BrokerRegistered(
               new NodeId(id),
               new UUID(1, id),
-              life,
+              incarnation,
               new Endpoint("host" + id, 9092),
               Optional.empty()));
       if (!live) {
-        records.add(new MetadataRecord.BrokerFenced(new NodeId(id), life));
+        records.add(new MetadataRecord.BrokerFenced(new NodeId(id), incarnation));
       }
     }
     peerLiveness.onImage(ClusterImage.EMPTY.apply(records, records.size()));
   }
 
   @Test
-  void whoLivesAndIsNotHeardIsToldWithHowLong() {
+  void silentLivePeerIsReportedWithDuration() {
     image(true);
-    assertThat(peerLiveness.unheard()).containsExactly(Map.entry(PEER, 0L));
+    assertThat(peerLiveness.silentPeers()).containsExactly(Map.entry(PEER, 0L));
     nowMs += 700;
     peerLiveness.onHeard(PEER);
-    assertThat(peerLiveness.unheard()).isEmpty();
+    assertThat(peerLiveness.silentPeers()).isEmpty();
     nowMs += 5_000;
-    assertThat(peerLiveness.unheard()).containsExactly(Map.entry(PEER, 5_000L));
+    assertThat(peerLiveness.silentPeers()).containsExactly(Map.entry(PEER, 5_000L));
     peerLiveness.onGone(PEER);
-    assertThat(peerLiveness.unheard()).containsExactly(Map.entry(PEER, 5_000L));
+    assertThat(peerLiveness.silentPeers()).containsExactly(Map.entry(PEER, 5_000L));
   }
 
   @Test
-  void silenceOfTheDeadIsNoBrokenLinkAndDoesNotCountWhenTheyReturn() {
+  void silenceWhileFencedIsNotCounted() {
     image(true);
     peerLiveness.onHeard(PEER);
     image(false);
     nowMs += 60_000;
-    assertThat(peerLiveness.unheard()).isEmpty();
+    assertThat(peerLiveness.silentPeers()).isEmpty();
     image(true);
     nowMs += 100;
-    assertThat(peerLiveness.unheard()).containsExactly(Map.entry(PEER, 100L));
+    assertThat(peerLiveness.silentPeers()).containsExactly(Map.entry(PEER, 100L));
   }
 
   @Test
-  void whoIsGoneIsOutOfReachAtOnce() {
+  void disconnectedPeerIsImmediatelyUnreachable() {
     peerLiveness.onHeard(PEER);
     nowMs += 900;
     peerLiveness.onHeard(PEER);

@@ -23,129 +23,140 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every setting that a topic of Kafka 4.4 has does what its name says, or is refused with a reason,
- * or cannot make a difference and says why. A new one fails here until somebody decides.
+ * Tests that every topic setting of Kafka 4.4 is either applied, rejected with a reason, or
+ * documented as having no effect. A new setting fails this test until it is classified.
  */
 class EveryTopicSettingTest {
-  /** What becomes of a setting. */
-  private sealed interface Fate {
-    /** A log is kept otherwise with this value; a test of logs shows what is different. */
-    record Log(String value, String shownBy) implements Fate {}
+  /** How a setting is handled. */
+  private sealed interface Handling {
+    /** The value changes the log settings, and the named log test verifies the effect. */
+    record Log(String value, String testedBy) implements Handling {}
 
-    /** A test shows it, by this method. */
-    record Shown(String test, String method) implements Fate {}
+    /** The named test method verifies the effect. */
+    record Tested(String test, String method) implements Handling {}
 
-    /** This value, which would make a difference, is refused. */
-    record Refused(String value) implements Fate {}
+    /** The value would change behavior and is rejected. */
+    record Rejected(String value) implements Handling {}
 
-    /** Taken, as it can make no difference here; the description says why. */
-    record Moot() implements Fate {}
+    /** The setting is accepted but has no effect; its description gives the reason. */
+    record NoEffect() implements Handling {}
   }
 
   private static final long EXPIRY_MS = 86_400_000;
 
-  /** Brokers of Kafka know these two of topics, and no constant names them. */
+  /** Topic settings that Kafka brokers support but {@code TopicConfig} has no constant for. */
   private static final Set<String> WITHOUT_CONSTANT =
       Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
-  private static final String OURS = "durability";
+  private static final String DURABILITY = "durability";
 
-  private static final Map<String, Fate> FATES =
+  private static final Map<String, Handling> HANDLING =
       Map.ofEntries(
-          log("cleanup.policy", "compact", "compactInTheCleanupPolicyKeepsTheLastOfAKey"),
-          shown(
+          log("cleanup.policy", "compact", "compactPolicyRetainsLastValueOfKey"),
+          tested(
               "compression.type",
               "RecordValidatorTest",
-              "anotherCompressionKeepsRecordsAndProducer"),
-          shown("compression.gzip.level", "RecordValidatorTest", "aHigherLevelPacksTighter"),
-          shown("compression.lz4.level", "RecordValidatorTest", "aHigherLevelPacksTighter"),
-          shown("compression.zstd.level", "RecordValidatorTest", "aHigherLevelPacksTighter"),
-          log("delete.retention.ms", "5", "tombstonesOutliveTheFirstCleaning"),
-          refused("errors.deadletterqueue.group.enable", "true"),
-          shown(OURS, "UnflushedRecordsTest", "recordsCountBeforeTheyAreFlushed"),
-          moot("file.delete.delay.ms"),
-          moot("flush.messages"),
-          moot("flush.ms"),
-          shown(
+              "recompressionPreservesRecordsAndProducerState"),
+          tested(
+              "compression.gzip.level",
+              "RecordValidatorTest",
+              "higherCompressionLevelProducesSmallerBatch"),
+          tested(
+              "compression.lz4.level",
+              "RecordValidatorTest",
+              "higherCompressionLevelProducesSmallerBatch"),
+          tested(
+              "compression.zstd.level",
+              "RecordValidatorTest",
+              "higherCompressionLevelProducesSmallerBatch"),
+          log("delete.retention.ms", "5", "tombstonesAreRetainedForDeleteRetention"),
+          rejected("errors.deadletterqueue.group.enable", "true"),
+          tested(DURABILITY, "UnflushedRecordsTest", "recordsAreCommittedBeforeFlush"),
+          noEffect("file.delete.delay.ms"),
+          noEffect("flush.messages"),
+          noEffect("flush.ms"),
+          tested(
               "follower.replication.throttled.replicas",
               "ReplicationThrottleTest",
-              "ratesAreThoseOfTheBrokersAndThrottlesOnlyForWhomTheTopicNames"),
-          log("index.interval.bytes", "5", "indexIntervalDecidesHowManyEntriesThereAre"),
-          shown(
+              "brokerThrottlesApplyOnlyToReplicasListedByTopic"),
+          log("index.interval.bytes", "5", "indexIntervalControlsNumberOfEntries"),
+          tested(
               "leader.replication.throttled.replicas",
               "ReplicationThrottleTest",
-              "ratesAreThoseOfTheBrokersAndThrottlesOnlyForWhomTheTopicNames"),
-          moot("local.retention.bytes"),
-          moot("local.retention.ms"),
-          log("max.compaction.lag.ms", "5", "theGreatestLagOverrulesTheRatio"),
-          shown(
+              "brokerThrottlesApplyOnlyToReplicasListedByTopic"),
+          noEffect("local.retention.bytes"),
+          noEffect("local.retention.ms"),
+          log("max.compaction.lag.ms", "5", "maxCompactionLagOverridesDirtyRatio"),
+          tested(
               "max.decompressed.message.bytes",
               "RecordValidatorTest",
-              "whatUnpacksToTooMuchIsRefused"),
-          shown(
-              "max.message.bytes", "ProduceHandlerTest", "aBatchLargerThanItsTopicAllowsIsRefused"),
-          shown(
+              "batchOverMaxDecompressedSizeIsRejected"),
+          tested("max.message.bytes", "ProduceHandlerTest", "batchOverMaxMessageBytesIsRejected"),
+          tested(
               "message.timestamp.after.max.ms",
               "ProduceHandlerTest",
-              "aTimeTooFarAheadIsRefusedUnlessTheLogSetsTheTime"),
-          shown(
+              "futureTimestampIsRejectedUnlessLogAppendTimeIsUsed"),
+          tested(
               "message.timestamp.before.max.ms",
               "RecordValidatorTest",
-              "recordsThatAreTooOldAreNamed"),
+              "recordsWithTooOldTimestampAreReported"),
           Map.entry(
               "message.timestamp.type",
-              new Fate.Log("LogAppendTime", "appendTimeReplacesTheProducersTime")),
-          log("min.cleanable.dirty.ratio", "0.1", "theDirtyRatioSaysWhenCompactionIsWorthIt"),
-          log("min.compaction.lag.ms", "5", "theLeastLagProtectsWhatIsYoung"),
-          shown("min.insync.replicas", "TopicCommandsTest", "settingsAreCheckedAndKept"),
-          log("preallocate", "true", "preallocatedSegmentsHaveTheirFullSizeAtOnce"),
-          moot("remote.copy.lag.bytes"),
-          moot("remote.copy.lag.ms"),
-          moot("remote.log.copy.disable"),
-          moot("remote.log.delete.on.disable"),
-          refused("remote.storage.enable", "true"),
-          log("retention.bytes", "5", "retentionBytesDropWhatIsTooMuch"),
-          log("retention.ms", "5", "retentionMsDropsWhatIsOld"),
-          log("segment.bytes", "2000000", "segmentBytesCloseASegment"),
-          log("segment.index.bytes", "5000", "aFullIndexClosesASegment"),
-          log("segment.jitter.ms", "5", "segmentJitterSpreadsTheTimesOfClosing"),
-          log("segment.ms", "5", "segmentMsCloseASegment"),
-          moot("unclean.leader.election.enable"));
+              new Handling.Log("LogAppendTime", "logAppendTimeReplacesProducerTimestamp")),
+          log("min.cleanable.dirty.ratio", "0.1", "dirtyRatioControlsWhenCompactionRuns"),
+          log("min.compaction.lag.ms", "5", "minCompactionLagProtectsRecentRecords"),
+          tested("min.insync.replicas", "TopicCommandsTest", "topicSettingsAreValidatedAndStored"),
+          log("preallocate", "true", "preallocatedSegmentIsCreatedAtFullSize"),
+          noEffect("remote.copy.lag.bytes"),
+          noEffect("remote.copy.lag.ms"),
+          noEffect("remote.log.copy.disable"),
+          noEffect("remote.log.delete.on.disable"),
+          rejected("remote.storage.enable", "true"),
+          log("retention.bytes", "5", "retentionBytesDeletesExcessSegments"),
+          log("retention.ms", "5", "retentionMsDeletesOldSegments"),
+          log("segment.bytes", "2000000", "segmentRollsAtSegmentBytes"),
+          log("segment.index.bytes", "5000", "segmentRollsWhenIndexIsFull"),
+          log("segment.jitter.ms", "5", "segmentJitterSpreadsRollTimes"),
+          log("segment.ms", "5", "segmentRollsAfterSegmentMs"),
+          noEffect("unclean.leader.election.enable"));
 
-  /** A constant that outlived what it names; Kafka refuses it since 4.0, and so do we. */
-  private static final String LEFT_OVER = "message.downconversion.enable";
+  /**
+   * A setting that still has a constant although Kafka has rejected it since 4.0. Dure rejects it
+   * too.
+   */
+  private static final String REMOVED_SETTING = "message.downconversion.enable";
 
-  private static Map.Entry<String, Fate> log(String name, String value, String shownBy) {
-    return Map.entry(name, new Fate.Log(value, shownBy));
+  private static Map.Entry<String, Handling> log(String name, String value, String testedBy) {
+    return Map.entry(name, new Handling.Log(value, testedBy));
   }
 
-  private static Map.Entry<String, Fate> shown(String name, String test, String method) {
-    return Map.entry(name, new Fate.Shown(test, method));
+  private static Map.Entry<String, Handling> tested(String name, String test, String method) {
+    return Map.entry(name, new Handling.Tested(test, method));
   }
 
-  private static Map.Entry<String, Fate> refused(String name, String value) {
-    return Map.entry(name, new Fate.Refused(value));
+  private static Map.Entry<String, Handling> rejected(String name, String value) {
+    return Map.entry(name, new Handling.Rejected(value));
   }
 
-  private static Map.Entry<String, Fate> moot(String name) {
-    return Map.entry(name, new Fate.Moot());
+  private static Map.Entry<String, Handling> noEffect(String name) {
+    return Map.entry(name, new Handling.NoEffect());
   }
 
   static Stream<String> settings() {
     return Stream.concat(
-            Settings.of(Scope.TOPIC).stream().map(Setting::key), FATES.keySet().stream())
+            Settings.of(Scope.TOPIC).stream().map(Setting::key), HANDLING.keySet().stream())
         .distinct();
   }
 
   @Test
-  void thereAreThoseOfKafkaAndOneOther() {
+  void topicSettingsAreKafkaSettingsPlusDurability() {
     Set<String> expected =
         Stream.concat(
                 Arrays.stream(TopicConfig.class.getFields())
                     .filter(field -> field.getName().endsWith("_CONFIG"))
                     .map(EveryTopicSettingTest::valueOf)
-                    .filter(name -> !name.equals(LEFT_OVER)),
-                Stream.concat(WITHOUT_CONSTANT.stream(), Stream.of(OURS)))
+                    .filter(name -> !name.equals(REMOVED_SETTING)),
+                Stream.concat(WITHOUT_CONSTANT.stream(), Stream.of(DURABILITY)))
             .collect(Collectors.toSet());
 
     assertThat(Settings.of(Scope.TOPIC).stream().map(Setting::key))
@@ -162,22 +173,22 @@ class EveryTopicSettingTest {
 
   @ParameterizedTest
   @MethodSource("settings")
-  void isHonouredOrRefusedOrMoot(String name) {
+  void settingIsAppliedOrRejectedOrHasNoEffect(String name) {
     Setting<?> setting = Settings.find(Scope.TOPIC, name).orElseThrow();
-    assertThat(FATES).as("somebody has decided what becomes of " + name).containsKey(name);
-    switch (FATES.get(name)) {
-      case Fate.Log(String value, String shownBy) -> {
+    assertThat(HANDLING).as("the expected handling of " + name).containsKey(name);
+    switch (HANDLING.get(name)) {
+      case Handling.Log(String value, String testedBy) -> {
         assertThat(
                 LogSettingsFactory.topic(TopicSettings.of(Map.of(name, value)), false, EXPIRY_MS))
             .isNotEqualTo(LogSettingsFactory.topic(TopicSettings.of(Map.of()), false, EXPIRY_MS));
         assertThat(sourceOf("LogSettingsTest") + sourceOf("PartitionLogTest"))
-            .contains("void " + shownBy + "(");
+            .contains("void " + testedBy + "(");
       }
-      case Fate.Shown(String test, String method) ->
+      case Handling.Tested(String test, String method) ->
           assertThat(sourceOf(test)).contains("void " + method + "(");
-      case Fate.Refused(String value) ->
-          assertThat(TopicSettings.refusal(Map.of(name, Optional.of(value)), 3)).isPresent();
-      case Fate.Moot() -> assertThat(setting.text()).startsWith("Without effect: ");
+      case Handling.Rejected(String value) ->
+          assertThat(TopicSettings.rejection(Map.of(name, Optional.of(value)), 3)).isPresent();
+      case Handling.NoEffect() -> assertThat(setting.text()).startsWith("Has no effect");
     }
   }
 

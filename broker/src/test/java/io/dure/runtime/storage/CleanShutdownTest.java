@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** A start knows whether the previous process closed the data directory in order. */
+/** Tests that startup detects whether the previous process closed the data directory cleanly. */
 class CleanShutdownTest {
   private static final NodeId SELF = new NodeId(1);
   private static final PartitionId PARTITION = new PartitionId(new TopicId(new UUID(1, 2)), 0);
@@ -31,7 +31,7 @@ class CleanShutdownTest {
   }
 
   @Test
-  void closeWritesWaitingChangesAndMarker() {
+  void closeWritesPendingChangesAndMarker() {
     ReplicaStates states = start();
     states.persist(PARTITION, new ReplicaState(3, 3), 500, Runnable::run, () -> {});
     stop(states);
@@ -39,7 +39,7 @@ class CleanShutdownTest {
     ReplicaStates next = start();
 
     assertThat(next.stoppedCleanly()).isTrue();
-    assertThat(next.leastEnd(PARTITION)).isEqualTo(500);
+    assertThat(next.minEnd(PARTITION)).isEqualTo(500);
   }
 
   @Test
@@ -111,7 +111,7 @@ class CleanShutdownTest {
     states.persist(PARTITION, new ReplicaState(4, 3), Runnable::run, () -> {});
     stop(states);
 
-    assertThat(start().leastEnd(PARTITION)).isEqualTo(500);
+    assertThat(start().minEnd(PARTITION)).isEqualTo(500);
   }
 
   private ReplicaStates start() {

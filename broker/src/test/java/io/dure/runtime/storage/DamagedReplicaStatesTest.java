@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Whole nodes: a broker with a damaged {@code replica-states} and a broker that lacks records start
- * before the only broker that is both intact and up to date.
+ * Tests complete nodes. A broker with a damaged {@code replica-states} file and a broker that is
+ * missing records start before the only broker that is both intact and up to date.
  */
 class DamagedReplicaStatesTest {
   private static final String FILE = "replica-states";
@@ -33,7 +33,7 @@ class DamagedReplicaStatesTest {
   }
 
   private final SimCluster cluster =
-      new SimCluster(7, 3, 1).tuned(settings -> settings.withUncleanRestartWaitMs(0));
+      new SimCluster(7, 3, 1).withTuning(settings -> settings.withUncleanRestartWaitMs(0));
   private final SimClient client = new SimClient(cluster);
   private boolean upgrade;
 
@@ -68,7 +68,7 @@ class DamagedReplicaStatesTest {
     assertThat(disk.exists(MirroredStateFile.COPY_NAME)).isEqualTo(upgrade);
     switch (damage) {
       case ZEROED_SECTOR -> disk.overwrite(FILE, firstAppendedSector, new byte[SECTOR_BYTES]);
-      case TRUNCATED -> disk.cutShort(FILE, firstAppendedSector);
+      case TRUNCATED -> disk.truncate(FILE, firstAppendedSector);
     }
     start(DAMAGED);
     start(STALE);
@@ -77,7 +77,7 @@ class DamagedReplicaStatesTest {
     cluster.runForMs(5_000);
 
     for (PartitionId partition : partitions) {
-      // A record that was sent again during a change of leader may be stored twice.
+      // A record that was retried during a leader change may be stored twice.
       assertThat(client.values(client.awaitLeader(partition), partition).stream().distinct())
           .containsExactly("first", "second");
     }

@@ -9,7 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a data directory is created and inspected. */
+/** Tests how a data directory is created and inspected. */
 class DataDirectoryModeTest {
   @TempDir private Path parent;
 
@@ -20,7 +20,7 @@ class DataDirectoryModeTest {
   @Test
   void newDirectoryIsPrivateAndItsNewParentsAreNot() throws Exception {
     FileDisk.open(parent.resolve("a/data")).close();
-    PrivateFiles.makeFolder(parent.resolve("b/data"));
+    PrivateFiles.createDirectory(parent.resolve("b/data"));
 
     String usual = mode(Files.createDirectory(parent.resolve("usual")));
     assertThat(mode(parent.resolve("a/data"))).isEqualTo("rwx------");
@@ -42,7 +42,7 @@ class DataDirectoryModeTest {
   }
 
   @Test
-  void blockSizeOfUnknownFileSystemIsTheUsualOne() {
+  void blockSizeOfUnknownFileSystemUsesDefault() {
     assertThat(FileDisk.blockBytesOf(parent.resolve("missing"))).isEqualTo(4_096);
   }
 }

@@ -6,35 +6,35 @@ import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import org.junit.jupiter.api.Test;
 
-/** Who may write when little room is left. */
+/** Tests which writes are accepted when free disk space is low. */
 class DiskSpaceGuardTest {
   private static final long RESERVE = 1_000;
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
 
-  private DiskSpaceGuard withLeft(long bytes) {
+  private DiskSpaceGuard withFreeBytes(long bytes) {
     disk.capacity(bytes);
     return new DiskSpaceGuard(disk, RESERVE);
   }
 
   @Test
-  void recordsAreRefusedBelowTheReserveAndCopiesBelowHalfOfIt() {
-    DiskSpaceGuard roomy = withLeft(1_000);
+  void produceIsRejectedBelowReserveAndReplicationBelowHalf() {
+    DiskSpaceGuard roomy = withFreeBytes(1_000);
     assertThat(roomy.acceptsRecords(0)).isTrue();
-    assertThat(roomy.acceptsRecords(1)).as("it would go below").isFalse();
+    assertThat(roomy.acceptsRecords(1)).as("the write would cross the threshold").isFalse();
 
-    DiskSpaceGuard low = withLeft(999);
+    DiskSpaceGuard low = withFreeBytes(999);
     assertThat(low.isLow()).isTrue();
     assertThat(low.acceptsRecords(0)).isFalse();
     assertThat(low.acceptsReplication(400)).isTrue();
-    assertThat(low.acceptsReplication(500)).as("it would go below").isFalse();
+    assertThat(low.acceptsReplication(500)).as("the write would cross the threshold").isFalse();
 
-    assertThat(withLeft(499).acceptsReplication(0)).isFalse();
+    assertThat(withFreeBytes(499).acceptsReplication(0)).isFalse();
   }
 
   @Test
   void fileSystemWithoutASizeIsNeverFull() {
-    DiskSpaceGuard guard = withLeft(0);
+    DiskSpaceGuard guard = withFreeBytes(0);
     guard.wrote(1 << 20);
 
     assertThat(guard.acceptsRecords(1 << 20)).isTrue();
@@ -42,61 +42,61 @@ class DiskSpaceGuardTest {
   }
 
   @Test
-  void theyGoOnWithAQuarterMoreThanWhereTheyEnded() {
-    DiskSpaceGuard room = withLeft(400);
+  void writesResumeAtOneQuarterAboveThreshold() {
+    DiskSpaceGuard guard = withFreeBytes(400);
 
     disk.capacity(620);
-    room.refreshFreeSpace();
-    assertThat(room.acceptsReplication(0)).isFalse();
+    guard.refreshFreeSpace();
+    assertThat(guard.acceptsReplication(0)).isFalse();
     disk.capacity(640);
-    room.refreshFreeSpace();
-    assertThat(room.acceptsReplication(0)).isTrue();
+    guard.refreshFreeSpace();
+    assertThat(guard.acceptsReplication(0)).isTrue();
 
     disk.capacity(1_240);
-    room.refreshFreeSpace();
-    assertThat(room.acceptsRecords(0)).isFalse();
+    guard.refreshFreeSpace();
+    assertThat(guard.acceptsRecords(0)).isFalse();
     disk.capacity(1_260);
-    room.refreshFreeSpace();
-    assertThat(room.acceptsRecords(0)).isTrue();
-    assertThat(room.isLow()).isFalse();
+    guard.refreshFreeSpace();
+    assertThat(guard.acceptsRecords(0)).isTrue();
+    assertThat(guard.isLow()).isFalse();
   }
 
   @Test
-  void whatIsWrittenCountsBeforeTheDiskIsAskedAgain() {
-    DiskSpaceGuard room = withLeft(1_030);
+  void writtenBytesAreCountedBetweenChecks() {
+    DiskSpaceGuard guard = withFreeBytes(1_030);
 
-    room.wrote(20);
+    guard.wrote(20);
 
-    assertThat(room.acceptsRecords(10)).isTrue();
-    assertThat(room.acceptsRecords(11)).isFalse();
+    assertThat(guard.acceptsRecords(10)).isTrue();
+    assertThat(guard.acceptsRecords(11)).isFalse();
   }
 
   @Test
-  void whoeverRefusesForWantOfRoomSaysSoUntilThereIsRoom() {
-    DiskSpaceGuard room = withLeft(1_030);
+  void diskIsReportedLowAfterRejectionUntilSpaceIsFreed() {
+    DiskSpaceGuard guard = withFreeBytes(1_030);
 
-    assertThat(room.acceptsRecords(40)).isFalse();
-    assertThat(room.isLow()).isTrue();
-    room.refreshFreeSpace();
-    assertThat(room.isLow()).isTrue();
+    assertThat(guard.acceptsRecords(40)).isFalse();
+    assertThat(guard.isLow()).isTrue();
+    guard.refreshFreeSpace();
+    assertThat(guard.isLow()).isTrue();
 
     disk.capacity(1_250);
-    room.refreshFreeSpace();
-    assertThat(room.isLow()).isFalse();
+    guard.refreshFreeSpace();
+    assertThat(guard.isLow()).isFalse();
   }
 
   @Test
-  void theDiskIsAskedAgainWhenMuchWasWritten() {
-    DiskSpaceGuard room = withLeft(2_000);
+  void largeWritesTriggerFreeSpaceCheck() {
+    DiskSpaceGuard guard = withFreeBytes(2_000);
     disk.capacity(900);
 
-    room.wrote(70);
+    guard.wrote(70);
 
-    assertThat(room.isLow()).isTrue();
+    assertThat(guard.isLow()).isTrue();
   }
 
   @Test
-  void withoutAWishTheReserveIsATwentiethAndAtMostAGibibyte() {
+  void defaultReserveIsFivePercentUpToOneGibibyte() {
     disk.capacity(64 << 20);
     DiskSpaceGuard small = new DiskSpaceGuard(disk, -1);
     assertThat(small.acceptsRecords((64 << 20) - (64 << 20) / 20)).isTrue();
@@ -109,21 +109,23 @@ class DiskSpaceGuardTest {
   }
 
   @Test
-  void neitherRecordsNorCopiesAreTakenWhileFilesAreOpenedFromTheReserve() {
-    DiskSpaceGuard room = withLeft(1_000_000);
+  void writesAreRejectedWhileReservedFileDescriptorsAreInUse() {
+    DiskSpaceGuard guard = withFreeBytes(1_000_000);
     disk.outOfFiles(true);
 
-    assertThat(room.acceptsReplication(1)).as("without a further look").isFalse();
-    assertThat(room.acceptsRecords(1)).isFalse();
-    assertThat(room.isLow()).isTrue();
+    assertThat(guard.acceptsReplication(1)).as("without another check").isFalse();
+    assertThat(guard.acceptsRecords(1)).isFalse();
+    assertThat(guard.isLow()).isTrue();
 
     disk.outOfFiles(false);
-    for (int i = 1; i < DiskSpaceGuard.LOOKS_WITH_FILES; i++) {
-      room.refreshFreeSpace();
+    for (int i = 1; i < DiskSpaceGuard.DESCRIPTOR_RECOVERY_CHECKS; i++) {
+      guard.refreshFreeSpace();
     }
-    assertThat(room.acceptsRecords(1)).as("it may be short again at once").isFalse();
-    room.refreshFreeSpace();
-    assertThat(room.acceptsRecords(1)).isTrue();
-    assertThat(room.isLow()).isFalse();
+    assertThat(guard.acceptsRecords(1))
+        .as("file descriptors may run out again immediately")
+        .isFalse();
+    guard.refreshFreeSpace();
+    assertThat(guard.acceptsRecords(1)).isTrue();
+    assertThat(guard.isLow()).isFalse();
   }
 }

@@ -15,8 +15,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * After a failed fsync the kernel considers the data written, so a later process must write it
- * again before its own fsync counts.
+ * Tests restarts after a failed fsync. The kernel considers the data written, so a later process
+ * must write it again before its own fsync is effective.
  */
 class FailedFlushAtRestartTest {
   private static final String DIRECTORY = "t-0";
@@ -26,19 +26,19 @@ class FailedFlushAtRestartTest {
   @Test
   void topicIdOfDirectoryIsWrittenAgain() {
     var topic = new TopicId(new UUID(1, 2));
-    disk.makeFolder(DIRECTORY);
-    PartitionFolders.mark(disk, DIRECTORY, topic);
+    disk.createDirectory(DIRECTORY);
+    PartitionDirectories.mark(disk, DIRECTORY, topic);
     disk.failFlushOf(DIRECTORY);
-    assertThatThrownBy(() -> PartitionFolders.makeMarkDurable(disk, DIRECTORY))
+    assertThatThrownBy(() -> PartitionDirectories.makeMarkDurable(disk, DIRECTORY))
         .isInstanceOf(DiskException.class);
     disk.crashProcess();
 
-    PartitionFolders.makeMarkDurable(disk, DIRECTORY);
+    PartitionDirectories.makeMarkDurable(disk, DIRECTORY);
 
-    disk.flushFolder(DIRECTORY);
-    disk.flushFolder("");
+    disk.flushDirectory(DIRECTORY);
+    disk.flushDirectory("");
     disk.restore(disk.copy());
-    assertThat(PartitionFolders.readMark(disk, DIRECTORY)).contains(topic);
+    assertThat(PartitionDirectories.readMark(disk, DIRECTORY)).contains(topic);
   }
 
   @Test

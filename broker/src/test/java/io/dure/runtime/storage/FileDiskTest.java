@@ -22,17 +22,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real disk, on a real file system. */
+/** Tests the production disk implementation on a real file system. */
 class FileDiskTest {
   private static final Path MEMORY = Path.of("/proc/self/status");
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private FileDisk disk;
 
   @BeforeEach
   void open() {
-    disk = FileDisk.open(folder.resolve("data"));
+    disk = FileDisk.open(directory.resolve("data"));
   }
 
   @AfterEach
@@ -41,7 +41,7 @@ class FileDiskTest {
   }
 
   @Test
-  void blocksAndOtherBytesComeBackWhereTheyWereWritten() {
+  void alignedAndUnalignedWritesAreReadBack() {
     ByteBuffer blocks = ByteBuffer.allocateDirect(4 * 4096).alignedSlice(4096);
     for (int i = 0; i < blocks.limit(); i++) {
       blocks.put(i, (byte) (i / 4096 + 1));
@@ -67,9 +67,9 @@ class FileDiskTest {
     assertThat(read.get(4 * 4096 + 4086)).isEqualTo((byte) 2);
   }
 
-  /** A broker verifies all that it has stored, again and again. */
+  /** A broker repeatedly verifies all of its stored data. */
   @Test
-  void readingWhatIsStoredTakesNoMemoryForGood() throws IOException {
+  void directReadsDoNotLeakMemory() throws IOException {
     assumeThat(MEMORY).exists();
     try (DiskFile file = disk.open("f")) {
       file.write(0, ByteBuffer.allocate(2 << 20));
@@ -92,13 +92,13 @@ class FileDiskTest {
   }
 
   @Test
-  void bytesComeBackWhereTheyWereWritten() {
-    disk.makeFolder("a/b");
+  void writtenBytesAreReadBack() {
+    disk.createDirectory("a/b");
     try (DiskFile file = disk.open("a/b/c")) {
       file.write(3, ByteBuffer.wrap(new byte[] {1, 2}));
       file.flush();
-      disk.flushFolder("a/b");
-      disk.flushFolder("");
+      disk.flushDirectory("a/b");
+      disk.flushDirectory("");
 
       ByteBuffer read = ByteBuffer.allocate(10);
       assertThat(file.read(1, read)).isEqualTo(4);
@@ -115,9 +115,9 @@ class FileDiskTest {
     assertThat(disk.usableBytes()).isPositive();
   }
 
-  /** Devices give whole blocks; who asks for something else gets just that. */
+  /** Devices return whole blocks, but an unaligned read must return exactly the requested bytes. */
   @Test
-  void whatTheDeviceHoldsIsReadFromAnywhere() {
+  void directReadsSupportUnalignedPositions() {
     byte[] written = new byte[10_000];
     for (int i = 0; i < written.length; i++) {
       written[i] = (byte) (i * 31);
@@ -140,7 +140,7 @@ class FileDiskTest {
   }
 
   @Test
-  void bytesGoToAChannel() {
+  void transferToWritesBytesToChannel() {
     try (DiskFile file = disk.open("f")) {
       file.write(0, ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
       var out = new ByteArrayOutputStream();
@@ -151,8 +151,8 @@ class FileDiskTest {
   }
 
   @Test
-  void renameReplacesAndDeleteTakesAll() {
-    disk.makeFolder("a");
+  void renameReplacesTargetAndDeleteIsRecursive() {
+    disk.createDirectory("a");
     disk.open("a/x").close();
     disk.open("a/y").close();
 
@@ -165,8 +165,8 @@ class FileDiskTest {
   }
 
   @Test
-  void whatCannotBeLookedAtIsNotTakenForAbsent() throws IOException {
-    Files.createSymbolicLink(folder.resolve("data/loop"), Path.of("loop"));
+  void inaccessibleFileIsNotReportedAsMissing() throws IOException {
+    Files.createSymbolicLink(directory.resolve("data/loop"), Path.of("loop"));
 
     assertThat(disk.exists("none")).isFalse();
     assertThat(disk.exists("none/at/all")).isFalse();
@@ -176,14 +176,14 @@ class FileDiskTest {
   }
 
   @Test
-  void aDataFolderIsMadeWithItsParents() {
-    try (FileDisk deep = FileDisk.open(folder.resolve("a/b/c"))) {
+  void dataDirectoryIsCreatedWithParents() {
+    try (FileDisk deep = FileDisk.open(directory.resolve("a/b/c"))) {
       assertThat(deep.list("")).isEmpty();
     }
   }
 
   @Test
-  void namesDoNotLeadOutOfTheFolder() {
+  void pathsOutsideDataDirectoryAreRejected() {
     for (String name : new String[] {"../x", "a/../../x", "/etc/passwd", ".lock", "a/../.lock"}) {
       assertThatThrownBy(() -> disk.open(name))
           .isInstanceOf(DiskException.class)
@@ -193,26 +193,26 @@ class FileDiskTest {
   }
 
   @Test
-  void secondUserOfTheFolderIsTurnedAway() {
-    assertThatThrownBy(() -> FileDisk.open(folder.resolve("data")))
+  void secondOpenOfDataDirectoryIsRejected() {
+    assertThatThrownBy(() -> FileDisk.open(directory.resolve("data")))
         .isInstanceOf(DiskException.class)
         .hasMessageContaining("in use");
   }
 
   @Test
-  void refusalsNameFileAndCause() throws IOException {
-    Files.createFile(folder.resolve("plain"));
+  void errorsIncludeFileAndCause() throws IOException {
+    Files.createFile(directory.resolve("plain"));
 
     assertThatThrownBy(() -> disk.open("missing/x"))
         .isInstanceOf(DiskException.class)
         .hasMessageContaining("missing/x")
-        .hasMessageContaining("NoSuchFile");
-    assertThatThrownBy(() -> FileDisk.open(folder.resolve("plain")))
+        .hasMessageContaining("no such file or directory");
+    assertThatThrownBy(() -> FileDisk.open(directory.resolve("plain")))
         .isInstanceOf(DiskException.class);
   }
 
   @Test
-  void logOnTheRealDiskComesBack() {
+  void logOnRealDiskIsRecovered() {
     var log = PartitionLog.open(disk, "orders-0", LogSettings.DEFAULT.withSegmentBytes(10_000));
     for (int i = 0; i < 100; i++) {
       log.appendAsLeader(

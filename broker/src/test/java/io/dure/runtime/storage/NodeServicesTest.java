@@ -27,7 +27,9 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** What a node does for the handlers above it, beyond plain appends and reads. */
+/**
+ * Tests the services that a node provides to request handlers, other than plain appends and reads.
+ */
 class NodeServicesTest {
   private static final NodeId N1 = new NodeId(1);
 
@@ -35,19 +37,19 @@ class NodeServicesTest {
   private final SimClient client = new SimClient(cluster);
 
   @Test
-  void aRepeatedBatchIsAcknowledgedWithItsFirstOffsetAlsoByTheNextLeader() {
+  void retriedBatchReturnsOriginalOffsetAfterFailover() {
     start();
     PartitionId partition = new PartitionId(client.createTopic("t", 1, 3), 0);
     NodeId leader = client.leader(partition).orElseThrow();
     client.produceUntilCommitted(partition, "before");
     Pending<AppendOutcome> first = client.send(leader, partition, idempotent("x", 77, 0), 5_000);
-    cluster.runUntil("first", 2_000, first::isThere);
+    cluster.runUntil("the first write completes", 2_000, first::isDone);
 
     cluster.kill(leader);
     client.awaitLeader(partition);
     NodeId next = client.leader(partition).orElseThrow();
     Pending<AppendOutcome> second = client.send(next, partition, idempotent("x", 77, 0), 5_000);
-    cluster.runUntil("second", 2_000, second::isThere);
+    cluster.runUntil("the retry completes", 2_000, second::isDone);
 
     assertThat(first.get()).isInstanceOf(AppendOutcome.Committed.class);
     assertThat(second.get())
@@ -56,7 +58,7 @@ class NodeServicesTest {
     assertThat(client.values(next, partition)).containsExactly("before", "x");
   }
 
-  /** The batch with a producer's id, epoch 0 and base sequence, and the checksum that fits. */
+  /** Returns a batch with a producer ID, epoch 0, a base sequence and a valid checksum. */
   private static ByteBuffer idempotent(String value, long producerId, int sequence) {
     ByteBuffer batch = SimClient.batch(value);
     batch.putLong(43, producerId);
@@ -69,7 +71,7 @@ class NodeServicesTest {
   }
 
   @Test
-  void aListenerHearsOfEveryLeadershipAndReplaysWhatWasCommitted() {
+  void listenerIsNotifiedOfLeadershipAndReplaysCommittedRecords() {
     Map<NodeId, Recorder> recorders = new HashMap<>();
     start();
     for (SimNode node : cluster.alive()) {
@@ -79,8 +81,8 @@ class NodeServicesTest {
     }
     PartitionId partition = new PartitionId(client.createTopic("state", 1, 3), 0);
     NodeId leader = client.leader(partition).orElseThrow();
-    cluster.runUntil("opened", 1_000, () -> recorders.get(leader).led.isPresent());
-    Pending<AppendOutcome> answer = new Pending<>();
+    cluster.runUntil("the partition is opened", 1_000, () -> recorders.get(leader).led.isPresent());
+    Pending<AppendOutcome> response = new Pending<>();
     cluster
         .sim(leader)
         .loop()
@@ -93,16 +95,16 @@ class NodeServicesTest {
                     List.of(
                         new KeyValue(bytes("k"), Optional.of(bytes("v"))),
                         new KeyValue(bytes("k"), Optional.empty())),
-                    answer));
-    cluster.runUntil("appended", 2_000, answer::isThere);
-    assertThat(answer.get()).isInstanceOf(AppendOutcome.Committed.class);
+                    response));
+    cluster.runUntil("the append completes", 2_000, response::isDone);
+    assertThat(response.get()).isInstanceOf(AppendOutcome.Committed.class);
 
     cluster.kill(leader);
     client.awaitLeader(partition);
     NodeId next = client.leader(partition).orElseThrow();
-    cluster.runUntil("opened", 1_000, () -> recorders.get(next).led.isPresent());
+    cluster.runUntil("the partition is opened", 1_000, () -> recorders.get(next).led.isPresent());
 
-    assertThat(recorders.get(next).replayed).containsExactly("k=v", "k gone");
+    assertThat(recorders.get(next).replayed).containsExactly("k=v", "k deleted");
     assertThat(recorders.get(next).ticks).isNotNegative();
   }
 
@@ -110,7 +112,7 @@ class NodeServicesTest {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Keeps what it is told. */
+  /** A listener that records its notifications. */
   private static final class Recorder implements LeadershipListener {
     private final List<String> replayed = new ArrayList<>();
     private Optional<LedPartition> led = Optional.empty();
@@ -128,7 +130,7 @@ class NodeServicesTest {
           replayed.add(
               record.value().isPresent()
                   ? key + "=" + StandardCharsets.UTF_8.decode(record.value().get())
-                  : key + " gone");
+                  : key + " deleted");
           offset = record.offset() + 1;
         }
       }
@@ -146,60 +148,62 @@ class NodeServicesTest {
   }
 
   @Test
-  void aDeletedTopicLeavesNothingBehindNotEvenWhereItsNodeWasAway() {
+  void deletedTopicIsRemovedEvenFromOfflineNode() {
     start();
     TopicId topic = client.createTopic("t", 2, 3);
     client.produceUntilCommitted(new PartitionId(topic, 0), "a");
-    NodeId away =
+    NodeId offline =
         cluster.voters().stream()
             .filter(node -> cluster.node(node) != client.controller())
             .findFirst()
             .orElseThrow();
-    cluster.kill(away);
-    Pending<Optional<CommandResult>> answer = new Pending<>();
+    cluster.kill(offline);
+    Pending<Optional<CommandResult>> response = new Pending<>();
     client
         .controller()
         .command(
             new Command.DeleteTopics(List.of(new Command.TopicRef.ById(topic))),
             Runnable::run,
-            answer);
-    cluster.runUntil("deleted", 2_000, answer::isThere);
-    cluster.start(away);
+            response);
+    cluster.runUntil("the topic is deleted", 2_000, response::isDone);
+    cluster.start(offline);
     client.awaitServing();
     cluster.runForMs(200);
 
     for (NodeId node : cluster.voters()) {
       List<String> left =
           cluster.disk(node).list("").stream().filter(name -> name.startsWith("t-")).toList();
-      // The node that was away cannot tell whether the topic was deleted or its metadata lack it.
+      // The node that was offline cannot distinguish a deleted topic from one that is missing from
+      // its metadata.
       assertThat(left)
           .as("%s", node)
-          .hasSize(node.equals(away) ? 2 : 0)
+          .hasSize(node.equals(offline) ? 2 : 0)
           .allMatch(name -> name.endsWith(".stray"));
     }
     long nowMs = 1_700_000_000_000L + cluster.scheduler().nowMs();
-    StrayFolders.expire(cluster.disk(away), nowMs + StrayFolders.KEPT_MS - 60_000, false);
-    assertThat(StrayFolders.list(cluster.disk(away))).hasSize(2);
-    StrayFolders.expire(cluster.disk(away), nowMs + StrayFolders.KEPT_MS, false);
-    assertThat(StrayFolders.list(cluster.disk(away))).isEmpty();
+    StrayDirectories.expire(
+        cluster.disk(offline), nowMs + StrayDirectories.RETENTION_MS - 60_000, false);
+    assertThat(StrayDirectories.list(cluster.disk(offline))).hasSize(2);
+    StrayDirectories.expire(cluster.disk(offline), nowMs + StrayDirectories.RETENTION_MS, false);
+    assertThat(StrayDirectories.list(cluster.disk(offline))).isEmpty();
   }
 
   @Test
-  void anyNodeGetsTheControllersAnswerAlsoAcrossItsFall() {
+  void controllerRequestSucceedsAcrossControllerFailover() {
     start();
     for (SimNode node : cluster.alive()) {
-      answersWithItsName(node);
+      respondToControllerRequestsWithId(node);
     }
     Node controller = client.controller();
-    NodeId asker =
+    NodeId requester =
         cluster.voters().stream()
             .filter(node -> cluster.node(node) != controller)
             .findFirst()
             .orElseThrow();
 
-    assertThat(ask(asker)).contains("n" + idOf(controller).value());
+    assertThat(requestController(requester)).contains("n" + idOf(controller).value());
     cluster.kill(idOf(controller));
-    assertThat(ask(asker)).contains("n" + idOf(client.controller()).value());
+    assertThat(requestController(requester)).contains("n" + idOf(client.controller()).value());
   }
 
   private NodeId idOf(Node node) {
@@ -210,119 +214,119 @@ class NodeServicesTest {
         .orElseThrow();
   }
 
-  private static void answersWithItsName(SimNode node) {
-    node.onControllerRequest(
-        (_, answer) -> answer.accept(Optional.of(ByteBuffer.wrap(bytes(node.id().toString())))));
+  private static void respondToControllerRequestsWithId(SimNode node) {
+    node.onControllerRequest((_, response) ->
+        response.accept(Optional.of(ByteBuffer.wrap(bytes(node.id().toString())))));
   }
 
-  private Optional<String> ask(NodeId asker) {
-    Pending<Optional<ByteBuffer>> answer = new Pending<>();
+  private Optional<String> requestController(NodeId requester) {
+    Pending<Optional<ByteBuffer>> response = new Pending<>();
     cluster
-        .sim(asker)
+        .sim(requester)
         .cluster()
         .requestController(
             ByteBuffer.wrap(bytes("?")),
             cluster.scheduler().nowMs() + 5_000,
             Runnable::run,
-            answer);
-    cluster.runUntil("answered", 6_000, answer::isThere);
-    return answer.get().map(bytes -> StandardCharsets.UTF_8.decode(bytes.duplicate()).toString());
+            response);
+    cluster.runUntil("the response arrives", 6_000, response::isDone);
+    return response.get().map(bytes -> StandardCharsets.UTF_8.decode(bytes.duplicate()).toString());
   }
 
   @Test
-  void anyNodeIsAskedByAnyOtherAndByItself() {
+  void everyNodeCanSendRequestsToEveryNode() {
     start();
-    cluster.alive().forEach(NodeServicesTest::answersAsItself);
-    for (NodeId asker : cluster.voters()) {
-      for (NodeId asked : cluster.voters()) {
-        assertThat(askNode(asker, asked, 2_000).get()).contains("" + asked);
+    cluster.alive().forEach(NodeServicesTest::respondToBrokerRequestsWithId);
+    for (NodeId requester : cluster.voters()) {
+      for (NodeId target : cluster.voters()) {
+        assertThat(requestBroker(requester, target, 2_000).get()).contains("" + target);
       }
     }
   }
 
   @Test
-  void whoAsksANodeThatIsGoneIsToldNothing() {
+  void requestToStoppedNodeReturnsEmpty() {
     start();
-    cluster.alive().forEach(NodeServicesTest::answersAsItself);
-    NodeId asked = new NodeId(2);
-    cluster.kill(asked);
+    cluster.alive().forEach(NodeServicesTest::respondToBrokerRequestsWithId);
+    NodeId target = new NodeId(2);
+    cluster.kill(target);
 
-    assertThat(askNode(N1, asked, 2_000).get()).isEmpty();
+    assertThat(requestBroker(N1, target, 2_000).get()).isEmpty();
   }
 
   @Test
-  void whoGetsNoAnswerIsToldSoWhenTheTimeIsOver() {
+  void requestWithoutResponseTimesOut() {
     start();
-    NodeId asked = new NodeId(2);
-    cluster.sim(asked).onKafkaRequest((_, _) -> {});
+    NodeId target = new NodeId(2);
+    cluster.sim(target).onKafkaRequest((_, _) -> {});
     long began = cluster.scheduler().nowMs();
 
-    assertThat(askNode(N1, asked, 300).get()).isEmpty();
+    assertThat(requestBroker(N1, target, 300).get()).isEmpty();
     assertThat(cluster.scheduler().nowMs() - began).isBetween(300L, 400L);
   }
 
-  private static void answersAsItself(SimNode node) {
-    node.onKafkaRequest(
-        (_, answer) -> answer.accept(Optional.of(ByteBuffer.wrap(bytes(node.id().toString())))));
+  private static void respondToBrokerRequestsWithId(SimNode node) {
+    node.onKafkaRequest((_, response) ->
+        response.accept(Optional.of(ByteBuffer.wrap(bytes(node.id().toString())))));
   }
 
-  private Pending<Optional<String>> askNode(NodeId asker, NodeId asked, long withinMs) {
-    Pending<Optional<String>> answer = new Pending<>();
+  private Pending<Optional<String>> requestBroker(NodeId requester, NodeId target, long withinMs) {
+    Pending<Optional<String>> response = new Pending<>();
     cluster
-        .sim(asker)
+        .sim(requester)
         .cluster()
         .requestBroker(
-            asked,
+            target,
             ByteBuffer.wrap(bytes("?")),
             cluster.scheduler().nowMs() + withinMs,
             Runnable::run,
             bytes ->
-                answer.accept(
+                response.accept(
                     bytes.map(b -> StandardCharsets.UTF_8.decode(b.duplicate()).toString())));
-    cluster.runUntil("answered", withinMs + 1_000, answer::isThere);
-    return answer;
+    cluster.runUntil("the response arrives", withinMs + 1_000, response::isDone);
+    return response;
   }
 
   @Test
-  void aNodeThatWasAwayForLongGetsASnapshot() {
-    cluster.tuned(settings -> settings.withSnapshotRecords(20));
+  void nodeOfflineForLongReceivesSnapshot() {
+    cluster.withTuning(settings -> settings.withSnapshotRecords(20));
     start();
-    NodeId away =
+    NodeId offline =
         cluster.voters().stream()
             .filter(node -> cluster.node(node) != client.controller())
             .findFirst()
             .orElseThrow();
-    cluster.kill(away);
-    cluster.disk(away).list("").forEach(cluster.disk(away)::delete);
+    cluster.kill(offline);
+    cluster.disk(offline).list("").forEach(cluster.disk(offline)::delete);
     for (int i = 0; i < 40; i++) {
       client.createTopic("t" + i, 1, 3);
     }
     cluster.runForMs(500);
 
-    cluster.start(away);
+    cluster.start(offline);
     client.awaitServing();
 
-    assertThat(cluster.node(away).image().topics()).hasSize(40);
-    assertThat(cluster.disk(away).list("__cluster_metadata-0"))
+    assertThat(cluster.node(offline).image().topics()).hasSize(40);
+    assertThat(cluster.disk(offline).list("__cluster_metadata-0"))
         .anyMatch(name -> name.endsWith(".checkpoint"));
   }
 
   @Test
-  void aNodeAloneServesAgainAfterItWasClosed() {
+  void singleNodeServesAfterCleanRestart() {
     SimCluster alone = new SimCluster(5, 1, 2).startAll();
-    SimClient its = new SimClient(alone);
-    its.awaitServing();
-    PartitionId partition = new PartitionId(its.createTopic("t", 1, 1), 0);
-    its.produceUntilCommitted(partition, "a");
+    SimClient aloneClient = new SimClient(alone);
+    aloneClient.awaitServing();
+    PartitionId partition = new PartitionId(aloneClient.createTopic("t", 1, 1), 0);
+    aloneClient.produceUntilCommitted(partition, "a");
     var closed = new Pending<String>();
 
     alone.node(N1).close(() -> closed.accept("closed"));
-    alone.runUntil("closed", 2_000, closed::isThere);
+    alone.runUntil("the node is closed", 2_000, closed::isDone);
     alone.sim(N1).die();
     alone.start(N1);
-    its.awaitLeader(partition);
+    aloneClient.awaitLeader(partition);
 
-    assertThat(its.values(N1, partition)).containsExactly("a");
+    assertThat(aloneClient.values(N1, partition)).containsExactly("a");
   }
 
   private void start() {

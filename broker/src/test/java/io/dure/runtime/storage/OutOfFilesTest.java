@@ -15,12 +15,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a disk does when the process may open no more files; in a process with few of them. */
+/** Tests the disk when file descriptors are exhausted, in a child process with a low limit. */
 class OutOfFilesTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void theReserveIsUsedLastAndNothingIsDamaged() throws Exception {
+  void reservedDescriptorsAreUsedLastAndLogStaysIntact() throws Exception {
     Process process =
         new ProcessBuilder(
                 "sh",
@@ -34,22 +34,23 @@ class OutOfFilesTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Child.class.getName(),
-                folder.resolve("data").toString())
+                directory.resolve("data").toString())
             .redirectErrorStream(true)
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-    assertThat(process.waitFor()).as(said).isZero();
+    assertThat(process.waitFor()).as(output).isZero();
   }
 
-  /** Opens files until no more can be. */
+  /** The child process, which opens files until it reaches the limit. */
   static final class Child {
     private Child() {}
 
     public static void main(String[] args) {
       try (FileDisk disk = FileDisk.open(Path.of(args[0]))) {
-        // Classes are loaded from files here: those that are needed without any come before.
-        assertThat(refusal(() -> disk.open("no/such")).passes()).isFalse();
+        // Loading a class needs a file descriptor here, so load the required classes before the
+        // limit is reached.
+        assertThat(rejection(() -> disk.open("no/such")).isTransient()).isFalse();
         assertThat(disk.canOpenFiles()).isTrue();
         PartitionLog log =
             PartitionLog.open(disk, "t-0", LogSettings.DEFAULT.withSegmentBytes(1_000));
@@ -63,18 +64,18 @@ class OutOfFilesTest {
         for (int i = 1; i < ReservedFileDescriptors.COUNT - 1; i++) {
           files.add(disk.open("f" + files.size()));
         }
-        disk.flushFolder("");
-        DiskException refused =
-            refusal(() -> {
+        disk.flushDirectory("");
+        DiskException rejected =
+            rejection(() -> {
               while (true) {
                 files.add(disk.open("f" + files.size()));
               }
             });
-        assertThat(refused.isOutOfFiles()).isTrue();
-        assertThat(refused.isFull()).isFalse();
-        assertThat(refused).hasMessageContaining("ulimit -n");
+        assertThat(rejected.isOutOfFiles()).isTrue();
+        assertThat(rejected.isFull()).isFalse();
+        assertThat(rejected).hasMessageContaining("ulimit -n");
 
-        assertThat(refusal(() -> append(log)).isOutOfFiles()).as("a new segment").isTrue();
+        assertThat(rejection(() -> append(log)).isOutOfFiles()).as("a new segment").isTrue();
         assertThat(log.endOffset()).isEqualTo(2);
         assertThat(disk.canOpenFiles()).isFalse();
 
@@ -91,13 +92,13 @@ class OutOfFilesTest {
           new BatchBuilder().add(new byte[3], Optional.of(new byte[900]), 1).build(), 1, 1);
     }
 
-    private static DiskException refusal(Runnable task) {
+    private static DiskException rejection(Runnable task) {
       try {
         task.run();
-      } catch (DiskException refused) {
-        return refused;
+      } catch (DiskException rejected) {
+        return rejected;
       }
-      throw new AssertionError("not refused");
+      throw new AssertionError("expected a disk error");
     }
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RecentRecordsTest {
   @Test
-  void droppedRecordsAndTheirMergedCopyGiveTheirMemoryBack() {
+  void droppingRecordsReleasesThemAndTheirMergedCopy() {
     var budget = new ByteBudget(1_000);
     var recent = new RecentRecords(budget);
     for (int offset = 0; offset < 3; offset++) {

@@ -17,14 +17,14 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-/** What a replica was told is durable stays, whatever happens to the machine. */
+/** Tests that replica state that was reported durable survives any crash or power loss. */
 class ReplicaStatesTest {
-  private static final Executor HERE = Runnable::run;
+  private static final Executor DIRECT = Runnable::run;
 
   private final ManualFlushes flushes = new ManualFlushes();
 
   @Test
-  void whatIsNotThereIsAtItsBeginning() {
+  void unknownPartitionHasInitialState() {
     ReplicaStates states = ReplicaStates.open(new SimDisk(new SimRng(1)), flushes);
 
     assertThat(states.of(partition(1))).isEqualTo(ReplicaState.INITIAL);
@@ -32,11 +32,11 @@ class ReplicaStatesTest {
   }
 
   @Test
-  void statesAndVoteAreThereAfterARestart() {
+  void statesAndVoteSurviveRestart() {
     SimDisk disk = new SimDisk(new SimRng(2));
     ReplicaStates states = ReplicaStates.open(disk, flushes);
-    states.persist(partition(1), new ReplicaState(3, 2), HERE, () -> {});
-    states.persist(new QuorumState(7, 6, Optional.of(new NodeId(2))), HERE, () -> {});
+    states.persist(partition(1), new ReplicaState(3, 2), DIRECT, () -> {});
+    states.persist(new QuorumState(7, 6, Optional.of(new NodeId(2))), DIRECT, () -> {});
     flushes.runAll();
 
     disk.crash();
@@ -47,12 +47,12 @@ class ReplicaStatesTest {
   }
 
   @Test
-  void oneFlushServesAllThatGatheredMeanwhile() {
+  void pendingChangesShareOneFlush() {
     SimDisk disk = new SimDisk(new SimRng(3));
     ReplicaStates states = ReplicaStates.open(disk, flushes);
     var done = new int[1];
     for (int i = 0; i < 1_000; i++) {
-      states.persist(partition(i), new ReplicaState(1, 0), HERE, () -> done[0]++);
+      states.persist(partition(i), new ReplicaState(1, 0), DIRECT, () -> done[0]++);
     }
     assertThat(done[0]).isZero();
     long before = disk.flushes();
@@ -64,10 +64,10 @@ class ReplicaStatesTest {
   }
 
   @Test
-  void aForgottenPartitionBeginsAnew() {
+  void removedPartitionReturnsToInitialState() {
     SimDisk disk = new SimDisk(new SimRng(4));
     ReplicaStates states = ReplicaStates.open(disk, flushes);
-    states.persist(partition(1), new ReplicaState(3, 2), HERE, () -> {});
+    states.persist(partition(1), new ReplicaState(3, 2), DIRECT, () -> {});
     states.forget(partition(1), Runnable::run, () -> {});
     flushes.runAll();
 
@@ -77,28 +77,28 @@ class ReplicaStatesTest {
   }
 
   @Test
-  void aPowerCutLosesNothingThatWasReportedDurable() {
+  void powerLossKeepsStateReportedDurable() {
     for (int seed = 0; seed < 300; seed++) {
       SimRng rng = new SimRng(seed);
       SimDisk disk = new SimDisk(rng.split());
       Map<PartitionId, ReplicaState> durable = new HashMap<>();
-      Map<PartitionId, ReplicaState> asked = new HashMap<>();
-      for (int life = 0; life < 4; life++) {
+      Map<PartitionId, ReplicaState> requested = new HashMap<>();
+      for (int incarnation = 0; incarnation < 4; incarnation++) {
         flushes.forget();
         ReplicaStates states = ReplicaStates.open(disk, flushes);
         for (Map.Entry<PartitionId, ReplicaState> each : durable.entrySet()) {
           ReplicaState found = states.of(each.getKey());
-          ReplicaState newest = asked.getOrDefault(each.getKey(), each.getValue());
+          ReplicaState newest = requested.getOrDefault(each.getKey(), each.getValue());
           assertThat(found.epoch())
               .as("seed %d", seed)
               .isBetween(each.getValue().epoch(), newest.epoch());
         }
         for (int step = rng.below(60); step > 0; step--) {
           PartitionId partition = partition(rng.below(8));
-          ReplicaState before = asked.getOrDefault(partition, states.of(partition));
+          ReplicaState before = requested.getOrDefault(partition, states.of(partition));
           ReplicaState next = new ReplicaState(before.epoch() + 1, before.epoch());
-          asked.put(partition, next);
-          states.persist(partition, next, HERE, () -> durable.put(partition, next));
+          requested.put(partition, next);
+          states.persist(partition, next, DIRECT, () -> durable.put(partition, next));
           if (rng.below(3) == 0) {
             flushes.runAll();
           }
@@ -109,11 +109,11 @@ class ReplicaStatesTest {
   }
 
   @Test
-  void theFileDoesNotGrowForEver() {
+  void fileSizeIsBounded() {
     SimDisk disk = new SimDisk(new SimRng(5));
     ReplicaStates states = ReplicaStates.open(disk, flushes);
     for (int i = 0; i < 50_000; i++) {
-      states.persist(partition(i % 10), new ReplicaState(i, i), HERE, () -> {});
+      states.persist(partition(i % 10), new ReplicaState(i, i), DIRECT, () -> {});
       flushes.runAll();
     }
 

@@ -29,15 +29,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Both versions of {@code replica-states} under disk faults and power cuts. */
+/** Tests both versions of {@code replica-states} under disk faults and power loss. */
 class StateFileFaultsTest {
-  private static final Executor HERE = Runnable::run;
+  private static final Executor DIRECT = Runnable::run;
   private static final NodeId SELF = new NodeId(1);
   private static final String FIRST = StateFile.NAME;
   private static final String SECOND = MirroredStateFile.COPY_NAME;
   private static final int SECTOR = StateSector.BYTES;
 
-  /** Enough that a write of all of them has several sectors. */
+  /** Large enough that a write of all partitions spans several sectors. */
   private static final int PARTITIONS = 40;
 
   private static final int LAST_EPOCH = 4;
@@ -52,15 +52,15 @@ class StateFileFaultsTest {
   @ValueSource(booleans = {false, true})
   void everyEntryTypeSurvivesAppendAndSnapshot(boolean upgraded) {
     var vote = new QuorumState(7, 6, Optional.of(new NodeId(0)));
-    ReplicaState withoutEnd = new ReplicaState(9, 8).withoutEnd();
+    ReplicaState withoutEnd = new ReplicaState(9, 8).withLostTail();
     ReplicaStates states = start(upgraded);
-    states.persist(partition(0), new ReplicaState(3, 2), HERE, () -> {});
-    states.markIncomplete(new UUID(5, 5), HERE, () -> {});
-    states.persist(partition(1), withoutEnd, 5L << 32 | 0x8000_0001L, HERE, () -> {});
-    states.persist(partition(2), new ReplicaState(1, 1), 9, HERE, () -> {});
-    states.forget(partition(2), HERE, () -> {});
-    states.persist(vote, 11, HERE, () -> {});
-    states.registered(new Incarnation(13), HERE);
+    states.persist(partition(0), new ReplicaState(3, 2), DIRECT, () -> {});
+    states.markIncomplete(new UUID(5, 5), DIRECT, () -> {});
+    states.persist(partition(1), withoutEnd, 5L << 32 | 0x8000_0001L, DIRECT, () -> {});
+    states.persist(partition(2), new ReplicaState(1, 1), 9, DIRECT, () -> {});
+    states.forget(partition(2), DIRECT, () -> {});
+    states.persist(vote, 11, DIRECT, () -> {});
+    states.registered(new Incarnation(13), DIRECT);
     flushes.runAll();
 
     for (int restarts = 0; restarts < 2; restarts++) {
@@ -69,12 +69,12 @@ class StateFileFaultsTest {
 
       assertThat(again.of(partition(0))).isEqualTo(new ReplicaState(3, 2).incomplete());
       assertThat(again.of(partition(1))).isEqualTo(withoutEnd);
-      assertThat(again.leastEnd(partition(1))).isEqualTo(5L << 32 | 0x8000_0001L);
+      assertThat(again.minEnd(partition(1))).isEqualTo(5L << 32 | 0x8000_0001L);
       assertThat(again.of(partition(2))).isEqualTo(ReplicaState.INITIAL);
       assertThat(again.quorum()).isEqualTo(vote);
-      assertThat(again.leastEnd(PartitionId.METADATA)).isEqualTo(11);
+      assertThat(again.minEnd(PartitionId.METADATA)).isEqualTo(11);
       assertThat(again.isInDoubt()).isTrue();
-      assertThat(again.lives()).isEqualTo(states.lives());
+      assertThat(again.directoryHistory()).isEqualTo(states.directoryHistory());
       assertThat(disk.exists(SECOND)).isEqualTo(upgraded);
     }
   }
@@ -120,17 +120,17 @@ class StateFileFaultsTest {
     writeHistory(true);
     disk.crash();
     disk.overwrite(FIRST, SECTOR, new byte[SECTOR]);
-    disk.cutShort(SECOND, SECTOR);
+    disk.truncate(SECOND, SECTOR);
 
     assertThat(start(false).isInDoubt()).isTrue();
   }
 
-  /** In version 2, the fault strikes the only copy that is left. */
+  /** In version 2, the fault affects the only remaining copy. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void afterCleanShutdownNoFaultLosesAnEntryUnnoticed(int version) {
+  void everyLostEntryIsDetectedAfterCleanShutdown(int version) {
     boolean upgraded = version == 2;
-    writeHistory(upgraded).close(HERE, () -> {});
+    writeHistory(upgraded).close(DIRECT, () -> {});
     flushes.runAll();
     disk.crash();
     if (upgraded) {
@@ -161,8 +161,8 @@ class StateFileFaultsTest {
   @Test
   void deletedFileIsDamageInVersion1() {
     writeHistory(false);
-    disk.makeFolder(PartitionFolders.METADATA);
-    disk.flushFolder("");
+    disk.createDirectory(PartitionDirectories.METADATA);
+    disk.flushDirectory("");
     disk.crash();
     disk.lose(FIRST);
 
@@ -172,9 +172,11 @@ class StateFileFaultsTest {
     assertThat(states.stoppedCleanly()).isFalse();
   }
 
-  /** Each process is interrupted at a random flush of its start, migration, writes or shutdown. */
+  /**
+   * Each process is interrupted at a random flush during startup, migration, writes or shutdown.
+   */
   @Test
-  void powerCutAtAnyFlushIsNoDamageAndLosesNothing() {
+  void powerLossAtAnyFlushCausesNoDamageOrLoss() {
     for (int seed = 0; seed < 300; seed++) {
       var rng = new SimRng(seed);
       disk = new SimDisk(rng.split());
@@ -192,7 +194,7 @@ class StateFileFaultsTest {
             states.upgrade();
           }
           joinEpoch(states, acknowledgedEpoch + 1);
-          states.close(HERE, () -> {});
+          states.close(DIRECT, () -> {});
           flushes.runAll();
         } catch (DiskException interrupted) {
           flushes.forget();
@@ -240,12 +242,12 @@ class StateFileFaultsTest {
   private void joinEpoch(ReplicaStates states, int epoch) {
     var state = new ReplicaState(epoch, epoch);
     for (int index = 0; index < PARTITIONS; index++) {
-      states.persist(partition(index), state, HERE, () -> acknowledgedEpoch = epoch);
+      states.persist(partition(index), state, DIRECT, () -> acknowledgedEpoch = epoch);
     }
     flushes.runAll();
   }
 
-  /** Every single fault of a file, up to the first sectors that were never written. */
+  /** Returns every single fault of a file, up to the first sectors that were never written. */
   private Map<String, Consumer<SimDisk>> faults(String file) {
     Map<String, Consumer<SimDisk>> faults = new LinkedHashMap<>();
     faults.put("deleted", it -> it.lose(file));
@@ -254,8 +256,8 @@ class StateFileFaultsTest {
       faults.put("zeros at " + at, it -> it.overwrite(file, at, new byte[SECTOR]));
       faults.put("flipped bit at " + at, it -> it.flipBit(file, at + 30, 1));
       faults.put("unreadable at " + at, it -> it.failReads(file, at, 1));
-      faults.put("truncated at " + at, it -> it.cutShort(file, at));
-      faults.put("truncated within " + at, it -> it.cutShort(file, at + 72));
+      faults.put("truncated at " + at, it -> it.truncate(file, at));
+      faults.put("truncated within " + at, it -> it.truncate(file, at + 72));
     }
     for (int version = 0; version < earlier.size(); version++) {
       byte[] bytes = earlier.get(version).files().getOrDefault(file, new byte[0]);

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** Files of which the device refuses to read some blocks, when a node starts. */
+/** Tests startup with files that have unreadable blocks. */
 class UnreadableFileRewriteTest {
   private static final int BLOCK_BYTES = 4096;
 
@@ -20,13 +20,13 @@ class UnreadableFileRewriteTest {
   private byte[] written() {
     byte[] bytes = new byte[3 * BLOCK_BYTES + 10];
     Arrays.fill(bytes, (byte) 7);
-    disk.makeFolder("folder");
+    disk.createDirectory("folder");
     try (DiskFile file = disk.open("folder/file")) {
       file.write(0, ByteBuffer.wrap(bytes));
       file.flush();
     }
-    disk.flushFolder("");
-    disk.flushFolder("folder");
+    disk.flushDirectory("");
+    disk.flushDirectory("folder");
     return bytes;
   }
 
@@ -39,9 +39,9 @@ class UnreadableFileRewriteTest {
   }
 
   @Test
-  void allButTheBlocksThatFailedIsThereAndEverythingCanBeWritten() {
+  void rewritePreservesReadableBlocksAndReplacesUnreadableOnes() {
     byte[] before = written();
-    disk.wearOut("folder/file", BLOCK_BYTES + 600, 1);
+    disk.failPermanently("folder/file", BLOCK_BYTES + 600, 1);
 
     byte[] after = UnreadableFileRewrite.opening(disk, this::read);
 
@@ -49,7 +49,7 @@ class UnreadableFileRewriteTest {
     for (int i = 0; i < before.length; i++) {
       boolean lost = i / BLOCK_BYTES == 1;
       assertThat(after[i] == before[i]).as("byte %d", i).isEqualTo(!lost);
-      assertThat(after[i]).isNotZero(); // that would be what was never written
+      assertThat(after[i]).isNotZero(); // zeros would look like space that was never written
     }
     disk.crash();
     assertThat(read()).isEqualTo(after);
@@ -57,7 +57,7 @@ class UnreadableFileRewriteTest {
   }
 
   @Test
-  void anotherFailureIsNotForItToMend() {
+  void otherFailuresArePropagated() {
     assertThatThrownBy(() -> UnreadableFileRewrite.opening(disk, () -> disk.open("no/such")))
         .isInstanceOf(DiskException.class);
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Which brokers a member of a cluster accepts. */
+/** Tests which brokers a cluster member admits. */
 class AdmissionTest {
   private static final UUID CLUSTER = new UUID(7, 7);
   private static final MetaProperties SELF =
@@ -40,72 +40,74 @@ class AdmissionTest {
             new Endpoint("h" + id, 9092),
             List.of(),
             List.of())
-        .supporting(Feature.supported())
+        .withFeatures(Feature.supported())
         .at(wallMs);
   }
 
-  private static Optional<String> objection(ClusterImage image, PeerHello peer) {
-    return Admission.objection(SELF, image, NOON_MS, peer);
+  private static Optional<String> rejection(ClusterImage image, PeerHello peer) {
+    return Admission.rejection(SELF, image, NOON_MS, peer);
   }
 
   @Test
-  void aNewBrokerWithAWrongClockIsRefusedWithBothTimes() {
-    Optional<String> early = objection(FOUNDED, node(4, Optional.empty(), NOON_MS - 3_600_000));
-    Optional<String> late = objection(FOUNDED, node(4, Optional.empty(), NOON_MS + 61_000));
+  void newBrokerWithClockSkewIsRejectedWithBothTimes() {
+    Optional<String> early = rejection(FOUNDED, node(4, Optional.empty(), NOON_MS - 3_600_000));
+    Optional<String> late = rejection(FOUNDED, node(4, Optional.empty(), NOON_MS + 61_000));
 
     assertThat(early.orElseThrow())
-        .contains("3600 s", "node 4 at h4:9092 says 2026-11-26T11:00:00Z")
-        .contains("node 1 2026-11-26T12:00:00Z", "set the clock");
+        .contains("3600 s", "broker 4 at h4:9092 is 2026-11-26T11:00:00Z")
+        .contains("broker 1 it is 2026-11-26T12:00:00Z", "correct the clock");
     assertThat(late).isPresent();
   }
 
   @Test
-  void aNewBrokerWithASmallClockDifferenceIsAccepted() {
-    assertThat(objection(FOUNDED, node(4, Optional.empty(), NOON_MS + 59_000))).isEmpty();
+  void newBrokerWithSmallClockSkewIsAccepted() {
+    assertThat(rejection(FOUNDED, node(4, Optional.empty(), NOON_MS + 59_000))).isEmpty();
   }
 
   @Test
-  void aMemberWithAWrongClockIsAccepted() {
-    assertThat(objection(FOUNDED, node(4, Optional.of(CLUSTER), 0))).isEmpty();
+  void existingMemberWithClockSkewIsAccepted() {
+    assertThat(rejection(FOUNDED, node(4, Optional.of(CLUSTER), 0))).isEmpty();
   }
 
   @Test
-  void aMemberThatReturnsWithAnEmptyFolderIsAccepted() {
+  void memberWithEmptyDataDirectoryIsAccepted() {
     ClusterImage shrunk = FOUNDED.apply(List.of(new MetadataRecord.VotersChanged(voters(1, 2))), 2);
 
-    assertThat(objection(FOUNDED, node(3, Optional.empty(), NOON_MS))).isEmpty();
-    assertThat(objection(shrunk, node(3, Optional.empty(), NOON_MS))).isEmpty();
+    assertThat(rejection(FOUNDED, node(3, Optional.empty(), NOON_MS))).isEmpty();
+    assertThat(rejection(shrunk, node(3, Optional.empty(), NOON_MS))).isEmpty();
   }
 
   @Test
-  void aBrokerWithoutARequiredFeatureIsRefusedWithTheSolution() {
+  void brokerWithoutRequiredFeatureIsRejectedWithHint() {
     ClusterImage later =
         FOUNDED.apply(List.of(new MetadataRecord.FeatureLevelSet("group.version", 1)), 2);
     List<FeatureRange> earlier = List.of(new FeatureRange("group.version", 0, 0));
     PeerHello member = node(4, Optional.of(CLUSTER), NOON_MS);
 
-    assertThat(objection(later, member)).isEmpty();
-    assertThat(objection(FOUNDED, member.supporting(earlier))).isEmpty();
-    assertThat(objection(later, member.supporting(earlier)).orElseThrow())
-        .contains("works at level 1 of group.version", "node 4 at h4:9092 supports no level of it")
-        .contains("the release that the others run", "downgrade --feature group.version=0");
+    assertThat(rejection(later, member)).isEmpty();
+    assertThat(rejection(FOUNDED, member.withFeatures(earlier))).isEmpty();
+    assertThat(rejection(later, member.withFeatures(earlier)).orElseThrow())
+        .contains(
+            "is at level 1 of group.version",
+            "broker 4 at h4:9092 supports no level of this feature")
+        .contains("the same release as the other brokers", "downgrade --feature group.version=0");
   }
 
   @Test
-  void aFeatureLevelThatCannotBeLoweredIsNotSuggested() {
+  void unsupportedDowngradeIsNotSuggested() {
     ClusterImage later =
         FOUNDED.apply(List.of(new MetadataRecord.FeatureLevelSet("metadata.version", 33)), 2);
     PeerHello earlier =
         node(4, Optional.of(CLUSTER), NOON_MS)
-            .supporting(List.of(new FeatureRange("metadata.version", 30, 32)));
+            .withFeatures(List.of(new FeatureRange("metadata.version", 30, 32)));
 
-    assertThat(objection(later, earlier).orElseThrow())
+    assertThat(rejection(later, earlier).orElseThrow())
         .contains("supports only 30-32")
         .doesNotContain("kafka-features");
   }
 
   @Test
-  void foundersDoNotCompareClocks() {
-    assertThat(objection(ClusterImage.EMPTY, node(4, Optional.empty(), 0))).isEmpty();
+  void clocksAreNotComparedBeforeClusterIsFormed() {
+    assertThat(rejection(ClusterImage.EMPTY, node(4, Optional.empty(), 0))).isEmpty();
   }
 }

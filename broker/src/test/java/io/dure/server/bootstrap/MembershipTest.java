@@ -20,73 +20,73 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a broker finds the voters of its cluster. */
+/** Tests how a broker discovers the voters of its cluster. */
 class MembershipTest {
   private static final String LIST = "h1:1,h2:2,h3:3";
   private static final UUID CLUSTER = new UUID(1, 2);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void aNodeAloneIsTheSoleVoter() throws ConfigException {
+  void singleBrokerIsOnlyVoter() throws ConfigException {
     assertThat(membership(Map.of(), fresh(7), "h1:1").voters()).contains(ids(7));
   }
 
   @Test
-  void aFounderWaitsForTheOthersAlsoIfTheirIdsAreListed() throws ConfigException {
+  void initialVoterWaitsForOthersEvenIfIdsAreListed() throws ConfigException {
     Membership membership = membership(Map.of("cluster", "1@h1:1,2@h2:2,3@h3:3"), fresh(1), "h1:1");
     assertThat(membership.addresses()).hasSize(3);
 
-    // One of the founders may know the cluster in which this broker had data.
+    // Another initial voter may already belong to a cluster in which this broker had data.
     assertThat(membership.voters()).isEmpty();
-    assertThat(membership.onMet(founder(2))).isFalse();
-    assertThat(membership.onMet(founder(3))).isTrue();
+    assertThat(membership.onHello(founder(2))).isFalse();
+    assertThat(membership.onHello(founder(3))).isTrue();
 
     assertThat(membership.voters()).contains(ids(1, 2, 3));
   }
 
   @Test
-  void withoutListedIdsTheVotersAreKnownAfterTheHellosOfAllFounders() throws ConfigException {
+  void unlistedVoterIdsAreLearnedFromHellos() throws ConfigException {
     Membership membership = membership(Map.of("cluster", LIST), fresh(1), "h1:1");
     assertThat(membership.voters()).isEmpty();
 
-    assertThat(membership.onMet(founder(2))).isFalse();
-    assertThat(membership.onMet(founder(2))).isFalse();
-    assertThat(membership.onMet(founder(3))).isTrue();
+    assertThat(membership.onHello(founder(2))).isFalse();
+    assertThat(membership.onHello(founder(2))).isFalse();
+    assertThat(membership.onHello(founder(3))).isTrue();
 
     assertThat(membership.voters()).contains(ids(1, 2, 3));
   }
 
   @Test
-  void aFounderThatStartsLateLearnsTheVotersFromTheOthers() throws ConfigException {
+  void lateInitialVoterLearnsVotersFromMember() throws ConfigException {
     Membership membership = membership(Map.of("cluster", LIST), fresh(1), "h1:1");
 
-    assertThat(membership.onMet(member(2, ids(1, 2, 3)))).isTrue();
+    assertThat(membership.onHello(member(2, ids(1, 2, 3)))).isTrue();
 
     assertThat(membership.voters()).contains(ids(1, 2, 3));
   }
 
   @Test
-  void aClusterFoundedWithoutThisNodeIsNotFoundedAgain() throws ConfigException {
+  void clusterFormedWithoutThisBrokerIsNotFormedAgain() throws ConfigException {
     Membership membership = membership(Map.of("cluster", LIST), fresh(4), "h1:1");
 
-    assertThatThrownBy(() -> membership.onMet(member(2, ids(1, 2, 3))))
+    assertThatThrownBy(() -> membership.onHello(member(2, ids(1, 2, 3))))
         .hasMessageContaining("--join");
   }
 
   @Test
-  void aBrokerThatJoinsLearnsTheVotersFromAMember() throws ConfigException {
+  void joiningBrokerLearnsVotersFromMember() throws ConfigException {
     Membership membership = membership(Map.of("join", "h1:1,h2:2"), fresh(4), "h4:4");
     assertThat(membership.voters()).isEmpty();
 
-    assertThat(membership.onMet(founder(2))).isFalse();
-    assertThat(membership.onMet(member(2, ids(1, 2, 3)))).isTrue();
+    assertThat(membership.onHello(founder(2))).isFalse();
+    assertThat(membership.onHello(member(2, ids(1, 2, 3)))).isTrue();
 
     assertThat(membership.voters()).contains(ids(1, 2, 3));
   }
 
   @Test
-  void votersInTheDataFolderNeedNoHello() throws ConfigException {
+  void storedVotersRequireNoHello() throws ConfigException {
     var meta = new MetaProperties(new NodeId(1), Optional.of(CLUSTER), ids(1, 2), List.of("h2:2"));
 
     Membership membership = membership(Map.of(), meta, "h1:1");
@@ -96,10 +96,10 @@ class MembershipTest {
   }
 
   @Test
-  void aListThatContradictsTheNodeIsRefused() {
+  void clusterListInconsistentWithBrokerIsRejected() {
     assertThatThrownBy(() -> membership(Map.of("cluster", "1@h1:1,2@h2:2"), fresh(3), "h1:1"))
-        .hasMessageContaining("as node 1")
-        .hasMessageContaining("is node 3");
+        .hasMessageContaining("as broker 1")
+        .hasMessageContaining("has ID 3");
     assertThatThrownBy(() -> membership(Map.of("cluster", "1@h1:1,2@h2:2"), fresh(3), "h9:9"))
         .hasMessageContaining("--join");
     assertThatThrownBy(() -> membership(Map.of("cluster", "h1"), fresh(3), "h9:9"))
@@ -107,7 +107,7 @@ class MembershipTest {
   }
 
   @Test
-  void withoutAnIdThePositionInTheListIsUsed() throws ConfigException {
+  void brokerIdDefaultsToPositionInList() throws ConfigException {
     assertThat(Membership.defaultId(Config.of(Map.of("cluster", LIST)), new Endpoint("h3", 3)))
         .isEqualTo(new NodeId(3));
     assertThat(Membership.defaultId(Config.of(Map.of()), new Endpoint("h3", 3)))
@@ -115,8 +115,8 @@ class MembershipTest {
   }
 
   @Test
-  void theIdentityIsStoredInTheDataFolder() throws ConfigException {
-    try (FileDisk disk = FileDisk.open(folder)) {
+  void identityIsStoredInDataDirectory() throws ConfigException {
+    try (FileDisk disk = FileDisk.open(directory)) {
       assertThat(MetaProperties.read(disk, "here")).isEmpty();
       var meta =
           new MetaProperties(

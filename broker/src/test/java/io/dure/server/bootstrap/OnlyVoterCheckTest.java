@@ -8,22 +8,22 @@ import io.dure.base.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When a broker may start whose data directory says that it is the only voter. */
+/** Tests when a broker may start if its data directory lists it as the only voter. */
 class OnlyVoterCheckTest {
   private static final List<Endpoint> PEERS =
       List.of(new Endpoint("b", 9092), new Endpoint("c", 9092));
   private static final NodeId TWO = new NodeId(2);
   private static final NodeId THREE = new NodeId(3);
 
-  private final OnlyVoterCheck named = new OnlyVoterCheck(PEERS, true);
+  private final OnlyVoterCheck configured = new OnlyVoterCheck(PEERS, true);
 
   @Test
-  void singleBrokerStartsAtOnce() {
+  void singleBrokerStartsImmediately() {
     assertThat(new OnlyVoterCheck(List.of(), false).mayStart(0)).isTrue();
   }
 
   @Test
-  void rememberedAddressesDelayStartOnlyForGracePeriod() {
+  void storedAddressesDelayStartOnlyForGracePeriod() {
     var remembered = new OnlyVoterCheck(PEERS, false);
 
     assertThat(remembered.mayStart(GRACE_MS - 1)).isFalse();
@@ -31,35 +31,36 @@ class OnlyVoterCheckTest {
   }
 
   @Test
-  void unreachableNamedAddressesBlockStart() {
-    named.onMember(TWO); // an incoming hello says nothing about this broker's directory
+  void unreachableConfiguredAddressesBlockStart() {
+    configured.onMember(
+        TWO); // An incoming hello does not confirm that this broker's data directory is current.
 
-    assertThat(named.mayStart(Long.MAX_VALUE)).isFalse();
-    assertThat(named.describeWait()).contains("b:9092", "without --cluster and --join");
+    assertThat(configured.mayStart(Long.MAX_VALUE)).isFalse();
+    assertThat(configured.describeWait()).contains("b:9092", "without --cluster and --join");
   }
 
   @Test
   void responseOfOneMemberSufficesAfterGracePeriod() {
-    named.onMember(TWO);
-    named.onResponse(TWO);
+    configured.onMember(TWO);
+    configured.onResponse(TWO);
 
-    assertThat(named.mayStart(GRACE_MS - 1)).isFalse();
-    assertThat(named.mayStart(GRACE_MS)).isTrue();
+    assertThat(configured.mayStart(GRACE_MS - 1)).isFalse();
+    assertThat(configured.mayStart(GRACE_MS)).isTrue();
   }
 
   @Test
   void brokersWithEmptyDirectoriesSufficeOnlyIfAllRespond() {
-    named.onResponse(TWO);
-    assertThat(named.mayStart(Long.MAX_VALUE)).isFalse();
+    configured.onResponse(TWO);
+    assertThat(configured.mayStart(Long.MAX_VALUE)).isFalse();
 
-    named.onResponse(THREE);
-    assertThat(named.mayStart(0)).isTrue();
+    configured.onResponse(THREE);
+    assertThat(configured.mayStart(0)).isTrue();
   }
 
   @Test
   void reportOfLaterStateEndsWait() {
-    named.onOutdated();
+    configured.onOutdated();
 
-    assertThat(named.mayStart(0)).isTrue();
+    assertThat(configured.mayStart(0)).isTrue();
   }
 }

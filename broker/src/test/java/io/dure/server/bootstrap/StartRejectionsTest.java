@@ -19,7 +19,7 @@ class StartRejectionsTest {
   }
 
   @Test
-  void lastingRejectionEndsTheStartWithItsReason() {
+  void persistentRejectionFailsStartupWithReason() {
     reject(3);
 
     assertThatNoException().isThrownBy(() -> rejections.check(1, LATE_MS - 1));
@@ -28,14 +28,14 @@ class StartRejectionsTest {
   }
 
   @Test
-  void singleRejectionByAStoppingPeerIsIgnored() {
+  void singleRejectionIsIgnored() {
     reject(1);
 
     assertThatNoException().isThrownBy(() -> rejections.check(1, LATE_MS));
   }
 
   @Test
-  void correctedPeerNoLongerCounts() {
+  void acceptanceClearsEarlierRejections() {
     reject(3);
     rejections.onAccepted(PEER);
 
@@ -43,7 +43,7 @@ class StartRejectionsTest {
   }
 
   @Test
-  void minorityOfPeersDoesNotEndTheStart() {
+  void rejectionByMinorityDoesNotFailStartup() {
     reject(3);
 
     assertThatNoException().isThrownBy(() -> rejections.check(2, LATE_MS));

@@ -22,65 +22,65 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Founding and joining with Kafka's voter list. */
+/** Tests forming and joining a cluster with Kafka's voter list. */
 class VoterMembershipTest {
   private static final String THREE = "1@h:9093,2@h:9094,3@h:9095";
   private static final String COMBINED = "broker,controller";
 
   @Test
-  void founderWaitsForAllOtherFounders() throws ConfigException {
+  void initialVoterWaitsForAllOthers() throws ConfigException {
     VoterMembership membership = fresh(1, voters(THREE, COMBINED));
 
     assertThat(membership.onNoMemberConnected()).isFalse();
-    assertThat(membership.onMet(founder(2))).isFalse();
-    assertThat(membership.onMet(founder(7))).as("an unlisted node").isFalse();
+    assertThat(membership.onHello(founder(2))).isFalse();
+    assertThat(membership.onHello(founder(7))).as("an unlisted broker").isFalse();
     assertThat(membership.waitsFor()).contains("3@h:9095").doesNotContain("2@h:9094");
-    assertThat(membership.onMet(founder(3))).isTrue();
+    assertThat(membership.onHello(founder(3))).isTrue();
     assertThat(membership.voters()).contains(ids(1, 2, 3));
   }
 
   @Test
-  void responseAtTheVoterAddressDoesNotCountAsAHello() throws ConfigException {
+  void responseAtVoterAddressDoesNotCountAsHello() throws ConfigException {
     VoterConfig config = voters("1@h:9093,2@h:9094", COMBINED);
 
     assertThat(fresh(1, config).onLocated(config.voters().get(1), new NodeId(2))).isFalse();
   }
 
   @Test
-  void brokerOnlyNodeNeverFoundsACluster() throws ConfigException {
+  void brokerOnlyNodeNeverFormsCluster() throws ConfigException {
     VoterMembership membership = fresh(2, voters("1@h:9093", "broker"));
 
     assertThat(membership.onNoMemberConnected()).isFalse();
-    assertThat(membership.onMet(founder(1))).isFalse();
-    assertThat(membership.onMet(member(1, ids(1)))).isTrue();
+    assertThat(membership.onHello(founder(1))).isFalse();
+    assertThat(membership.onHello(member(1, ids(1)))).isTrue();
     assertThat(membership.voters()).contains(ids(1));
   }
 
   @Test
-  void onlyVoterFoundsAClusterAfterItsWait() throws ConfigException {
+  void onlyVoterFormsClusterAfterWaiting() throws ConfigException {
     VoterMembership membership = fresh(1, voters("1@h:9093", COMBINED));
 
-    assertThat(membership.onMet(founder(2))).isFalse();
+    assertThat(membership.onHello(founder(2))).isFalse();
     assertThat(membership.onNoMemberConnected()).isTrue();
     assertThat(membership.voters()).contains(ids(1));
   }
 
   @Test
-  void onlyVoterJoinsTheClusterOfAMemberThatConnectsDuringItsWait() throws ConfigException {
+  void onlyVoterJoinsExistingClusterIfMemberConnects() throws ConfigException {
     VoterMembership membership = fresh(1, voters("1@h:9093", COMBINED));
 
-    assertThat(membership.onMet(hello(2, List.of()).with(Optional.of(new UUID(1, 2)), ids(1))))
+    assertThat(membership.onHello(hello(2, List.of()).with(Optional.of(new UUID(1, 2)), ids(1))))
         .isTrue();
     assertThat(membership.onNoMemberConnected()).isFalse();
   }
 
   @Test
-  void bootstrapServersFoundWithTheIdsReportedAtTheirAddresses() throws ConfigException {
+  void bootstrapServersFormClusterWithReportedIds() throws ConfigException {
     VoterConfig config = config(VoterSettings.BOOTSTRAP_SERVERS, "a:9093,b:9093", COMBINED);
     for (int self : List.of(5, 9)) {
       VoterMembership membership = fresh(self, config);
-      membership.onMet(founder(5));
-      membership.onMet(founder(6));
+      membership.onHello(founder(5));
+      membership.onHello(founder(6));
       membership.onLocated(config.voters().get(0), new NodeId(5));
       membership.onLocated(config.voters().get(1), new NodeId(6));
 
@@ -98,25 +98,27 @@ class VoterMembershipTest {
   }
 
   @Test
-  void existingDirectoryOpensWhateverTheListSays() throws ConfigException {
+  void existingDirectoryTakesPrecedenceOverVoterList() throws ConfigException {
     var alone = new MetaProperties(new NodeId(7), Optional.of(new UUID(1, 2)), ids(7), List.of());
 
     assertThat(new VoterMembership(voters(THREE, COMBINED), alone).voters()).contains(ids(7));
   }
 
   @Test
-  void contradictionsAreRejected() throws ConfigException {
+  void inconsistentVoterSettingsAreRejected() throws ConfigException {
     VoterConfig three = voters(THREE, COMBINED);
 
-    assertThatThrownBy(() -> fresh(4, three)).hasMessageContaining("has the role controller");
-    assertThatThrownBy(() -> fresh(1, voters(THREE, "broker"))).hasMessageContaining("lists it");
+    assertThatThrownBy(() -> fresh(4, three)).hasMessageContaining("has the controller role");
+    assertThatThrownBy(() -> fresh(1, voters(THREE, "broker")))
+        .hasMessageContaining("is listed in");
     assertThatThrownBy(three::defaultId).hasMessageContaining("node.id");
     assertThatThrownBy(() -> fresh(1, three).onLocated(three.voters().get(1), new NodeId(3)))
-        .hasMessageContaining("node 3 listens at that address");
+        .hasMessageContaining("broker 3 listens on that address");
     assertThatThrownBy(
-            () -> fresh(1, voters("1@h:9093,2@h:9094", COMBINED)).onMet(member(2, ids(2))))
-        .hasMessageContaining("[1, 2] here, but [1, 2, 3]");
-    assertThatThrownBy(() -> voters("1@h:9093,1@g:9093", COMBINED)).hasMessageContaining("twice");
+            () -> fresh(1, voters("1@h:9093,2@h:9094", COMBINED)).onHello(member(2, ids(2))))
+        .hasMessageContaining("[1, 2] on this broker, but [1, 2, 3]");
+    assertThatThrownBy(() -> voters("1@h:9093,1@g:9093", COMBINED))
+        .hasMessageContaining("duplicate ID or address");
     assertThatThrownBy(() -> voters("h:9093", COMBINED)).hasMessageContaining("ID@HOST:PORT");
     assertThatThrownBy(() -> voters(THREE, "observer")).hasMessageContaining("process.roles");
   }
@@ -142,7 +144,7 @@ class VoterMembershipTest {
                 "controller.quorum.voters", THREE));
 
     assertThat(config.listeners().getFirst().advertised()).contains(new Endpoint("h", 9094));
-    assertThat(config.withoutEffect()).isEmpty();
+    assertThat(config.ignoredKeys()).isEmpty();
   }
 
   @Test
@@ -158,7 +160,7 @@ class VoterMembershipTest {
                 "controller.quorum.voters", THREE));
 
     ControllerListenerSettings listener = config.voters().orElseThrow().listener().orElseThrow();
-    assertThat(listener.read(new Endpoint("h", 9093)).logins().orElseThrow().betweenBrokers())
+    assertThat(listener.read(new Endpoint("h", 9093)).logins().orElseThrow().interBrokerMechanism())
         .contains(Mechanism.PLAIN);
   }
 

@@ -18,9 +18,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Settings, command line flags and defaults, and which values are refused. */
+/** Tests the parsing and validation of settings, command-line options and defaults. */
 class ConfigTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void allSettingsHaveDefaults() throws ConfigException {
@@ -29,11 +29,11 @@ class ConfigTest {
     assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("127.0.0.1", 9092));
     assertThat(config.get(NodeKeys.LOG_DIRS)).isEqualTo("dure-data");
     assertThat(config.isGiven(NodeKeys.NODE_ID)).isFalse();
-    assertThat(config.withoutEffect()).isEmpty();
+    assertThat(config.ignoredKeys()).isEmpty();
   }
 
   @Test
-  void assignorsMayHaveKafkasClassNames() throws ConfigException {
+  void assignorsAcceptKafkaClassNames() throws ConfigException {
     Config config =
         config(
             "-c",
@@ -43,32 +43,32 @@ class ConfigTest {
     assertThat(config.get(CoordinatorKeys.CONSUMER_ASSIGNORS)).containsExactly("range", "uniform");
     assertThat(config().get(CoordinatorKeys.CONSUMER_ASSIGNORS))
         .containsExactly("uniform", "range");
-    assertThat(config.withoutEffect()).isEmpty();
+    assertThat(config.ignoredKeys()).isEmpty();
   }
 
   @Test
-  void invalidGroupSettingsAreRefused() {
-    assertRefused("group.consumer.assignors=com.example.Mine", "there is no assignor com.example");
-    assertRefused("group.consumer.assignors=", "one of the names is empty");
-    assertRefused("group.consumer.assignors=range,range", "range is there twice");
-    assertRefused("group.consumer.migration.policy=both", "not one of these");
-    assertRefused(
+  void invalidGroupSettingsAreRejected() {
+    assertRejected("group.consumer.assignors=com.example.Mine", "unknown assignor com.example");
+    assertRejected("group.consumer.assignors=", "an assignor name is empty");
+    assertRejected("group.consumer.assignors=range,range", "range is listed twice");
+    assertRejected("group.consumer.migration.policy=both", "unknown value");
+    assertRejected(
         "group.consumer.min.session.timeout.ms=50000",
         "must be at least group.consumer.min.session.timeout.ms (50000)");
-    assertRefused(
+    assertRejected(
         "group.consumer.max.heartbeat.interval.ms=900",
         "must be at least group.consumer.heartbeat.interval.ms (1000)");
-    assertRefused(
+    assertRejected(
         "group.consumer.session.timeout.ms=1000",
         "must be less than group.consumer.session.timeout.ms (1000)");
   }
 
-  private void assertRefused(String setting, String reason) {
+  private void assertRejected(String setting, String reason) {
     assertThatThrownBy(() -> config("-c", setting)).hasMessageContaining(reason);
   }
 
   @Test
-  void flagsAreSettings() throws ConfigException {
+  void optionsMapToSettings() throws ConfigException {
     Config config =
         config(
             "--node",
@@ -90,7 +90,7 @@ class ConfigTest {
   }
 
   @Test
-  void defaultsOfTopicsAreTakenInKafkasUnits() throws ConfigException {
+  void topicDefaultsAcceptKafkaTimeUnits() throws ConfigException {
     Config config =
         config(
             "-c",
@@ -111,15 +111,15 @@ class ConfigTest {
                 "7",
                 "log.cleanup.policy",
                 "compact"));
-    assertThat(config.withoutEffect()).isEmpty();
+    assertThat(config.ignoredKeys()).isEmpty();
     assertThatThrownBy(() -> config("-c", "log.cleanup.policy=burn"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("compact, delete");
   }
 
   @Test
-  void theCommandLineWinsOverTheFile() throws Exception {
-    Path file = folder.resolve("node.properties");
+  void commandLineOverridesFile() throws Exception {
+    Path file = directory.resolve("node.properties");
     Files.writeString(file, "num.partitions=4\nmessage.max.bytes = 2000\n# a comment\n");
 
     Config config = config("-c", "num.partitions=6", "--config", file.toString());
@@ -130,37 +130,39 @@ class ConfigTest {
 
   @Test
   void unknownKeysAreAcceptedAndReported() throws ConfigException {
-    assertThat(config("-c", "log.cleaner.threads=2", "-c", "zookeeper.connect=x").withoutEffect())
+    assertThat(config("-c", "log.cleaner.threads=2", "-c", "zookeeper.connect=x").ignoredKeys())
         .containsExactly("log.cleaner.threads", "zookeeper.connect");
   }
 
   @Test
-  void aMistypedKeyIsRefusedOnTheCommandLineAndReportedFromAFile() throws Exception {
+  void mistypedKeyIsRejectedOnCommandLineAndReportedInFile() throws Exception {
     assertThatThrownBy(() -> config("-c", "num.partitons=3"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("did you mean num.partitions?");
     assertThatThrownBy(() -> config("-c", "retention.ms=3"))
         .hasMessageContaining("did you mean log.retention.ms?");
-    Path file = Files.writeString(folder.resolve("node.properties"), "num.partitons=3\n");
+    Path file = Files.writeString(directory.resolve("node.properties"), "num.partitons=3\n");
     assertThat(config("--config", file.toString()).notices())
         .containsExactly(
-            "settings without effect here: num.partitons: not known; did you mean num.partitions?");
+            "ignoring settings that have no effect: num.partitons: unknown setting; did you"
+                + " mean num.partitions?");
   }
 
   @Test
-  void severalDataFoldersAreRefusedUnlessOneFolderHasThatName() throws Exception {
-    assertThatThrownBy(() -> config("-c", "log.dirs=/a,/b")).hasMessageContaining("one folder");
-    Path odd = Files.createDirectory(folder.resolve("a,b"));
+  void multipleLogDirsAreRejectedUnlessCommaIsPartOfName() throws Exception {
+    assertThatThrownBy(() -> config("-c", "log.dirs=/a,/b"))
+        .hasMessageContaining("one data directory");
+    Path odd = Files.createDirectory(directory.resolve("a,b"));
     assertThat(config("--data", odd.toString()).get(NodeKeys.LOG_DIRS)).isEqualTo(odd.toString());
   }
 
   @Test
-  void aWrongValueIsRefusedWithReasonAndRange() {
+  void invalidValueIsRejectedWithReasonAndRange() {
     assertThatThrownBy(() -> config("-c", "num.partitions=0"))
         .isInstanceOf(ConfigException.class)
-        .hasMessage("num.partitions=0 is refused: out of range; allowed: 1 to 10000");
+        .hasMessage("num.partitions=0 is invalid: out of range; allowed: 1 to 10000");
     assertThatThrownBy(() -> config("-c", "num.partitions=many"))
-        .hasMessageContaining("not a whole number")
+        .hasMessageContaining("not an integer")
         .hasMessageContaining("1 to 10000");
     assertThatThrownBy(() -> config("-c", "auto.create.topics.enable=maybe"))
         .hasMessageContaining("true or false");
@@ -169,18 +171,18 @@ class ConfigTest {
   }
 
   @Test
-  void aWrongCommandLineIsRefused() {
-    assertThatThrownBy(() -> config("--nodes", "3")).hasMessageContaining("unknown flag --nodes");
-    assertThatThrownBy(() -> config("--node")).hasMessageContaining("needs a value");
+  void invalidCommandLineIsRejected() {
+    assertThatThrownBy(() -> config("--nodes", "3")).hasMessageContaining("unknown option --nodes");
+    assertThatThrownBy(() -> config("--node")).hasMessageContaining("requires a value");
     assertThatThrownBy(() -> config("-c", "oops")).hasMessageContaining("key=value");
     assertThatThrownBy(() -> config("--config", "/does/not/exist"))
         .hasMessageContaining("cannot read");
     assertThatThrownBy(() -> config("--cluster", "a:1", "--join", "b:1"))
-        .hasMessageContaining("exclude each other");
+        .hasMessageContaining("mutually exclusive");
   }
 
   @Test
-  void addressesMayBeWrittenAsKafkaDoes() throws ConfigException {
+  void addressesAcceptKafkaSyntax() throws ConfigException {
     assertThat(config("-c", "listeners=PLAINTEXT://:9093").get(NodeKeys.LISTENERS))
         .isEqualTo(new Endpoint("0.0.0.0", 9093));
     assertThat(config("--listen", "[::1]:9093").get(NodeKeys.LISTENERS))
@@ -188,7 +190,7 @@ class ConfigTest {
   }
 
   @Test
-  void everySettingIsExplainedAndItsDefaultAllowed() throws ConfigException {
+  void everySettingIsDocumentedAndHasValidDefault() throws ConfigException {
     var keys = new HashSet<String>();
     for (Setting<?> setting : Settings.STARTUP) {
       assertThat(keys.add(setting.key())).as(setting.key()).isTrue();

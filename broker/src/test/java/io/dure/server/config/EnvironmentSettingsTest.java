@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What compose files for Kafka's images say is understood. */
+/** Tests the environment variables used in Compose files for Kafka's container images. */
 class EnvironmentSettingsTest {
   private static Config config(Map<String, String> variables, String... args) throws Exception {
     return Config.of(Arguments.settings(all(args), variables));
@@ -23,7 +23,10 @@ class EnvironmentSettingsTest {
     return all;
   }
 
-  /** From the examples of apache/kafka: three nodes that are brokers and controllers. */
+  /**
+   * Returns the variables from the apache/kafka example with three combined broker and controller
+   * nodes.
+   */
   private static Map<String, String> apache(int node) {
     var variables = new HashMap<String, String>();
     variables.put("KAFKA_NODE_ID", "" + node);
@@ -47,17 +50,17 @@ class EnvironmentSettingsTest {
   }
 
   @Test
-  void threeNodesOfApacheKafkasImageAreAClusterOfThree() throws Exception {
+  void apacheKafkaExampleFormsThreeBrokerCluster() throws Exception {
     Config config = config(apache(2));
 
     assertThat(config.get(NodeKeys.NODE_ID)).isEqualTo(2);
     assertThat(config.voters().orElseThrow().voters())
         .hasToString("[1@kafka-1:9093, 2@kafka-2:9093, 3@kafka-3:9093]");
-    assertThat(config.notices()).noneMatch(notice -> notice.contains("not known"));
+    assertThat(config.notices()).noneMatch(notice -> notice.contains("unknown setting"));
   }
 
   @Test
-  void oneNodeOfBitnamisImageIsAClusterOfItsOwn() throws Exception {
+  void bitnamiExampleFormsSingleBrokerCluster() throws Exception {
     Config config =
         config(
             Map.of(
@@ -78,7 +81,7 @@ class EnvironmentSettingsTest {
   }
 
   @Test
-  void ownVariablesWinOverThoseOfOthersAndFlagsOverAll() throws Exception {
+  void optionsOverrideDureVariablesWhichOverrideKafkaVariables() throws Exception {
     Map<String, String> variables =
         Map.of("DURE_NUM_PARTITIONS", "5", "KAFKA_NUM_PARTITIONS", "7", "DURE_JVM_OPTS", "-Xmx1g");
 
@@ -91,18 +94,18 @@ class EnvironmentSettingsTest {
   }
 
   @Test
-  void membersThatAreNamedWinOverKafkasControllers() throws Exception {
+  void joinOptionOverridesControllerQuorumVoters() throws Exception {
     assertThat(config(apache(1), "--join", "other:9092").voters()).isEmpty();
   }
 
   @Test
-  void dashesAndUnderscoresAreWrittenAsInKafkasImages() throws Exception {
+  void dashesAndUnderscoresAreEscapedAsInKafkaImages() throws Exception {
     assertThat(EnvironmentSettings.read(Map.of("KAFKA_A_B__C___D", "x")))
         .containsOnly(Map.entry("a.b_c-d", "x"));
   }
 
   @Test
-  void whatKubernetesTellsOfServicesIsNoSetting() throws Exception {
+  void kubernetesServiceVariablesAreIgnored() throws Exception {
     assertThat(
             EnvironmentSettings.read(
                 Map.of(
@@ -114,7 +117,7 @@ class EnvironmentSettingsTest {
   }
 
   @Test
-  void passwordsThatWouldProtectNothingAreRefused() {
+  void passwordsWithoutSaslListenerAreRejected() {
     Map<String, String> variables =
         Map.of("KAFKA_CLIENT_USERS", "billing", "KAFKA_CLIENT_PASSWORDS", "secret");
 

@@ -19,14 +19,14 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Configuration files of Apache Kafka start a broker, unless they ask for security that it does not
- * have.
+ * Verifies that Apache Kafka's configuration files can start a broker, unless they require
+ * unsupported security features.
  */
 class KafkaSettingsTest {
   private static final Path FILES = Path.of("src/test/resources/kafka-config");
 
   @Test
-  void kafkasOwnFilesStartANode() throws ConfigException {
+  void kafkaSampleFilesAreAccepted() throws ConfigException {
     assertThat(file("server").get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9092));
     assertThat(file("server").get(NodeKeys.ADVERTISED_LISTENERS))
         .isEqualTo(new Endpoint("localhost", 9092));
@@ -44,16 +44,16 @@ class KafkaSettingsTest {
         .anyMatch(line -> line.contains("offsets.topic.replication.factor"))
         .noneMatch(line -> line.contains("controller.")) // applied
         .noneMatch(line -> line.contains("num.io.threads")); // Kafka's default
-    for (String key : file("server").withoutEffect()) {
+    for (String key : file("server").ignoredKeys()) {
       assertThat(notices).filteredOn(line -> line.contains(key)).as(key).hasSize(1);
     }
   }
 
   @Test
-  void everyDefaultOfKafkaMayBeGiven() throws ConfigException {
+  void everyKafkaDefaultIsAccepted() throws ConfigException {
     var kafka = new KafkaSettings();
     var all = new TreeMap<String, String>();
-    List<String> refused = new ArrayList<>();
+    List<String> rejected = new ArrayList<>();
     for (String key : kafka.names()) {
       kafka.defaultOf(key).ifPresent(value -> all.put(key, value));
     }
@@ -63,17 +63,17 @@ class KafkaSettingsTest {
             .as(one.toString())
             .isEmpty();
       } catch (ConfigException e) {
-        refused.add(e.getMessage());
+        rejected.add(e.getMessage());
       }
     }
 
-    assertThat(refused).isEmpty();
+    assertThat(rejected).isEmpty();
     assertThat(all).hasSizeGreaterThan(250);
     assertThat(Config.of(all).notices()).isEmpty();
   }
 
   @Test
-  void defaultsThatMeanNoneAreUnderstood() throws ConfigException {
+  void minusOneIsAcceptedAsNoLimit() throws ConfigException {
     Config config =
         Config.of(Map.of("connections.max.idle.ms", "-1", "queued.max.request.bytes", "-1"));
 
@@ -82,7 +82,7 @@ class KafkaSettingsTest {
   }
 
   @Test
-  void theMinimumHeartbeatIntervalRaisesTheDefault() throws ConfigException {
+  void minimumHeartbeatIntervalRaisesDefault() throws ConfigException {
     Config config = Config.of(Map.of("group.consumer.min.heartbeat.interval.ms", "5000"));
 
     assertThat(config.get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS)).isEqualTo(5000);
@@ -91,7 +91,7 @@ class KafkaSettingsTest {
   }
 
   @Test
-  void theAuthorizerOfKafkaSwitchesAccessListsOn() throws ConfigException {
+  void standardAuthorizerEnablesAcls() throws ConfigException {
     assertThat(Config.of(Map.of()).authorizer()).isEmpty();
 
     Config config =
@@ -110,9 +110,9 @@ class KafkaSettingsTest {
   }
 
   @Test
-  void otherAuthorizersAndUsersWithoutTypeAreRefused() {
+  void customAuthorizersAndUntypedPrincipalsAreRejected() {
     assertThatThrownBy(() -> Config.of(Map.of("authorizer.class.name", "com.example.Mine")))
-        .hasMessageContaining("classes of one's own are not loaded")
+        .hasMessageContaining("custom classes")
         .hasMessageContaining("StandardAuthorizer");
     assertThatThrownBy(() ->
             Config.of(
@@ -121,7 +121,7 @@ class KafkaSettingsTest {
                     SecurityKeys.STANDARD_AUTHORIZER,
                     "super.users",
                     "admin")))
-        .hasMessageContaining("as in User:admin");
+        .hasMessageContaining("write it as User:admin");
   }
 
   private static Config file(String name) throws ConfigException {

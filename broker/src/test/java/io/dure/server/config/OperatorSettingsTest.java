@@ -19,11 +19,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Settings that decide identity, membership, location, an address or a secret are not ignored. */
+/**
+ * Verifies that settings for identity, membership, the data directory, addresses and secrets are
+ * never ignored.
+ */
 class OperatorSettingsTest {
   @TempDir Path directory;
 
-  /** Lines in upper case are variables, lines with dashes are flags, the others are the file. */
+  /**
+   * Builds a configuration. Uppercase lines are environment variables, lines that start with dashes
+   * are options, and the remaining lines form the configuration file.
+   */
   private Config config(String... lines) throws Exception {
     var variables = new HashMap<String, String>();
     var file = new StringBuilder();
@@ -54,7 +60,7 @@ class OperatorSettingsTest {
   // ---- identity and membership
 
   @Test
-  void brokerIdIsTheNodeIdUnlessAFlagOverridesIt() throws Exception {
+  void brokerIdSetsNodeIdUnlessOptionOverridesIt() throws Exception {
     assertThat(config("broker.id=7").get(NodeKeys.NODE_ID)).isEqualTo(7);
     assertThat(config("broker.id=7", "node.id=7").notices()).isEmpty();
     assertThat(config("broker.id=7", "--node=2").get(NodeKeys.NODE_ID)).isEqualTo(2);
@@ -66,11 +72,11 @@ class OperatorSettingsTest {
     existingData(1, "1");
     Config config = config("broker.id=7");
     assertThat(config.isGiven(NodeKeys.NODE_ID)).isFalse();
-    assertThat(config.notices()).anyMatch(line -> line.contains("broker.id: the node keeps"));
+    assertThat(config.notices()).anyMatch(line -> line.contains("broker.id: the broker keeps"));
   }
 
   @Test
-  void clusterMemberWithAnotherBrokerIdIsRejectedWithTheRemedy() throws Exception {
+  void clusterMemberWithDifferentBrokerIdIsRejectedWithHint() throws Exception {
     existingData(1, "1,2,3");
     assertThatThrownBy(() -> config("broker.id=0")).hasMessageContaining("Set broker.id=1");
   }
@@ -94,11 +100,11 @@ class OperatorSettingsTest {
   // ---- data
 
   @Test
-  void logDirsWinsOverLogDirAndThatOverTheDefault() throws Exception {
+  void logDirsOverridesLogDirWhichOverridesDefault() throws Exception {
     assertThat(config("log.dir=/a", "log.dirs=").get(NodeKeys.LOG_DIRS)).isEqualTo("/a");
     assertThat(config("KAFKA_LOG_DIR=/a", "log.dirs=/b").get(NodeKeys.LOG_DIRS)).isEqualTo("/b");
     assertThat(config("log.dir=/a", "metadata.log.dir=/a/").notices()).isEmpty();
-    assertThatThrownBy(() -> config("log.dir=/a,/b")).hasMessageContaining("one folder");
+    assertThatThrownBy(() -> config("log.dir=/a,/b")).hasMessageContaining("one data directory");
     assertThatThrownBy(() -> config("cordoned.log.dirs=*")).hasMessageContaining("decommission");
   }
 
@@ -118,7 +124,7 @@ class OperatorSettingsTest {
   // ---- addresses
 
   @Test
-  void advertisedAddressThatMissesTheDefaultListenerIsReported() throws Exception {
+  void advertisedAddressUnreachableOnDefaultListenerIsReported() throws Exception {
     assertThat(config("advertised.listeners=PLAINTEXT://kafka.example:9092").notices())
         .anyMatch(line -> line.contains("cannot reach the advertised address kafka.example:9092"));
     assertThat(config("advertised.host.name=kafka.example").notices()).hasSize(1);
@@ -155,7 +161,7 @@ class OperatorSettingsTest {
         "DURE_LISTENER_NAME_SASL___PLAINTEXT_SCRAM__SHA__512",
         "KAFKA_CFG_LISTENER_NAME_SASL_PLAINTEXT_SCRAM-SHA-512"
       })
-  void everySpellingOfAListenerAndAMechanismIsUnderstood(String prefix) throws Exception {
+  void allSpellingsOfListenerAndMechanismAreAccepted(String prefix) throws Exception {
     assertThat(
             logins(config("listeners=SASL_PLAINTEXT://:1", prefix + "_SASL_JAAS_CONFIG=x")).jaas())
         .isEqualTo(Map.of(Mechanism.SCRAM_SHA_512, "x"));
@@ -169,7 +175,7 @@ class OperatorSettingsTest {
   }
 
   @Test
-  void settingsMayBeGivenForOneMechanism() throws Exception {
+  void settingsCanBeScopedToMechanism() throws Exception {
     String prefix = "listener.name.sasl_ssl.oauthbearer.";
     LoginSettings logins =
         logins(
@@ -192,14 +198,14 @@ class OperatorSettingsTest {
   }
 
   @Test
-  void rejectionFitsTheListenersThatExist() {
+  void errorMessageReflectsConfiguredListeners() {
     assertThatThrownBy(() -> config("listeners=SSL://:1", "ssl.keystore.locaton=/a"))
         .hasMessageContaining("did you mean ssl.keystore.location?")
-        .hasMessageNotContaining("TLS needs");
+        .hasMessageNotContaining("TLS requires");
     assertThatThrownBy(() -> config("listeners=SSL://:1", "listener.name.a.ssl.key.password=x"))
-        .hasMessageContaining("There is no listener A; the listeners are SSL");
+        .hasMessageContaining("No listener is named A; the listeners are SSL");
     assertThatThrownBy(() -> config("security.protocol=SSL"))
-        .hasMessageContaining("no listener has this one");
+        .hasMessageContaining("no listener uses this protocol");
   }
 
   @Test
@@ -213,14 +219,14 @@ class OperatorSettingsTest {
     Path file =
         Files.writeString(directory.resolve("jaas"), "KafkaServer { a required b=c hidden; };");
     assertThatThrownBy(() -> config("listeners=SASL_PLAINTEXT://:1", JaasFile.KEY + "=" + file))
-        .hasMessageContaining("check its syntax")
+        .hasMessageContaining("invalid syntax")
         .hasMessageNotContaining("hidden");
   }
 
   // ---- others
 
   @Test
-  void onlyValuesThatKafkaAcceptsAreLimited() throws Exception {
+  void onlyValuesValidInKafkaAreClamped() throws Exception {
     assertThat(config("group.initial.rebalance.delay.ms=120000").notices())
         .anyMatch(line -> line.endsWith("using 60000"));
     for (String invalid :

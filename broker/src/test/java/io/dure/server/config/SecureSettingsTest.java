@@ -8,10 +8,10 @@ import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.SecurityKeys;
 import io.dure.config.Setting;
-import io.dure.pki.Authorities;
-import io.dure.pki.ClusterAuthority;
+import io.dure.pki.ClusterCa;
 import io.dure.pki.JoinToken;
-import io.dure.pki.SecurityFolder;
+import io.dure.pki.SecurityDirectory;
+import io.dure.pki.TrustedCas;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.server.ServerSecurity;
@@ -25,7 +25,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which settings follow from {@code --secure}, a join token or a secure data folder. */
+/**
+ * Tests the settings that are derived from {@code --secure}, a join token or a secure data
+ * directory.
+ */
 class SecureSettingsTest {
   @TempDir private Path data;
 
@@ -41,23 +44,23 @@ class SecureSettingsTest {
   }
 
   private void makeSecure() throws Exception {
-    SecurityFolder.in(data).store(Authorities.only(ClusterAuthority.create(Instant.now())));
+    SecurityDirectory.in(data).store(TrustedCas.only(ClusterCa.create(Instant.now())));
   }
 
   private static String token() throws Exception {
     Instant now = Instant.now();
-    return JoinToken.create(ClusterAuthority.create(now), now, JoinToken.LIFE).text();
+    return JoinToken.create(ClusterCa.create(now), now, JoinToken.DEFAULT_LIFETIME).text();
   }
 
   @Test
-  void anOpenNodeKeepsItsSettings() throws Exception {
+  void unsecuredBrokerKeepsItsSettings() throws Exception {
     assertThat(complete(Map.of())).isEqualTo(Map.of("log.dirs", data.toString()));
     assertThat(config().get(SecurityKeys.SECURE)).isFalse();
     assertThat(config().listeners().getFirst().tls()).isEmpty();
   }
 
   @Test
-  void aSecureNodeUsesItsOwnCertificatesHoweverItIsStarted() throws Exception {
+  void secureBrokerUsesGeneratedCertificatesWithOrWithoutOption() throws Exception {
     Config first = config("--secure", "--listen", "10.0.0.1:9092");
     makeSecure();
     Config later = config("--listen=10.0.0.1:9092");
@@ -76,7 +79,7 @@ class SecureSettingsTest {
   }
 
   @Test
-  void whileAClusterBecomesSecureWhoDoesNotLogInGoesOn() throws Exception {
+  void anonymousIsSuperUserWhilePlaintextIsAllowed() throws Exception {
     Setting<Set<String>> superUsers = SecurityKeys.SUPER_USERS;
     Config both = config("--secure", "-c", "ssl.allow.plaintext=true");
     Config secure = config("--secure", "-c", "super.users=User:eve");
@@ -88,7 +91,7 @@ class SecureSettingsTest {
   }
 
   @Test
-  void aTokenMayComeByItselfFromAFileOrFromTheEnvironment() throws Exception {
+  void tokenIsReadFromOptionFileOrEnvironment() throws Exception {
     String token = token();
     Path file = Files.writeString(data.resolve("token"), token + "\n");
     List<Map<String, String>> ways =
@@ -109,14 +112,15 @@ class SecureSettingsTest {
   }
 
   @Test
-  void contradictionsAreRefused() throws Exception {
-    assertRefused("--secure makes a new cluster", "--secure", "--join", "10.0.0.1:9092");
-    assertRefused(
-        "takes encrypted connections only", "--secure", "--listen", "PLAINTEXT://10.0.0.1:9092");
-    assertRefused("makes its certificates itself", "--secure", "-c", "ssl.keystore.location=a.pem");
-    assertRefused("has a join token", "--token", token(), "-c", "secure=false");
+  void conflictingSettingsAreRejected() throws Exception {
+    assertRejected("--secure creates a new cluster", "--secure", "--join", "10.0.0.1:9092");
+    assertRejected(
+        "accepts only encrypted connections", "--secure", "--listen", "PLAINTEXT://10.0.0.1:9092");
+    assertRejected(
+        "generates its own certificates", "--secure", "-c", "ssl.keystore.location=a.pem");
+    assertRejected("has a join token", "--token", token(), "-c", "secure=false");
     makeSecure();
-    assertRefused("secure by its data folder", "-c", "secure=false");
+    assertRejected("has a data directory that was created in secure mode", "-c", "secure=false");
     assertThat(config("--join", "10.0.0.1:9092").get(SecurityKeys.SECURE)).isTrue();
   }
 
@@ -138,10 +142,10 @@ class SecureSettingsTest {
             .hasMessageContaining("listener OUT uses " + protocol);
       }
     }
-    assertThat(SecurityFolder.in(data).exists()).isFalse();
+    assertThat(SecurityDirectory.in(data).exists()).isFalse();
   }
 
-  private void assertRefused(String reason, String... flags) {
+  private void assertRejected(String reason, String... flags) {
     assertThatThrownBy(() -> config(flags))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(reason);

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Listeners, TLS and logins by Kafka's settings, and what is refused as it would have no effect.
+ * Tests Kafka's listener, TLS and SASL settings, and the rejection of security settings that would
+ * have no effect.
  */
 class SecuritySettingsTest {
   private static final Path FILES = Path.of("src/test/resources/kafka-config");
@@ -30,7 +31,7 @@ class SecuritySettingsTest {
     return Config.of(Arguments.settings(List.of("--config", path)));
   }
 
-  /** Settings given as key and value in turn. */
+  /** Builds a configuration from alternating keys and values. */
   private static Config config(String... given) throws ConfigException {
     var settings = new HashMap<String, String>();
     for (int i = 0; i < given.length; i += 2) {
@@ -39,10 +40,10 @@ class SecuritySettingsTest {
     return Config.of(settings);
   }
 
-  // ---- files of Kafka
+  // ---- Kafka configuration files
 
   @Test
-  void aFileWithOneListenerGivesAPortWithTls() throws ConfigException {
+  void singleSslListenerIsConfiguredFromFile() throws ConfigException {
     Config config = file("secured");
 
     assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9092));
@@ -60,11 +61,11 @@ class SecuritySettingsTest {
                     "ssl.endpoint.identification.algorithm", "",
                     "ssl.client.auth", "required"),
                 false));
-    assertThat(config.withoutEffect()).noneMatch(key -> key.contains("ssl"));
+    assertThat(config.ignoredKeys()).noneMatch(key -> key.contains("ssl"));
   }
 
   @Test
-  void aFileWithLoginsGivesEachListenerItsOwnSettings() throws ConfigException {
+  void saslSettingsAreAppliedPerListener() throws ConfigException {
     Config config = file("logins");
 
     assertThat(config.listeners())
@@ -76,7 +77,7 @@ class SecuritySettingsTest {
         .containsEntry("ssl.keystore.location", "/etc/kafka/own.jks");
     LoginSettings brokers = internal.logins().orElseThrow();
     assertThat(brokers.mechanisms()).containsExactly(Mechanism.SCRAM_SHA_512, Mechanism.PLAIN);
-    assertThat(brokers.betweenBrokers()).contains(Mechanism.PLAIN);
+    assertThat(brokers.interBrokerMechanism()).contains(Mechanism.PLAIN);
     assertThat(brokers.jaas()).containsOnlyKeys(Mechanism.PLAIN);
     assertThat(brokers.maxSessionMs()).isZero();
 
@@ -89,13 +90,13 @@ class SecuritySettingsTest {
     assertThat(clients.mechanisms()).containsExactly(Mechanism.SCRAM_SHA_512);
     assertThat(clients.maxSessionMs()).isEqualTo(3_600_000);
 
-    assertThat(config.withoutEffect()).noneMatch(key -> key.matches(".*(sasl|ssl|reauth).*"));
+    assertThat(config.ignoredKeys()).noneMatch(key -> key.matches(".*(sasl|ssl|reauth).*"));
     assertThat(config.voters().orElseThrow().listener())
         .hasToString("Optional[CONTROLLER:SASL_SSL]");
     assertThat(config.toString() + config.listeners()).doesNotContain("secret", "between-us");
   }
 
-  // ---- what has no effect
+  // ---- settings without effect
 
   @ParameterizedTest
   @ValueSource(
@@ -113,7 +114,7 @@ class SecuritySettingsTest {
         "principal.builder.class=com.example.Mine",
         "create.topic.policy.class.name=com.example.Mine"
       })
-  void protectionThatWouldHaveNoEffectIsRefused(String setting) {
+  void ineffectiveSecuritySettingIsRejected(String setting) {
     String key = setting.substring(0, setting.indexOf('='));
     String value = setting.substring(setting.indexOf('=') + 1);
 
@@ -123,7 +124,7 @@ class SecuritySettingsTest {
   }
 
   @Test
-  void aRefusalSaysWhatEachSettingNeeds() {
+  void rejectionExplainsPrerequisiteOfSetting() {
     assertThatThrownBy(() ->
             config("listeners", "127.0.0.1:9092", "ssl.keystore.location", "/etc/dure/broker.pem"))
         .hasMessageContaining("listeners=SSL://HOST:PORT")
@@ -137,7 +138,7 @@ class SecuritySettingsTest {
   }
 
   @Test
-  void usersOfAMechanismThatIsNotEnabledAreRefused() {
+  void jaasConfigForDisabledMechanismIsRejected() {
     assertThatThrownBy(() ->
             config(
                 "listeners", "SASL_SSL://:9092",
@@ -147,7 +148,7 @@ class SecuritySettingsTest {
   }
 
   @Test
-  void unknownMechanismsAreRefused() {
+  void unknownMechanismsAreRejected() {
     assertThatThrownBy(
             () -> config("listeners", "SASL_SSL://:9092", "sasl.enabled.mechanisms", "GSSAPI"))
         .hasMessageContaining("Kerberos is not supported")
@@ -155,7 +156,7 @@ class SecuritySettingsTest {
   }
 
   @Test
-  void securitySettingsThatAreOffAreAccepted() throws ConfigException {
+  void disabledSecuritySettingsAreAccepted() throws ConfigException {
     Config config =
         config(
             "security.inter.broker.protocol", "PLAINTEXT",
@@ -169,18 +170,21 @@ class SecuritySettingsTest {
     assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9092));
   }
 
-  // ---- names
+  // ---- listener names
 
   @Test
-  void brokersUseTheListenerThatIsNamedForThem() throws ConfigException {
-    assertThat(main("PLAINTEXT://:1,SSL://:2", "x", "")).isEqualTo("PLAINTEXT");
-    assertThat(main("SSL://:2,PLAINTEXT://:1", "x", "")).isEqualTo("PLAINTEXT");
-    assertThat(main("IN://:1,OUT://:2", "x", "")).isEqualTo("IN");
-    assertThat(main("IN://:1,OUT://:2", "inter.broker.listener.name", "OUT")).isEqualTo("OUT");
-    assertThat(main("IN://:1,OUT://:2", "security.inter.broker.protocol", "SSL")).isEqualTo("OUT");
+  void interBrokerListenerIsSelectedByNameOrProtocol() throws ConfigException {
+    assertThat(interBrokerListener("PLAINTEXT://:1,SSL://:2", "x", "")).isEqualTo("PLAINTEXT");
+    assertThat(interBrokerListener("SSL://:2,PLAINTEXT://:1", "x", "")).isEqualTo("PLAINTEXT");
+    assertThat(interBrokerListener("IN://:1,OUT://:2", "x", "")).isEqualTo("IN");
+    assertThat(interBrokerListener("IN://:1,OUT://:2", "inter.broker.listener.name", "OUT"))
+        .isEqualTo("OUT");
+    assertThat(interBrokerListener("IN://:1,OUT://:2", "security.inter.broker.protocol", "SSL"))
+        .isEqualTo("OUT");
   }
 
-  private static String main(String listeners, String key, String value) throws ConfigException {
+  private static String interBrokerListener(String listeners, String key, String value)
+      throws ConfigException {
     return config(
             "listeners",
             listeners,
@@ -194,7 +198,7 @@ class SecuritySettingsTest {
   }
 
   @Test
-  void theAddressToldMayBeGivenWithoutAName() throws ConfigException {
+  void advertisedAddressMayOmitListenerName() throws ConfigException {
     Config config = config("listeners", "SSL://:1,SASL_SSL://:2", "advertised.listeners", "h:3");
 
     assertThat(config.get(NodeKeys.ADVERTISED_LISTENERS)).isEqualTo(new Endpoint("h", 3));
@@ -204,27 +208,28 @@ class SecuritySettingsTest {
   }
 
   @Test
-  void namesThatDoNotFitAreRefused() {
+  void inconsistentListenerNamesAreRejected() {
     assertThatThrownBy(() -> config("listeners", "HOME://:9092"))
-        .hasMessageContaining("listener.security.protocol.map does not say what HOME is");
+        .hasMessageContaining(
+            "listener.security.protocol.map has no security protocol for listener HOME");
     assertThatThrownBy(() -> config("listeners", "SSL://:1,SSL://:2"))
-        .hasMessageContaining("two addresses of one name");
+        .hasMessageContaining("two addresses have the same listener name");
     assertThatThrownBy(
             () -> config("listeners", "SSL://:1", "advertised.listeners", "PLAINTEXT://h:1"))
-        .hasMessageContaining("there is no listener PLAINTEXT");
+        .hasMessageContaining("no listener is named PLAINTEXT");
     for (String key : List.of("security.inter.broker.protocol", "inter.broker.listener.name")) {
       assertThatThrownBy(() -> config("listeners", "SSL://:1", key, "PLAINTEXT"))
-          .hasMessageContaining(key + "=PLAINTEXT is refused: there is no listener PLAINTEXT");
+          .hasMessageContaining(key + "=PLAINTEXT is invalid: no listener is named PLAINTEXT");
     }
   }
 
   @Test
-  void controllersAreProtectedAsAskedFor() {
+  void secureControllerListenerRequiresSecureInterBrokerListener() {
     assertThatThrownBy(() ->
             config(
                 "listeners", "PLAINTEXT://:1,CONTROLLER://:2",
                 "controller.listener.names", "CONTROLLER",
                 "listener.security.protocol.map", "CONTROLLER:SSL"))
-        .hasMessageContaining("controllers are to use SSL");
+        .hasMessageContaining("the controller listener requires SSL");
   }
 }

@@ -6,12 +6,12 @@ import io.dure.base.DiskFile;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.console.records.LocalRecordReader.Entry;
-import io.dure.console.records.LocalRecordReader.Look;
+import io.dure.console.records.LocalRecordReader.ReadResult;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.LogSlice;
-import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.PartitionPage.Range;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Preparation;
@@ -43,17 +43,19 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Reading the first and last records of a log with compressed batches, transactions and gaps. */
+/**
+ * Tests reading the first and last records of a log with compressed batches, transactions and gaps.
+ */
 class RecordRangeReaderTest {
   private static final NodeId LEADER = new NodeId(1);
-  private static final int PACKED = 30;
+  private static final int COMPRESSED_RECORDS = 30;
 
-  /** The values in the log. Transaction markers have offsets, too. */
+  /** The values that follow the compressed batch. Transaction markers also occupy offsets. */
   private static final List<String> ALL =
       List.of(
           "plain yes",
-          "kept yes", // and its marker
-          "aborted aborted", // and its marker
+          "kept yes", // followed by its marker
+          "aborted aborted", // followed by its marker
           "open waiting",
           "behind waiting");
 
@@ -63,11 +65,11 @@ class RecordRangeReaderTest {
   private long end;
 
   @BeforeEach
-  void aLogWithCompressedBatchesAndTransactions() {
+  void writeCompressedAndTransactionalBatches() {
     cluster.startAll();
     client.awaitServing();
     partition = new PartitionId(client.createTopic("t", 1, 1), 0);
-    append(packed());
+    append(compressedBatch());
     append(SimClient.batch("plain"));
     transactional(7, "kept");
     end(7, true);
@@ -75,12 +77,12 @@ class RecordRangeReaderTest {
     end(8, false);
     transactional(9, "open");
     append(SimClient.batch("behind"));
-    end = PACKED + 7;
+    end = COMPRESSED_RECORDS + 7;
   }
 
-  private static ByteBuffer packed() {
-    var records = new SimpleRecord[PACKED];
-    for (int i = 0; i < PACKED; i++) {
+  private static ByteBuffer compressedBatch() {
+    var records = new SimpleRecord[COMPRESSED_RECORDS];
+    for (int i = 0; i < COMPRESSED_RECORDS; i++) {
       Header[] headers = {new RecordHeader("n", bytes("" + i)), new RecordHeader("none", null)};
       records[i] = new SimpleRecord(1_000 + i, bytes("k" + i), bytes("v" + i), headers);
     }
@@ -99,13 +101,13 @@ class RecordRangeReaderTest {
     return cluster.scheduler().nowMs() + 5_000;
   }
 
-  private void committed(Pending<AppendOutcome> answer) {
-    client.until(answer);
-    assertThat(answer.get()).isInstanceOf(AppendOutcome.Committed.class);
+  private void awaitCommitted(Pending<AppendOutcome> response) {
+    client.awaitResponse(response);
+    assertThat(response.get()).isInstanceOf(AppendOutcome.Committed.class);
   }
 
   private void append(ByteBuffer batch) {
-    committed(client.send(LEADER, partition, batch, 5_000));
+    awaitCommitted(client.send(LEADER, partition, batch, 5_000));
   }
 
   private void transactional(long producer, String value) {
@@ -113,37 +115,37 @@ class RecordRangeReaderTest {
     partitions()
         .prepareTransactional(
             partition, new TxnWriter(producer, (short) 0, 0, false), Runnable::run, prepared);
-    client.until(prepared);
-    VerificationGuard guard = ((Preparation.ToConfirm) prepared.get()).guard();
+    client.awaitResponse(prepared);
+    VerificationGuard guard = ((Preparation.NeedsVerification) prepared.get()).guard();
     ByteBuffer batch =
         new BatchBuilder()
             .add(Optional.empty(), Optional.of(bytes(value)), 2_000)
             .buildTransactional(producer, (short) 0, 0);
-    Pending<AppendOutcome> answer = new Pending<>();
-    partitions().append(partition, batch, -1, guard, deadline(), Runnable::run, answer);
-    committed(answer);
+    Pending<AppendOutcome> response = new Pending<>();
+    partitions().append(partition, batch, -1, guard, deadline(), Runnable::run, response);
+    awaitCommitted(response);
   }
 
   private void end(long producer, boolean commit) {
-    Pending<AppendOutcome> answer = new Pending<>();
+    Pending<AppendOutcome> response = new Pending<>();
     var marker = new TxnMarker(producer, (short) 0, 0, commit, (short) 1);
-    partitions().appendMarker(partition, marker, deadline(), Runnable::run, answer);
-    committed(answer);
+    partitions().appendMarker(partition, marker, deadline(), Runnable::run, response);
+    awaitCommitted(response);
   }
 
-  private RecordRangeReader look(Stretch stretch, int most, List<Entry> into) {
+  private RecordRangeReader reader(Range range, int most, List<Entry> into) {
     return new RecordRangeReader(
-        request -> Optional.of(client.read(LEADER, partition, request)), stretch, most, into::add);
+        request -> Optional.of(client.read(LEADER, partition, request)), range, most, into::add);
   }
 
-  private static String told(Entry entry) {
+  private static String describe(Entry entry) {
     String value = StandardCharsets.UTF_8.decode(entry.value().orElseThrow()).toString();
     return value + " " + entry.visible().name().toLowerCase(Locale.ROOT);
   }
 
   private static List<String> all() {
     List<String> all = new ArrayList<>();
-    for (int i = 0; i < PACKED; i++) {
+    for (int i = 0; i < COMPRESSED_RECORDS; i++) {
       all.add("v" + i + " yes");
     }
     all.addAll(ALL);
@@ -155,45 +157,45 @@ class RecordRangeReaderTest {
     for (int most : List.of(1, 2, 7, 1_000)) {
       List<Entry> forward = new ArrayList<>();
       for (long at = 0; at < end; ) {
-        var seen = (Look.Seen) look(new Stretch(at, end), most, forward).atStart();
-        assertThat(seen.stretch().from()).isEqualTo(at);
+        var seen = (ReadResult.Success) reader(new Range(at, end), most, forward).atStart();
+        assertThat(seen.range().from()).isEqualTo(at);
         assertThat(seen.whole()).isTrue();
-        at = seen.stretch().to();
+        at = seen.range().to();
       }
       assertThat(forward)
           .as("from the start, %d", most)
-          .extracting(RecordRangeReaderTest::told)
+          .extracting(RecordRangeReaderTest::describe)
           .isEqualTo(all());
 
       List<Entry> backward = new ArrayList<>();
       for (long to = end; to > 0; ) {
         List<Entry> some = new ArrayList<>();
-        var seen = (Look.Seen) look(new Stretch(0, to), most, some).atEnd();
-        assertThat(seen.stretch().to()).isEqualTo(to);
+        var seen = (ReadResult.Success) reader(new Range(0, to), most, some).atEnd();
+        assertThat(seen.range().to()).isEqualTo(to);
         assertThat(seen.whole()).isTrue();
-        to = seen.stretch().from();
+        to = seen.range().from();
         backward.addAll(0, some);
       }
       assertThat(backward)
           .as("from the end, %d", most)
-          .extracting(RecordRangeReaderTest::told)
+          .extracting(RecordRangeReaderTest::describe)
           .isEqualTo(all());
     }
   }
 
   @Test
-  void noRecordOutsideOfTheRangeIsReturned() {
+  void recordsOutsideRangeAreNotReturned() {
     List<Entry> some = new ArrayList<>();
-    look(new Stretch(3, 5), 100, some).atStart();
-    look(new Stretch(3, 5), 100, some).atEnd();
+    reader(new Range(3, 5), 100, some).atStart();
+    reader(new Range(3, 5), 100, some).atEnd();
 
     assertThat(some).extracting(Entry::offset).containsExactly(3L, 4L, 3L, 4L);
   }
 
   @Test
-  void headersComeWithTheirRecord() {
+  void headersAreReturnedWithRecord() {
     List<Entry> one = new ArrayList<>();
-    look(new Stretch(4, 5), 1, one).atStart();
+    reader(new Range(4, 5), 1, one).atStart();
 
     assertThat(one.getFirst().headers()).hasSize(2);
     assertThat(one.getFirst().headers().getFirst().key()).isEqualTo("n");
@@ -202,14 +204,15 @@ class RecordRangeReaderTest {
   }
 
   @Test
-  void aDamagedPartitionIsReportedOtherwiseThanOneLedElsewhere() {
-    assertThat(refused(WireError.KAFKA_STORAGE_ERROR)).isInstanceOf(Look.Damaged.class);
-    assertThat(refused(WireError.NOT_LEADER_OR_FOLLOWER)).isInstanceOf(Look.NotLed.class);
+  void storageErrorIsDistinguishedFromNotLeader() {
+    assertThat(readWithError(WireError.KAFKA_STORAGE_ERROR)).isInstanceOf(ReadResult.Damaged.class);
+    assertThat(readWithError(WireError.NOT_LEADER_OR_FOLLOWER))
+        .isInstanceOf(ReadResult.NotLeader.class);
   }
 
-  /** After compaction a log has small batches with wide gaps between them. */
+  /** A compacted log has small batches with wide gaps between them. */
   @Test
-  void gapsOfAnyWidthNeedFewReads() {
+  void largeOffsetGapsRequireFewReads() {
     for (int seed = 0; seed < 50; seed++) {
       var random = new Random(seed);
       var log = new SparseLog();
@@ -218,22 +221,21 @@ class RecordRangeReaderTest {
         log.end += random.nextInt(4) == 0 ? (long) Math.pow(10, 1 + random.nextInt(9)) : 0;
       }
       List<Long> seen = new ArrayList<>();
-      int looks = 0;
-      for (long to = log.end; to > 0; looks++) {
+      int calls = 0;
+      for (long to = log.end; to > 0; calls++) {
         List<Entry> some = new ArrayList<>();
-        var look =
-            new RecordRangeReader(
-                log::read, new Stretch(0, to), 1 + random.nextInt(100), some::add);
-        to = ((Look.Seen) look.atEnd()).stretch().from();
+        var reader =
+            new RecordRangeReader(log::read, new Range(0, to), 1 + random.nextInt(100), some::add);
+        to = ((ReadResult.Success) reader.atEnd()).range().from();
         seen.addAll(0, some.stream().map(Entry::offset).toList());
       }
       assertThat(seen).as("seed %d", seed).isEqualTo(log.offsets);
-      assertThat(looks).as("seed %d", seed).isLessThanOrEqualTo(log.offsets.size() + 1);
-      assertThat(log.reads / looks).as("reads a look, seed %d", seed).isLessThan(40);
+      assertThat(calls).as("seed %d", seed).isLessThanOrEqualTo(log.offsets.size() + 1);
+      assertThat(log.reads / calls).as("log reads per call, seed %d", seed).isLessThan(40);
     }
   }
 
-  /** Answers reads like a partition without transactions. */
+  /** Serves reads like a partition without transactions. */
   private static final class SparseLog {
     private final DiskFile file = new SimDisk(new SimRng(1)).open("log");
     private final TreeMap<Long, Long> positions = new TreeMap<>();
@@ -285,7 +287,7 @@ class RecordRangeReaderTest {
       return offsets.get(index - 1);
     }
 
-    /** The position in the file where a batch ends. */
+    /** Returns the file position at which a batch ends. */
     private long after(long batch) {
       return Optional.ofNullable(positions.higherEntry(batch))
           .map(Map.Entry::getValue)
@@ -293,10 +295,10 @@ class RecordRangeReaderTest {
     }
   }
 
-  private static Look refused(WireError error) {
+  private static ReadResult readWithError(WireError error) {
     return new RecordRangeReader(
-            _ -> Optional.of(new ReadOutcome.Refused(error, Optional.empty(), 0, 10)),
-            new Stretch(0, 10),
+            _ -> Optional.of(new ReadOutcome.Rejected(error, Optional.empty(), 0, 10)),
+            new Range(0, 10),
             5,
             _ -> {})
         .atEnd();

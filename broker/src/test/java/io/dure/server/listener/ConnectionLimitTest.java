@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** The connection limit leaves file descriptors for segments. */
+/** Verifies that the connection limit reserves file descriptors for segments. */
 class ConnectionLimitTest {
   @Test
-  void aThirdOfTheFilesIsLeftToSegments() {
+  void oneThirdOfFileDescriptorsIsReservedForSegments() {
     var limit = new ConnectionLimit(OptionalLong.of(1_024));
 
     assertThat(limit.limitFor(10_000)).isEqualTo(683);
@@ -19,12 +19,12 @@ class ConnectionLimitTest {
   }
 
   @Test
-  void withoutALimitOfOpenFilesAllConnectionsAreAllowed() {
+  void connectionsAreNotCappedWithoutOpenFileLimit() {
     assertThat(new ConnectionLimit(OptionalLong.empty()).limitFor(10_000)).isEqualTo(10_000);
   }
 
   @Test
-  void theSoftLimitIsRead() {
+  void softOpenFileLimitIsParsed() {
     String processes =
         "Max processes             127235               127235               processes ";
     assertThat(

@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** A client is told the addresses of the listener by which it came. */
+/**
+ * Verifies that a client receives the advertised addresses of the listener that it connected to.
+ */
 class ListenerAddressesTest {
   private static final Endpoint INSIDE = new Endpoint("0.0.0.0", 9092);
   private static final Endpoint OUTSIDE = new Endpoint("10.0.0.1", 9094);
@@ -22,7 +24,8 @@ class ListenerAddressesTest {
 
   private final ListenerAddresses addresses =
       new ListenerAddresses(
-          new NodeId(1), List.of(own("IN", SELF.endpoint(), INSIDE), own("OUT", "public-1")));
+          new NodeId(1),
+          List.of(localListener("IN", SELF.endpoint(), INSIDE), localListener("OUT", "public-1")));
 
   private static BrokerImage broker(int node) {
     return new BrokerImage(
@@ -37,22 +40,23 @@ class ListenerAddressesTest {
         true);
   }
 
-  private static ListenerAddresses.Own own(String name, String told) {
-    return own(name, new Endpoint(told, 9094), OUTSIDE);
+  private static ListenerAddresses.LocalListener localListener(String name, String advertised) {
+    return localListener(name, new Endpoint(advertised, 9094), OUTSIDE);
   }
 
-  private static ListenerAddresses.Own own(String name, Endpoint told, Endpoint bound) {
-    return new ListenerAddresses.Own(new ListenerAddress(name, told), bound, false);
+  private static ListenerAddresses.LocalListener localListener(
+      String name, Endpoint advertised, Endpoint bound) {
+    return new ListenerAddresses.LocalListener(new ListenerAddress(name, advertised), bound, false);
   }
 
-  private static PeerHello hello(ListenerAddress... further) {
+  private static PeerHello hello(ListenerAddress... additional) {
     return new PeerHello(
             OTHER.node(), OTHER.process(), Optional.empty(), OTHER.endpoint(), List.of(), List.of())
-        .listeningAt(List.of(further));
+        .withListeners(List.of(additional));
   }
 
   @Test
-  void theListenerOfBrokersHasTheAddressesInTheMetadata() {
+  void interBrokerListenerUsesAddressesFromMetadata() {
     Endpoint arrivedAt = new Endpoint("10.0.0.1", 9092);
 
     assertThat(addresses.of(SELF, arrivedAt)).contains(SELF.endpoint());
@@ -60,24 +64,24 @@ class ListenerAddressesTest {
   }
 
   @Test
-  void theOtherListenersHaveThoseThatBrokersToldInTheirHellos() {
+  void otherListenersUseAddressesFromHellos() {
     var second = new ListenerAddress("OUT", new Endpoint("public-2", 1));
 
     assertThat(addresses.of(SELF, OUTSIDE)).contains(new Endpoint("public-1", 9094));
     assertThat(addresses.of(OTHER, OUTSIDE)).isEmpty();
-    addresses.met(hello(new ListenerAddress("ELSEWHERE", new Endpoint("x", 1)), second));
+    addresses.onHello(hello(new ListenerAddress("ELSEWHERE", new Endpoint("x", 1)), second));
     assertThat(addresses.of(OTHER, OUTSIDE)).contains(second.address());
-    addresses.met(hello());
+    addresses.onHello(hello());
     assertThat(addresses.of(OTHER, OUTSIDE)).isEmpty();
   }
 
   @Test
-  void whoListensEverywhereTellsEachClientTheAddressThatItUsed() {
+  void wildcardListenerAdvertisesAddressUsedByClient() {
     var everywhere =
         new ListenerAddresses(
             new NodeId(1),
             List.of(
-                new ListenerAddresses.Own(
+                new ListenerAddresses.LocalListener(
                     new ListenerAddress("IN", SELF.endpoint()), INSIDE, true)));
     Endpoint used = new Endpoint("192.168.0.7", 9092);
 

@@ -9,16 +9,16 @@ import io.dure.broker.FakeCluster;
 import io.dure.broker.RealController;
 import io.dure.broker.request.AdminRejection;
 import io.dure.metadata.MetadataRecord;
-import io.dure.pki.Authorities;
-import io.dure.pki.ClusterAuthority;
+import io.dure.pki.ClusterCa;
 import io.dure.pki.JoinToken;
 import io.dure.pki.PendingToken;
+import io.dure.pki.TrustedCas;
 import io.dure.rpc.AdminRequest.CreateJoinToken;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.loop.SystemRng;
-import io.dure.wire.JoinRequest.Answer;
+import io.dure.wire.JoinRequest.Response;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Join tokens on one node, with and without a controller. */
+/** Tests join tokens on one broker, with and without a controller. */
 class JoinAdmissionTest {
   @TempDir private Path data;
   private final FakeCluster cluster = new FakeCluster();
@@ -59,7 +59,7 @@ class JoinAdmissionTest {
         new ControllerRequestHandler((_, done) -> done.accept(Optional.empty()), new SystemRng());
   }
 
-  private Answer join(String token) {
+  private Response join(String token) {
     return new JoinAdmission(security, Optional.of(cluster)).decide(token, "10.0.0.2");
   }
 
@@ -72,37 +72,38 @@ class JoinAdmissionTest {
   }
 
   @Test
-  void limitedTokenIsUsedUp() throws Exception {
+  void limitedTokenIsRejectedAfterLastUse() throws Exception {
     String token = create(30, Optional.of(1));
     assertThat(states()).containsExactly(ListJoinTokens.State.ACTIVE);
 
-    assertThat(join(token)).isInstanceOf(Answer.Accepted.class);
-    assertThat(join(token)).isInstanceOf(Answer.Refused.class);
+    assertThat(join(token)).isInstanceOf(Response.Accepted.class);
+    assertThat(join(token)).isInstanceOf(Response.Rejected.class);
     assertThat(states()).containsExactly(ListJoinTokens.State.USED);
   }
 
   @Test
-  void unrecordedTokenWorksUntilItIsRevokedAndItsSuccessorIsAnother() throws Exception {
-    JoinToken token = security.joinToken(JoinToken.LIFE, OptionalInt.empty());
-    tokens.revoke(new RevokeJoinToken(token.id(), Optional.of(token.end().toEpochMilli())), "ann");
+  void revokingUnrecordedTokenDoesNotAffectNextToken() throws Exception {
+    JoinToken token = security.joinToken(JoinToken.DEFAULT_LIFETIME, OptionalInt.empty());
+    tokens.revoke(
+        new RevokeJoinToken(token.id(), Optional.of(token.expiry().toEpochMilli())), "ann");
 
-    assertThat(join(token.text())).isInstanceOf(Answer.Refused.class);
-    assertThat(join(create(30, Optional.empty()))).isInstanceOf(Answer.Accepted.class);
+    assertThat(join(token.text())).isInstanceOf(Response.Rejected.class);
+    assertThat(join(create(30, Optional.empty()))).isInstanceOf(Response.Accepted.class);
   }
 
   @Test
   void withoutControllerOnlyUnreportedLocalTokenWithoutLimitIsAccepted() throws Exception {
     String reported = create(60, Optional.empty());
     loseController();
-    JoinToken local = security.joinToken(JoinToken.LIFE, OptionalInt.empty());
-    JoinToken limited = security.joinToken(JoinToken.LIFE, OptionalInt.of(1));
+    JoinToken local = security.joinToken(JoinToken.DEFAULT_LIFETIME, OptionalInt.empty());
+    JoinToken limited = security.joinToken(JoinToken.DEFAULT_LIFETIME, OptionalInt.of(1));
     PendingToken.of(data, local).store();
     PendingToken.of(data, limited).store();
     tokens.recordPending();
 
-    assertThat(join(reported)).isInstanceOf(Answer.Undecided.class);
-    assertThat(join(limited.text())).isInstanceOf(Answer.Undecided.class);
-    assertThat(join(local.text())).isInstanceOf(Answer.Accepted.class);
+    assertThat(join(reported)).isInstanceOf(Response.Undecided.class);
+    assertThat(join(limited.text())).isInstanceOf(Response.Undecided.class);
+    assertThat(join(local.text())).isInstanceOf(Response.Accepted.class);
 
     RealController.attach(cluster);
     tokens.recordPending();
@@ -116,13 +117,13 @@ class JoinAdmissionTest {
     String token = create(30, Optional.empty());
     loseController();
 
-    assertThat(join(token)).isInstanceOf(Answer.Accepted.class);
+    assertThat(join(token)).isInstanceOf(Response.Accepted.class);
     cluster.caughtUp = false;
-    assertThat(join(token)).isInstanceOf(Answer.Undecided.class);
+    assertThat(join(token)).isInstanceOf(Response.Undecided.class);
   }
 
   @Test
-  void brokerEnforcesTheCommandsRanges() {
+  void brokerValidatesLifetimeAndUseLimit() {
     assertThatThrownBy(() -> create(43_201, Optional.empty()))
         .hasMessageContaining("1 to 43200 minutes");
     assertThatThrownBy(() -> create(30, Optional.of(0))).isInstanceOf(AdminRejection.class);
@@ -131,18 +132,18 @@ class JoinAdmissionTest {
   @Test
   void tokenOfReplacedCaIsRejected() throws Exception {
     String token = create(30, Optional.empty());
-    ClusterAuthority first = security.authorities().current();
-    ClusterAuthority second = ClusterAuthority.create(Instant.now());
+    ClusterCa first = security.authorities().current();
+    ClusterCa second = ClusterCa.create(Instant.now());
     while (JoinToken.idPrefix(second).equals(JoinToken.idPrefix(first))) {
-      second = ClusterAuthority.create(Instant.now());
+      second = ClusterCa.create(Instant.now());
     }
     List<String> hosts = List.of("localhost");
-    assertThat(security.take(new Authorities(first, Optional.of(second)), hosts, () -> {}))
+    assertThat(security.install(new TrustedCas(first, Optional.of(second)), hosts, () -> {}))
         .isEmpty();
-    assertThat(security.take(new Authorities(second, Optional.of(first)), hosts, () -> {}))
+    assertThat(security.install(new TrustedCas(second, Optional.of(first)), hosts, () -> {}))
         .isEmpty();
 
-    assertThat(join(token)).isInstanceOf(Answer.Refused.class);
+    assertThat(join(token)).isInstanceOf(Response.Rejected.class);
     assertThat(states()).containsExactly(ListJoinTokens.State.SUPERSEDED);
   }
 }

@@ -11,12 +11,12 @@ public final class CompactionSimulation implements Simulation {
   }
 
   @Override
-  public Figures run(long seed, Trace.Sink sink) {
+  public Stats run(long seed, Trace.Sink sink) {
     return new CompactionWorld(seed, sink).run();
   }
 
-  /** Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}. */
+  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
   public static void check(long seed) {
-    new CompactionSimulation().run(seed, Trace.NOBODY);
+    new CompactionSimulation().run(seed, Trace.DISCARD);
   }
 }

@@ -6,12 +6,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whenever the replicas compact their logs, readers get the last value of every key. */
+/**
+ * Consumers read the last value of every key, regardless of when the replicas compact their logs.
+ */
 class CompactionSimulationTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void readersHaveTheLastValueOfEveryKey(long seed) {
-    new CompactionSimulation().run(seed, Trace.NOBODY);
+  void consumersReadLastValueOfEveryKey(long seed) {
+    new CompactionSimulation().run(seed, Trace.DISCARD);
   }
 
   static LongStream seeds() {

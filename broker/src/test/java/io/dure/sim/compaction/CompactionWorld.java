@@ -9,7 +9,7 @@ import io.dure.log.producer.ProducerVerdict;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.sim.SimRng;
-import io.dure.sim.Simulation.Figures;
+import io.dure.sim.Simulation.Stats;
 import io.dure.sim.Trace;
 import io.dure.sim.Violation;
 import io.dure.sim.compaction.Model.Batch;
@@ -26,21 +26,21 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * One run: three replicas of a log, of which one leads, and a {@link Model} of what was appended. A
- * record is committed when two replicas have flushed it. Each check verifies that:
+ * One run: three replicas of a log, one of which is the leader, and a {@link Model} of the appended
+ * records. A record is committed when two replicas have flushed it. Each check verifies that:
  *
  * <ul>
- *   <li>a reader of committed transactions gets the model's last value of each key, from any
- *       replica, from the start or continuing where it was;
+ *   <li>a read-committed consumer reads the model's last value of each key, from any replica,
+ *       whether it starts at the beginning or resumes from its position;
  *   <li>a record is at the offset where it was appended or has been removed, and batches leave no
  *       gap;
- *   <li>no record is missing that compaction must keep: one that was not committed, or whose
- *       transaction was open, when the compaction began, or that is younger than the minimum lag;
- *   <li>a marker stays for as long as a tombstone, so that those who lag get it;
- *   <li>all this holds for a replica that was offline for longer than tombstones are kept, was
- *       removed and added again, or was restored from a backup; and a replica that was only offline
- *       keeps its log;
- *   <li>a producer that repeats a batch that may not have been answered is recognized.
+ *   <li>compaction keeps every record that was uncommitted or in an open transaction when the
+ *       compaction started, or that is younger than the minimum lag;
+ *   <li>a marker is retained as long as a tombstone, so that lagging readers receive it;
+ *   <li>all of this applies to a replica that was offline for longer than the tombstone retention,
+ *       was removed and added again, or was restored from a backup, and a replica that was only
+ *       offline keeps its log;
+ *   <li>a retry of a batch that may not have been acknowledged is detected as a duplicate.
  * </ul>
  */
 final class CompactionWorld {
@@ -48,40 +48,43 @@ final class CompactionWorld {
   private static final long TOMBSTONE_MS = 2_000;
 
   /**
-   * A reader that has not caught up for this time does so at once, well before tombstones are
-   * removed. Replicas may lag for any time.
+   * A consumer that has lagged for this long catches up immediately, well before tombstones are
+   * removed. Replicas may lag indefinitely.
    */
-  private static final long LONGEST_LAG_MS = 1_500;
+  private static final long MAX_LAG_MS = 1_500;
 
-  private static final int LONGEST_OFFLINE_MS = 8_000;
+  private static final int MAX_OFFLINE_MS = 8_000;
   private static final int PRODUCERS = 5;
   private static final int TRANSACTIONAL_FROM = 2;
 
   private final SimRng rng;
   private final Trace.Sink sink;
   private final CompactionSettings compactionSettings;
-  private final List<Copy> copies = new ArrayList<>();
+  private final List<CompactedReplica> replicas = new ArrayList<>();
   private final Model model = new Model();
   private final Map<String, String> readerValues = new HashMap<>();
 
-  /** When the marker at an offset was appended. */
+  /** The append time of each marker, by offset. */
   private final Map<Long, Long> markedMs = new HashMap<>();
 
-  /** How often a follower catches up at once, per 1,000 steps. The others purge only after it. */
+  /**
+   * The number of times per 1,000 steps that a follower catches up completely. The other replicas
+   * wait for it before they purge.
+   */
   private final int catchUpRate;
 
-  private Copy leader;
+  private CompactedReplica leader;
   private int epoch = 1;
   private long highWatermark;
   private long touchedEnd;
-  private long readerAt;
+  private long readerOffset;
   private long readerCaughtUpMs;
   private int nextValue;
   private long nowMs = 1_700_000_000_000L;
-  private long powerCuts;
-  private long fresh;
-  private long repeated;
-  private long looks;
+  private long powerLosses;
+  private long replacedDisks;
+  private long retries;
+  private long checks;
 
   CompactionWorld(long seed, Trace.Sink sink) {
     this.rng = new SimRng(seed);
@@ -90,36 +93,37 @@ final class CompactionWorld {
     this.compactionSettings =
         new CompactionSettings(true, 0, minLagMs, Long.MAX_VALUE, TOMBSTONE_MS);
     for (int i = 0; i < 3; i++) {
-      copies.add(new Copy("c" + i, rng.split(), compactionSettings));
+      replicas.add(new CompactedReplica("c" + i, rng.split(), compactionSettings));
     }
-    this.leader = copies.getFirst();
+    this.leader = replicas.getFirst();
     this.catchUpRate = rng.chance(500) ? 20 : 150;
   }
 
-  Figures run() {
+  Stats run() {
     for (int step = 0; step < STEPS; step++) {
       nowMs += rng.below(30);
       step();
-      if (nowMs - readerCaughtUpMs > LONGEST_LAG_MS) {
+      if (nowMs - readerCaughtUpMs > MAX_LAG_MS) {
         read(Integer.MAX_VALUE);
       }
     }
     endTransactions();
-    copies.forEach(copy -> copy.offlineUntilMs = 0);
-    copies.forEach(this::catchUp);
+    replicas.forEach(copy -> copy.offlineUntilMs = 0);
+    replicas.forEach(this::catchUp);
     highWatermark = leader.end();
-    copies.forEach(this::look);
+    replicas.forEach(this::verify);
     read(Integer.MAX_VALUE);
-    if (leader.stable() != leader.end()) {
+    if (leader.lastStableOffset() != leader.end()) {
       throw new Violation(
-          "nothing is open, but stable up to %d of %d".formatted(leader.stable(), leader.end()));
+          "no transaction is open, but the last stable offset is %d and the log end offset is %d"
+              .formatted(leader.lastStableOffset(), leader.end()));
     }
-    return figures();
+    return stats();
   }
 
-  private Figures figures() {
-    long compactions = copies.stream().mapToLong(Copy::compactions).sum();
-    return new Figures(
+  private Stats stats() {
+    long compactions = replicas.stream().mapToLong(CompactedReplica::compactions).sum();
+    return new Stats(
         STEPS,
         highWatermark,
         epoch,
@@ -128,11 +132,11 @@ final class CompactionWorld {
         new TreeMap<>(
             Map.of(
                 "compactions", compactions,
-                "power cuts", powerCuts,
-                "copies started anew", fresh,
-                "logs discarded", copies.stream().mapToLong(Copy::discards).sum(),
-                "batches repeated", repeated,
-                "looks", looks)));
+                "power losses", powerLosses,
+                "disks replaced", replacedDisks,
+                "logs discarded", replicas.stream().mapToLong(CompactedReplica::discards).sum(),
+                "batches retried", retries,
+                "replica checks", checks)));
   }
 
   private void step() {
@@ -140,35 +144,35 @@ final class CompactionWorld {
     if (dice < 220) {
       produce();
     } else if (dice < 260) {
-      repeat();
+      retry();
     } else if (dice < 400) {
-      copySome(rng.pick(copies));
+      replicateSome(rng.pick(replicas));
     } else if (dice < 520) {
-      flush(rng.pick(copies));
+      flush(rng.pick(replicas));
     } else if (dice < 888 - catchUpRate) {
-      compact(rng.pick(copies));
+      compact(rng.pick(replicas));
     } else if (dice < 888) {
-      catchUp(rng.pick(copies));
+      catchUp(rng.pick(replicas));
     } else if (dice < 892) {
-      goOffline(rng.pick(copies));
+      goOffline(rng.pick(replicas));
     } else if (dice < 896) {
-      rng.pick(copies).backUp();
+      rng.pick(replicas).backUp();
     } else if (dice < 900) {
-      restore(rng.pick(copies));
+      restore(rng.pick(replicas));
     } else if (dice < 930) {
       read(1 + rng.below(2_000));
     } else if (dice < 960) {
-      crash(rng.pick(copies), rng.chance(700));
+      crash(rng.pick(replicas), rng.chance(700));
     } else if (dice < 972) {
       elect();
     } else if (dice < 976) {
-      rng.pick(copies).log().releaseIdleResources();
+      rng.pick(replicas).log().releaseIdleResources();
     } else if (dice < 984) {
-      reopen(rng.pick(copies));
+      reopen(rng.pick(replicas));
     } else if (dice < 990) {
-      startAnew();
+      replaceDisk();
     } else {
-      look(rng.pick(copies));
+      verify(rng.pick(replicas));
     }
   }
 
@@ -186,8 +190,8 @@ final class CompactionWorld {
   }
 
   /**
-   * True if each transaction gets its own epoch, as from version 2 on. The last producer uses the
-   * older version.
+   * Returns true if each transaction has its own producer epoch, as in version 2 and later. The
+   * last producer uses the older version.
    */
   private static boolean ownEpoch(long producer) {
     return producer < PRODUCERS - 1;
@@ -215,7 +219,7 @@ final class CompactionWorld {
     ByteBuffer bytes = bytesOf(batch);
     ProducerVerdict verdict = leader.log().producers().check(bytes, guard());
     if (!(verdict instanceof ProducerVerdict.Accepted)) {
-      throw new Violation("%s does not take %s: %s".formatted(leader.name, batch, verdict));
+      throw new Violation("%s rejects %s: %s".formatted(leader.name, batch, verdict));
     }
     append(bytes, batch);
   }
@@ -242,7 +246,7 @@ final class CompactionWorld {
             batch.transactional(),
             batch.marker(),
             batch.items()));
-    say(() -> leader.name + " appends " + model.batches().getLast());
+    trace(() -> leader.name + " appends " + model.batches().getLast());
   }
 
   private VerificationGuard guard() {
@@ -262,14 +266,14 @@ final class CompactionWorld {
         : builder.buildIdempotent(batch.producer(), batch.epoch(), batch.sequence());
   }
 
-  /** Sends one of a producer's last batches again, as after a lost response. */
-  private void repeat() {
-    List<Batch> sent = model.unansweredOf(1 + rng.below(PRODUCERS - 1));
+  /** Retries one of a producer's last batches, as after a lost response. */
+  private void retry() {
+    List<Batch> sent = model.retriableBatches(1 + rng.below(PRODUCERS - 1));
     if (sent.isEmpty()) {
       return;
     }
     Batch batch = rng.pick(sent);
-    repeated++;
+    retries++;
     ProducerVerdict verdict = leader.log().producers().check(bytesOf(batch), guard());
     boolean known =
         verdict instanceof ProducerVerdict.Duplicate duplicate
@@ -277,7 +281,8 @@ final class CompactionWorld {
             && duplicate.endOffset() == batch.end();
     if (!known) {
       throw new Violation(
-          "a repeated batch is not known to %s: %s, %s".formatted(leader.name, batch, verdict));
+          "%s does not detect a retried batch as a duplicate: %s, %s"
+              .formatted(leader.name, batch, verdict));
     }
   }
 
@@ -291,28 +296,28 @@ final class CompactionWorld {
 
   // ---- replication ----
 
-  private void copySome(Copy copy) {
+  private void replicateSome(CompactedReplica copy) {
     if (copy != leader && isOnline(copy)) {
-      copy.copyFrom(leader, epoch, 1 + rng.below(3_000));
+      copy.replicateFrom(leader, epoch, 1 + rng.below(3_000));
       if (rng.chance(600)) {
-        copy.knows(highWatermark);
+        copy.updateHighWatermark(highWatermark);
       }
     }
   }
 
-  private boolean isOnline(Copy copy) {
+  private boolean isOnline(CompactedReplica copy) {
     return nowMs >= copy.offlineUntilMs;
   }
 
-  private void goOffline(Copy copy) {
-    if (copy != leader && copies.stream().allMatch(this::isOnline)) {
+  private void goOffline(CompactedReplica copy) {
+    if (copy != leader && replicas.stream().allMatch(this::isOnline)) {
       boolean removed = rng.chance(500);
-      say(() -> copy.name + (removed ? " is removed" : " goes offline"));
-      copy.goOffline(nowMs + rng.below(LONGEST_OFFLINE_MS), removed);
+      trace(() -> copy.name + (removed ? " is removed" : " goes offline"));
+      copy.goOffline(nowMs + rng.below(MAX_OFFLINE_MS), removed);
     }
   }
 
-  private void flush(Copy copy) {
+  private void flush(CompactedReplica copy) {
     if (copy.flush(rng.chance(20))) {
       commit();
     } else {
@@ -321,44 +326,44 @@ final class CompactionWorld {
   }
 
   private void commit() {
-    List<Long> ends = copies.stream().map(copy -> copy.log().flushedEnd()).sorted().toList();
+    List<Long> ends = replicas.stream().map(copy -> copy.log().flushedEnd()).sorted().toList();
     highWatermark = Math.max(highWatermark, ends.get(1));
-    leader.knows(highWatermark);
+    leader.updateHighWatermark(highWatermark);
   }
 
-  private void catchUp(Copy copy) {
+  private void catchUp(CompactedReplica copy) {
     if (!isOnline(copy)) {
       return;
     }
     while (copy.end() < leader.end()) {
-      copy.copyFrom(leader, epoch, 1 + rng.below(5_000));
+      copy.replicateFrom(leader, epoch, 1 + rng.below(5_000));
     }
     copy.caughtUp();
-    Check.that(copy.flush(false), "a flush failed by itself");
+    Check.that(copy.flush(false), "a flush failed without an injected fault");
     commit();
-    copy.knows(highWatermark);
+    copy.updateHighWatermark(highWatermark);
   }
 
-  private void crash(Copy copy, boolean power) {
-    say(() -> copy.name + (power ? " loses power" : " is killed"));
-    powerCuts += power ? 1 : 0;
+  private void crash(CompactedReplica copy, boolean power) {
+    trace(() -> copy.name + (power ? " loses power" : " is killed"));
+    powerLosses += power ? 1 : 0;
     copy.crash(power);
-    back(copy);
+    rejoin(copy);
   }
 
-  private void losePower(Copy copy) {
-    say(() -> copy.name + " loses power in the middle of a flush");
-    powerCuts++;
+  private void losePower(CompactedReplica copy) {
+    trace(() -> copy.name + " loses power during a flush");
+    powerLosses++;
     copy.crash(true);
-    back(copy);
+    rejoin(copy);
   }
 
-  private void reopen(Copy copy) {
+  private void reopen(CompactedReplica copy) {
     copy.closeAndOpen();
-    back(copy);
+    rejoin(copy);
   }
 
-  private void back(Copy copy) {
+  private void rejoin(CompactedReplica copy) {
     if (copy == leader) {
       elect();
     } else {
@@ -367,56 +372,61 @@ final class CompactionWorld {
   }
 
   /**
-   * Elects any replica that has all committed records as leader. It keeps the records that it has
-   * beyond these.
+   * Elects a random replica that has all committed records. The new leader keeps its uncommitted
+   * records.
    */
   private void elect() {
-    List<Copy> able = copies.stream().filter(copy -> copy.end() >= highWatermark).toList();
+    List<CompactedReplica> able =
+        replicas.stream().filter(copy -> copy.end() >= highWatermark).toList();
     if (able.isEmpty()) {
-      throw new Violation("no copy holds what is committed up to " + highWatermark);
+      throw new Violation("no replica has all committed records up to offset " + highWatermark);
     }
     leader = rng.pick(able);
     epoch++;
-    model.cutTo(leader.end());
+    model.truncateTo(leader.end());
     if (model.end() != leader.end()) {
       throw new Violation(
-          "%s ends at %d, the model at %d".formatted(leader.name, leader.end(), model.end()));
+          "%s ends at %d, but the model ends at %d"
+              .formatted(leader.name, leader.end(), model.end()));
     }
-    say(() -> "%s leads epoch %d from %d".formatted(leader.name, epoch, leader.end()));
-    copies.stream().filter(copy -> copy != leader).forEach(copy -> copy.follow(leader));
-    leader.knows(highWatermark);
+    trace(() -> "%s leads epoch %d from %d".formatted(leader.name, epoch, leader.end()));
+    replicas.stream().filter(copy -> copy != leader).forEach(copy -> copy.follow(leader));
+    leader.updateHighWatermark(highWatermark);
     leader.offlineUntilMs = 0;
   }
 
-  /** Whether the replica is a follower, and the other two have all committed records. */
-  private boolean mayLoseData(Copy copy) {
+  /** Returns true if the replica is a follower and the other two have all committed records. */
+  private boolean mayLoseData(CompactedReplica copy) {
     return copy != leader
-        && copies.stream()
+        && replicas.stream()
             .filter(other -> other != copy)
             .allMatch(other -> other.log().flushedEnd() >= highWatermark);
   }
 
-  /** Gives a follower an empty disk. It copies in steps, while leaders change and compact. */
-  private void startAnew() {
-    Copy copy = rng.pick(copies);
+  /**
+   * Replaces the disk of a follower with an empty one. The follower catches up in steps, while
+   * leaders change and compact.
+   */
+  private void replaceDisk() {
+    CompactedReplica copy = rng.pick(replicas);
     if (mayLoseData(copy)) {
-      say(() -> copy.name + " starts anew");
-      fresh++;
-      copy.startAnew();
+      trace(() -> copy.name + " restarts with an empty disk");
+      replacedDisks++;
+      copy.replaceDisk();
     }
   }
 
-  private void restore(Copy copy) {
+  private void restore(CompactedReplica copy) {
     if (mayLoseData(copy)) {
-      say(() -> copy.name + " is restored from its backup");
+      trace(() -> copy.name + " is restored from its backup");
       copy.restore();
       copy.follow(leader);
     }
   }
 
-  private void compact(Copy copy) {
+  private void compact(CompactedReplica copy) {
     long cleanedByOthers =
-        copies.stream()
+        replicas.stream()
             .filter(other -> other != copy)
             .mapToLong(other -> other.reportedCleanedEnd(nowMs))
             .min()
@@ -430,18 +440,18 @@ final class CompactionWorld {
     touchedEnd = Math.max(touchedEnd, copy.touchedEnd());
   }
 
-  // ---- looking ----
+  // ---- verification ----
 
-  /** Reads as a consumer that continues where it was, from the current leader. */
+  /** Reads from the current leader as a consumer that resumes from its position. */
   private void read(int maxBytes) {
-    long stable = leader.stable();
+    long stable = leader.lastStableOffset();
     int left = maxBytes;
-    while (readerAt < stable && left > 0) {
+    while (readerOffset < stable && left > 0) {
       int bytes = 1 + rng.below(2_000);
       left -= bytes;
-      readerAt =
+      readerOffset =
           leader.fetch(
-              readerAt,
+              readerOffset,
               bytes,
               record ->
                   Model.put(
@@ -449,23 +459,23 @@ final class CompactionWorld {
                       text(record.key().orElseThrow()),
                       record.value().map(CompactionWorld::text)));
     }
-    if (readerAt >= stable) {
+    if (readerOffset >= stable) {
       readerCaughtUpMs = nowMs;
-      same("a consumer that goes on", model.values(readerAt), readerValues);
+      assertSameValues("a resuming consumer", model.values(readerOffset), readerValues);
     }
   }
 
-  private void look(Copy copy) {
-    looks++;
+  private void verify(CompactedReplica copy) {
+    checks++;
     if (copy.end() < highWatermark) {
       return;
     }
-    copy.knows(highWatermark);
-    long stable = copy.stable();
-    if (stable != model.stable(highWatermark)) {
+    copy.updateHighWatermark(highWatermark);
+    long stable = copy.lastStableOffset();
+    if (stable != model.lastStableOffset(highWatermark)) {
       throw new Violation(
-          "%s is stable up to %d, and should be up to %d"
-              .formatted(copy.name, stable, model.stable(highWatermark)));
+          "%s has last stable offset %d, expected %d"
+              .formatted(copy.name, stable, model.lastStableOffset(highWatermark)));
     }
     Map<String, String> values = new HashMap<>();
     for (long at = 0; at < stable; ) {
@@ -479,11 +489,12 @@ final class CompactionWorld {
                       text(record.key().orElseThrow()),
                       record.value().map(CompactionWorld::text)));
     }
-    same("a new consumer of " + copy.name, model.values(stable), values);
-    lookAtRecords(copy);
+    assertSameValues("a new consumer of " + copy.name, model.values(stable), values);
+    verifyRecords(copy);
   }
 
-  private static void same(String who, Map<String, String> expected, Map<String, String> found) {
+  private static void assertSameValues(
+      String consumer, Map<String, String> expected, Map<String, String> found) {
     if (!expected.equals(found)) {
       var wrong = new TreeMap<String, String>();
       for (String key : expected.keySet()) {
@@ -493,12 +504,12 @@ final class CompactionWorld {
       }
       found.keySet().stream()
           .filter(key -> !expected.containsKey(key))
-          .forEach(key -> wrong.put(key, found.get(key) + " instead of nothing"));
-      throw new Violation(who + " has wrong values: " + wrong);
+          .forEach(key -> wrong.put(key, found.get(key) + " instead of no value"));
+      throw new Violation(consumer + " has wrong values: " + wrong);
     }
   }
 
-  private void lookAtRecords(Copy copy) {
+  private void verifyRecords(CompactedReplica copy) {
     Map<Long, Item> found = new HashMap<>();
     Set<Long> markers = new HashSet<>();
     copy.scan(
@@ -521,7 +532,7 @@ final class CompactionWorld {
           batch.marker().isPresent() && nowMs < markedMs.get(batch.from()) + TOMBSTONE_MS;
       if (young && batch.end() <= copy.end() && !markers.contains(batch.from())) {
         throw new Violation(
-            "%s has dropped the marker at %d early".formatted(copy.name, batch.from()));
+            "%s removed the marker at %d too early".formatted(copy.name, batch.from()));
       }
       for (int i = 0; i < batch.items().size(); i++) {
         long offset = batch.from() + i;
@@ -536,12 +547,12 @@ final class CompactionWorld {
       }
     }
     if (!found.isEmpty()) {
-      throw new Violation(copy.name + " has what nobody appended: " + found);
+      throw new Violation(copy.name + " has records that were never appended: " + found);
     }
   }
 
-  private void say(java.util.function.Supplier<String> what) {
-    if (sink != Trace.NOBODY) {
+  private void trace(java.util.function.Supplier<String> what) {
+    if (sink != Trace.DISCARD) {
       sink.line(what.get());
     }
   }

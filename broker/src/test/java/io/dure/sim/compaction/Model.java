@@ -7,14 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The log without compaction: what leaders have appended and not truncated. */
+/** The uncompacted log: all batches that leaders have appended and not truncated. */
 final class Model {
   /** One record; a tombstone if it has no value. */
   record Item(String key, Optional<String> value, long timestampMs) {}
 
   /**
-   * @param producer the producer id; -1 if there is none
-   * @param sequence of the first record
+   * One batch.
+   *
+   * @param producer the producer ID, or -1 if the batch has none
+   * @param sequence the sequence number of the first record
    * @param marker present in a batch that ends a transaction, which has no items
    */
   record Batch(
@@ -27,13 +29,16 @@ final class Model {
       Optional<TxnMarker> marker,
       List<Item> items) {}
 
-  /** How many batches a producer sends before it waits for an answer, as Kafka's clients do. */
-  private static final int MOST_UNANSWERED = 5;
+  /** The maximum number of in-flight batches of a producer, as in Kafka's clients. */
+  private static final int MAX_IN_FLIGHT = 5;
 
   private final List<Batch> batches = new ArrayList<>();
 
-  /** By producer id: its batches before this offset were answered, and never come again. */
-  private final Map<Long, Long> answeredTo = new HashMap<>();
+  /**
+   * For each producer ID, the offset below which its batches were acknowledged and are never
+   * retried.
+   */
+  private final Map<Long, Long> acknowledgedEnds = new HashMap<>();
 
   long end() {
     return batches.isEmpty() ? 0 : batches.getLast().end();
@@ -46,27 +51,29 @@ final class Model {
   void append(Batch batch) {
     batches.add(batch);
     List<Batch> latest = latestOf(batch.producer());
-    if (latest.size() > MOST_UNANSWERED) {
-      Batch oldest = latest.get(latest.size() - MOST_UNANSWERED);
-      answeredTo.merge(batch.producer(), oldest.from(), Math::max);
+    if (latest.size() > MAX_IN_FLIGHT) {
+      Batch oldest = latest.get(latest.size() - MAX_IN_FLIGHT);
+      acknowledgedEnds.merge(batch.producer(), oldest.from(), Math::max);
     }
   }
 
-  void cutTo(long end) {
+  void truncateTo(long end) {
     batches.removeIf(batch -> batch.from() >= end);
-    answeredTo.replaceAll((_, answered) -> Math.min(answered, end));
+    acknowledgedEnds.replaceAll((_, answered) -> Math.min(answered, end));
   }
 
   /**
-   * The batches that a producer may send again, oldest first. A batch with five later ones was
-   * answered before the last of them was sent, also if that one has been truncated since.
+   * Returns the batches that a producer may retry, oldest first. A batch with five successors was
+   * acknowledged before the last of them was sent, even if that successor has since been truncated.
    */
-  List<Batch> unansweredOf(long producer) {
-    long answered = answeredTo.getOrDefault(producer, 0L);
+  List<Batch> retriableBatches(long producer) {
+    long answered = acknowledgedEnds.getOrDefault(producer, 0L);
     return latestOf(producer).stream().filter(batch -> batch.from() >= answered).toList();
   }
 
-  /** The batches that a producer wrote in its latest epoch, oldest first, without markers. */
+  /**
+   * Returns the batches that a producer wrote in its latest epoch, oldest first, without markers.
+   */
   List<Batch> latestOf(long producer) {
     short latest = epochOf(producer);
     return batches.stream()
@@ -94,7 +101,7 @@ final class Model {
    * Returns the last stable offset: the start of the first transaction without a marker below
    * {@code committed}, or {@code committed}.
    */
-  long stable(long committed) {
+  long lastStableOffset(long committed) {
     Map<Long, Long> open = new HashMap<>();
     for (Batch batch : batches) {
       if (batch.marker().isPresent() && batch.from() < committed) {
@@ -107,12 +114,12 @@ final class Model {
   }
 
   /**
-   * Returns the last value of each key below {@code bound}, for a reader of committed transactions.
+   * Returns the last value of each key below {@code bound}, as seen by a read-committed consumer.
    */
   Map<String, String> values(long bound) {
     Map<Long, Boolean> committed = new HashMap<>();
     List<Batch> counted = new ArrayList<>();
-    // Backwards, since a marker decides about the records before it.
+    // Iterate backward, because a marker determines the outcome of the records before it.
     for (Batch batch : batches.reversed()) {
       if (batch.marker().isPresent()) {
         committed.put(batch.producer(), batch.marker().get().commit());

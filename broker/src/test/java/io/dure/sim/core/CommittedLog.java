@@ -27,7 +27,7 @@ final class CommittedLog {
     return entries.get((int) offset);
   }
 
-  /** Number of records committed before {@code epoch}. */
+  /** Returns the number of records committed before {@code epoch}. */
   long endBefore(int epoch) {
     int end = entries.size();
     while (end > 0 && entries.get(end - 1).committedIn() >= epoch) {
@@ -40,9 +40,9 @@ final class CommittedLog {
    * Adds the record at {@code offset}, or compares it with the known one. Returns false if they
    * differ.
    */
-  boolean take(SimLog log, long offset, int committedIn) {
+  boolean addOrVerify(SimLog log, long offset, int committedIn) {
     if (offset < entries.size()) {
-      return same(offset, log.epochAt(offset), log.valueAt(offset));
+      return matches(offset, log.epochAt(offset), log.valueAt(offset));
     }
     if (offset > entries.size()) {
       return false;
@@ -51,10 +51,13 @@ final class CommittedLog {
     return true;
   }
 
-  /** The voters according to the records below {@code end}; empty if they are the founders. */
+  /**
+   * Returns the voters according to the records below {@code end}, or empty if the initial voters
+   * still apply.
+   */
   Optional<List<NodeId>> voters(long end) {
     for (long offset = Math.min(end, entries.size()) - 1; offset >= 0; offset--) {
-      if (VoterValues.isOne(at(offset).value())) {
+      if (VoterValues.isVoterChange(at(offset).value())) {
         return Optional.of(VoterValues.voters(at(offset).value()));
       }
     }
@@ -62,32 +65,32 @@ final class CommittedLog {
   }
 
   /**
-   * Returns the end (exclusive) of the committed records that a log has. Records before the start
-   * of the log count.
+   * Returns the end (exclusive) of the committed prefix that a log contains. Records before the log
+   * start offset count as contained.
    */
-  long heldBy(SimLog log, long from) {
+  long committedEndIn(SimLog log, long from) {
     long at = Math.max(log.start(), from);
-    while (at < entries.size() && at < log.end() && same(at, log.epochAt(at), log.valueAt(at))) {
+    while (at < entries.size() && at < log.end() && matches(at, log.epochAt(at), log.valueAt(at))) {
       at++;
     }
     return Math.min(at, entries.size());
   }
 
-  long heldBy(SimLog.Content content) {
-    return heldBy(content, 0);
+  long committedEndIn(SimLog.Content content) {
+    return committedEndIn(content, 0);
   }
 
-  long heldBy(SimLog.Content content, long from) {
+  long committedEndIn(SimLog.Content content, long from) {
     long at = Math.max(content.start(), from);
     while (at < entries.size()
         && at < content.end()
-        && same(at, content.epochs()[(int) at], content.values()[(int) at])) {
+        && matches(at, content.epochs()[(int) at], content.values()[(int) at])) {
       at++;
     }
     return Math.min(at, entries.size());
   }
 
-  private boolean same(long offset, int epoch, long value) {
+  private boolean matches(long offset, int epoch, long value) {
     Entry entry = entries.get((int) offset);
     return entry.epoch() == epoch && entry.value() == value;
   }

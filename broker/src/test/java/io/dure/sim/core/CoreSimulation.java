@@ -18,9 +18,9 @@ public final class CoreSimulation {
         of("replication", CoreWorld.Kind.PARTITION), of("quorum", CoreWorld.Kind.QUORUM));
   }
 
-  /** Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}. */
+  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
   public static void check(long seed) {
-    all().forEach(simulation -> simulation.run(seed, Trace.NOBODY));
+    all().forEach(simulation -> simulation.run(seed, Trace.DISCARD));
   }
 
   private static Simulation of(String name, CoreWorld.Kind kind) {
@@ -31,11 +31,11 @@ public final class CoreSimulation {
       }
 
       @Override
-      public Figures run(long seed, Trace.Sink sink) {
+      public Stats run(long seed, Trace.Sink sink) {
         CoreWorld.Outcome outcome = new CoreWorld(kind, seed, sink).run();
         var others = new TreeMap<String, Long>();
-        others.put("changes of voters", outcome.setChanges());
-        return new Figures(
+        others.put("voter changes", outcome.setChanges());
+        return new Stats(
             outcome.steps(),
             outcome.committed(),
             outcome.epochs(),

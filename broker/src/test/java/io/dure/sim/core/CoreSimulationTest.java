@@ -8,22 +8,22 @@ import io.dure.sim.Trace;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Under any schedule and faults, committed records stay, and every replica gets them. */
+/** Under any schedule and faults, committed records are never lost and reach every replica. */
 class CoreSimulationTest {
   private static final int SEEDS = 500;
 
   @Test
-  void partitionsKeepWhatWasCommittedThroughEverySeed() {
+  void partitionKeepsCommittedRecordsForEverySeed() {
     runAll("replication");
   }
 
   @Test
-  void theQuorumKeepsWhatWasCommittedThroughEverySeed() {
+  void quorumKeepsCommittedRecordsForEverySeed() {
     runAll("quorum");
   }
 
   @Test
-  void aSeedAlwaysGivesTheSameRun() {
+  void sameSeedProducesSameTrace() {
     for (var simulation : CoreSimulation.all()) {
       var first = new ArrayList<String>();
       var second = new ArrayList<String>();
@@ -38,7 +38,7 @@ class CoreSimulationTest {
         CoreSimulation.all().stream().filter(s -> s.name().equals(name)).findFirst().orElseThrow();
     Seeds.fromProperties(SEEDS)
         .forEach(seed ->
-            assertThatCode(() -> simulation.run(seed, Trace.NOBODY))
+            assertThatCode(() -> simulation.run(seed, Trace.DISCARD))
                 .as("./dev sim --only %s --seed %d", name, seed)
                 .doesNotThrowAnyException());
   }

@@ -18,23 +18,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One run: nodes with their cores, with faults for a while, then without. The invariants get every
- * fact when it happens. Without faults there must be progress, and in the end all logs must be
- * equal.
+ * One run of nodes with their cores: a phase with faults, then a phase without. The invariants
+ * receive every fact as it occurs. In the second phase the cluster must make progress, and at the
+ * end all logs must be equal.
  */
 final class CoreWorld {
-  /** What is simulated. */
+  /** The simulated protocol. */
   enum Kind {
     PARTITION,
     QUORUM
   }
 
-  /** The counts of a run. */
+  /** The statistics of a run. */
   record Outcome(
       long steps, long committed, long epochs, long setChanges, long messages, long virtualMs) {}
 
   private static final ReplicaSettings REPLICA = new ReplicaSettings(4, 50, 400, 150, 1_000, 100);
-  private static final int FIRST_PORTION = 3_000;
+  private static final int MIN_FAULT_STEPS = 3_000;
 
   private final SimRng rng;
   private final SimScheduler scheduler = new SimScheduler();
@@ -44,11 +44,11 @@ final class CoreWorld {
   private final List<Invariant<Fact>> invariants = Invariants.all(committed);
   private final List<SimNode> nodes = new ArrayList<>();
   private final Faults faults;
-  private final Optional<Appointer> appointer;
-  private final Trouble trouble;
-  private final WearyLeaders wearyLeaders;
-  private final LostDisks lostDisks;
-  private boolean troubled = true;
+  private final Optional<ControllerModel> controller;
+  private final FaultInjector faultInjector;
+  private final LeaderShutdownInjector leaderShutdowns;
+  private final DiskLossInjector lostDisks;
+  private boolean faultsEnabled = true;
   private long values;
   private int epochs;
   private long voterChanges;
@@ -58,7 +58,7 @@ final class CoreWorld {
     trace = new Trace(scheduler, sink);
     network = new SimNetwork<>(scheduler, rng.split(), this::receive);
     faults = Faults.pick(rng);
-    network.weather(faults.weather());
+    network.faultRates(faults.networkRates());
     int replicas = rng.chance(kind == Kind.QUORUM ? 400 : 600) ? 3 : 1 + rng.below(5);
     int learners = rng.chance(kind == Kind.QUORUM ? 600 : 300) ? 1 + rng.below(2) : 0;
     int others = kind == Kind.PARTITION && rng.chance(600) ? rng.below(4) : 0;
@@ -70,15 +70,17 @@ final class CoreWorld {
     List<NodeId> copies = List.copyOf(ids.subList(replicas, replicas + learners));
     int majority = replicas / 2 + 1;
     int quorum = rng.chance(150) ? majority + rng.below(replicas - majority + 1) : majority;
-    trace.say("world", () -> kind + " of " + voters + " and " + copies + " with " + faults);
-    appointer =
+    trace.log("world", () -> kind + " of " + voters + " and " + copies + " with " + faults);
+    controller =
         kind == Kind.PARTITION
-            ? Optional.of(new Appointer(this, ids, voters, copies, quorum))
+            ? Optional.of(new ControllerModel(this, ids, voters, copies, quorum))
             : Optional.empty();
-    trouble = new Trouble(this, faults, nodes, appointer);
-    wearyLeaders = new WearyLeaders(this, trouble, nodes, new SimRng(seed ^ 0x7E4127L));
-    long slowestMs = 2 * faults.weather().slowestMs() + 10;
-    lostDisks = new LostDisks(this, trouble, nodes, new SimRng(seed ^ 0x1057D15CL), slowestMs);
+    faultInjector = new FaultInjector(this, faults, nodes, controller);
+    leaderShutdowns =
+        new LeaderShutdownInjector(this, faultInjector, nodes, new SimRng(seed ^ 0x7E4127L));
+    long slowestMs = 2 * faults.networkRates().slowestMs() + 10;
+    lostDisks =
+        new DiskLossInjector(this, faultInjector, nodes, new SimRng(seed ^ 0x1057D15CL), slowestMs);
     for (NodeId id : ids) {
       nodes.add(
           switch (kind) {
@@ -87,20 +89,20 @@ final class CoreWorld {
                     this,
                     id,
                     ReplicaState.INITIAL,
-                    (node, state, _) -> new PartitionBrain(node, state, REPLICA));
+                    (node, state, _) -> new PartitionCore(node, state, REPLICA));
             case QUORUM ->
                 new SimNode(
                     this,
                     id,
                     QuorumState.INITIAL,
                     (node, state, shapeKnown) ->
-                        new QuorumBrain(
+                        new QuorumCore(
                             node, state, shapeKnown, voters, ids, quorumSettings(), REPLICA));
           });
     }
   }
 
-  /** Some of the runs use short election timeouts. */
+  /** Returns the quorum settings. Some runs use short election timeouts. */
   QuorumSettings quorumSettings() {
     return faults.electionMs() < 100
         ? new QuorumSettings(60, 60, 20, 50, 20, 20, 80, 20, 0, 0)
@@ -127,40 +129,41 @@ final class CoreWorld {
     return nodes.get(id.value());
   }
 
-  int life(SimNode node) {
-    return node.life();
+  int processNumber(SimNode node) {
+    return node.processNumber();
   }
 
-  List<Appointer.ImageTold> imagesUpTo(Appointer.ImageTold told, long seen) {
-    return appointer.orElseThrow().imagesUpTo(told, seen);
+  List<ControllerModel.ImageUpdate> imagesUpTo(ControllerModel.ImageUpdate update, long seen) {
+    return controller.orElseThrow().imagesUpTo(update, seen);
   }
 
-  /** True if nodes lose their disks in this run. */
+  /** Returns true if nodes lose their disks in this run. */
   boolean disksAreLost() {
-    return lostDisks.isOn();
+    return lostDisks.isEnabled();
   }
 
-  /** Number of committed records that a log has, including those before its start. */
+  /** Returns the number of committed records in a log, including those before its start offset. */
   long committedIn(SimLog.Content log) {
-    return committed.heldBy(log);
+    return committed.committedEndIn(log);
   }
 
-  /** As above, for the log as it is written. */
+  /** Returns the number of committed records in a log, flushed or not. */
   long committedIn(SimLog log) {
-    return committed.heldBy(log, log.start());
+    return committed.committedEndIn(log, log.start());
   }
 
-  OlderDisk olderDisk() {
+  OutdatedDisk olderDisk() {
     return lostDisks.olderDisk();
   }
 
   /**
-   * True if the other nodes can lead and commit without this node's records: for every voting set
-   * that it belongs to, the commit quorum is above 1, and the partition is not about to move to
-   * this node alone. Of two voters of the metadata log neither can lead without the other.
+   * Returns true if the other nodes can elect a leader and commit without this node's records:
+   * every voting set that contains the node has a commit quorum above 1, and the partition is not
+   * being reassigned to this node alone. If the metadata log has two voters, neither can lead
+   * without the other.
    */
-  boolean canSpare(SimNode node) {
-    return appointer
+  boolean toleratesLossOf(SimNode node) {
+    return controller
         .map(a ->
             !a.partition().target().equals(List.of(node.id()))
                 && a.partition().votingSets().stream()
@@ -168,12 +171,15 @@ final class CoreWorld {
                     .allMatch(set -> set.commitQuorum() > 1))
         .orElseGet(() ->
             nodes.stream()
-                .flatMap(each -> ((QuorumBrain) each.brain()).possibleVoters().stream())
+                .flatMap(each -> ((QuorumCore) each.core()).possibleVoters().stream())
                 .filter(voters -> voters.contains(node.id()))
                 .allMatch(voters -> voters.size() > 2));
   }
 
-  /** Two voters cannot do without each other, so neither may have lost its disk. */
+  /**
+   * Returns whether a voter set is allowed. Two voters depend on each other, so neither may have
+   * lost its disk.
+   */
   boolean mayVote(List<NodeId> voters) {
     return voters.size() != 2 || voters.stream().map(this::node).noneMatch(SimNode::mayLackRecords);
   }
@@ -183,46 +189,46 @@ final class CoreWorld {
   }
 
   long diskDelayUs() {
-    long most = troubled ? faults.maxFlushMs() * 1000L : 3_000;
+    long most = faultsEnabled ? faults.maxFlushMs() * 1000L : 3_000;
     return rng.chance(900) ? rng.between(100, Math.max(200, most / 5)) : rng.between(100, most);
   }
 
-  void wasReset(SimNode node) {
-    trouble.onReset(node);
+  void onLogReset(SimNode node) {
+    faultInjector.onReset(node);
   }
 
-  void copyDeleted(SimNode node) {
-    trouble.onCopyDeleted(node);
+  void onReplicaDeleted(SimNode node) {
+    faultInjector.onReplicaDeleted(node);
   }
 
   long stateDelayUs() {
-    return diskDelayUs() * (troubled && rng.chance(300) ? faults.slowerStates() : 1);
+    return diskDelayUs() * (faultsEnabled && rng.chance(300) ? faults.stateWriteSlowdown() : 1);
   }
 
-  void fenceAnswered(SimNode node, ReplicaEffect.AnswerFence answer) {
-    appointer.ifPresent(a -> a.answerOf(node, answer, node.brain().seen()));
-    trouble.onFenceAnswered(node);
+  void onFenceResponse(SimNode node, ReplicaEffect.RespondToFence response) {
+    controller.ifPresent(a -> a.sendFenceResponse(node, response, node.core().metadataVersion()));
+    faultInjector.onFenceResponse(node);
   }
 
-  /** The voters according to the committed records below {@code end}. */
+  /** Returns the voters according to the committed records below {@code end}. */
   Optional<List<NodeId>> committedVoters(long end) {
     return committed.voters(end);
   }
 
-  /** A leader has appended a record with other voters. */
-  void changedVoters(SimNode leader) {
+  /** Called when a leader has appended a voter change. */
+  void onVotersChanged(SimNode leader) {
     voterChanges++;
-    trouble.onVotersChanged(leader);
+    faultInjector.onVotersChanged(leader);
   }
 
-  void tell(Fact fact) {
-    if (fact instanceof Fact.Led(SimNode leader, var appointment)) {
+  void report(Fact fact) {
+    if (fact instanceof Fact.BecameLeader(SimNode leader, var appointment)) {
       epochs = Math.max(epochs, appointment.epoch());
-      trouble.onLeads(leader);
+      faultInjector.onBecameLeader(leader);
     }
     for (Invariant<Fact> invariant : invariants) {
       invariant
-          .brokenBy(fact)
+          .check(fact)
           .ifPresent(how -> {
             throw new Violation(invariant.name() + ": " + how);
           });
@@ -230,54 +236,54 @@ final class CoreWorld {
   }
 
   private void receive(NodeId from, NodeId to, Object message) {
-    if (to.equals(Appointer.ID)) {
-      appointer.ifPresent(a -> a.receive(from, message));
+    if (to.equals(ControllerModel.ID)) {
+      controller.ifPresent(a -> a.receive(from, message));
     } else {
       node(to).receive(from, message);
     }
   }
 
-  // ---- the course of a run ----
+  // ---- run phases ----
 
   Outcome run() {
-    long steps = FIRST_PORTION + rng.below(2 * FIRST_PORTION);
+    long steps = MIN_FAULT_STEPS + rng.below(2 * MIN_FAULT_STEPS);
     try {
       nodes.forEach(SimNode::start);
-      appointer.ifPresent(Appointer::start);
+      controller.ifPresent(ControllerModel::start);
       connectAll();
-      trouble.begin();
-      wearyLeaders.begin();
+      faultInjector.begin();
+      leaderShutdowns.begin();
       lostDisks.begin();
       while (scheduler.steps() < steps && scheduler.step()) {}
       heal();
-      // Adapted election timeouts are up to 8 times as long as usual.
+      // Adaptive election timeouts are up to 8 times as long as usual.
       scheduler.runForMs(8_000);
       long before = committed.end();
       appendEverywhere();
       scheduler.runForMs(6_000);
       if (committed.end() <= before) {
-        throw new Violation("no progress after healing: committed %d".formatted(before));
+        throw new Violation("no progress after faults ended: committed %d".formatted(before));
       }
       checkAllEqual();
     } catch (CheckFailed e) {
-      throw new Violation("a core's own check: " + e.getMessage());
+      throw new Violation("internal check failed: " + e.getMessage());
     }
     return new Outcome(
         scheduler.steps(),
         committed.end(),
         epochs,
-        appointer.isPresent() ? appointer.get().setChanges() : voterChanges,
+        controller.isPresent() ? controller.get().setChanges() : voterChanges,
         network.messages(),
         scheduler.nowMs());
   }
 
-  boolean troubled() {
-    return troubled;
+  boolean faultsEnabled() {
+    return faultsEnabled;
   }
 
   private void heal() {
-    trace.say("world", () -> "---- heals ----");
-    troubled = false;
+    trace.log("world", () -> "---- faults end ----");
+    faultsEnabled = false;
     network.heal();
     for (SimNode node : nodes) {
       node.thaw();
@@ -303,33 +309,35 @@ final class CoreWorld {
   }
 
   /**
-   * Checks that every replica has exactly the committed records. Nodes that are no replicas any
-   * more are skipped.
+   * Checks that every replica has exactly the committed records. Nodes that are no longer replicas
+   * are skipped.
    */
   private void checkAllEqual() {
-    appointer.ifPresent(a -> {
+    controller.ifPresent(a -> {
       if (a.partition().isChanging() || !a.partition().earlier().isEmpty()) {
-        throw new Violation("the replicas still change after healing: " + a.partition());
+        throw new Violation(
+            "reassignment is still in progress after faults ended: " + a.partition());
       }
     });
     for (SimNode node : nodes) {
-      boolean member = appointer.map(a -> a.partition().hasMember(node.id())).orElse(true);
+      boolean member = controller.map(a -> a.partition().hasMember(node.id())).orElse(true);
       if (!member) {
         continue;
       }
-      long held = committed.heldBy(node.log(), node.log().start());
-      long mark = node.brain().replica().highWatermark();
+      long held = committed.committedEndIn(node.log(), node.log().start());
+      long mark = node.core().replica().highWatermark();
       if (held != committed.end()
           || node.log().end() != committed.end()
           || mark != committed.end()) {
         throw new Violation(
-            "in the end %s holds %d of %d records, ends at %d, high watermark %d"
+            "at the end of the run %s has %d of %d records, log end offset %d, high watermark %d"
                 .formatted(node.id(), held, committed.end(), node.log().end(), mark));
       }
-      long durable = committed.heldBy(node.log().durable());
+      long durable = committed.committedEndIn(node.log().durable());
       if (durable != committed.end()) {
         throw new Violation(
-            "in the end %s has %d of %d on disk".formatted(node.id(), durable, committed.end()));
+            "at the end of the run %s has %d of %d records on disk"
+                .formatted(node.id(), durable, committed.end()));
       }
     }
   }

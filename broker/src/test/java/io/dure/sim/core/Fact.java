@@ -6,8 +6,8 @@ import io.dure.replication.Appointment;
 sealed interface Fact {
   SimNode node();
 
-  /** The node leads an epoch from now on. */
-  record Led(SimNode node, Appointment appointment) implements Fact {}
+  /** The node has become the leader of an epoch. */
+  record BecameLeader(SimNode node, Appointment appointment) implements Fact {}
 
   /** The epoch that the node leads is open. */
   record Opened(SimNode node, Appointment appointment) implements Fact {}

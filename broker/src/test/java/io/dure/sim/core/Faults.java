@@ -1,41 +1,42 @@
 package io.dure.sim.core;
 
-import io.dure.sim.SimNetwork.Weather;
+import io.dure.sim.SimNetwork.FaultRates;
 import io.dure.sim.SimRng;
 
 /**
- * The faults of a run. Rates are the average time between two faults of a kind, in ms; 0: never.
+ * The fault rates of a run. Each rate is the mean time between two faults of a kind, in
+ * milliseconds; 0 disables the fault.
  *
- * @param electionMs between elections without a reason, for partitions
- * @param maxFlushMs the longest duration of a flush
- * @param slowerStates factor by which writing the file of states sometimes takes longer
- * @param hauntMs between leaders that write, crash, and return just when their successors do the
- *     same
- * @param ambush how many of a thousand nodes fail at the worst moment: a new leader crashes after a
- *     write, before a follower can join; a node loses power just after it has answered a fence or
- *     reset its log
+ * @param electionMs the interval between spurious partition elections
+ * @param maxFlushMs the maximum duration of a flush
+ * @param stateWriteSlowdown the factor by which a write of the state file is sometimes slowed down
+ * @param leaderCrashLoopMs the interval between leaders that write, crash, and restart just as
+ *     their successors do the same
+ * @param targetedFaultRate the probability, per thousand, that a node fails at a critical moment: a
+ *     new leader crashes after a write, before a follower can join, or a node loses power just
+ *     after it has responded to a fence or reset its log
  */
 record Faults(
-    Weather weather,
+    FaultRates networkRates,
     int crashMs,
-    int powerCutMs,
+    int powerLossMs,
     int freezeMs,
-    int cutMs,
+    int partitionMs,
     int electionMs,
     int reconnectMs,
     int startMoveMs,
     int appendMs,
     int maxFlushMs,
-    int slowerStates,
-    int hauntMs,
-    int ambush,
+    int stateWriteSlowdown,
+    int leaderCrashLoopMs,
+    int targetedFaultRate,
     int maxDownMs) {
   static Faults pick(SimRng rng) {
     return switch (rng.below(9)) {
       // a few faults of each kind
       case 0 ->
           new Faults(
-              new Weather(20, 20, 50, 200),
+              new FaultRates(20, 20, 50, 200),
               400,
               1500,
               500,
@@ -52,15 +53,41 @@ record Faults(
       // very frequent elections
       case 1 ->
           new Faults(
-              new Weather(50, 50, 150, 60), 150, 700, 600, 300, 12, 300, 1500, 4, 8, 1, 0, 0, 60);
-      // power cuts while most messages are lost
+              new FaultRates(50, 50, 150, 60),
+              150,
+              700,
+              600,
+              300,
+              12,
+              300,
+              1500,
+              4,
+              8,
+              1,
+              0,
+              0,
+              60);
+      // power losses while most messages are dropped
       case 2 ->
           new Faults(
-              new Weather(200, 100, 200, 100), 120, 150, 400, 150, 40, 100, 0, 6, 30, 1, 0, 0, 80);
-      // delayed and repeated messages
+              new FaultRates(200, 100, 200, 100),
+              120,
+              150,
+              400,
+              150,
+              40,
+              100,
+              0,
+              6,
+              30,
+              1,
+              0,
+              0,
+              80);
+      // delayed and duplicated messages
       case 3 ->
           new Faults(
-              new Weather(10, 300, 400, 500),
+              new FaultRates(10, 300, 400, 500),
               200,
               800,
               300,
@@ -77,11 +104,24 @@ record Faults(
       // slow disks
       case 4 ->
           new Faults(
-              new Weather(30, 30, 50, 50), 150, 200, 700, 500, 50, 400, 900, 3, 150, 1, 0, 0, 100);
-      // epochs that end before a record is written, or before a follower gets it
+              new FaultRates(30, 30, 50, 50),
+              150,
+              200,
+              700,
+              500,
+              50,
+              400,
+              900,
+              3,
+              150,
+              1,
+              0,
+              0,
+              100);
+      // epochs that end before a record is written, or before a follower receives it
       case 5 ->
           new Faults(
-              new Weather(20, 20, 50, 30),
+              new FaultRates(20, 20, 50, 30),
               900,
               3000,
               600,
@@ -95,14 +135,14 @@ record Faults(
               120,
               400,
               60);
-      // states that are written late, and nodes that restart at once
+      // slow state writes, and nodes that restart immediately
       case 6 ->
           new Faults(
-              new Weather(250, 50, 80, 30), 30, 400, 0, 25, 60, 0, 2000, 3, 5, 20, 0, 100, 12);
-      // logs whose start advances while other nodes are down
+              new FaultRates(250, 50, 80, 30), 30, 400, 0, 25, 60, 0, 2000, 3, 5, 20, 0, 100, 12);
+      // log start offsets that advance while other nodes are down
       case 7 ->
           new Faults(
-              new Weather(20, 20, 50, 50),
+              new FaultRates(20, 20, 50, 50),
               350,
               2500,
               700,
@@ -119,7 +159,20 @@ record Faults(
       // very frequent crashes
       default ->
           new Faults(
-              new Weather(40, 40, 100, 40), 40, 120, 300, 200, 20, 200, 1000, 5, 10, 1, 0, 0, 30);
+              new FaultRates(40, 40, 100, 40),
+              40,
+              120,
+              300,
+              200,
+              20,
+              200,
+              1000,
+              5,
+              10,
+              1,
+              0,
+              0,
+              30);
     };
   }
 }

@@ -10,36 +10,36 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The conditions that must hold at every moment, under any schedule and faults. */
+/** The conditions that must always be true, under any schedule and faults. */
 final class Invariants {
   private Invariants() {}
 
   static List<Invariant<Fact>> all(CommittedLog committed) {
     return List.of(
         new OneLeaderPerEpoch(),
-        new LeaderHoldsAllCommitted(committed),
-        new WrittenOnce(),
+        new LeaderCompleteness(committed),
+        new LogMatching(),
         new VotersChangeInOpenEpochs(),
-        new HighWatermarkNeverFalls(),
+        new HighWatermarkIsMonotonic(),
         new CommittedPrefixNeverChanges(committed),
         new CommittedIsDurableOnQuorum(committed));
   }
 
-  /** Each epoch has one leader, in one process; so a replica leads an epoch at most once. */
+  /** Each epoch has one leader in one process, so a replica leads an epoch at most once. */
   static final class OneLeaderPerEpoch implements Invariant<Fact> {
     private final Map<Integer, String> leaders = new HashMap<>();
 
     @Override
     public String name() {
-      return "one leader per epoch, and once";
+      return "one leader incarnation per epoch";
     }
 
     @Override
-    public Optional<String> brokenBy(Fact fact) {
-      if (!(fact instanceof Fact.Led(SimNode node, var appointment))) {
+    public Optional<String> check(Fact fact) {
+      if (!(fact instanceof Fact.BecameLeader(SimNode node, var appointment))) {
         return Optional.empty();
       }
-      String who = node.id() + " in life " + node.life();
+      String who = node.id() + " in incarnation " + node.processNumber();
       String before = leaders.put(appointment.epoch(), who);
       return before == null
           ? Optional.empty()
@@ -48,25 +48,25 @@ final class Invariants {
   }
 
   /** A new leader has all records that were committed in earlier epochs. */
-  static final class LeaderHoldsAllCommitted implements Invariant<Fact> {
+  static final class LeaderCompleteness implements Invariant<Fact> {
     private final CommittedLog committed;
 
-    LeaderHoldsAllCommitted(CommittedLog committed) {
+    LeaderCompleteness(CommittedLog committed) {
       this.committed = committed;
     }
 
     @Override
     public String name() {
-      return "a new leader holds all that was committed";
+      return "a new leader has all committed records";
     }
 
     @Override
-    public Optional<String> brokenBy(Fact fact) {
-      if (!(fact instanceof Fact.Led(SimNode node, var appointment))) {
+    public Optional<String> check(Fact fact) {
+      if (!(fact instanceof Fact.BecameLeader(SimNode node, var appointment))) {
         return Optional.empty();
       }
       long end = committed.endBefore(appointment.epoch());
-      long held = committed.heldBy(node.log(), node.log().start());
+      long held = committed.committedEndIn(node.log(), node.log().start());
       return held >= end
           ? Optional.empty()
           : Optional.of(
@@ -76,32 +76,32 @@ final class Invariants {
   }
 
   /**
-   * An offset is written at most once in an epoch, always after the same record. So two logs that
-   * have a record of the same epoch at the same offset are equal up to there.
+   * An offset is written at most once in an epoch, always after the same record. Two logs that have
+   * a record of the same epoch at the same offset are therefore equal up to that offset.
    */
-  static final class WrittenOnce implements Invariant<Fact> {
-    private record Place(int epoch, long offset) {}
+  static final class LogMatching implements Invariant<Fact> {
+    private record Position(int epoch, long offset) {}
 
-    private record Writing(long value, int epochBefore) {}
+    private record Write(long value, int epochBefore) {}
 
     private static final int UNKNOWN = -2;
-    private final Map<Place, Writing> written = new HashMap<>();
+    private final Map<Position, Write> written = new HashMap<>();
 
     @Override
     public String name() {
-      return "logs are equal where their epochs are";
+      return "log matching";
     }
 
     @Override
-    public Optional<String> brokenBy(Fact fact) {
+    public Optional<String> check(Fact fact) {
       if (!(fact instanceof Fact.Wrote(SimNode node, long offset))) {
         return Optional.empty();
       }
       SimLog log = node.log();
       int before = offset > log.start() ? log.epochAt(offset - 1) : UNKNOWN;
-      var place = new Place(log.epochAt(offset), offset);
-      var writing = new Writing(log.valueAt(offset), before);
-      Writing known = written.putIfAbsent(place, writing);
+      var place = new Position(log.epochAt(offset), offset);
+      var writing = new Write(log.valueAt(offset), before);
+      Write known = written.putIfAbsent(place, writing);
       boolean same =
           known == null
               || (known.value == writing.value
@@ -115,8 +115,8 @@ final class Invariants {
   }
 
   /**
-   * Otherwise two leaders could change the same voters in different ways, and both changes could
-   * win an election. Only a rare schedule lets it come to that.
+   * Voters change only in an open epoch. Otherwise two leaders could change the same voter set in
+   * different ways, and both results could win an election. Only rare schedules get that far.
    */
   static final class VotersChangeInOpenEpochs implements Invariant<Fact> {
     private final Set<Integer> opened = new HashSet<>();
@@ -127,28 +127,28 @@ final class Invariants {
     }
 
     @Override
-    public Optional<String> brokenBy(Fact fact) {
+    public Optional<String> check(Fact fact) {
       if (fact instanceof Fact.Opened(var _, var appointment)) {
         opened.add(appointment.epoch());
       }
       return fact instanceof Fact.Wrote(SimNode node, long offset)
-              && VoterValues.isOne(node.log().valueAt(offset))
+              && VoterValues.isVoterChange(node.log().valueAt(offset))
               && !opened.contains(node.log().epochAt(offset))
           ? Optional.of("%s in epoch %d".formatted(node.id(), node.log().epochAt(offset)))
           : Optional.empty();
     }
   }
 
-  static final class HighWatermarkNeverFalls implements Invariant<Fact> {
+  static final class HighWatermarkIsMonotonic implements Invariant<Fact> {
     private final Map<NodeId, Long> highest = new HashMap<>();
 
     @Override
     public String name() {
-      return "the high watermark never falls";
+      return "the high watermark never decreases";
     }
 
     @Override
-    public Optional<String> brokenBy(Fact fact) {
+    public Optional<String> check(Fact fact) {
       return switch (fact) {
         case Fact.Started(SimNode node) -> {
           highest.put(node.id(), 0L);
@@ -160,12 +160,16 @@ final class Invariants {
               ? Optional.empty()
               : Optional.of("%s from %d to %d".formatted(node.id(), before, mark));
         }
-        case Fact.Led _, Fact.Opened _, Fact.Wrote _, Fact.DiskChanged _ -> Optional.empty();
+        case Fact.BecameLeader _, Fact.Opened _, Fact.Wrote _, Fact.DiskChanged _ ->
+            Optional.empty();
       };
     }
   }
 
-  /** All replicas that regard an offset as committed have the same record there, for good. */
+  /**
+   * All replicas that regard an offset as committed have the same record at that offset,
+   * permanently.
+   */
   static final class CommittedPrefixNeverChanges implements Invariant<Fact> {
     private final CommittedLog committed;
     private final Map<NodeId, Long> checked = new HashMap<>();
@@ -180,7 +184,7 @@ final class Invariants {
     }
 
     @Override
-    public Optional<String> brokenBy(Fact fact) {
+    public Optional<String> check(Fact fact) {
       if (fact instanceof Fact.Started(SimNode node)) {
         checked.put(node.id(), 0L);
       }
@@ -191,12 +195,12 @@ final class Invariants {
       long from = Math.max(log.start(), checked.put(node.id(), mark));
       if (mark > log.end()) {
         return Optional.of(
-            "%s calls %d committed and ends at %d".formatted(node.id(), mark, log.end()));
+            "%s has high watermark %d but log end offset %d".formatted(node.id(), mark, log.end()));
       }
       for (long offset = from; offset < mark; offset++) {
-        if (!committed.take(log, offset, node.brain().replica().epoch())) {
+        if (!committed.addOrVerify(log, offset, node.core().replica().epoch())) {
           return Optional.of(
-              "%s at %d holds (%d, %d), committed was %s"
+              "%s at offset %d has (%d, %d), but the committed record is %s"
                   .formatted(
                       node.id(),
                       offset,
@@ -226,32 +230,32 @@ final class Invariants {
 
     @Override
     public String name() {
-      return "acknowledged means durable on a quorum";
+      return "acknowledged records are durable on a quorum";
     }
 
     @Override
-    public Optional<String> brokenBy(Fact fact) {
+    public Optional<String> check(Fact fact) {
       switch (fact) {
         case Fact.Opened(SimNode node, var appointment) -> {
           opened(appointment);
           extend(node.world());
         }
         case Fact.DiskChanged(SimNode node) ->
-            held.put(node.id(), committed.heldBy(node.log().durable()));
+            held.put(node.id(), committed.committedEndIn(node.log().durable()));
         case Fact.Committed(SimNode node, long _, boolean leading) -> {
           if (leading) {
-            // This commit may be the one that opens the epoch.
-            opened(node.brain().appointment());
+            // This commit may open the epoch.
+            opened(node.core().appointment());
           }
           extend(node.world());
         }
-        case Fact.Led _, Fact.Wrote _, Fact.Started _ -> {
+        case Fact.BecameLeader _, Fact.Wrote _, Fact.Started _ -> {
           return Optional.empty();
         }
       }
       int holders = 0;
       for (NodeId replica : replicas) {
-        long excused = world(fact).node(replica).excused();
+        long excused = world(fact).node(replica).committedBeforeLoss();
         if (Math.max(held.getOrDefault(replica, 0L), excused) >= committed.end()) {
           holders++;
         }
@@ -266,7 +270,7 @@ final class Invariants {
         case Fact.Opened(SimNode node, var _) -> node.world();
         case Fact.DiskChanged(SimNode node) -> node.world();
         case Fact.Committed(SimNode node, var _, var _) -> node.world();
-        case Fact.Led(SimNode node, var _) -> node.world();
+        case Fact.BecameLeader(SimNode node, var _) -> node.world();
         case Fact.Wrote(SimNode node, var _) -> node.world();
         case Fact.Started(SimNode node) -> node.world();
       };
@@ -284,7 +288,7 @@ final class Invariants {
       for (NodeId replica : replicas) {
         long before = held.getOrDefault(replica, 0L);
         if (before < committed.end()) {
-          held.put(replica, committed.heldBy(world.node(replica).log().durable(), before));
+          held.put(replica, committed.committedEndIn(world.node(replica).log().durable(), before));
         }
       }
     }

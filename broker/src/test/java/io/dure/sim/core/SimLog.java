@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 
 /**
- * A log of (epoch, value) by offset, with the content that is durable on disk. A crash of the
- * process keeps everything written. A power cut loses all or a part of what was not flushed,
- * truncations and resets included.
+ * A log of (epoch, value) by offset, together with its durable content. A process crash preserves
+ * all writes. A power loss discards all or part of the unflushed changes, including truncations and
+ * resets.
  */
 final class SimLog {
   /** The content of a log. The arrays are indexed by offset and only valid from start to end. */
@@ -107,7 +107,8 @@ final class SimLog {
   }
 
   void truncateTo(long newEnd) {
-    Check.that(newEnd >= start && newEnd < end, "cut to %d of a log that ends at %d", newEnd, end);
+    Check.that(
+        newEnd >= start && newEnd < end, "cannot truncate to %d: the log ends at %d", newEnd, end);
     end = newEnd;
     generation++;
     dirty = true;
@@ -145,19 +146,19 @@ final class SimLog {
     durable = flush.content();
   }
 
-  /** Ends all flushes, as the process has died. Everything written is still there. */
+  /** Aborts all flushes because the process has died. All writes are preserved. */
   void crash() {
     dirty = true;
     generation = 0;
   }
 
-  /** Loses what was not flushed: all of it, or the part behind a random offset. */
-  void powerCut(SimRng rng) {
+  /** Discards the unflushed changes: all of them, or those after a random offset. */
+  void losePower(SimRng rng) {
     if (rng.chance(500)) {
-      take(durable);
+      setContent(durable);
     } else {
       long kept = Math.max(start, commonEnd());
-      take(new Content(start, rng.between(kept, end), epochs, values));
+      setContent(new Content(start, rng.between(kept, end), epochs, values));
     }
     crash();
     durable = content();
@@ -165,7 +166,7 @@ final class SimLog {
 
   /** Removes all records from {@code newEnd} on from the disk. */
   void lose(long newEnd) {
-    take(
+    setContent(
         newEnd <= start
             ? Content.EMPTY
             : new Content(start, Math.min(newEnd, end), epochs, values));
@@ -173,9 +174,9 @@ final class SimLog {
     durable = content();
   }
 
-  /** Replaces the disk's content by an older one. */
+  /** Replaces the disk's content with an older version. */
   void restore(Content older) {
-    take(older);
+    setContent(older);
     crash();
     durable = content();
   }
@@ -198,7 +199,7 @@ final class SimLog {
         start, end, Arrays.copyOf(epochs, (int) end), Arrays.copyOf(values, (int) end));
   }
 
-  private void take(Content content) {
+  private void setContent(Content content) {
     start = content.start();
     end = content.end();
     epochs = Arrays.copyOf(content.epochs(), Math.max(64, content.epochs().length));

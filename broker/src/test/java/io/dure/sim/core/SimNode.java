@@ -12,44 +12,44 @@ import java.util.Queue;
 import java.util.function.Supplier;
 
 /**
- * One node: its log, its file of states and, while it runs, its cores ({@link Brain}). Runs the
- * effects of the cores at once and in order, like a host in production. Its disk takes time, and
+ * One node: its log, its state file and, while it runs, its cores ({@link NodeCore}). Runs the
+ * effects of the cores immediately and in order, like a production host. Its disk has latency and
  * completes writes in order.
  */
 final class SimNode {
   static final long TICK_MS = 20;
 
   /** Creates the cores of a node's next process. */
-  interface Birth {
-    Brain brain(SimNode node, Object state, boolean shapeKnownDurable);
+  interface CoreFactory {
+    NodeCore core(SimNode node, Object state, boolean shapeKnownDurable);
   }
 
   private final CoreWorld world;
   private final NodeId id;
-  private final Birth birth;
+  private final CoreFactory coreFactory;
   private final SimLog log = new SimLog();
   private final Queue<Runnable> backlog = new ArrayDeque<>();
   private final List<Object> unflushedStates = new ArrayList<>();
   private Object durableState;
   private int deletions;
-  private Brain brain;
-  private int life;
+  private NodeCore core;
+  private int processNumber;
   private boolean running;
   private boolean frozen;
   private boolean flushing;
-  private int copy;
+  private int replicaGeneration;
   private long stateReadyUs;
   private long repairedAtMs;
 
-  /** The content of the disk when it lost records; empty once they are copied again. */
+  /** The content of the disk when it lost records; empty once they have been replicated again. */
   private SimLog.Content lost = SimLog.Content.EMPTY;
 
-  SimNode(CoreWorld world, NodeId id, Object initialState, Birth birth) {
+  SimNode(CoreWorld world, NodeId id, Object initialState, CoreFactory coreFactory) {
     this.world = world;
     this.id = id;
-    this.birth = birth;
+    this.coreFactory = coreFactory;
     this.durableState = initialState;
-    this.brain = birth.brain(this, initialState, true);
+    this.core = coreFactory.core(this, initialState, true);
   }
 
   NodeId id() {
@@ -64,8 +64,8 @@ final class SimNode {
     return log;
   }
 
-  Brain brain() {
-    return brain;
+  NodeCore core() {
+    return core;
   }
 
   boolean running() {
@@ -76,13 +76,13 @@ final class SimNode {
     return frozen;
   }
 
-  int life() {
-    return life;
+  int processNumber() {
+    return processNumber;
   }
 
   // ---- processes ----
 
-  /** Starts a new process, at once or when the disk is repaired. */
+  /** Starts a new process, immediately or once the disk is repaired. */
   void start() {
     long restMs = repairedAtMs - world.scheduler().nowMs();
     if (restMs > 0) {
@@ -98,24 +98,25 @@ final class SimNode {
               });
       return;
     }
-    life++;
+    processNumber++;
     running = true;
     frozen = false;
     flushing = false;
     stateReadyUs = 0;
-    say(() -> "starts with " + durableState + " and " + log.history());
-    brain = birth.brain(this, durableState, !log.dirty());
+    trace(() -> "starts with " + durableState + " and " + log.history());
+    core = coreFactory.core(this, durableState, !log.dirty());
     world.olderDisk().started(this);
-    world.tell(new Fact.Started(this));
+    world.report(new Fact.Started(this));
     flushIfDirty();
-    tickEver(life);
+    tickPeriodically(processNumber);
   }
 
   /**
-   * Kills the process. What it wrote is in the page cache, and the next process flushes that first.
+   * Kills the process. Its writes remain in the page cache, and the next process flushes them
+   * first.
    */
   void crash() {
-    say(() -> "CRASHES");
+    trace(() -> "CRASHES");
     stop();
     log.crash();
     if (!unflushedStates.isEmpty()) {
@@ -124,55 +125,60 @@ final class SimNode {
     }
   }
 
-  void powerCut() {
-    say(() -> "LOSES POWER");
+  void losePower() {
+    trace(() -> "LOSES POWER");
     stop();
-    log.powerCut(world.rng());
+    log.losePower(world.rng());
     if (!unflushedStates.isEmpty()) {
       int kept = world.rng().below(unflushedStates.size() + 1);
       durableState = kept == 0 ? durableState : unflushedStates.get(kept - 1);
       unflushedStates.clear();
     }
-    world.tell(new Fact.DiskChanged(this));
+    world.report(new Fact.DiskChanged(this));
   }
 
   // ---- disks ----
 
-  /** Removes the records from {@code end} on while the node is down. Its host will notice. */
+  /** Removes the records from {@code end} on while the node is down. Its host detects the loss. */
   void loseRecords(long end) {
-    say(() -> "LOSES ITS LOG FROM " + end);
+    trace(() -> "LOSES ITS LOG FROM " + end);
     rememberLost();
     log.lose(end);
-    durableState = brain.incomplete(durableState);
-    world.tell(new Fact.DiskChanged(this));
+    durableState = core.incomplete(durableState);
+    world.report(new Fact.DiskChanged(this));
   }
 
-  /** Replaces the disk by an empty one while the node is down. */
+  /** Replaces the disk with an empty one while the node is down. */
   void loseDisk() {
-    say(() -> "LOSES ITS DISK");
+    trace(() -> "LOSES ITS DISK");
     rememberLost();
     log.lose(0);
-    durableState = brain.unknown();
-    world.tell(new Fact.DiskChanged(this));
+    durableState = core.emptyDiskState();
+    world.report(new Fact.DiskChanged(this));
   }
 
-  /** Puts an older copy of the disk back while the node is down. Its host does not notice. */
+  /**
+   * Restores an outdated backup of the disk while the node is down. Its host does not detect this.
+   */
   void restore(SimLog.Content older, Object state) {
-    say(() -> "HAS AN OLDER DISK WITH " + state);
+    trace(() -> "IS RESTORED FROM A BACKUP WITH " + state);
     rememberLost();
     log.restore(older);
     durableState = state;
-    world.tell(new Fact.DiskChanged(this));
+    world.report(new Fact.DiskChanged(this));
   }
 
-  /** If the disk had lost something before, what it had then counts. */
+  /**
+   * Records the content before a loss. The content before an earlier loss is kept if it had more
+   * committed records.
+   */
   private void rememberLost() {
     if (world.committedIn(log.durable()) >= world.committedIn(lost)) {
       lost = log.durable();
     }
   }
 
-  /** How often the node has deleted its replica. */
+  /** Returns the number of times the node has deleted its replica. */
   int deletions() {
     return deletions;
   }
@@ -186,19 +192,20 @@ final class SimNode {
   }
 
   /**
-   * True if the node may have lost records and not yet copied them again. Also true while it is
+   * Returns true if the node may have lost records and not yet replicated them again, or if it is
    * down.
    */
   boolean mayLackRecords() {
-    boolean lacks = !running || world.olderDisk().isAt(this) || brain.isIncomplete();
+    boolean lacks = !running || world.olderDisk().affects(this) || core.isIncomplete();
     lost = lacks ? lost : SimLog.Content.EMPTY;
     return lacks;
   }
 
   /**
-   * Number of committed records that the node had when its disk lost some; 0 if none are missing.
+   * Returns the number of committed records that the node had before its disk lost some, or 0 if
+   * none are missing.
    */
-  long excused() {
+  long committedBeforeLoss() {
     return lost.end() > 0 && mayLackRecords() ? world.committedIn(lost) : 0;
   }
 
@@ -209,13 +216,13 @@ final class SimNode {
   }
 
   void freeze() {
-    say(() -> "FREEZES");
+    trace(() -> "FREEZES");
     frozen = true;
   }
 
   void thaw() {
     if (running && frozen) {
-      say(() -> "wakes");
+      trace(() -> "resumes");
       frozen = false;
       while (!backlog.isEmpty() && running && !frozen) {
         backlog.poll().run();
@@ -223,9 +230,12 @@ final class SimNode {
     }
   }
 
-  /** Runs a task of a process: later if the node is frozen, never if that process has ended. */
-  void post(int ofLife, Runnable work) {
-    if (!running || life != ofLife) {
+  /**
+   * Runs a task of a process. The task is deferred if the node is frozen, and dropped if that
+   * process has exited.
+   */
+  void post(int expectedProcess, Runnable work) {
+    if (!running || processNumber != expectedProcess) {
       return;
     }
     if (frozen) {
@@ -235,29 +245,29 @@ final class SimNode {
     }
   }
 
-  private void tickEver(int ofLife) {
-    if (running && life == ofLife) {
+  private void tickPeriodically(int expectedProcess) {
+    if (running && processNumber == expectedProcess) {
       if (!frozen) {
-        brain.onTick(world.scheduler().nowMs());
+        core.onTick(world.scheduler().nowMs());
       }
-      world.scheduler().afterMs(TICK_MS, () -> tickEver(ofLife));
+      world.scheduler().afterMs(TICK_MS, () -> tickPeriodically(expectedProcess));
     }
   }
 
-  // ---- what happens to it ----
+  // ---- inputs ----
 
   void receive(NodeId from, Object message) {
     post(
-        life,
+        processNumber,
         () -> {
-          say(() -> "<- " + from + " " + message);
-          brain.onMessage(from, message);
+          trace(() -> "<- " + from + " " + message);
+          core.onMessage(from, message);
         });
   }
 
   void connected(NodeId peer) {
     post(
-        life,
+        processNumber,
         () -> {
           world.olderDisk().connected(this, world.node(peer));
           local(new ReplicaEvent.PeerConnected(peer));
@@ -265,18 +275,18 @@ final class SimNode {
   }
 
   void peerGone(NodeId peer) {
-    post(life, () -> brain.onPeerGone(peer));
+    post(processNumber, () -> core.onPeerGone(peer));
   }
 
   void local(ReplicaEvent event) {
-    say(event::toString);
-    brain.onLocal(event);
+    trace(event::toString);
+    core.onLocal(event);
   }
 
   /** Appends client records, if this node leads. */
   void append(int count) {
-    if (running && !frozen && brain.replica().leads()) {
-      int epoch = brain.replica().epoch();
+    if (running && !frozen && core.replica().leads()) {
+      int epoch = core.replica().epoch();
       for (int i = 0; i < count; i++) {
         write(epoch, world.nextValue());
       }
@@ -285,36 +295,36 @@ final class SimNode {
     }
   }
 
-  /** Appends a record with other voters, as leader. */
+  /** Appends a voter change as the leader. */
   void appendVoters(long value) {
-    if (running && !frozen && brain instanceof QuorumBrain quorum) {
-      say(() -> "makes the voters " + VoterValues.voters(value));
-      write(brain.replica().epoch(), value);
+    if (running && !frozen && core instanceof QuorumCore quorum) {
+      trace(() -> "changes the voters to " + VoterValues.voters(value));
+      write(core.replica().epoch(), value);
       quorum.votersAppended(log.end() - 1, value);
       local(new ReplicaEvent.Appended(log.end()));
       flushIfDirty();
-      world.changedVoters(this);
+      world.onVotersChanged(this);
     }
   }
 
   void moveStart() {
-    long newest = Math.min(brain.replica().highWatermark(), log.end());
+    long newest = Math.min(core.replica().highWatermark(), log.end());
     if (running && !frozen && newest > log.start()) {
       log.advanceStart(world.rng().between(log.start() + 1, newest));
       local(new ReplicaEvent.StartMoved(log.start()));
     }
   }
 
-  // ---- what it does ----
+  // ---- effects ----
 
   void run(List<ReplicaEffect> effects) {
     var sent = new ArrayList<ReplicaEvent.Sent>();
     for (ReplicaEffect effect : effects) {
-      say(() -> "   " + effect);
+      trace(() -> "   " + effect);
       run(effect, sent);
     }
     flushIfDirty();
-    sent.forEach(brain::onLocal);
+    sent.forEach(core::onLocal);
   }
 
   private void run(ReplicaEffect effect, List<ReplicaEvent.Sent> sent) {
@@ -322,22 +332,23 @@ final class SimNode {
       case ReplicaEffect.Truncate e -> log.truncateTo(e.end());
       case ReplicaEffect.Reset e -> {
         log.resetTo(e.start());
-        world.wasReset(this);
+        world.onLogReset(this);
       }
       case ReplicaEffect.Append e -> {
         log.append(e.records());
         for (long i = e.records().from(); i < e.records().end(); i++) {
-          world.tell(new Fact.Wrote(this, i));
+          world.report(new Fact.Wrote(this, i));
         }
       }
       case ReplicaEffect.Persist e -> persist(e.state());
       case ReplicaEffect.Send e -> send(e.to(), e.message());
       case ReplicaEffect.SendRecords e -> sent.add(sendRecords(e));
-      case ReplicaEffect.AnswerFence e -> world.fenceAnswered(this, e);
+      case ReplicaEffect.RespondToFence e -> world.onFenceResponse(this, e);
       case ReplicaEffect.Committed e ->
-          world.tell(new Fact.Committed(this, e.highWatermark(), brain.replica().leads()));
-      case ReplicaEffect.Leads _ -> world.tell(new Fact.Led(this, brain.appointment()));
-      case ReplicaEffect.Opened _ -> world.tell(new Fact.Opened(this, brain.appointment()));
+          world.report(new Fact.Committed(this, e.highWatermark(), core.replica().leads()));
+      case ReplicaEffect.BecameLeader _ ->
+          world.report(new Fact.BecameLeader(this, core.appointment()));
+      case ReplicaEffect.Opened _ -> world.report(new Fact.Opened(this, core.appointment()));
       case ReplicaEffect.Resigned _, ReplicaEffect.InSync _ -> {}
     }
   }
@@ -352,31 +363,31 @@ final class SimNode {
     return new ReplicaEvent.Sent(e.to(), e.epoch(), to);
   }
 
-  /** A new replica starts with the current log. */
-  void copyOpened() {
-    say(() -> "opens a copy with " + log.history());
-    world.tell(new Fact.Started(this));
+  /** Called when a new replica starts with the current log. */
+  void onReplicaOpened() {
+    trace(() -> "opens a replica with " + log.history());
+    world.report(new Fact.Started(this));
     flushIfDirty();
   }
 
-  /** True if the current log is durable, its start and end included. */
+  /** Returns true if the current log is durable, including its start and end offsets. */
   boolean logIsDurable() {
     return !log.dirty() && !flushing;
   }
 
   /** Writes the initial state, then runs {@code then}. */
-  void forgetState(Runnable then) {
-    say(() -> "forgets its copy");
+  void resetState(Runnable then) {
+    trace(() -> "resets its replica state");
     persist(ReplicaState.INITIAL, then);
   }
 
-  /** Deletes the log. Until that is flushed, a power cut may restore it. */
+  /** Deletes the log. Until the deletion is flushed, a power loss may restore the log. */
   void deleteLog() {
     deletions++;
-    say(() -> "deletes its copy");
-    copy++;
+    trace(() -> "deletes its replica");
+    replicaGeneration++;
     log.delete();
-    world.copyDeleted(this);
+    world.onReplicaDeleted(this);
     flushIfDirty();
   }
 
@@ -384,14 +395,14 @@ final class SimNode {
     persist(
         state,
         () -> {
-          brain.onPersisted(state);
+          core.onPersisted(state);
           world.olderDisk().persisted(this);
         });
   }
 
   private void persist(Object state, Runnable then) {
     unflushedStates.add(state);
-    int ofLife = life;
+    int expectedProcess = processNumber;
     long nowUs = world.scheduler().nowUs();
     stateReadyUs = Math.max(stateReadyUs, nowUs + world.stateDelayUs());
     world
@@ -399,15 +410,15 @@ final class SimNode {
         .afterUs(
             stateReadyUs - nowUs,
             () -> {
-              if (life != ofLife || !running) {
+              if (processNumber != expectedProcess || !running) {
                 return;
               }
               durableState = state;
               unflushedStates.removeFirst();
               post(
-                  ofLife,
+                  expectedProcess,
                   () -> {
-                    say(() -> "persisted " + state);
+                    trace(() -> "persisted " + state);
                     then.run();
                   });
             });
@@ -415,7 +426,7 @@ final class SimNode {
 
   private void write(int epoch, long value) {
     log.append(epoch, value);
-    world.tell(new Fact.Wrote(this, log.end() - 1));
+    world.report(new Fact.Wrote(this, log.end() - 1));
   }
 
   private void flushIfDirty() {
@@ -423,24 +434,24 @@ final class SimNode {
       return;
     }
     flushing = true;
-    int ofLife = life;
-    int ofCopy = copy;
+    int expectedProcess = processNumber;
+    int ofCopy = replicaGeneration;
     SimLog.Flush flush = log.beginFlush();
     world
         .scheduler()
         .afterUs(
             world.diskDelayUs(),
             () -> {
-              if (life != ofLife || !running) {
+              if (processNumber != expectedProcess || !running) {
                 return;
               }
               log.flushed(flush);
-              world.tell(new Fact.DiskChanged(this));
+              world.report(new Fact.DiskChanged(this));
               post(
-                  ofLife,
+                  expectedProcess,
                   () -> {
                     flushing = false;
-                    if (copy == ofCopy) {
+                    if (replicaGeneration == ofCopy) {
                       local(new ReplicaEvent.Flushed(flush.generation(), flush.content().end()));
                     }
                     flushIfDirty();
@@ -448,7 +459,7 @@ final class SimNode {
             });
   }
 
-  private void say(Supplier<String> what) {
-    world.trace().say(id.toString(), what);
+  private void trace(Supplier<String> what) {
+    world.trace().log(id.toString(), what);
   }
 }

@@ -22,7 +22,7 @@ final class VoterValues {
     return value;
   }
 
-  static boolean isOne(long value) {
+  static boolean isVoterChange(long value) {
     return (value & MARK) != 0;
   }
 
@@ -41,7 +41,7 @@ final class VoterValues {
     ByteBuffer bytes = records.bytes().duplicate();
     for (long offset = records.from(); offset < records.end(); offset++) {
       long value = bytes.getLong();
-      if (isOne(value)) {
+      if (isVoterChange(value)) {
         changes.add(new VoterSets.Change(offset, voters(value)));
       }
     }

@@ -1,8 +1,8 @@
 package io.dure.sim.group;
 
 import io.dure.base.TopicId;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
 import io.dure.group.consumer.PartitionSet;
@@ -17,26 +17,28 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * The offset commits of the members. Each time a partition gets another owner, that owner gets a
- * higher number and commits it as offset. A commit may arrive late, after its sender has given the
- * partition up, was removed from the group, or died.
+ * The offset commits of the members. Each new owner of a partition gets a higher number, which it
+ * commits as its offset. A commit may arrive late, after its sender has revoked the partition, was
+ * removed from the group, or died.
  */
 final class Commits {
   private static final int SENT_PER_MILLE = 60;
 
-  private record Place(TopicId topic, int partition) {}
+  private record PartitionKey(TopicId topic, int partition) {}
 
-  private record Tenure(String owner, long number) {}
+  private record Ownership(String owner, long number) {}
 
-  private record UnderWay(long atMs, String sender, GroupCommand.CommitOffsets commit) {}
+  private record InFlightCommit(long atMs, String sender, GroupCommand.CommitOffsets commit) {}
 
   private final SimRng rng;
-  private final Map<Place, Tenure> tenures = new HashMap<>();
-  private final Map<Place, Long> committed = new HashMap<>();
-  private final List<UnderWay> underWay = new ArrayList<>();
-  private long lastTenure;
+  private final Map<PartitionKey, Ownership> ownerships = new HashMap<>();
+  private final Map<PartitionKey, Long> committed = new HashMap<>();
+  private final List<InFlightCommit> inFlight = new ArrayList<>();
+  private long lastOwnership;
 
   /**
+   * Creates the tracker.
+   *
    * @param rng used only here, so that commits do not influence the other events of a run
    */
   Commits(SimRng rng) {
@@ -44,12 +46,12 @@ final class Commits {
   }
 
   /** Records that {@code owner} reads these partitions. */
-  void owns(String owner, PartitionSet partitions) {
+  void recordOwner(String owner, PartitionSet partitions) {
     partitions.forEach((topic, partition) -> {
-      var place = new Place(topic, partition);
-      Tenure before = tenures.get(place);
+      var place = new PartitionKey(topic, partition);
+      Ownership before = ownerships.get(place);
       if (before == null || !before.owner().equals(owner)) {
-        tenures.put(place, new Tenure(owner, ++lastTenure));
+        ownerships.put(place, new Ownership(owner, ++lastOwnership));
       }
     });
   }
@@ -72,12 +74,14 @@ final class Commits {
         offsets.add(
             new GroupCommand.OffsetToCommit(
                 new OffsetKey(names.apply(topic), topic, partition),
-                tenures.getOrDefault(new Place(topic, partition), new Tenure(owner, 0)).number(),
+                ownerships
+                    .getOrDefault(new PartitionKey(topic, partition), new Ownership(owner, 0))
+                    .number(),
                 -1,
                 "")));
     long delayMs = rng.between(0, rng.pick(List.of(20, 500, 4_000, 15_000)));
-    underWay.add(
-        new UnderWay(
+    inFlight.add(
+        new InFlightCommit(
             nowMs + delayMs,
             owner,
             new GroupCommand.CommitOffsets(GroupWorld.GROUP, as, epoch, -1, true, offsets)));
@@ -85,26 +89,26 @@ final class Commits {
 
   /** Returns the commits that arrive now, and removes them from the network. */
   List<GroupCommand.CommitOffsets> arriving(long nowMs) {
-    List<UnderWay> due = underWay.stream().filter(u -> u.atMs() <= nowMs).toList();
-    underWay.removeAll(due);
-    return due.stream().map(UnderWay::commit).toList();
+    List<InFlightCommit> due = inFlight.stream().filter(u -> u.atMs() <= nowMs).toList();
+    inFlight.removeAll(due);
+    return due.stream().map(InFlightCommit::commit).toList();
   }
 
   /**
-   * Returns why the answer is wrong, or an empty text: an older owner must not overwrite the offset
-   * of a later one.
+   * Returns a description of the error in the response, or an empty string. An earlier owner must
+   * not overwrite the offset of a later one.
    */
-  String fault(GroupCommand.CommitOffsets commit, GroupAnswer.Committed answer) {
+  String findViolation(GroupCommand.CommitOffsets commit, GroupResponse.Committed response) {
     for (int i = 0; i < commit.offsets().size(); i++) {
       GroupCommand.OffsetToCommit offset = commit.offsets().get(i);
-      var place = new Place(offset.key().topicId(), offset.key().partition());
+      var place = new PartitionKey(offset.key().topicId(), offset.key().partition());
       long before = Objects.requireNonNullElse(committed.get(place), 0L);
-      if (answer.errors().get(i) != WireError.NONE) {
+      if (response.errors().get(i) != WireError.NONE) {
         continue;
       }
       if (offset.offset() < before) {
         return commit.member()
-            + " commits over a later owner of "
+            + " overwrites the offset of a later owner of "
             + place
             + " with epoch "
             + commit.generation();

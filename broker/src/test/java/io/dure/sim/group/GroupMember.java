@@ -1,64 +1,64 @@
 package io.dure.sim.group;
 
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
 import io.dure.group.consumer.PartitionSet;
 import java.util.Optional;
 
 /**
- * A simulated group member. It acts at times that it chooses itself, and owns the partitions that
- * it may be reading.
+ * A simulated group member. It schedules its own actions and owns the partitions that it may be
+ * reading.
  */
 interface GroupMember {
   String name();
 
-  /** The time at which the member acts next. */
+  /** Returns the time at which the member acts next. */
   long nextActMs();
 
   void act();
 
-  void answered(long ticket, GroupAnswer answer);
+  void onResponse(long ticket, GroupResponse response);
 
-  /** The connection broke on which the member expected the answer. */
-  void broken(long ticket);
+  /** Called when the connection on which the member expected a response has failed. */
+  void onConnectionFailed(long ticket);
 
   /**
-   * The notice that the coordinator may get when the member's process has died; empty if there is
-   * none.
+   * Returns the notification that the coordinator may receive when the member's process has died,
+   * if any.
    */
   default Optional<GroupCommand.ConnectionLost> deathNotice() {
     return Optional.empty();
   }
 
-  /** A late notice about an earlier connection of the member. */
+  /** Returns a delayed notification about an earlier connection of the member. */
   default Optional<GroupCommand.ConnectionLost> lateNotice() {
     return Optional.empty();
   }
 
   /**
-   * Cuts the member's connection for {@code ms}. Returns the notice that the coordinator gets at
-   * once.
+   * Disconnects the member for {@code ms}. Returns the notification that the coordinator receives
+   * immediately.
    */
-  default Optional<GroupCommand.ConnectionLost> cutOff(long ms) {
+  default Optional<GroupCommand.ConnectionLost> disconnect(long ms) {
     return Optional.empty();
   }
 
   PartitionSet owned();
 
-  /** The identity with which the member commits offsets. */
+  /** Returns the identity with which the member commits offsets. */
   MemberRef committer();
 
   int epoch();
 
-  /** A name that changes each time the member starts again without partitions. */
-  default String life() {
+  /** Returns a name that changes each time the member restarts without partitions. */
+  default String incarnation() {
     return name();
   }
 
   /** Leaves the group. */
   void leave();
 
-  /** Topics were deleted or created again: the member owns only partitions that exist. */
-  void forgetTopics(PartitionSet existing);
+  /** Drops the partitions that no longer exist, after topics were deleted or recreated. */
+  void retainPartitions(PartitionSet existing);
 }

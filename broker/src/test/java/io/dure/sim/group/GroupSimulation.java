@@ -13,27 +13,27 @@ import java.util.TreeSet;
 
 /**
  * Simulates one group with joins, leaves, crashes, lost messages, coordinators that fail at any
- * point, a compacted log, and topics that are created, enlarged, deleted and created again. The
- * members use the new protocol, or some the classic one.
+ * point, a compacted log, and topics that are created, expanded, deleted and recreated. The members
+ * use the consumer protocol (KIP-848); in some runs, some use the classic protocol.
  */
 public final class GroupSimulation {
   private static final int STEPS = 500;
   private static final int QUIET_MS = 40_000;
-  private static final int MOST_MEMBERS = 8;
+  private static final int MAX_MEMBERS = 8;
   private static final List<String> TOPICS = List.of("apples", "bread", "bottles");
 
   private final SimRng rng;
   private final GroupWorld world;
   private final boolean mixed;
   private final boolean cooperative;
-  private final boolean alike;
+  private final boolean sameSubscriptions;
   private int names;
 
   private GroupSimulation(long seed) {
     rng = new SimRng(seed);
     mixed = rng.chance(500);
     cooperative = rng.chance(500);
-    alike = rng.chance(500);
+    sameSubscriptions = rng.chance(500);
     world =
         new GroupWorld(
             rng.split(),
@@ -42,7 +42,7 @@ public final class GroupSimulation {
             rng.pick(List.of(0, 20, 100)));
   }
 
-  /** Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}. */
+  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
   public static void check(long seed) {
     run(seed);
   }
@@ -54,8 +54,8 @@ public final class GroupSimulation {
   private void run() {
     world.createTopic("apples", 0, 1 + rng.below(12));
     for (int step = 0; step < STEPS; step++) {
-      mischief();
-      world.pass(rng.between(1, 120));
+      injectFault();
+      world.advance(rng.between(1, 120));
       world.checkEpochs();
       if (step % 50 == 0) {
         world.checkReplay();
@@ -66,21 +66,21 @@ public final class GroupSimulation {
       world.add(newMember(Optional.empty()));
     }
     for (int ms = 0; ms < QUIET_MS; ms += 100) {
-      world.pass(100);
+      world.advance(100);
       world.checkEpochs();
     }
     world.checkReplay();
-    checkSettled();
+    checkStable();
   }
 
-  private void mischief() {
+  private void injectFault() {
     List<GroupMember> members = List.copyOf(world.members());
     switch (rng.below(40)) {
       case 0, 1, 2 -> {
-        if (members.size() < MOST_MEMBERS) {
+        if (members.size() < MAX_MEMBERS) {
           world.add(
               mixed && rng.chance(500)
-                  ? new OldMember(world, "old" + names++, topics(), cooperative)
+                  ? new ClassicProtocolMember(world, "old" + names++, topics(), cooperative)
                   : newMember(instance(members)));
         }
       }
@@ -98,14 +98,16 @@ public final class GroupSimulation {
       }
       case 6 -> {
         if (!members.isEmpty()
-            && rng.pick(members) instanceof NewMember m
+            && rng.pick(members) instanceof ConsumerProtocolMember m
             && m.instanceId().isPresent()) {
-          m.leaveForNow();
+          m.leaveTemporarily();
           world.remove(m);
         }
       }
       case 7 -> {
-        if (!alike && !members.isEmpty() && rng.pick(members) instanceof NewMember m) {
+        if (!sameSubscriptions
+            && !members.isEmpty()
+            && rng.pick(members) instanceof ConsumerProtocolMember m) {
           m.subscribe(topics(), regex());
         }
       }
@@ -119,8 +121,8 @@ public final class GroupSimulation {
     }
   }
 
-  private NewMember newMember(Optional<String> instance) {
-    return new NewMember(
+  private ConsumerProtocolMember newMember(Optional<String> instance) {
+    return new ConsumerProtocolMember(
         world,
         "new" + names++,
         instance,
@@ -129,21 +131,24 @@ public final class GroupSimulation {
         regex());
   }
 
-  /** Returns a group instance id that no member uses. */
+  /** Returns a group instance ID that no member uses. */
   private Optional<String> instance(List<GroupMember> members) {
     String name = "instance" + rng.below(3);
     boolean used =
         members.stream()
-            .anyMatch(m -> m instanceof NewMember n && n.instanceId().equals(Optional.of(name)));
+            .anyMatch(m ->
+                m instanceof ConsumerProtocolMember n && n.instanceId().equals(Optional.of(name)));
     return used || rng.chance(500) ? Optional.empty() : Optional.of(name);
   }
 
   private Set<String> topics() {
-    return alike ? Set.copyOf(TOPICS) : new TreeSet<>(List.of(rng.pick(TOPICS), "apples"));
+    return sameSubscriptions
+        ? Set.copyOf(TOPICS)
+        : new TreeSet<>(List.of(rng.pick(TOPICS), "apples"));
   }
 
   private Optional<String> regex() {
-    return !alike && rng.chance(300) ? Optional.of("b.*") : Optional.empty();
+    return !sameSubscriptions && rng.chance(300) ? Optional.of("b.*") : Optional.empty();
   }
 
   private void changeTopics() {
@@ -160,37 +165,39 @@ public final class GroupSimulation {
   }
 
   /**
-   * Checks after a time without changes that every subscribed partition has an owner and that the
-   * assignment is balanced.
+   * Checks, after a period without changes, that every subscribed partition has an owner and that
+   * the assignment is balanced.
    */
-  private void checkSettled() {
+  private void checkStable() {
     PartitionSet owned = PartitionSet.NONE;
     var sizes = new ArrayList<Integer>();
     boolean onlyNew = true;
     for (GroupMember member : world.members()) {
       owned = owned.plus(member.owned());
       sizes.add(member.owned().size());
-      onlyNew &= member instanceof NewMember;
+      onlyNew &= member instanceof ConsumerProtocolMember;
     }
     String state = world.described().toString();
     if (onlyNew) {
-      world.check(world.described().state().equals("Stable"), "not settled: " + state);
+      world.check(world.described().state().equals("Stable"), "group is not stable: " + state);
     }
-    if (alike) {
+    if (sameSubscriptions) {
       PartitionSet all = world.partitionsOf(List.of(Set.copyOf(TOPICS)));
-      world.check(owned.equals(all), "not all is read: " + owned + " of " + all + "\n" + state);
+      world.check(
+          owned.equals(all),
+          "not all partitions are assigned: " + owned + " of " + all + "\n" + state);
     } else {
       for (TopicId topic : world.partitionsOf(List.of(Set.of("apples"))).topics()) {
         world.check(
             owned.partitionsOf(topic).size()
                 == world.image().topic(topic).orElseThrow().partitions().size(),
-            "not all apples are read: " + owned + "\n" + state);
+            "not all partitions of apples are assigned: " + owned + "\n" + state);
       }
     }
-    if (onlyNew && alike) {
+    if (onlyNew && sameSubscriptions) {
       int most = sizes.stream().mapToInt(i -> i).max().orElse(0);
       int least = sizes.stream().mapToInt(i -> i).min().orElse(0);
-      world.check(most - least <= 1, "unfair: " + sizes + "\n" + state);
+      world.check(most - least <= 1, "unbalanced assignment: " + sizes + "\n" + state);
     }
   }
 }

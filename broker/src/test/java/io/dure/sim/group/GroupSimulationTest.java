@@ -5,7 +5,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the simulation of groups with many seeds. */
+/** Runs the group simulation with many seeds. */
 class GroupSimulationTest {
   static LongStream seeds() {
     if (Long.getLong("sim.seed") != null) {
@@ -17,7 +17,7 @@ class GroupSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void noPartitionHasTwoOwnersAndAllAreReadInTheEnd(long seed) {
+  void partitionsHaveOneOwnerAndAreEventuallyAssigned(long seed) {
     GroupSimulation.run(seed);
   }
 }

@@ -7,9 +7,9 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.coordinator.Decision;
-import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupRecord;
+import io.dure.group.GroupResponse;
 import io.dure.group.GroupSettings;
 import io.dure.group.GroupShard;
 import io.dure.group.RecordCodec;
@@ -37,33 +37,33 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * One group with its members and its coordinator. A decision of the coordinator takes time to be
- * committed; the answers are sent then, and decisions that were not committed are lost with the
+ * One group with its members and its coordinator. A decision of the coordinator takes time to
+ * commit. Its responses are sent after the commit, and uncommitted decisions are lost with the
  * coordinator.
  */
 final class GroupWorld {
-  /** Whether a failure shows the events before it; this makes runs slower. */
+  /** Whether a failure prints the preceding events. Tracing makes runs slower. */
   private static final boolean TRACED = Boolean.getBoolean("sim.trace");
 
   static final String GROUP = "orders";
   static final int REBALANCE_MS = 6_000;
   static final int SESSION_MS = 15_000;
 
-  /** Longest time without a connection: as long as a proxy takes to restart. */
-  private static final int MAX_CUT_MS = 1_500;
+  /** The maximum duration of a disconnection: about the time that a proxy takes to restart. */
+  private static final int MAX_DISCONNECT_MS = 1_500;
 
   /**
-   * Connections are only cut if at most this many messages of a thousand are lost. Otherwise a
+   * Members are disconnected only if at most this many messages per thousand are lost. Otherwise a
    * member may need too many attempts to reach the coordinator again in time.
    */
-  private static final int MOSTLY_HEARD = 20;
+  private static final int MAX_LOSS_RATE_FOR_DISCONNECTS = 20;
 
   private record Entry(byte[] key, Optional<byte[]> value) {}
 
   /** A decision, with the topics known when it was made. */
-  private record Uncommitted(Decision<GroupRecord, GroupAnswer, Void> decision, Topics topics) {}
+  private record Uncommitted(Decision<GroupRecord, GroupResponse, Void> decision, Topics topics) {}
 
-  private record Undelivered(long atMs, long ticket, GroupAnswer answer, Topics topics) {}
+  private record Undelivered(long atMs, long ticket, GroupResponse response, Topics topics) {}
 
   private final GroupSettings settings =
       GroupSettings.DEFAULTS
@@ -72,14 +72,14 @@ final class GroupWorld {
   private final SimRng rng;
   private final Commits commits;
 
-  /** Random numbers for cutting connections. */
-  private final SimRng cuts;
+  /** The random number generator for disconnections. */
+  private final SimRng disconnectRng;
 
   private final int lostPerMille;
   private final List<Entry> log = new ArrayList<>();
   private final ArrayDeque<Uncommitted> uncommitted = new ArrayDeque<>();
-  private final List<Undelivered> underWay = new ArrayList<>();
-  private final Map<Long, GroupMember> askers = new HashMap<>();
+  private final List<Undelivered> inFlight = new ArrayList<>();
+  private final Map<Long, GroupMember> requesters = new HashMap<>();
   private final Map<String, GroupMember> members = new TreeMap<>();
   private final StringBuilder trace = new StringBuilder();
   private ClusterImage image = ClusterImage.EMPTY;
@@ -87,14 +87,14 @@ final class GroupWorld {
   private long nowMs = 10_000;
   private long nextTicket = 1;
   private long lastLost = -1;
-  private long fresh;
-  private Topics topicsOfAnswer = new Topics(ClusterImage.EMPTY);
+  private long uniqueIds;
+  private Topics topicsOfResponse = new Topics(ClusterImage.EMPTY);
   private int lastEpoch;
   private boolean healed;
 
-  GroupWorld(SimRng rng, Commits commits, SimRng cuts, int lostPerMille) {
+  GroupWorld(SimRng rng, Commits commits, SimRng disconnectRng, int lostPerMille) {
     this.rng = rng;
-    this.cuts = cuts;
+    this.disconnectRng = disconnectRng;
     this.commits = commits;
     this.lostPerMille = lostPerMille;
     for (int node = 1; node <= 3; node++) {
@@ -107,10 +107,10 @@ final class GroupWorld {
               Optional.of("rack" + node)));
     }
     shard = new GroupShard(settings, new NodeId(1));
-    take(shard.resume(image, now()));
+    enqueue(shard.resume(image, now()));
   }
 
-  // ---- for members
+  // ---- used by members
 
   long nowMs() {
     return nowMs;
@@ -120,8 +120,8 @@ final class GroupWorld {
     return rng;
   }
 
-  long nextFresh() {
-    return fresh++;
+  long nextUniqueId() {
+    return uniqueIds++;
   }
 
   Topics topics() {
@@ -129,27 +129,27 @@ final class GroupWorld {
   }
 
   /**
-   * The topics that the coordinator knew when it made the answer that is being delivered. Classic
-   * members get topic names, which may belong to other topics by now.
+   * Returns the topics that the coordinator knew when it created the response being delivered.
+   * Classic members receive topic names, which may refer to different topics by now.
    */
   Topics topicsOfAnswer() {
-    return topicsOfAnswer;
+    return topicsOfResponse;
   }
 
-  long ask(GroupMember member, GroupCommand<?> command) {
+  long send(GroupMember member, GroupCommand<?> command) {
     long ticket = nextTicket++;
     if (lost()) {
       lastLost = ticket;
       return ticket;
     }
-    note(() -> member.name() + " asks " + command);
-    askers.put(ticket, member);
-    take(shard.decide(ticket, command, now()));
+    trace(() -> member.name() + " sends " + command);
+    requesters.put(ticket, member);
+    enqueue(shard.decide(ticket, command, now()));
     return ticket;
   }
 
-  /** True if the last request was lost with its connection, which its sender notices. */
-  boolean broke(long ticket) {
+  /** Returns true if the last request was lost with its connection, which its sender detects. */
+  boolean wasConnectionLost(long ticket) {
     return ticket == lastLost;
   }
 
@@ -157,15 +157,15 @@ final class GroupWorld {
     return !healed && rng.chance(lostPerMille);
   }
 
-  void check(boolean holds, String what) {
-    check(holds, () -> what);
+  void check(boolean condition, String message) {
+    check(condition, () -> message);
   }
 
-  void check(boolean holds, Supplier<String> what) {
-    if (!holds) {
+  void check(boolean condition, Supplier<String> message) {
+    if (!condition) {
       String lines = trace.toString();
       throw new AssertionError(
-          what.get()
+          message.get()
               + " at "
               + nowMs
               + "\n"
@@ -173,18 +173,18 @@ final class GroupWorld {
     }
   }
 
-  /** Checks that no other member owns a partition of this one. */
+  /** Checks that no other member owns a partition of the given member. */
   void checkOwners(GroupMember of) {
-    note(() -> of.name() + " owns " + of.owned());
-    commits.owns(of.life(), of.owned());
+    trace(() -> of.name() + " owns " + of.owned());
+    commits.recordOwner(of.incarnation(), of.owned());
     for (GroupMember other : members.values()) {
       check(
           other == of || !other.owned().overlaps(of.owned()),
           () ->
               of.name()
-                  + " owns what "
+                  + " and "
                   + other.name()
-                  + " owns: "
+                  + " own the same partition: "
                   + of.owned()
                   + " "
                   + other.owned());
@@ -192,13 +192,13 @@ final class GroupWorld {
   }
 
   PartitionSet existing(PartitionSet partitions) {
-    var draft = new PartitionSet.Draft();
+    var draft = new PartitionSet.Builder();
     partitions.forEach((topic, p) -> {
       if (image.topic(topic).filter(t -> p < t.partitions().size()).isPresent()) {
         draft.add(topic, p);
       }
     });
-    return draft.done();
+    return draft.build();
   }
 
   Map<String, List<Integer>> named(PartitionSet partitions) {
@@ -214,43 +214,43 @@ final class GroupWorld {
   }
 
   PartitionSet partitionsOf(Collection<Set<String>> names) {
-    var draft = new PartitionSet.Draft();
+    var draft = new PartitionSet.Builder();
     names.forEach(set ->
         set.forEach(name ->
             image
                 .topic(name)
                 .ifPresent(t -> t.partitions().forEach(p -> draft.add(t.id(), p.id().index())))));
-    return draft.done();
+    return draft.build();
   }
 
-  // ---- for the simulation
+  // ---- used by the simulation
 
   Collection<GroupMember> members() {
     return List.copyOf(members.values());
   }
 
   void add(GroupMember member) {
-    note(() -> member.name() + " comes");
+    trace(() -> member.name() + " is added");
     members.put(member.name(), member);
   }
 
   /** Removes a member, which stops reading. */
   void remove(GroupMember member) {
-    note(() -> member.name() + " is gone");
+    trace(() -> member.name() + " is removed");
     members.remove(member.name());
-    member.deathNotice().filter(_ -> rng.chance(500)).ifPresent(this::hint);
+    member.deathNotice().filter(_ -> rng.chance(500)).ifPresent(this::notifyConnectionLost);
   }
 
-  private void hint(GroupCommand.ConnectionLost notice) {
-    note(() -> "the coordinator hears " + notice);
-    take(shard.decide(nextTicket++, notice, now()));
+  private void notifyConnectionLost(GroupCommand.ConnectionLost notice) {
+    trace(() -> "the coordinator receives " + notice);
+    enqueue(shard.decide(nextTicket++, notice, now()));
   }
 
   void apply(MetadataRecord... records) {
     image = image.apply(List.of(records), image.endOffset() + records.length);
-    note(() ->
+    trace(() ->
         "topics " + image.topics().stream().map(t -> t.name() + t.partitions().size()).toList());
-    members.values().forEach(m -> m.forgetTopics(existing(m.owned())));
+    members.values().forEach(m -> m.retainPartitions(existing(m.owned())));
   }
 
   ClusterImage image() {
@@ -270,42 +270,44 @@ final class GroupWorld {
     }
   }
 
-  /** Advances the time and delivers what is due. */
-  void pass(long ms) {
+  /** Advances the time and delivers the messages that are due. */
+  void advance(long ms) {
     nowMs += ms;
-    take(shard.onImage(image, now()));
-    take(shard.tick(now()));
+    enqueue(shard.onImage(image, now()));
+    enqueue(shard.tick(now()));
     if (healed || rng.chance(700)) {
       commit(uncommitted.size());
     }
-    for (Undelivered u : List.copyOf(underWay)) {
+    for (Undelivered u : List.copyOf(inFlight)) {
       if (u.atMs() <= nowMs) {
-        underWay.remove(u);
-        GroupMember member = askers.remove(u.ticket());
+        inFlight.remove(u);
+        GroupMember member = requesters.remove(u.ticket());
         if (member != null && members.containsValue(member)) {
           if (lost()) {
-            member.broken(u.ticket());
+            member.onConnectionFailed(u.ticket());
           } else {
-            note(() -> member.name() + " is told " + u.answer());
-            topicsOfAnswer = u.topics();
-            member.answered(u.ticket(), u.answer());
+            trace(() -> member.name() + " receives " + u.response());
+            topicsOfResponse = u.topics();
+            member.onResponse(u.ticket(), u.response());
           }
         }
       }
     }
-    commits.arriving(nowMs).forEach(this::takeCommit);
+    commits.arriving(nowMs).forEach(this::handleCommit);
     for (GroupMember member : members()) {
       commits.maybeSend(
-          member.life(),
+          member.incarnation(),
           member.committer(),
           member.epoch(),
           member.owned(),
           this::existing,
           this::nameOf,
           nowMs);
-      member.lateNotice().filter(_ -> rng.chance(30)).ifPresent(this::hint);
-      if (!healed && lostPerMille <= MOSTLY_HEARD && cuts.chance(2)) {
-        member.cutOff(cuts.between(0, MAX_CUT_MS)).ifPresent(this::hint);
+      member.lateNotice().filter(_ -> rng.chance(30)).ifPresent(this::notifyConnectionLost);
+      if (!healed && lostPerMille <= MAX_LOSS_RATE_FOR_DISCONNECTS && disconnectRng.chance(2)) {
+        member
+            .disconnect(disconnectRng.between(0, MAX_DISCONNECT_MS))
+            .ifPresent(this::notifyConnectionLost);
       }
       if (member.nextActMs() <= nowMs && members.containsValue(member)) {
         member.act();
@@ -313,20 +315,20 @@ final class GroupWorld {
     }
   }
 
-  private void takeCommit(GroupCommand.CommitOffsets commit) {
+  private void handleCommit(GroupCommand.CommitOffsets commit) {
     var decision = shard.decide(nextTicket++, commit, now());
-    var answer = (GroupAnswer.Committed) decision.replies().getFirst().answer();
-    note(() -> commit + " is answered " + answer.errors());
-    String fault = commits.fault(commit, answer);
+    var response = (GroupResponse.Committed) decision.replies().getFirst().response();
+    trace(() -> commit + " returns " + response.errors());
+    String fault = commits.findViolation(commit, response);
     check(fault.isEmpty(), fault);
-    take(decision);
+    enqueue(decision);
   }
 
   private Moment now() {
     return new Moment(nowMs, 1_700_000_000_000L + nowMs);
   }
 
-  private void take(Decision<GroupRecord, GroupAnswer, Void> decision) {
+  private void enqueue(Decision<GroupRecord, GroupResponse, Void> decision) {
     if (!decision.records().isEmpty() || !decision.replies().isEmpty()) {
       uncommitted.add(new Uncommitted(decision, topics()));
     }
@@ -336,49 +338,49 @@ final class GroupWorld {
     for (int i = 0; i < decisions; i++) {
       Uncommitted next = uncommitted.remove();
       next.decision().records().forEach(this::write);
-      for (Decision.Reply<GroupAnswer> reply : next.decision().replies()) {
+      for (Decision.Reply<GroupResponse> reply : next.decision().replies()) {
         long atMs = nowMs + rng.between(0, 100);
-        underWay.add(new Undelivered(atMs, reply.ticket(), reply.answer(), next.topics()));
+        inFlight.add(new Undelivered(atMs, reply.ticket(), reply.response(), next.topics()));
       }
     }
   }
 
   private void write(GroupRecord record) {
-    note(() -> "  log " + record);
+    trace(() -> "  log " + record);
     log.add(new Entry(RecordCodec.key(record), RecordCodec.value(record)));
   }
 
   /**
-   * Replaces the coordinator. Some of its last decisions are committed, and no answers to them are
+   * Replaces the coordinator. Some of its last decisions are committed, but their responses are not
    * sent.
    */
   void failOver() {
-    note(() -> "coordinator lost");
+    trace(() -> "coordinator lost");
     commit(rng.below(uncommitted.size() + 1));
     uncommitted.clear();
-    underWay.removeIf(_ -> rng.chance(500));
+    inFlight.removeIf(_ -> rng.chance(500));
     breakConnections();
     shard = replayed();
-    take(shard.resume(image, now()));
+    enqueue(shard.resume(image, now()));
   }
 
-  /** Breaks the connections of the members whose answers have not been sent. */
+  /** Breaks the connections of the members whose responses have not been sent. */
   private void breakConnections() {
     var onTheirWay = new TreeSet<Long>();
-    underWay.forEach(u -> onTheirWay.add(u.ticket()));
-    for (Map.Entry<Long, GroupMember> asker : new TreeMap<>(askers).entrySet()) {
+    inFlight.forEach(u -> onTheirWay.add(u.ticket()));
+    for (Map.Entry<Long, GroupMember> asker : new TreeMap<>(requesters).entrySet()) {
       if (!onTheirWay.contains(asker.getKey())) {
-        askers.remove(asker.getKey());
+        requesters.remove(asker.getKey());
         if (members.containsValue(asker.getValue())) {
-          asker.getValue().broken(asker.getKey());
+          asker.getValue().onConnectionFailed(asker.getKey());
         }
       }
     }
   }
 
-  /** Compacts the log: keeps the last record of each key, in its place. */
+  /** Compacts the log: keeps the last record of each key, in its original order. */
   void compact() {
-    note(() -> "log compacted");
+    trace(() -> "log compacted");
     var last = new HashMap<String, Integer>();
     for (int i = 0; i < log.size(); i++) {
       last.put(new String(log.get(i).key(), StandardCharsets.ISO_8859_1), i);
@@ -399,23 +401,23 @@ final class GroupWorld {
   }
 
   void heal() {
-    note(() -> "all is healed");
+    trace(() -> "faults end");
     healed = true;
   }
 
-  // ---- what must hold
+  // ---- invariants
 
   /** Checks that a coordinator that replays the log has the same state. */
   void checkReplay() {
     if (uncommitted.isEmpty()) {
-      GroupAnswer.ConsumerDescribed live = described(shard);
-      GroupAnswer.ConsumerDescribed copy = described(replayed());
+      GroupResponse.ConsumerDescribed live = described(shard);
+      GroupResponse.ConsumerDescribed copy = described(replayed());
       check(same(live, copy), "replay differs:\n" + live + "\n" + copy);
     }
   }
 
   private static boolean same(
-      GroupAnswer.ConsumerDescribed one, GroupAnswer.ConsumerDescribed other) {
+      GroupResponse.ConsumerDescribed one, GroupResponse.ConsumerDescribed other) {
     return one.error() == other.error()
         && one.state().equals(other.state())
         && one.epoch() == other.epoch()
@@ -425,33 +427,37 @@ final class GroupWorld {
   }
 
   void checkEpochs() {
-    GroupAnswer.ConsumerDescribed live = described(shard);
+    GroupResponse.ConsumerDescribed live = described(shard);
     int epoch = live.epoch();
     boolean forgotten = epoch == 0;
-    check(forgotten || epoch >= lastEpoch || live.members().isEmpty(), "epoch falls to " + epoch);
+    check(
+        forgotten || epoch >= lastEpoch || live.members().isEmpty(),
+        "group epoch decreased to " + epoch);
     if (forgotten || uncommitted.isEmpty()) {
       lastEpoch = epoch;
     }
     PartitionSet taken = PartitionSet.NONE;
     for (ConsumerMember member : live.members()) {
       MemberAssignment memberAssignment = member.memberAssignment();
-      check(!taken.overlaps(memberAssignment.held()), () -> "handed out twice: " + live);
+      check(!taken.overlaps(memberAssignment.held()), () -> "partition assigned twice: " + live);
       taken = taken.plus(memberAssignment.held());
-      check(member.epoch() <= live.targetEpoch(), () -> "member ahead of its target: " + live);
+      check(
+          member.epoch() <= live.targetEpoch(),
+          () -> "member epoch exceeds the target epoch: " + live);
     }
-    check(live.targetEpoch() <= epoch, () -> "target ahead of its group: " + live);
+    check(live.targetEpoch() <= epoch, () -> "target epoch exceeds the group epoch: " + live);
   }
 
-  GroupAnswer.ConsumerDescribed described() {
+  GroupResponse.ConsumerDescribed described() {
     return described(shard);
   }
 
-  private GroupAnswer.ConsumerDescribed described(GroupShard of) {
+  private GroupResponse.ConsumerDescribed described(GroupShard of) {
     var decision = of.decide(-1, new GroupCommand.ConsumerDescribe(GROUP), now());
-    return (GroupAnswer.ConsumerDescribed) decision.replies().getFirst().answer();
+    return (GroupResponse.ConsumerDescribed) decision.replies().getFirst().response();
   }
 
-  private void note(Supplier<String> line) {
+  private void trace(Supplier<String> line) {
     if (TRACED) {
       trace.append(nowMs).append(' ').append(line.get()).append('\n');
     }

@@ -14,39 +14,42 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The addresses of the nodes. In a quarter of the runs nodes often have another address after a
- * restart, one after the other or all at once. A node connects to the addresses that it was started
- * with, which are those of that moment, to those in its metadata, and to members that have
- * connected to it. This is what {@code Server} and {@code PeerLinks} do with real sockets.
+ * The addresses of the nodes. In a quarter of the runs, nodes often restart with a different
+ * address, one at a time or all together. A node connects to the addresses that were current when
+ * it started, to those in its metadata, and to members that have connected to it. This models what
+ * {@code Server} and {@code PeerLinks} do with real sockets.
  */
 final class Addresses {
   private static final int FIRST_PORT = 9092;
 
   private final SimRng rng;
-  private final boolean on;
-  private final Map<NodeId, Endpoint> present = new HashMap<>();
+  private final boolean enabled;
+  private final Map<NodeId, Endpoint> current = new HashMap<>();
   private final Map<NodeId, Set<Endpoint>> known = new HashMap<>();
   private int moves;
 
   Addresses(SimRng rng, List<NodeId> nodes) {
     this.rng = rng;
-    this.on = rng.below(4) == 0;
-    nodes.forEach(node -> present.put(node, new Endpoint("node" + node.value(), FIRST_PORT)));
+    this.enabled = rng.below(4) == 0;
+    nodes.forEach(node -> current.put(node, new Endpoint("node" + node.value(), FIRST_PORT)));
   }
 
-  /** How often a node had another address after a restart. */
+  /** Returns the number of restarts with a different address. */
   int moves() {
     return moves;
   }
 
-  /** The settings for the next life of a node, at its former address or at another one. */
+  /**
+   * Returns the settings for the next incarnation of a node, with its previous address or a new
+   * one.
+   */
   NodeSettings started(NodeSettings settings, boolean isRestart) {
     NodeId node = settings.self();
-    if (on && isRestart && rng.below(3) == 0) {
+    if (enabled && isRestart && rng.below(3) == 0) {
       moves++;
-      present.put(node, new Endpoint("node" + node.value(), FIRST_PORT + moves));
+      current.put(node, new Endpoint("node" + node.value(), FIRST_PORT + moves));
     }
-    known.put(node, new HashSet<>(present.values()));
+    known.put(node, new HashSet<>(current.values()));
     return new NodeSettings(
         node,
         settings.process(),
@@ -59,26 +62,26 @@ final class Addresses {
         settings.retentionCheckMs(),
         settings.compactionCheckMs(),
         settings.producerExpiryMs(),
-        settings.restMs(),
+        settings.idleMs(),
         settings.loadRoundMs(),
-        settings.openedAtOnce(),
+        settings.openBatchSize(),
         settings.diskReserveBytes(),
         settings.founding(),
-        settings.scrubEveryMs(),
+        settings.scrubIntervalMs(),
         settings.uncleanRestartWaitMs(),
         settings.journal(),
         settings.controllerOnly());
   }
 
   Endpoint addressOf(NodeId node) {
-    return present.getOrDefault(node, new Endpoint("", 0));
+    return current.getOrDefault(node, new Endpoint("", 0));
   }
 
   void onImage(NodeId node, ClusterImage image) {
     image.brokers().forEach(broker -> learn(node, broker.endpoint()));
   }
 
-  /** A member has connected and said its address. */
+  /** Called when a member has connected and sent its address. */
   void onHello(NodeId node, NodeId peer) {
     learn(node, addressOf(peer));
   }
@@ -91,8 +94,8 @@ final class Addresses {
     return known.getOrDefault(from, Set.of()).contains(addressOf(to));
   }
 
-  /** Whether a client that asks for the brokers is told where {@code node} is now. */
-  boolean isTold(ClusterImage image, NodeId node) {
+  /** Returns true if a metadata response contains the current address of {@code node}. */
+  boolean isAdvertised(ClusterImage image, NodeId node) {
     return image
         .broker(node)
         .map(BrokerImage::endpoint)
@@ -100,7 +103,7 @@ final class Addresses {
         .isPresent();
   }
 
-  boolean areTold(ClusterImage image, Collection<NodeId> nodes) {
-    return nodes.stream().allMatch(node -> isTold(image, node));
+  boolean areAdvertised(ClusterImage image, Collection<NodeId> nodes) {
+    return nodes.stream().allMatch(node -> isAdvertised(image, node));
   }
 }

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
- * One batch as it stands in a log.
+ * One batch as stored in a log.
  *
- * @param count how many records its header names
- * @param contentCrc the producer's checksum: the same wherever the batch is put
- * @param keys of its records, by their offsets
- * @param bytesCrc of every byte, the offset and epoch the leader gave it included
+ * @param count the record count in its header
+ * @param contentCrc the producer's checksum, which does not depend on where the batch is stored
+ * @param keys the keys of its records, by offset
+ * @param bytesCrc the checksum of all bytes, including the offset and epoch assigned by the leader
  */
 record Batch(
     long base,
@@ -30,33 +30,36 @@ record Batch(
   private static final int HEADER_BYTES = 61;
   private static final int READ_BYTES = 1 << 20;
 
-  /** All batches from the buffer's position on, up to the first one that is not whole. */
+  /** Returns all batches from the buffer's position up to the first incomplete one. */
   static List<Batch> in(ByteBuffer bytes) {
     var found = new ArrayList<Batch>();
     int at = bytes.position();
-    while (isWhole(bytes, at)) {
+    while (isComplete(bytes, at)) {
       found.add(at(bytes, at));
       at += sizeAt(bytes, at);
     }
     return found;
   }
 
-  /** As a consumer takes them: up to the first whose checksum is wrong, which is an error to it. */
-  static List<Batch> soundIn(ByteBuffer bytes) {
+  /**
+   * Returns the batches that a consumer accepts: those before the first batch with an invalid
+   * checksum.
+   */
+  static List<Batch> validIn(ByteBuffer bytes) {
     var found = new ArrayList<Batch>();
-    for (int at = bytes.position(); isWhole(bytes, at) && isSound(bytes, at); ) {
+    for (int at = bytes.position(); isComplete(bytes, at) && hasValidCrc(bytes, at); ) {
       found.add(at(bytes, at));
       at += sizeAt(bytes, at);
     }
     return found;
   }
 
-  /** The batches of a log within [from, end); both lie between batches. */
+  /** Returns the batches of a log within [from, end). Both offsets are batch boundaries. */
   static List<Batch> of(PartitionLog log, long from, long end) {
     var found = new ArrayList<Batch>();
     for (long offset = from; offset < end; ) {
       if (log.read(offset, READ_BYTES, end).sizeBytes() == 0) {
-        break; // a run without records goes on past the end
+        break; // a range without records extends past the end
       }
       var span = log.readSpan(offset, READ_BYTES, end);
       found.addAll(in(span.bytes()));
@@ -65,15 +68,15 @@ record Batch(
     return found;
   }
 
-  static boolean isWhole(ByteBuffer bytes, int at) {
+  static boolean isComplete(ByteBuffer bytes, int at) {
     return bytes.limit() - at >= HEADER_BYTES
         && bytes.get(at + 16) == 2
         && bytes.getInt(at + 8) >= HEADER_BYTES - 12
         && sizeAt(bytes, at) <= bytes.limit() - at;
   }
 
-  /** Whether a whole batch has the content that its checksum says. */
-  static boolean isSound(ByteBuffer bytes, int at) {
+  /** Returns true if the content of a complete batch matches its checksum. */
+  static boolean hasValidCrc(ByteBuffer bytes, int at) {
     var crc = new CRC32C();
     crc.update(bytes.slice(at + 21, sizeAt(bytes, at) - 21));
     return (int) crc.getValue() == bytes.getInt(at + 17);
@@ -113,18 +116,18 @@ record Batch(
     return keys;
   }
 
-  /** Whether this may be what compaction left where {@code whole} was. */
-  boolean isLeftOf(Batch whole) {
-    return base == whole.base
-        && end == whole.end
-        && epoch == whole.epoch
-        && producer == whole.producer
-        && sequence == whole.sequence
-        && whole.keys.entrySet().containsAll(keys.entrySet());
+  /** Returns true if this batch may be the result of compacting {@code original}. */
+  boolean isCompactedFrom(Batch original) {
+    return base == original.base
+        && end == original.end
+        && epoch == original.epoch
+        && producer == original.producer
+        && sequence == original.sequence
+        && original.keys.entrySet().containsAll(keys.entrySet());
   }
 
-  /** Whether it stands for offsets only. */
-  boolean isEmptyRun() {
+  /** Returns true if the batch is only a placeholder for a range of offsets. */
+  boolean isPlaceholder() {
     return count == 0 && producer < 0;
   }
 

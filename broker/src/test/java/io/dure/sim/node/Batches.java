@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** Batches as idempotent producers send them. */
+/** Builds batches as idempotent producers send them. */
 final class Batches {
   private static final long SENT_AT = 1_700_000_000_000L;
 
@@ -15,7 +15,7 @@ final class Batches {
   static ByteBuffer of(long producer, int sequence, int records, SimRng rng) {
     var builder = new BatchBuilder();
     for (int i = 0; i < records; i++) {
-      // Now and then one that spans several sectors, so that a power cut can tear it.
+      // Some values span several sectors, so that a power loss can tear the write.
       byte[] value = new byte[rng.chance(60) ? rng.below(1800) : 8 + rng.below(120)];
       for (int at = 0; at < value.length; at++) {
         value[at] = (byte) rng.below(256);
@@ -29,7 +29,7 @@ final class Batches {
     return batch.putInt(17, (int) crc.getValue());
   }
 
-  /** The log stamps what it is given. */
+  /** Copies a batch, because the log modifies the buffer that it appends. */
   static ByteBuffer copy(ByteBuffer batch) {
     return ByteBuffer.allocate(batch.limit()).put(batch.duplicate().rewind()).flip();
   }

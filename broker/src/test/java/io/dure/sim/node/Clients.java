@@ -23,16 +23,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** A producer for each partition, readers, and people who delete records. */
+/**
+ * The clients of a run: a producer for each partition, consumers, and admin clients that delete
+ * records.
+ */
 final class Clients {
   private final NodeWorld world;
   private final SimScheduler scheduler;
   private final SimRng rng;
   private final CommittedLogs committed;
-  private final Durability durability;
+  private final DurabilityChecker durability;
   private final Addresses addresses;
-  private final Ends ends;
-  private final MemoryLosses memoryLosses;
+  private final EndOffsetReaders endOffsetReaders;
+  private final PageCacheLossScenario memoryLosses;
   private final Map<PartitionId, Producer> producers = new LinkedHashMap<>();
   private long nextProducer = 1;
   private boolean draining;
@@ -42,38 +45,38 @@ final class Clients {
       SimScheduler scheduler,
       SimRng rng,
       CommittedLogs committed,
-      Durability durability,
+      DurabilityChecker durability,
       Addresses addresses,
-      Ends ends,
-      MemoryLosses memoryLosses) {
+      EndOffsetReaders endOffsetReaders,
+      PageCacheLossScenario memoryLosses) {
     this.world = world;
     this.scheduler = scheduler;
     this.rng = rng;
     this.committed = committed;
     this.durability = durability;
     this.addresses = addresses;
-    this.ends = ends;
+    this.endOffsetReaders = endOffsetReaders;
     this.memoryLosses = memoryLosses;
   }
 
-  /** The partitions that ever had a producer. */
+  /** Returns the partitions that have ever had a producer. */
   Set<PartitionId> partitions() {
     return producers.keySet();
   }
 
-  /** Producers send what they have, and nothing new. */
+  /** Makes producers send their pending batches and create no new ones. */
   void drain() {
     draining = true;
     producers.values().forEach(Producer::drain);
   }
 
-  /** Producers and readers take a step every few milliseconds. */
+  /** Advances producers and consumers by one step every few milliseconds. */
   void drive() {
     SimNode any = world.sim(rng.pick(world.nodes()));
     if (any != null && !any.isDead()) {
       for (TopicImage topic : any.node().image().topics()) {
         if (world.topics().exists(topic.id())) {
-          topic.partitions().forEach(this::meet);
+          topic.partitions().forEach(this::register);
         }
       }
     }
@@ -93,14 +96,14 @@ final class Clients {
     scheduler.afterUs(rng.between(1_000, 12_000), this::drive);
   }
 
-  private void meet(PartitionImage partition) {
+  private void register(PartitionImage partition) {
     if (!producers.containsKey(partition.id())) {
       int copies = partition.replicas().size();
-      String folder = world.topics().folderOf(partition.id());
+      String directory = world.topics().directoryOf(partition.id());
       boolean isCompacted = world.topics().isCompacted(partition.id().topic());
-      durability.known(partition.id(), folder, copies / 2 + 1, isCompacted);
+      durability.register(partition.id(), directory, copies / 2 + 1, isCompacted);
       if (memoryLosses.isInMemory(partition.id())) {
-        durability.isInMemory(partition.id());
+        durability.markInMemory(partition.id());
       }
       if (isCompacted) {
         committed.of(partition.id()).compacted();
@@ -121,9 +124,12 @@ final class Clients {
     return Optional.ofNullable(producers.get(partition));
   }
 
-  /** Everything committed from that offset on is lost for good: its producer begins anew. */
+  /**
+   * Records that the committed records from {@code end} on are permanently lost, and replaces the
+   * partition's producer.
+   */
   void lostFrom(PartitionId partition, long end) {
-    ends.lostFrom(partition, end);
+    endOffsetReaders.lostFrom(partition, end);
     Producer producer = producers.get(partition);
     if (producer != null && !producer.isStopped()) {
       producer.stop();
@@ -131,8 +137,8 @@ final class Clients {
     }
   }
 
-  /** Whom some node, which may be wrong, takes for the leader. */
-  Optional<NodeId> believedLeader(PartitionId partition) {
+  /** Returns the leader according to a random node, whose metadata may be stale. */
+  Optional<NodeId> reportedLeader(PartitionId partition) {
     SimNode asked = world.sim(rng.pick(world.nodes()));
     return asked == null || asked.isDead() || asked.isFrozen()
         ? Optional.empty()
@@ -141,13 +147,16 @@ final class Clients {
             .leaderForClients(partition)
             .map(each -> each.leader())
             .filter(world::isUp)
-            .filter(leader -> addresses.isTold(asked.node().image(), leader));
+            .filter(leader -> addresses.isAdvertised(asked.node().image(), leader));
   }
 
   void append(
-      NodeId to, PartitionId partition, ByteBuffer batch, BiConsumer<Life, AppendOutcome> done) {
+      NodeId to,
+      PartitionId partition,
+      ByteBuffer batch,
+      BiConsumer<NodeIncarnation, AppendOutcome> done) {
     if (world.isUp(to)) {
-      Life life = world.life(to);
+      NodeIncarnation incarnation = world.incarnation(to);
       world
           .sim(to)
           .node()
@@ -158,29 +167,29 @@ final class Clients {
               -1,
               world.nowMs() + 1_000,
               Runnable::run,
-              outcome -> done.accept(life, outcome));
+              outcome -> done.accept(incarnation, outcome));
     }
   }
 
-  void acknowledged(Life life, PartitionId partition, long base, int contentCrc) {
+  void acknowledged(NodeIncarnation incarnation, PartitionId partition, long base, int contentCrc) {
     world.counts().acknowledged++;
-    world.trace(life, partition, () -> "acknowledges the batch at " + base);
-    world.observer().tell(new NodeFact.Acknowledged(life, partition, base, contentCrc));
+    world.trace(incarnation, partition, () -> "acknowledges the batch at " + base);
+    world.observer().report(new NodeFact.Acknowledged(incarnation, partition, base, contentCrc));
   }
 
-  void refused(Life life, PartitionId partition, WireError error) {
-    world.trace(life, partition, () -> "refuses a batch, " + error);
+  void rejected(NodeIncarnation incarnation, PartitionId partition, WireError error) {
+    world.trace(incarnation, partition, () -> "rejects a batch, " + error);
   }
 
-  /** Somebody deletes records up to an offset that need not lie between batches. */
+  /** Deletes records up to an offset that need not be a batch boundary. */
   private void deleteRecords(PartitionId partition) {
-    Optional<NodeId> to = believedLeader(partition);
-    // Also what a producer has no answer to yet, and repeats.
+    Optional<NodeId> to = reportedLeader(partition);
+    // This includes unacknowledged batches that a producer is still retrying.
     long most = committed.of(partition).end();
     if (to.isEmpty() || most <= 0) {
       return;
     }
-    Life life = world.life(to.get());
+    NodeIncarnation incarnation = world.incarnation(to.get());
     long offset = rng.below(2) == 0 ? most : rng.between(0, most);
     world
         .sim(to.get())
@@ -194,10 +203,11 @@ final class Clients {
             outcome -> {
               if (outcome instanceof DeleteOutcome.Deleted deleted) {
                 world.counts().deletions++;
-                world.trace(life, partition, () -> "has deleted up to " + deleted.lowWatermark());
+                world.trace(
+                    incarnation, partition, () -> "has deleted up to " + deleted.lowWatermark());
                 world
                     .observer()
-                    .tell(new NodeFact.Deleted(life, partition, deleted.lowWatermark()));
+                    .report(new NodeFact.Deleted(incarnation, partition, deleted.lowWatermark()));
               }
             });
   }
@@ -207,7 +217,7 @@ final class Clients {
     if (!world.isUp(from)) {
       return;
     }
-    Life life = world.life(from);
+    NodeIncarnation incarnation = world.incarnation(from);
     long end = committed.of(partition).end();
     long offset = committed.of(partition).floor(rng.between(0, Math.max(0, end)));
     world
@@ -222,18 +232,24 @@ final class Clients {
                 -1,
                 -1,
                 Isolation.READ_UNCOMMITTED,
-                // Half of the readers are near to whom they ask, leader or not.
+                // Half of the consumers are in the rack of the broker that they fetch from, even if
+                // it is a follower.
                 offset % 2 == 0 ? Set.of(from) : Set.of()),
             Runnable::run,
             outcome -> {
               if (outcome instanceof ReadOutcome.Found found && found.slice().sizeBytes() > 0) {
                 world.counts().reads++;
-                world.observer().read(new NodeFact.Read(life, partition, batchesOf(found.slice())));
+                world
+                    .observer()
+                    .read(new NodeFact.Read(incarnation, partition, batchesOf(found.slice())));
               }
             });
   }
 
-  /** What a consumer makes of it; where the disk fails, its connection is closed. */
+  /**
+   * Returns the batches that a consumer receives. A disk error closes its connection, so it
+   * receives no batches.
+   */
   private static List<Batch> batchesOf(LogSlice slice) {
     ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
     try {
@@ -241,6 +257,6 @@ final class Clients {
     } catch (DiskException e) {
       return List.of();
     }
-    return Batch.soundIn(bytes.flip());
+    return Batch.validIn(bytes.flip());
   }
 }

@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What was ever seen committed, by anybody: the truth that every log is held against. */
+/**
+ * All batches that any node has ever regarded as committed: the reference that every log is
+ * compared with.
+ */
 final class CommittedLogs {
   private final Map<PartitionId, Log> logs = new HashMap<>();
 
@@ -18,7 +21,7 @@ final class CommittedLogs {
     return logs.computeIfAbsent(partition, _ -> new Log());
   }
 
-  /** Where each of them ends now. */
+  /** Returns the current committed end offset of each partition. */
   Map<PartitionId, Long> ends() {
     var ends = new HashMap<PartitionId, Long>();
     logs.forEach((partition, log) -> ends.put(partition, log.end()));
@@ -33,14 +36,16 @@ final class CommittedLogs {
     private boolean compacted;
     private long unseenBefore;
 
-    /** Everything below {@code end} was seen committed in {@code epoch}. */
+    /** All records below {@code end} were observed as committed in {@code epoch}. */
     private record Commit(int epoch, long end) {}
 
     long end() {
       return end;
     }
 
-    /** Where the batch with this offset, or the one before it, begins. */
+    /**
+     * Returns the base offset of the batch that contains this offset, or of the preceding batch.
+     */
     long floor(long offset) {
       Long base = batches.floorKey(offset);
       return base == null ? 0 : base;
@@ -54,12 +59,12 @@ final class CommittedLogs {
       return List.copyOf(batches.values());
     }
 
-    /** Those that begin before {@code offset}. */
+    /** Returns the batches that start before {@code offset}. */
     List<Batch> before(long offset) {
       return List.copyOf(batches.headMap(offset).values());
     }
 
-    /** What was committed in epochs before {@code epoch} ends here. */
+    /** Returns the end offset of the records committed in epochs before {@code epoch}. */
     long endBefore(int epoch) {
       long most = 0;
       for (Commit commit : commits) {
@@ -71,20 +76,20 @@ final class CommittedLogs {
     }
 
     /**
-     * A replica came to know of more as committed and dropped it in one turn, so nobody saw what it
-     * was.
+     * Records that a replica committed and deleted batches within one turn, so their content was
+     * never observed.
      */
     void droppedBefore(long start) {
       unseenBefore = start > end ? start : unseenBefore;
       end = Math.max(end, start);
     }
 
-    /** Whether what stood at {@code base} may have been dropped before anybody looked. */
+    /** Returns true if the batch at {@code base} may have been deleted before it was observed. */
     boolean mayBeUnseen(long base) {
       return base < unseenBefore;
     }
 
-    /** Older values of keys may be dropped. */
+    /** Marks the log as compacted: older values of keys may be removed. */
     void compacted() {
       compacted = true;
     }
@@ -94,9 +99,9 @@ final class CommittedLogs {
     }
 
     /**
-     * The offset of the last record of each key.
+     * Returns the offset of the last record of each key.
      *
-     * @param held the batches of a replica, which may have some that nobody saw being committed
+     * @param held the batches of a replica, which may include some whose commit was never observed
      */
     Set<Long> lastOfEachKey(List<Batch> held) {
       Map<Integer, Long> last = new HashMap<>();
@@ -107,13 +112,13 @@ final class CommittedLogs {
       return Set.copyOf(last.values());
     }
 
-    /** Takes note, or says what does not fit. */
+    /** Adds a committed batch. Returns a description of the conflict, if there is one. */
     Optional<String> add(Batch batch, int inEpoch) {
       if (batch.base() < end) {
-        return differs(batch);
+        return findMismatch(batch);
       }
       if (batch.base() > end) {
-        return Optional.of("%s is committed, but nothing at %d".formatted(batch, end));
+        return Optional.of("%s is committed, but there is a gap at %d".formatted(batch, end));
       }
       batches.put(batch.base(), batch);
       end = batch.end();
@@ -124,7 +129,10 @@ final class CommittedLogs {
       return Optional.empty();
     }
 
-    /** Everything from {@code offset} on is lost for good, and other records may stand there. */
+    /**
+     * Records that all batches from {@code offset} on are permanently lost, so their offsets may be
+     * reused.
+     */
     void loseFrom(long offset) {
       batches.tailMap(offset, true).clear();
       commits.replaceAll(commit -> new Commit(commit.epoch, Math.min(commit.end, offset)));
@@ -132,17 +140,21 @@ final class CommittedLogs {
       end = Math.min(end, offset);
     }
 
-    /** Says how a batch below the committed end is not what was committed. */
-    Optional<String> differs(Batch batch) {
+    /**
+     * Describes how a batch below the committed end differs from the committed batch, if it does.
+     */
+    Optional<String> findMismatch(Batch batch) {
       Batch known = batches.get(batch.base());
       if (compacted
-          && (known == null ? batch.isEmptyRun() : batch.isEmptyRun() || batch.isLeftOf(known))) {
+          && (known == null
+              ? batch.isPlaceholder()
+              : batch.isPlaceholder() || batch.isCompactedFrom(known))) {
         return Optional.empty();
       }
       return batch.equals(known) || known == null && mayBeUnseen(batch.base())
           ? Optional.empty()
           : Optional.of(
-              "%s stands where %s was committed"
+              "found %s where %s was committed"
                   .formatted(batch, known == null ? "the middle of another batch" : known));
     }
   }

@@ -14,41 +14,41 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** A way in which a disk loses something that was durable, while its node is down. */
+/** A way in which a disk loses durable data while its node is down. */
 enum DiskDamage {
   EMPTY {
     @Override
-    String strike(SimDisk disk, DiskCopy older, SimRng rng) {
+    String apply(SimDisk disk, DiskCopy older, SimRng rng) {
       disk.replace();
-      return "is replaced by an empty one";
+      return "is replaced with an empty one";
     }
   },
   OLDER {
     @Override
-    String strike(SimDisk disk, DiskCopy older, SimRng rng) {
+    String apply(SimDisk disk, DiskCopy older, SimRng rng) {
       disk.restore(older);
-      return "is as it was at an earlier moment";
+      return "is restored to an earlier state";
     }
   },
-  FOLDER_LOST {
+  DIRECTORY_LOST {
     @Override
-    String strike(SimDisk disk, DiskCopy older, SimRng rng) {
-      var folders = new TreeSet<String>();
+    String apply(SimDisk disk, DiskCopy older, SimRng rng) {
+      var directories = new TreeSet<String>();
       disk.files().stream()
           .filter(file -> file.indexOf('/') > 0)
-          .forEach(file -> folders.add(file.substring(0, file.indexOf('/'))));
-      if (folders.isEmpty()) {
+          .forEach(file -> directories.add(file.substring(0, file.indexOf('/'))));
+      if (directories.isEmpty()) {
         return NOTHING;
       }
-      String folder = rng.pick(List.copyOf(folders));
-      disk.lose(folder);
-      return "has lost the folder " + folder;
+      String directory = rng.pick(List.copyOf(directories));
+      disk.lose(directory);
+      return "has lost the directory " + directory;
     }
   },
   FILE_LOST {
     @Override
-    String strike(SimDisk disk, DiskCopy older, SimRng rng) {
-      String file = anyFile(disk, rng, 0);
+    String apply(SimDisk disk, DiskCopy older, SimRng rng) {
+      String file = pickFile(disk, rng, 0);
       if (file.isEmpty()) {
         return NOTHING;
       }
@@ -58,9 +58,9 @@ enum DiskDamage {
   },
   BIT_FLIPPED {
     @Override
-    String strike(SimDisk disk, DiskCopy older, SimRng rng) {
-      String file = anyFile(disk, rng, 1);
-      int at = anyByte(disk, file, rng);
+    String apply(SimDisk disk, DiskCopy older, SimRng rng) {
+      String file = pickFile(disk, rng, 1);
+      int at = pickPosition(disk, file, rng);
       if (at < 0) {
         return NOTHING;
       }
@@ -70,76 +70,80 @@ enum DiskDamage {
   },
   RECORDS_ROTTEN {
     @Override
-    String strike(SimDisk disk, DiskCopy older, SimRng rng) {
-      return rot(disk, rng, false);
+    String apply(SimDisk disk, DiskCopy older, SimRng rng) {
+      return flipRecordBits(disk, rng, false);
     }
   },
   OVERWRITTEN {
     @Override
-    String strike(SimDisk disk, DiskCopy older, SimRng rng) {
+    String apply(SimDisk disk, DiskCopy older, SimRng rng) {
       return overwrite(disk, rng, false);
     }
   },
   ZEROED {
     @Override
-    String strike(SimDisk disk, DiskCopy older, SimRng rng) {
+    String apply(SimDisk disk, DiskCopy older, SimRng rng) {
       return overwrite(disk, rng, true);
     }
   },
   CUT_SHORT {
     @Override
-    String strike(SimDisk disk, DiskCopy older, SimRng rng) {
-      String file = anyFile(disk, rng, 1);
+    String apply(SimDisk disk, DiskCopy older, SimRng rng) {
+      String file = pickFile(disk, rng, 1);
       if (file.isEmpty()) {
         return NOTHING;
       }
       int size = disk.contents(file).length;
       int left = rng.below(3) == 0 ? 0 : rng.below(size);
-      disk.cutShort(file, left);
-      return "has %d bytes left of the %d of %s".formatted(left, size, file);
+      disk.truncate(file, left);
+      return "has %d of %d bytes left after truncation of %s".formatted(left, size, file);
     }
   },
   UNREADABLE {
     @Override
-    String strike(SimDisk disk, DiskCopy older, SimRng rng) {
-      String file = anyFile(disk, rng, 1);
-      int from = anyByte(disk, file, rng);
+    String apply(SimDisk disk, DiskCopy older, SimRng rng) {
+      String file = pickFile(disk, rng, 1);
+      int from = pickPosition(disk, file, rng);
       if (from < 0) {
         return NOTHING;
       }
       int size = disk.contents(file).length;
-      int bytes = 1 + rng.below(Math.min(LONGEST_BYTES, size - from));
+      int bytes = 1 + rng.below(Math.min(MAX_DAMAGED_BYTES, size - from));
       disk.failReads(file, from, bytes);
       return "cannot read %d to %d of %s".formatted(from, from + bytes, file);
     }
   };
 
-  private static final int LONGEST_BYTES = 4096;
-  private static final int MOST_ROTTEN = 5;
+  private static final int MAX_DAMAGED_BYTES = 4096;
+  private static final int MAX_FLIPPED_BITS = 5;
   private static final int HEADER_BYTES = 61;
   private static final int LENGTH_AT = 8;
   private static final int LENGTH_STARTS_AT = 12;
   private static final int CHECKED_FROM = 17;
-  private static final String NOTHING = "has nothing to lose";
+  private static final String NOTHING = "has no data to damage";
 
-  /** Does it to a disk whose power is off, and says what is wrong with that disk now. */
-  abstract String strike(SimDisk disk, DiskCopy older, SimRng rng);
+  /** Applies the damage to a disk that is powered off, and returns a description of it. */
+  abstract String apply(SimDisk disk, DiskCopy older, SimRng rng);
 
   /**
-   * Each kind of file as often as any other, however many there are of it; empty: there is none.
+   * Picks a file so that each kind of file is equally likely, regardless of how many there are.
+   * Returns an empty string if no file qualifies.
    */
-  private static String anyFile(SimDisk disk, SimRng rng, int leastBytes) {
+  private static String pickFile(SimDisk disk, SimRng rng, int minBytes) {
     var kinds = new TreeMap<String, List<String>>();
     for (String file : disk.files()) {
-      if (disk.contents(file).length >= leastBytes) {
+      if (disk.contents(file).length >= minBytes) {
         kinds.computeIfAbsent(kindOf(file), _ -> new ArrayList<>()).add(file);
       }
     }
     return kinds.isEmpty() ? "" : rng.pick(rng.pick(List.copyOf(kinds.values())));
   }
 
-  /** Where a damage begins; of a segment what the next start reads. -1: there is nothing. */
-  private static int anyByte(SimDisk disk, String file, SimRng rng) {
+  /**
+   * Picks the position at which the damage starts, or returns -1 if there is no candidate. In a
+   * segment, only bytes that the next startup reads are candidates.
+   */
+  private static int pickPosition(SimDisk disk, String file, SimRng rng) {
     if (file.isEmpty()) {
       return -1;
     }
@@ -151,7 +155,7 @@ enum DiskDamage {
     try {
       PartitionLog.open(trial, file.substring(0, file.indexOf('/')), LogSettings.DEFAULT);
     } catch (DiskException e) {
-      return -1; // it was damaged before
+      return -1; // the log was already damaged
     }
     int[] read = trial.bytesRead(file).stream().toArray();
     return read.length == 0 ? -1 : read[rng.below(read.length)];
@@ -160,10 +164,10 @@ enum DiskDamage {
   /**
    * Flips some bits of records.
    *
-   * @param covered only where the checksums of batches tell: what a running node has in memory is
-   *     not verified again for each reader
+   * @param covered whether to flip only bits that batch checksums cover, because a running node
+   *     does not verify its in-memory state again for each read
    */
-  static String rot(SimDisk disk, SimRng rng, boolean covered) {
+  static String flipRecordBits(SimDisk disk, SimRng rng, boolean covered) {
     List<String> segments =
         disk.files().stream()
             .filter(file -> file.endsWith(".log") && batches(disk.contents(file)).length > 1)
@@ -173,17 +177,17 @@ enum DiskDamage {
     }
     var rotten = new ArrayList<String>();
     var lengthHit = new HashMap<String, Boolean>();
-    for (int i = 0; i <= rng.below(MOST_ROTTEN); i++) {
+    for (int i = 0; i <= rng.below(MAX_FLIPPED_BITS); i++) {
       String file = rng.pick(segments);
       int[] batches = batches(disk.contents(file));
       if (batches.length < 2) {
-        continue; // the length of the first one has rotted
+        continue; // the length of the first batch is corrupt
       }
       int at = rng.below(batches[batches.length - 1]);
       int inBatch = at - IntStream.of(batches).filter(batch -> batch <= at).max().orElseThrow();
-      // An epoch that is a little later may be true.
+      // A slightly higher epoch may be valid.
       boolean mayBeTrue = inBatch == 14 || inBatch == 15;
-      // With a wrong length and a wrong checksum, a batch looks like one that was never finished.
+      // A batch with a wrong length and a wrong checksum looks like a torn write.
       String batch = file + " " + (at - inBatch);
       boolean inLength = inBatch >= LENGTH_AT && inBatch < LENGTH_STARTS_AT;
       boolean looksTorn = lengthHit.getOrDefault(batch, inLength) != inLength;
@@ -197,13 +201,13 @@ enum DiskDamage {
   }
 
   private static String overwrite(SimDisk disk, SimRng rng, boolean zeros) {
-    String file = anyFile(disk, rng, 1);
-    int from = anyByte(disk, file, rng);
+    String file = pickFile(disk, rng, 1);
+    int from = pickPosition(disk, file, rng);
     if (from < 0) {
       return NOTHING;
     }
     int size = disk.contents(file).length;
-    byte[] bytes = new byte[1 + rng.below(Math.min(LONGEST_BYTES, size - from))];
+    byte[] bytes = new byte[1 + rng.below(Math.min(MAX_DAMAGED_BYTES, size - from))];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) (zeros ? 0 : rng.below(256));
     }
@@ -212,7 +216,10 @@ enum DiskDamage {
         .formatted(zeros ? "zeros" : "garbage", from, from + bytes.length, file);
   }
 
-  /** Where the batches of a segment begin, and where the last one ends: zeros may follow. */
+  /**
+   * Returns the start positions of a segment's batches and the end of the last one, which may be
+   * followed by zeros.
+   */
   private static int[] batches(byte[] segment) {
     ByteBuffer bytes = ByteBuffer.wrap(segment);
     return IntStream.iterate(
@@ -225,7 +232,10 @@ enum DiskDamage {
         .toArray();
   }
 
-  /** Where it is and what it ends with, numbers aside: {@code metadata .log}, {@code .index}. */
+  /**
+   * Returns the kind of a file, from its location and its name without digits: {@code metadata
+   * .log}, {@code .index}.
+   */
   private static String kindOf(String file) {
     String name = file.substring(file.lastIndexOf('/') + 1);
     String where = file.startsWith("__cluster_metadata") ? "metadata " : "";

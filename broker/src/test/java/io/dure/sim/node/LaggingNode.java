@@ -6,8 +6,8 @@ import io.dure.sim.SimScheduler;
 import java.util.List;
 
 /**
- * One node that is often cut off from all others for a while: what it holds differs from what they
- * hold when they are lost right after.
+ * Often isolates one node for a while, so that its data differs from that of the other nodes when
+ * they are lost immediately afterward.
  */
 record LaggingNode(NodeWorld world, SimScheduler scheduler, SimRng rng) {
   void run() {
@@ -15,20 +15,20 @@ record LaggingNode(NodeWorld world, SimScheduler scheduler, SimRng rng) {
     NodeId lagging = rng.pick(world.nodes());
     List<NodeId> others = world.nodes().stream().filter(each -> !each.equals(lagging)).toList();
     if (rng.below(2) == 0) {
-      others.forEach(other -> cut(lagging, other));
+      others.forEach(other -> disconnect(lagging, other));
       scheduler.runForMs(rng.between(1, 1_500));
-      others.forEach(other -> mend(lagging, other));
+      others.forEach(other -> reconnect(lagging, other));
       scheduler.runForMs(rng.between(0, 20));
     }
   }
 
-  private void cut(NodeId one, NodeId other) {
-    world.cut(one, other);
-    world.cut(other, one);
+  private void disconnect(NodeId one, NodeId other) {
+    world.block(one, other);
+    world.block(other, one);
   }
 
-  private void mend(NodeId one, NodeId other) {
-    world.mend(one, other);
-    world.mend(other, one);
+  private void reconnect(NodeId one, NodeId other) {
+    world.unblock(one, other);
+    world.unblock(other, one);
   }
 }

@@ -5,37 +5,44 @@ import io.dure.log.format.EpochHistory;
 import io.dure.runtime.partition.NodeProbe;
 import java.util.List;
 
-/** What happened at a node, as the invariants are told; the metadata log is a partition, too. */
+/** An event at a node, reported to the invariants. The metadata log counts as a partition. */
 sealed interface NodeFact {
   PartitionId partition();
 
   /**
    * The replica's log was opened.
    *
-   * @param damaged whether the node's disk has ever lost something that was durable
+   * @param damaged whether the node's disk has ever lost durable data
    */
-  record Found(Life life, PartitionId partition, boolean damaged, NodeProbe.Replica replica)
+  record LogOpened(
+      NodeIncarnation incarnation,
+      PartitionId partition,
+      boolean damaged,
+      NodeProbe.Replica replica)
       implements NodeFact {}
 
   /**
-   * The replica after a turn in which it had not joined its epoch.
+   * The state of a replica after a turn in which it had not joined its epoch.
    *
-   * @param joinedEnd where its log ended when it last had joined one in this life, or 0
+   * @param joinedEnd its log end offset when it last was joined to an epoch in this incarnation, or
+   *     0
    */
-  record Joining(Life life, PartitionId partition, long joinedEnd, NodeProbe.Replica replica)
+  record Joining(
+      NodeIncarnation incarnation, PartitionId partition, long joinedEnd, NodeProbe.Replica replica)
       implements NodeFact {}
 
-  /** The replica leads another epoch from now on. */
-  record Led(Life life, PartitionId partition, int epoch, NodeProbe.Replica replica)
+  /** The replica has become the leader of a new epoch. */
+  record BecameLeader(
+      NodeIncarnation incarnation, PartitionId partition, int epoch, NodeProbe.Replica replica)
       implements NodeFact {}
 
   /**
-   * The high watermark of a replica, after a turn in which it changed.
+   * The high watermark of a replica changed during a turn.
    *
-   * @param batches those between the two, as far as they are in the replica's log
+   * @param batches the batches between the old and the new value that are in the replica's log
    */
-  record Moved(
-      Life life,
+  record HighWatermarkMoved(
+      NodeIncarnation incarnation,
       PartitionId partition,
       long before,
       long now,
@@ -43,44 +50,63 @@ sealed interface NodeFact {
       List<Batch> batches)
       implements NodeFact {}
 
-  /** The replica's log after a turn in which something was cut from it. */
-  record Cut(Life life, PartitionId partition, long highWatermark, NodeProbe.Replica replica)
+  /** The replica's log was truncated during a turn. */
+  record Truncated(
+      NodeIncarnation incarnation,
+      PartitionId partition,
+      long highWatermark,
+      NodeProbe.Replica replica)
       implements NodeFact {}
 
-  /** A producer is being told that its batch is committed. */
-  record Acknowledged(Life life, PartitionId partition, long base, int contentCrc)
+  /** A batch is being acknowledged to its producer. */
+  record Acknowledged(NodeIncarnation incarnation, PartitionId partition, long base, int contentCrc)
       implements NodeFact {}
 
-  /** A replica's log, {@code before} until this turn, starts at {@code start} now. */
-  record Dropped(Life life, PartitionId partition, EpochHistory before, long start)
+  /**
+   * The start of a replica's log advanced to {@code start}; {@code before} is the log before this
+   * turn.
+   */
+  record Dropped(
+      NodeIncarnation incarnation, PartitionId partition, EpochHistory before, long start)
       implements NodeFact {}
 
-  /** Somebody is being told that everything below is deleted for good. */
-  record Deleted(Life life, PartitionId partition, long lowWatermark) implements NodeFact {}
+  /** The deletion of all records below the low watermark is being acknowledged. */
+  record Deleted(NodeIncarnation incarnation, PartitionId partition, long lowWatermark)
+      implements NodeFact {}
 
   /**
-   * A partition goes on with a replica that lacks everything committed from {@code end} on, because
-   * a person said so.
+   * An operator has forced a partition to continue with a replica that lacks the committed records
+   * from {@code end} on.
    *
-   * @param start before it all is deleted as far as that replica knows
+   * @param start the log start offset known to that replica
    */
-  record Lost(Life life, PartitionId partition, long end, long start) implements NodeFact {}
+  record Lost(NodeIncarnation incarnation, PartitionId partition, long end, long start)
+      implements NodeFact {}
 
-  /** A consumer was given these batches. */
-  record Read(Life life, PartitionId partition, List<Batch> batches) implements NodeFact {}
-
-  /**
-   * A reader is being told where the partition ends.
-   *
-   * @param before the largest answer that anybody had been given when this reader asked
-   */
-  record EndTold(Life life, PartitionId partition, long before, long end) implements NodeFact {}
+  /** A consumer received these batches. */
+  record Read(NodeIncarnation incarnation, PartitionId partition, List<Batch> batches)
+      implements NodeFact {}
 
   /**
-   * A broker would let a client read a topic, or not.
+   * The end offset of a partition is being returned to a consumer.
    *
-   * @param wanted what was acknowledged before, or what another broker decided by older metadata
+   * @param before the largest offset returned to any consumer before this request
    */
-  record Decided(Life life, PartitionId partition, String topic, boolean allowed, boolean wanted)
+  record EndOffsetReturned(
+      NodeIncarnation incarnation, PartitionId partition, long before, long end)
+      implements NodeFact {}
+
+  /**
+   * A broker allowed or denied reading a topic.
+   *
+   * @param expected the expected decision: the one acknowledged earlier, or made by another broker
+   *     with older metadata
+   */
+  record AccessDecided(
+      NodeIncarnation incarnation,
+      PartitionId partition,
+      String topic,
+      boolean allowed,
+      boolean expected)
       implements NodeFact {}
 }

@@ -1,34 +1,34 @@
 package io.dure.sim.node;
 
-import io.dure.sim.SimNode.Pace;
+import io.dure.sim.SimNode.Timeouts;
 import io.dure.sim.SimRng;
 
 /**
- * How a run is troubled. All but the last are milliseconds of virtual time: between two of a kind
- * on average (0: never), or how long one lasts at most.
+ * The fault rates of a run. All components but the last are milliseconds of virtual time: the mean
+ * interval between two faults of a kind (0 disables it), or the maximum duration of a fault.
  *
- * @param blackoutMs between power cuts of all nodes at once
- * @param churnMs between topics made or deleted
- * @param reassignMs between wishes for other replicas
+ * @param blackoutMs the interval between power losses of all nodes
+ * @param churnMs the interval between topic creations and deletions
+ * @param reassignMs the interval between reassignments
  */
 record NodeFaults(
     int killMs,
-    int powerCutMs,
+    int powerLossMs,
     int blackoutMs,
     int freezeMs,
-    int cutMs,
+    int partitionMs,
     int breakMs,
     int pauseMs,
     int flushFailureMs,
     int churnMs,
     int reassignMs,
-    int longestDownMs,
-    int longestTroubleMs,
-    int longestFlushMs,
-    Pace pace) {
+    int maxDownMs,
+    int maxFaultMs,
+    int maxFlushMs,
+    Timeouts timeouts) {
   static NodeFaults pick(SimRng rng) {
     return switch (rng.below(8)) {
-      // Everything a little, as patient as in production.
+      // A few faults of each kind, with production timeouts.
       case 0, 1 ->
           new NodeFaults(
               1500,
@@ -44,8 +44,8 @@ record NodeFaults(
               1500,
               2000,
               5,
-              Pace.DEFAULT);
-      // Elections thick and fast.
+              Timeouts.DEFAULT);
+      // Very frequent elections.
       case 2, 3 ->
           new NodeFaults(
               250,
@@ -61,8 +61,8 @@ record NodeFaults(
               150,
               500,
               5,
-              Pace.IMPATIENT);
-      // Power cuts, of one and of all.
+              Timeouts.SHORT);
+      // Power losses of one node and of all nodes.
       case 4 ->
           new NodeFaults(
               900,
@@ -78,8 +78,8 @@ record NodeFaults(
               200,
               400,
               30,
-              Pace.IMPATIENT);
-      // Streams that break, stand still, go one way.
+              Timeouts.SHORT);
+      // Streams that break, stall, or work in one direction only.
       case 5 ->
           new NodeFaults(
               2000,
@@ -95,7 +95,7 @@ record NodeFaults(
               400,
               700,
               5,
-              Pace.IMPATIENT);
+              Timeouts.SHORT);
       // Slow disks that fail.
       case 6 ->
           new NodeFaults(
@@ -112,8 +112,8 @@ record NodeFaults(
               300,
               500,
               120,
-              Pace.IMPATIENT);
-      // Killed and back at once; topics come and go.
+              Timeouts.SHORT);
+      // Kills with immediate restarts; frequent topic creation and deletion.
       default ->
           new NodeFaults(
               120,
@@ -129,7 +129,7 @@ record NodeFaults(
               40,
               300,
               10,
-              Pace.IMPATIENT);
+              Timeouts.SHORT);
     };
   }
 }

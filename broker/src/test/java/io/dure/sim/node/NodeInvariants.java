@@ -4,18 +4,18 @@ import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.log.format.EpochHistory;
 import io.dure.sim.Invariant;
+import io.dure.sim.node.NodeFact.AccessDecided;
 import io.dure.sim.node.NodeFact.Acknowledged;
-import io.dure.sim.node.NodeFact.Cut;
-import io.dure.sim.node.NodeFact.Decided;
+import io.dure.sim.node.NodeFact.BecameLeader;
 import io.dure.sim.node.NodeFact.Deleted;
 import io.dure.sim.node.NodeFact.Dropped;
-import io.dure.sim.node.NodeFact.EndTold;
-import io.dure.sim.node.NodeFact.Found;
+import io.dure.sim.node.NodeFact.EndOffsetReturned;
+import io.dure.sim.node.NodeFact.HighWatermarkMoved;
 import io.dure.sim.node.NodeFact.Joining;
-import io.dure.sim.node.NodeFact.Led;
+import io.dure.sim.node.NodeFact.LogOpened;
 import io.dure.sim.node.NodeFact.Lost;
-import io.dure.sim.node.NodeFact.Moved;
 import io.dure.sim.node.NodeFact.Read;
+import io.dure.sim.node.NodeFact.Truncated;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,18 +24,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Everything that must hold of whole nodes at every moment. */
+/** The conditions that must always be true for complete nodes. */
 final class NodeInvariants {
   private NodeInvariants() {}
 
-  static List<Invariant<NodeFact>> all(CommittedLogs committed, Durability durability) {
+  static List<Invariant<NodeFact>> all(CommittedLogs committed, DurabilityChecker durability) {
     return List.of(
         new OneLeaderPerEpoch(),
-        new LeaderHoldsAllCommitted(committed),
-        new HighWatermarkNeverFalls(),
-        new CommittedIsNeverCut(),
-        new CutNeverReturns(durability),
-        new OnlyDamageIsLoss(),
+        new LeaderCompleteness(committed),
+        new HighWatermarkIsMonotonic(),
+        new CommittedIsNeverTruncated(),
+        new TruncatedNeverReappears(durability),
+        new LossRequiresDamage(),
         new JoinsWithFlushedRecords(),
         new CommittedIsDurableOnQuorum(durability),
         new CommittedNeverChanges(committed),
@@ -45,202 +45,235 @@ final class NodeInvariants {
         new ReadIsCommitted(committed),
         new DeletedStaysDeleted(),
         new DroppedWasCommitted(committed),
-        new EndNeverGoesBack(),
-        new RightsStayAsAcknowledged());
+        new EndOffsetIsMonotonic(),
+        new AcknowledgedAclsAreEnforced());
   }
 
-  /** One life of one node leads an epoch, and takes it up once. */
+  /** An epoch is led by one incarnation of one node, which becomes its leader only once. */
   static final class OneLeaderPerEpoch implements Invariant<NodeFact> {
-    private record Reign(PartitionId partition, int epoch) {}
+    private record PartitionEpoch(PartitionId partition, int epoch) {}
 
-    private final Map<Reign, Life> reigns = new HashMap<>();
+    private final Map<PartitionEpoch, NodeIncarnation> leaders = new HashMap<>();
 
     @Override
     public String name() {
-      return "one leader per epoch, and once";
+      return "one leader incarnation per epoch";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      if (!(fact instanceof Led(Life life, PartitionId partition, int epoch, var _))) {
+    public Optional<String> check(NodeFact fact) {
+      if (!(fact
+          instanceof
+          BecameLeader(NodeIncarnation incarnation, PartitionId partition, int epoch, var _))) {
         return Optional.empty();
       }
-      Life before = reigns.put(new Reign(partition, epoch), life);
+      NodeIncarnation before = leaders.put(new PartitionEpoch(partition, epoch), incarnation);
       return before == null
           ? Optional.empty()
-          : Optional.of("epoch %d led by %s, then by %s".formatted(epoch, before, life));
+          : Optional.of("epoch %d led by %s, then by %s".formatted(epoch, before, incarnation));
     }
   }
 
-  /** Whoever leads holds everything that was committed in earlier epochs. */
-  static final class LeaderHoldsAllCommitted implements Invariant<NodeFact> {
+  /** A leader has all records that were committed in earlier epochs. */
+  static final class LeaderCompleteness implements Invariant<NodeFact> {
     private final CommittedLogs committed;
 
-    LeaderHoldsAllCommitted(CommittedLogs committed) {
+    LeaderCompleteness(CommittedLogs committed) {
       this.committed = committed;
     }
 
     @Override
     public String name() {
-      return "a new leader holds all that was committed";
+      return "a new leader has all committed records";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      if (!(fact instanceof Led(Life life, PartitionId partition, int epoch, var replica))) {
+    public Optional<String> check(NodeFact fact) {
+      if (!(fact
+          instanceof
+          BecameLeader(
+              NodeIncarnation incarnation,
+              PartitionId partition,
+              int epoch,
+              var replica))) {
         return Optional.empty();
       }
       CommittedLogs.Log truth = committed.of(partition);
       long end = truth.endBefore(epoch);
       if (replica.log().endOffset() < end) {
         return Optional.of(
-            "%s leads epoch %d from offset %d on, %d were committed"
-                .formatted(life, epoch, replica.log().endOffset(), end));
+            "%s leads epoch %d from offset %d, but %d records were committed"
+                .formatted(incarnation, epoch, replica.log().endOffset(), end));
       }
       try {
         long start = Math.min(end, replica.log().history().start());
         return Batch.of(replica.log(), start, end).stream()
-            .flatMap(batch -> truth.differs(batch).stream())
+            .flatMap(batch -> truth.findMismatch(batch).stream())
             .findFirst();
       } catch (DiskException e) {
-        // What its disk has damaged it gets from the others: in the end all have to be equal.
+        // Corrupt records are repaired from other replicas; the final check compares all replicas.
         return e.isCorrupt()
             ? Optional.empty()
-            : Optional.of("%s cannot read it: %s".formatted(life, e.getMessage()));
+            : Optional.of("%s cannot read its log: %s".formatted(incarnation, e.getMessage()));
       }
     }
   }
 
-  /** Within a life. */
-  static final class HighWatermarkNeverFalls implements Invariant<NodeFact> {
+  /** The high watermark never decreases within an incarnation. */
+  static final class HighWatermarkIsMonotonic implements Invariant<NodeFact> {
     @Override
     public String name() {
-      return "the high watermark never falls";
+      return "the high watermark never decreases";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      return fact instanceof Moved(var life, var _, long before, long now, var _, var _)
+    public Optional<String> check(NodeFact fact) {
+      return fact
+                  instanceof
+                  HighWatermarkMoved(var incarnation, var _, long before, long now, var _, var _)
               && now < before
-          ? Optional.of("%s: from %d to %d".formatted(life, before, now))
+          ? Optional.of("%s: from %d to %d".formatted(incarnation, before, now))
           : Optional.empty();
     }
   }
 
-  /** Who knows that something is committed does not cut it from its log. */
-  static final class CommittedIsNeverCut implements Invariant<NodeFact> {
+  /** A replica never truncates its log below its high watermark. */
+  static final class CommittedIsNeverTruncated implements Invariant<NodeFact> {
     @Override
     public String name() {
-      return "what is known to be committed is not cut";
+      return "no truncation below the high watermark";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      return fact instanceof Cut(Life life, var _, long highWatermark, var replica)
+    public Optional<String> check(NodeFact fact) {
+      return fact
+                  instanceof
+                  Truncated(NodeIncarnation incarnation, var _, long highWatermark, var replica)
               && replica.log().endOffset() < highWatermark
           ? Optional.of(
-              "%s cut to %d, %d were committed"
-                  .formatted(life, replica.log().endOffset(), highWatermark))
+              "%s truncated to %d, but its high watermark is %d"
+                  .formatted(incarnation, replica.log().endOffset(), highWatermark))
           : Optional.empty();
     }
   }
 
-  /** Not from the journal either. An incomplete replica copies its log again anyway. */
-  static final class CutNeverReturns implements Invariant<NodeFact> {
-    private final Durability durability;
+  /**
+   * Truncated records cannot be restored from the journal. Incomplete replicas are exempt, because
+   * they replicate their log again.
+   */
+  static final class TruncatedNeverReappears implements Invariant<NodeFact> {
+    private final DurabilityChecker durability;
 
-    CutNeverReturns(Durability durability) {
+    TruncatedNeverReappears(DurabilityChecker durability) {
       this.durability = durability;
     }
 
     @Override
     public String name() {
-      return "what is cut cannot return";
+      return "truncated records cannot reappear";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      if (!(fact instanceof Cut(Life life, PartitionId partition, var _, var replica))
+    public Optional<String> check(NodeFact fact) {
+      if (!(fact
+              instanceof
+              Truncated(NodeIncarnation incarnation, PartitionId partition, var _, var replica))
           || replica.lacks().isPresent()
           || replica.durablyJoined() < 0) {
         return Optional.empty();
       }
-      long last = durability.lastJournaled(life.node(), partition, replica.folder());
+      long last = durability.lastJournaled(incarnation.node(), partition, replica.directory());
       return last < replica.log().endOffset()
           ? Optional.empty()
           : Optional.of(
-              "%s cut to %d, its journal has %d".formatted(life, replica.log().endOffset(), last));
+              "%s truncated to %d, but its journal has offset %d"
+                  .formatted(incarnation, replica.log().endOffset(), last));
     }
   }
 
   /**
-   * No kill and no power cut makes a replica take itself for damaged. It would count for nothing,
-   * and its partition could stop for one more fault.
+   * A kill or a power loss never makes a replica consider itself damaged. It would be excluded from
+   * elections and commits, and one more fault could make its partition unavailable.
    */
-  static final class OnlyDamageIsLoss implements Invariant<NodeFact> {
+  static final class LossRequiresDamage implements Invariant<NodeFact> {
     @Override
     public String name() {
       return "a log lacks records only after damage";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      return fact instanceof Found(Life life, var _, boolean damaged, var replica) && !damaged
-          ? replica.lacks().map(why -> life + ": " + why)
+    public Optional<String> check(NodeFact fact) {
+      return fact
+                  instanceof
+                  LogOpened(NodeIncarnation incarnation, var _, boolean damaged, var replica)
+              && !damaged
+          ? replica.lacks().map(why -> incarnation + ": " + why)
           : Optional.empty();
     }
   }
 
   /**
-   * After all machines have lost their memory, the replica with the newest joined epoch leads. It
-   * must not lack what it copied for that epoch, which others had flushed long before.
+   * After all machines have rebooted, the replica with the newest joined epoch becomes the leader.
+   * It must have the records that it replicated to join that epoch, which other replicas had
+   * flushed long before.
    */
   static final class JoinsWithFlushedRecords implements Invariant<NodeFact> {
     @Override
     public String name() {
-      return "what is copied in order to join counts only when flushed";
+      return "records replicated to join an epoch count only when flushed";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      return fact instanceof Joining(Life life, var _, long joinedEnd, var replica)
+    public Optional<String> check(NodeFact fact) {
+      return fact
+                  instanceof
+                  Joining(NodeIncarnation incarnation, var _, long joinedEnd, var replica)
               && replica.heldEnd() > Math.max(joinedEnd, replica.log().flushedEnd())
           ? Optional.of(
-              "%s counts %d, flushed are %d"
-                  .formatted(life, replica.heldEnd(), replica.log().flushedEnd()))
+              "%s counts %d records, but only %d are flushed"
+                  .formatted(incarnation, replica.heldEnd(), replica.log().flushedEnd()))
           : Optional.empty();
     }
   }
 
-  /** When a leader calls it committed, and when a producer is told so. */
+  /**
+   * A batch is durable on a quorum when a leader commits it and when it is acknowledged to a
+   * producer.
+   */
   static final class CommittedIsDurableOnQuorum implements Invariant<NodeFact> {
-    private final Durability durability;
+    private final DurabilityChecker durability;
 
-    CommittedIsDurableOnQuorum(Durability durability) {
+    CommittedIsDurableOnQuorum(DurabilityChecker durability) {
       this.durability = durability;
     }
 
     @Override
     public String name() {
-      return "committed is durable on a majority";
+      return "committed records are durable on a majority";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
+    public Optional<String> check(NodeFact fact) {
       if (fact instanceof Acknowledged(var _, PartitionId partition, long base, int crc)) {
-        return durability.lacks(partition, base, crc);
+        return durability.findShortfall(partition, base, crc);
       }
-      if (!(fact instanceof Moved(var _, var partition, var _, var _, var replica, var batches))
+      if (!(fact
+              instanceof
+              HighWatermarkMoved(var _, var partition, var _, var _, var replica, var batches))
           || replica.ledEpoch() < 0) {
         return Optional.empty();
       }
       return batches.stream()
-          .flatMap(each -> durability.lacks(partition, each.base(), each.contentCrc()).stream())
+          .flatMap(
+              each -> durability.findShortfall(partition, each.base(), each.contentCrc()).stream())
           .findFirst();
     }
   }
 
-  /** Bytes at an offset, once committed anywhere, are those bytes everywhere and for ever. */
+  /**
+   * Once the bytes at an offset are committed on any replica, they are the same on all replicas,
+   * permanently.
+   */
   static final class CommittedNeverChanges implements Invariant<NodeFact> {
     private final CommittedLogs committed;
 
@@ -254,14 +287,22 @@ final class NodeInvariants {
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      if (!(fact instanceof Moved(Life life, var partition, var _, var _, var replica, var all))) {
+    public Optional<String> check(NodeFact fact) {
+      if (!(fact
+          instanceof
+          HighWatermarkMoved(
+              NodeIncarnation incarnation,
+              var partition,
+              var _,
+              var _,
+              var replica,
+              var all))) {
         return Optional.empty();
       }
       for (Batch batch : all) {
         Optional<String> wrong = committed.of(partition).add(batch, replica.epoch());
         if (wrong.isPresent()) {
-          return Optional.of(life + ": " + wrong.get());
+          return Optional.of(incarnation + ": " + wrong.get());
         }
       }
       return Optional.empty();
@@ -269,8 +310,8 @@ final class NodeInvariants {
   }
 
   /**
-   * Every batch begins where the one before it ends; every offset carries a record, unless it was
-   * compacted. Then what is known as committed may end within a batch, which is not read yet.
+   * Every batch starts where the previous one ends, and every offset has a record unless it was
+   * compacted. In a compacted log the high watermark may be inside a batch, which is not read yet.
    */
   static final class OffsetsWithoutGaps implements Invariant<NodeFact> {
     private final CommittedLogs committed;
@@ -281,12 +322,20 @@ final class NodeInvariants {
 
     @Override
     public String name() {
-      return "offsets without gaps";
+      return "offsets have no gaps";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      if (!(fact instanceof Moved(Life life, var of, var _, long now, var _, var batches))) {
+    public Optional<String> check(NodeFact fact) {
+      if (!(fact
+          instanceof
+          HighWatermarkMoved(
+              NodeIncarnation incarnation,
+              var of,
+              var _,
+              long now,
+              var _,
+              var batches))) {
         return Optional.empty();
       }
       for (int i = 0; i < batches.size(); i++) {
@@ -296,7 +345,7 @@ final class NodeInvariants {
             batch.count() == batch.end() - batch.base() || committed.of(of).isCompacted();
         boolean cut = next == now && batch.end() < now && committed.of(of).isCompacted();
         if ((batch.end() != next && !cut) || !whole) {
-          return Optional.of("%s: %s, then offset %d".formatted(life, batch, next));
+          return Optional.of("%s: %s, then offset %d".formatted(incarnation, batch, next));
         }
       }
       return Optional.empty();
@@ -311,7 +360,10 @@ final class NodeInvariants {
     private final Map<PartitionId, Long> seen = new HashMap<>();
     private final Map<Producer, Integer> next = new HashMap<>();
 
-    /** All their records were lost: a leader takes them for new ones, with any sequence. */
+    /**
+     * Producers whose records were all lost. A leader treats them as new and accepts any sequence
+     * number.
+     */
     private final Set<Producer> forgotten = new HashSet<>();
 
     ProducersInOrder(CommittedLogs committed) {
@@ -320,16 +372,23 @@ final class NodeInvariants {
 
     @Override
     public String name() {
-      return "no duplicate and no reordering of a producer's records";
+      return "a producer's records are neither duplicated nor reordered";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
+    public Optional<String> check(NodeFact fact) {
       if (fact instanceof Lost(var _, PartitionId partition, long end, long _)) {
         lost(partition, end);
       }
       if (!(fact
-          instanceof Moved(Life life, PartitionId partition, var _, var _, var _, var all))) {
+          instanceof
+          HighWatermarkMoved(
+              NodeIncarnation incarnation,
+              PartitionId partition,
+              var _,
+              var _,
+              var _,
+              var all))) {
         return Optional.empty();
       }
       long from = seen.getOrDefault(partition, 0L);
@@ -343,7 +402,8 @@ final class NodeInvariants {
         if (batch.sequence() != expected
             && !(unseen && batch.sequence() > expected)
             && !forgotten.contains(producer)) {
-          return Optional.of("%s: %s where %d is next".formatted(life, batch, expected));
+          return Optional.of(
+              "%s: %s, expected sequence %d".formatted(incarnation, batch, expected));
         }
         forgotten.remove(producer);
         next.put(producer, batch.sequence() + batch.count());
@@ -367,8 +427,8 @@ final class NodeInvariants {
   }
 
   /**
-   * What a producer is told stands at the offset it is told; checked when the turn in which it is
-   * told is over.
+   * An acknowledged batch is committed at the acknowledged offset. Checked at the end of the turn
+   * that acknowledged it.
    */
   static final class AcknowledgedIsCommitted implements Invariant<NodeFact> {
     private final CommittedLogs committed;
@@ -380,11 +440,11 @@ final class NodeInvariants {
 
     @Override
     public String name() {
-      return "acknowledged is committed";
+      return "acknowledged records are committed";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
+    public Optional<String> check(NodeFact fact) {
       if (fact instanceof Acknowledged told) {
         open.add(told);
       }
@@ -401,22 +461,22 @@ final class NodeInvariants {
                 .at(told.base())
                 .filter(batch -> batch.contentCrc() == told.contentCrc())
                 .isEmpty()) {
-          wrong = Optional.of("%s is not what is committed there".formatted(told));
+          wrong = Optional.of("%s differs from the committed batch at that offset".formatted(told));
         }
       }
       open.removeIf(told -> committed.of(told.partition()).end() > told.base());
       return wrong;
     }
 
-    /** What was acknowledged and never seen committed. */
+    /** Returns the acknowledgments whose commit was never observed. */
     List<Acknowledged> open() {
       return List.copyOf(open);
     }
   }
 
   /**
-   * A leader whose epoch is open gives nobody what somebody was told is deleted, unless it stood
-   * still and does not know of the epoch in which that was told.
+   * A leader with an open epoch never serves records whose deletion was acknowledged, unless it was
+   * paused and does not know the epoch of that acknowledgment.
    */
   static final class DeletedStaysDeleted implements Invariant<NodeFact> {
     private final Map<PartitionId, Long> deleted = new HashMap<>();
@@ -424,29 +484,37 @@ final class NodeInvariants {
 
     @Override
     public String name() {
-      return "deleted stays deleted";
+      return "deleted records stay deleted";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
+    public Optional<String> check(NodeFact fact) {
       if (fact instanceof Deleted(var _, PartitionId partition, long lowWatermark)) {
         deleted.merge(partition, lowWatermark, Math::max);
       }
       if (fact instanceof Lost(var _, PartitionId partition, long _, long start)) {
         deleted.computeIfPresent(partition, (_, offset) -> Math.min(offset, start));
       }
-      return fact instanceof Moved(Life life, var partition, var _, var _, var replica, var _)
+      return fact
+                  instanceof
+                  HighWatermarkMoved(
+                      NodeIncarnation incarnation,
+                      var partition,
+                      var _,
+                      var _,
+                      var replica,
+                      var _)
               && replica.open()
               && openEpochs.merge(partition, replica.epoch(), Math::max) == replica.epoch()
               && replica.log().startOffset() < deleted.getOrDefault(partition, 0L)
           ? Optional.of(
-              "%s starts at %d, deleted was up to %d"
-                  .formatted(life, replica.log().startOffset(), deleted.get(partition)))
+              "%s starts at %d, but records were deleted up to %d"
+                  .formatted(incarnation, replica.log().startOffset(), deleted.get(partition)))
           : Optional.empty();
     }
   }
 
-  /** What a replica drops at the front of its log is what is committed there, and nothing else. */
+  /** A replica removes only committed records from the start of its log. */
   static final class DroppedWasCommitted implements Invariant<NodeFact> {
     private final CommittedLogs committed;
 
@@ -456,12 +524,14 @@ final class NodeInvariants {
 
     @Override
     public String name() {
-      return "what is dropped was committed";
+      return "only committed records are removed from the log start";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      if (!(fact instanceof Dropped(Life life, var partition, EpochHistory before, long start))
+    public Optional<String> check(NodeFact fact) {
+      if (!(fact
+              instanceof
+              Dropped(NodeIncarnation incarnation, var partition, EpochHistory before, long start))
           || before.end() < start) {
         return Optional.empty();
       }
@@ -474,47 +544,64 @@ final class NodeInvariants {
       return same
           ? Optional.empty()
           : Optional.of(
-              "%s drops all before %d, the last of it of epoch %d".formatted(life, start, epoch));
+              "%s removes all records before %d, the last of which has epoch %d"
+                  .formatted(incarnation, start, epoch));
     }
   }
 
-  /** Whoever asks after another was answered is not told less, whomever they ask. */
-  static final class EndNeverGoesBack implements Invariant<NodeFact> {
+  /**
+   * A request for the end offset never returns less than an earlier response did, regardless of the
+   * node that serves it.
+   */
+  static final class EndOffsetIsMonotonic implements Invariant<NodeFact> {
     @Override
     public String name() {
-      return "readers never see the end go back";
+      return "the end offset seen by consumers never decreases";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      return fact instanceof EndTold(Life life, var _, long before, long end) && end < before
-          ? Optional.of("%s says %d, before the question it was %d".formatted(life, end, before))
+    public Optional<String> check(NodeFact fact) {
+      return fact
+                  instanceof
+                  EndOffsetReturned(NodeIncarnation incarnation, var _, long before, long end)
+              && end < before
+          ? Optional.of(
+              "%s returns %d, but %d was returned before the request"
+                  .formatted(incarnation, end, before))
           : Optional.empty();
     }
   }
 
-  /** A right that was taken away stays away, and one that was given is there. */
-  static final class RightsStayAsAcknowledged implements Invariant<NodeFact> {
+  /** A revoked permission stays revoked, and a granted permission is effective. */
+  static final class AcknowledgedAclsAreEnforced implements Invariant<NodeFact> {
     @Override
     public String name() {
-      return "brokers decide by the access lists that were acknowledged";
+      return "brokers enforce the acknowledged ACLs";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
+    public Optional<String> check(NodeFact fact) {
       return fact
                   instanceof
-                  Decided(Life life, var _, String topic, boolean allowed, boolean wanted)
+                  AccessDecided(
+                      NodeIncarnation incarnation,
+                      var _,
+                      String topic,
+                      boolean allowed,
+                      boolean wanted)
               && allowed != wanted
           ? Optional.of(
               "%s %s reading %s, which was %s"
                   .formatted(
-                      life, allowed ? "allows" : "denies", topic, wanted ? "allowed" : "forbidden"))
+                      incarnation,
+                      allowed ? "allows" : "denies",
+                      topic,
+                      wanted ? "allowed" : "denied"))
           : Optional.empty();
     }
   }
 
-  /** Nobody is given what is not committed. */
+  /** Consumers receive only committed records. */
   static final class ReadIsCommitted implements Invariant<NodeFact> {
     private final CommittedLogs committed;
 
@@ -524,16 +611,18 @@ final class NodeInvariants {
 
     @Override
     public String name() {
-      return "what is read is committed";
+      return "consumers read only committed records";
     }
 
     @Override
-    public Optional<String> brokenBy(NodeFact fact) {
-      return fact instanceof Read(Life life, PartitionId partition, List<Batch> batches)
+    public Optional<String> check(NodeFact fact) {
+      return fact
+              instanceof
+              Read(NodeIncarnation incarnation, PartitionId partition, List<Batch> batches)
           ? batches.stream()
-              .flatMap(batch -> committed.of(partition).differs(batch).stream())
+              .flatMap(batch -> committed.of(partition).findMismatch(batch).stream())
               .findFirst()
-              .map(wrong -> life + " gave out: " + wrong)
+              .map(wrong -> incarnation + " served: " + wrong)
           : Optional.empty();
     }
   }

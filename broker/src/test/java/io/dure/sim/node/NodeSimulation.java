@@ -5,7 +5,9 @@ import io.dure.sim.Trace;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The simulation of whole nodes, as the command line, the tests and the sabotages run it. */
+/**
+ * The simulation of complete nodes, used by the command line, the tests and the mutation runner.
+ */
 public final class NodeSimulation implements Simulation {
   @Override
   public String name() {
@@ -13,7 +15,7 @@ public final class NodeSimulation implements Simulation {
   }
 
   @Override
-  public Figures run(long seed, Trace.Sink sink) {
+  public Stats run(long seed, Trace.Sink sink) {
     NodeWorld world = new NodeWorld(seed, sink);
     world.run();
     NodeWorld.Counts counts = world.counts();
@@ -21,28 +23,28 @@ public final class NodeSimulation implements Simulation {
         new TreeMap<>(
             Map.of(
                 "batches acknowledged", counts.acknowledged,
-                "cuts of logs", counts.truncations,
+                "log truncations", counts.truncations,
                 "nodes killed", counts.kills,
-                "nodes without power", counts.powerCuts,
+                "power losses", counts.powerLosses,
                 "flushes failed", counts.failedFlushes,
                 "freezes", counts.freezes,
-                "streams broken or cut", counts.breaks + counts.cuts,
+                "streams broken or blocked", counts.breaks + counts.blockedLinks,
                 "deletions and compactions", counts.deletions + counts.compactions,
-                "topics made", counts.topics,
+                "topics created", counts.topics,
                 "reads", counts.reads));
-    others.put("changes of metadata voters", counts.voterChanges);
-    others.put("wishes for other replicas", counts.reassignments);
-    others.put("nodes drained or emptied", counts.restated);
-    others.put("rights given or taken away", counts.rights);
-    others.put("nodes told to stop", counts.stops);
-    others.put("nodes at another address", (long) world.moves());
-    others.put("partitions recovered by a person", counts.recoveries);
-    others.put("metadata recovered by a person", counts.metadataRecoveries);
+    others.put("metadata voter changes", counts.voterChanges);
+    others.put("reassignment requests", counts.reassignments);
+    others.put("nodes drained or decommissioned", counts.brokerStateChanges);
+    others.put("ACL changes", counts.aclChanges);
+    others.put("controlled shutdowns", counts.shutdowns);
+    others.put("address changes", (long) world.moves());
+    others.put("forced partition recoveries", counts.recoveries);
+    others.put("forced metadata recoveries", counts.metadataRecoveries);
     if (Switches.DAMAGED_DISKS) {
       others.put("disks damaged", counts.damagedDisks);
-      others.put("stops for a damaged disk", counts.damagedStops);
+      others.put("stops caused by a damaged disk", counts.damagedStops);
     }
-    return new Figures(
+    return new Stats(
         world.scheduler().steps(),
         counts.committed,
         counts.elections,
@@ -51,8 +53,8 @@ public final class NodeSimulation implements Simulation {
         others);
   }
 
-  /** Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}. */
+  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
   public static void check(long seed) {
-    new NodeSimulation().run(seed, Trace.NOBODY);
+    new NodeSimulation().run(seed, Trace.DISCARD);
   }
 }

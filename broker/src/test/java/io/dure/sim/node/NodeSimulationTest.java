@@ -8,23 +8,26 @@ import io.dure.sim.Trace;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Whatever happens to whole nodes: what was acknowledged stays, once, in order, on all of them. */
+/**
+ * Under any faults of complete nodes, acknowledged records remain on all replicas, exactly once and
+ * in order.
+ */
 class NodeSimulationTest {
   private static final int SEEDS = 200;
 
   private final NodeSimulation simulation = new NodeSimulation();
 
   @Test
-  void nodesKeepWhatTheyAcknowledgedThroughEverySeed() {
+  void nodesKeepAcknowledgedRecordsForEverySeed() {
     Seeds.fromProperties(SEEDS)
         .forEach(seed ->
-            assertThatCode(() -> simulation.run(seed, Trace.NOBODY))
+            assertThatCode(() -> simulation.run(seed, Trace.DISCARD))
                 .as("./dev sim --level nodes --seed %d", seed)
                 .doesNotThrowAnyException());
   }
 
   @Test
-  void aSeedAlwaysGivesTheSameRun() {
+  void sameSeedProducesSameTrace() {
     for (long seed = 0; seed < Seeds.scaled(4); seed++) {
       var first = new ArrayList<String>();
       var second = new ArrayList<String>();

@@ -27,79 +27,82 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * One run: nodes, disks, streams, producers and readers of several topics, and trouble; then all is
- * healed, and progress and equality are demanded. Every turn of every loop is followed by a look at
- * all replicas of its node.
+ * One run with nodes, disks, streams, and producers and consumers of several topics. After a phase
+ * with faults, all faults end, and the cluster must make progress and converge. All replicas of a
+ * node are checked after every turn of each of its event loops.
  */
 final class NodeWorld {
-  /** Small files, so that they are soon used again. */
+  /** Small journal files, so that they are reused quickly. */
   private static final JournalSettings JOURNAL = new JournalSettings(48 << 10, 2, 400);
 
-  private static final long TROUBLE_MS = Switches.ALWAYS_RECOVER ? 300 : 6_000;
+  private static final long FAULT_PHASE_MS = Switches.ALWAYS_RECOVER ? 300 : 6_000;
 
   private final SimScheduler scheduler = new SimScheduler();
   private final SimRng rng;
-  private final SimRng chance;
+  private final SimRng placementRng;
   private final Trace trace;
   private final NodeFaults faults;
-  private final Weighing weighing;
+  private final LoadBalancing loadBalancing;
   private final List<NodeId> nodes;
 
-  /** Who votes at first; the others become voters by themselves. */
+  /** The initial voters. The other nodes become voters automatically. */
   private List<NodeId> founders;
 
   private final Map<NodeId, SimDisk> disks = new TreeMap<>();
   private final Map<NodeId, SimNode> sims = new TreeMap<>();
-  private final Map<NodeId, Life> lives = new HashMap<>();
+  private final Map<NodeId, NodeIncarnation> incarnations = new HashMap<>();
   private final Map<NodeId, NodeCluster> clusters = new HashMap<>();
   private final Streams streams;
-  private final NodeTrouble trouble;
-  private final FullDisks fullDisks;
-  private final Stops stops;
-  private final DamagedDisks damagedDisks;
-  private final LongCuts longCuts;
-  private final Ends ends;
+  private final NodeFaultInjector faultInjector;
+  private final FullDiskInjector fullDisks;
+  private final ShutdownInjector shutdowns;
+  private final DiskDamageInjector damagedDisks;
+  private final LongPartitions longPartitions;
+  private final EndOffsetReaders ends;
   private final Operators operators;
-  private final AccessLists accessLists;
+  private final AclWorkload acls;
   private final Addresses addresses;
   private final PermittedLosses losses;
-  private final LostCopies lostCopies;
-  private final LostVoters lostVoters;
-  private final MemoryLosses memoryLosses;
+  private final LostReplicasScenario lostReplicas;
+  private final LostVotersScenario lostVoters;
+  private final PageCacheLossScenario pageCacheLosses;
 
-  /** They were told to stop and live on: nobody wants them to lead in this life. */
+  /**
+   * Nodes that started a controlled shutdown and are still running. They are not chosen as leaders
+   * in this incarnation.
+   */
   private final Set<NodeId> stopping = new HashSet<>();
 
   private final CommittedLogs committed = new CommittedLogs();
-  private final Durability durability = new Durability(disks);
+  private final DurabilityChecker durability = new DurabilityChecker(disks);
   private final Observer observer;
-  private final Topics topics;
+  private final TopicWorkload topics;
   private final Clients clients;
   private final Counts counts = new Counts();
   private boolean founded;
-  private boolean healed;
+  private boolean faultsEnded;
   private final int loops;
 
-  /** What happened how often. */
+  /** The event counters of a run. */
   static final class Counts {
     long committed;
     long acknowledged;
     long elections;
     long truncations;
     long kills;
-    long stops;
-    long powerCuts;
+    long shutdowns;
+    long powerLosses;
     long failedFlushes;
     long failedReplicas;
     long freezes;
-    long cuts;
+    long blockedLinks;
     long breaks;
     long topics;
     long reads;
     long deletions;
     long reassignments;
-    long restated;
-    long rights;
+    long brokerStateChanges;
+    long aclChanges;
     long compactions;
     long voterChanges;
     long damagedDisks;
@@ -110,8 +113,8 @@ final class NodeWorld {
 
   NodeWorld(long seed, Trace.Sink sink) {
     this.rng = new SimRng(seed);
-    this.chance = new SimRng(seed ^ 0xBA1A4CEL);
-    this.weighing = new Weighing(seed);
+    this.placementRng = new SimRng(seed ^ 0xBA1A4CEL);
+    this.loadBalancing = new LoadBalancing(seed);
     this.trace = new Trace(scheduler, sink);
     this.faults = NodeFaults.pick(rng);
     this.loops = 1 + rng.below(2);
@@ -126,42 +129,44 @@ final class NodeWorld {
     this.streams =
         new Streams(
             scheduler, rng.split(), this::isUp, addresses::canDial, this::receive, this::connected);
-    this.trouble = new NodeTrouble(this, scheduler, rng.split(), faults);
-    this.fullDisks = new FullDisks(disks, scheduler, new SimRng(seed ^ 0xF0115L), this::say);
-    this.stops = new Stops(this, scheduler, new SimRng(seed ^ 0x5709L));
+    this.faultInjector = new NodeFaultInjector(this, scheduler, rng.split(), faults);
+    this.fullDisks = new FullDiskInjector(disks, scheduler, new SimRng(seed ^ 0xF0115L), this::log);
+    this.shutdowns = new ShutdownInjector(this, scheduler, new SimRng(seed ^ 0x5709L));
     this.damagedDisks =
-        new DamagedDisks(
+        new DiskDamageInjector(
             this, disks, committed, durability, scheduler, new SimRng(seed ^ 0xDA3A6EDL));
-    this.longCuts = new LongCuts(this, scheduler, new SimRng(seed ^ 0x10C07L));
-    this.ends = new Ends(this, scheduler, new SimRng(seed ^ 0xE4D5L));
+    this.longPartitions = new LongPartitions(this, scheduler, new SimRng(seed ^ 0x10C07L));
+    this.ends = new EndOffsetReaders(this, scheduler, new SimRng(seed ^ 0xE4D5L));
     this.operators = new Operators(this, scheduler, new SimRng(seed ^ 0x09E2A702L));
-    this.accessLists = new AccessLists(this, scheduler, new SimRng(seed ^ 0xACCE551157L));
+    this.acls = new AclWorkload(this, scheduler, new SimRng(seed ^ 0xACCE551157L));
     this.losses = new PermittedLosses(committed);
-    this.lostCopies =
-        new LostCopies(this, scheduler, new SimRng(seed ^ 0x105C0B1E5L), disks, losses);
+    this.lostReplicas =
+        new LostReplicasScenario(this, scheduler, new SimRng(seed ^ 0x105C0B1E5L), disks, losses);
     this.lostVoters =
-        new LostVoters(this, scheduler, new SimRng(seed ^ 0x105E707E25L), disks, losses);
-    this.memoryLosses =
-        new MemoryLosses(
+        new LostVotersScenario(this, scheduler, new SimRng(seed ^ 0x105E707E25L), disks, losses);
+    this.pageCacheLosses =
+        new PageCacheLossScenario(
             this,
             scheduler,
             new SimRng(seed ^ 0x3E3021L),
             losses,
             committed,
             durability,
-            damagedDisks.leastReplicas() > 1);
+            damagedDisks.minReplicas() > 1);
     this.observer = new Observer(this, committed, durability, losses);
-    this.topics = new Topics(this, rng, chance, durability, damagedDisks, memoryLosses);
+    this.topics =
+        new TopicWorkload(this, rng, placementRng, durability, damagedDisks, pageCacheLosses);
     this.clients =
-        new Clients(this, scheduler, rng, committed, durability, addresses, ends, memoryLosses);
-    durability.known(PartitionId.METADATA, "__cluster_metadata-0", founders.size() / 2 + 1, false);
+        new Clients(this, scheduler, rng, committed, durability, addresses, ends, pageCacheLosses);
+    durability.register(
+        PartitionId.METADATA, "__cluster_metadata-0", founders.size() / 2 + 1, false);
   }
 
   Observer observer() {
     return observer;
   }
 
-  Topics topics() {
+  TopicWorkload topics() {
     return topics;
   }
 
@@ -190,32 +195,34 @@ final class NodeWorld {
   }
 
   void run() {
-    say("%d nodes with %d loops each, %s".formatted(nodes.size(), loops, faults));
+    log("%d nodes with %d loops each, %s".formatted(nodes.size(), loops, faults));
     nodes.forEach(this::bringUp);
-    until("a controller", 5_000, () -> controller().isPresent());
+    await("a controller", 5_000, () -> controller().isPresent());
     founded = true;
     topics.create(2);
     topics.create(1);
     scheduler.afterMs(1, clients::drive);
-    trouble.begin();
+    faultInjector.begin();
     fullDisks.begin();
-    stops.begin();
+    shutdowns.begin();
     damagedDisks.begin();
     ends.begin();
     operators.begin();
-    accessLists.begin();
-    scheduler.runForMs(TROUBLE_MS);
-    heal();
-    longCuts.run();
-    new Healed(this, committed).check();
-    accessLists.check();
-    new OneAway(this, longCuts.happened()).check(chance.pick(nodes));
-    if (memoryLosses.isOn() ? memoryLosses.run() : lostCopies.run() | lostVoters.run()) {
-      new Healed(this, committed).check();
+    acls.begin();
+    scheduler.runForMs(FAULT_PHASE_MS);
+    endFaults();
+    longPartitions.run();
+    new ConvergenceCheck(this, committed).check();
+    acls.check();
+    new FailoverCheck(this, longPartitions.happened()).check(placementRng.pick(nodes));
+    if (pageCacheLosses.isEnabled()
+        ? pageCacheLosses.run()
+        : lostReplicas.run() | lostVoters.run()) {
+      new ConvergenceCheck(this, committed).check();
     }
   }
 
-  // ---- what the checks after healing need ----
+  // ---- used by the convergence checks ----
 
   List<NodeId> nodes() {
     return nodes;
@@ -229,7 +236,7 @@ final class NodeWorld {
     return sims.get(nodes.getFirst()).node().image();
   }
 
-  /** The newest committed metadata that any node knows, also one that has ended. */
+  /** Returns the newest committed metadata known to any node, including stopped nodes. */
   ClusterImage newestImage() {
     return sims.values().stream()
         .map(sim -> sim.node().image())
@@ -237,12 +244,12 @@ final class NodeWorld {
         .orElseThrow();
   }
 
-  /** Whether a node that runs leads the partition, and its epoch is open. */
-  boolean isLed(PartitionId partition) {
+  /** Returns true if a running node leads the partition and its epoch is open. */
+  boolean hasLeader(PartitionId partition) {
     return replicas(partition).stream().anyMatch(NodeProbe.Replica::open);
   }
 
-  /** Those on nodes that run. */
+  /** Returns the replicas of the partition on running nodes. */
   private List<NodeProbe.Replica> replicas(PartitionId partition) {
     var found = new ArrayList<NodeProbe.Replica>();
     nodes.stream()
@@ -258,81 +265,82 @@ final class NodeWorld {
     return found;
   }
 
-  /** The recovery command, as a person gives it to that broker. */
+  /** Returns the recovery command as an operator would run it against this broker. */
   RecoveryCommand recoveryCommand(NodeId node) {
-    return new RecoveryCommand(sims.get(node), clusters.get(node), line -> say(node, line));
+    return new RecoveryCommand(sims.get(node), clusters.get(node), line -> log(node, line));
   }
 
-  /** The metadata were recovered: this node votes alone, and the others follow it. */
-  void foundedAnewBy(NodeId node) {
+  /** Records a forced metadata recovery: this node is the only voter, and the others follow it. */
+  void onMetadataRecovered(NodeId node) {
     founders = List.of(node);
-    accessLists.forget();
+    acls.reset();
   }
 
-  /** The disk is about to lose something. */
-  void diskDamaged(NodeId node) {
+  /** Records that the disk is about to lose data. */
+  void onDiskDamaged(NodeId node) {
     durability.damaged(node);
   }
 
-  void diskWhole(NodeId node) {
-    durability.whole(node);
+  void onDiskRecovered(NodeId node) {
+    durability.onRecovered(node);
   }
 
-  boolean isEndTold(PartitionId partition, long sinceMs) {
-    return ends.isTold(partition, sinceMs);
+  boolean wasEndOffsetReported(PartitionId partition, long sinceMs) {
+    return ends.wasReportedSince(partition, sinceMs);
   }
 
-  /** Whether the controller has nothing to move for the sake of disks and traffic either. */
-  boolean isSettledByWeight() {
-    return weighing.isSettled(controller());
+  /** Returns true if the controller plans no further moves to balance disk usage and traffic. */
+  boolean isLoadBalanced() {
+    return loadBalancing.isSettled(controller());
   }
 
-  /** The balance as the controller described it last. */
+  /** Returns the controller's last description of the balance. */
   String balance() {
-    return weighing.last();
+    return loadBalancing.lastResponse();
   }
 
-  void until(String what, long ms, BooleanSupplier condition) {
-    until(() -> what, ms, condition);
+  void await(String description, long ms, BooleanSupplier condition) {
+    await(() -> description, ms, condition);
   }
 
-  void until(Supplier<String> what, long ms, BooleanSupplier condition) {
+  void await(Supplier<String> description, long ms, BooleanSupplier condition) {
     long untilUs = scheduler.nowUs() + ms * 1000;
     while (!condition.getAsBoolean()) {
       if (scheduler.nowUs() > untilUs) {
-        throw new Violation("no progress: not within " + ms + " ms: " + what.get());
+        throw new Violation(
+            "no progress: timed out after " + ms + " ms waiting for: " + description.get());
       }
-      // Some conditions read all logs, so they are asked less often the longer it takes.
+      // Some conditions read all logs, so the polling interval grows with the time waited.
       long leftMs = (untilUs - scheduler.nowUs()) / 1000;
       scheduler.runForMs(Math.clamp(Math.min((ms - leftMs) / 10, leftMs), 5, 50));
     }
   }
 
-  void rotWhileAllIsWell() {
-    damagedDisks.rotWhileAllIsWell();
+  void corruptHealthyDisk() {
+    damagedDisks.corruptHealthyDisk();
   }
 
-  void say(String what) {
-    trace.say("world", () -> what);
+  void log(String description) {
+    trace.log("world", () -> description);
   }
 
-  void say(NodeId node, String what) {
-    trace.say("n" + node.value(), () -> what);
+  void log(NodeId node, String description) {
+    trace.log("n" + node.value(), () -> description);
   }
 
   long nowMs() {
     return scheduler.nowMs();
   }
 
-  private void heal() {
-    trouble.end();
+  private void endFaults() {
+    faultInjector.end();
     fullDisks.end();
-    stops.end();
+    shutdowns.end();
     damagedDisks.end();
     operators.end();
-    accessLists.end();
-    healed = true;
-    streams.mendAll();
+    acls.end();
+    faultsEnded = true;
+    streams.unblockAll();
     clients.drain();
     for (NodeId node : nodes) {
       disks.get(node).failFlushAfter(-1);
@@ -341,7 +349,7 @@ final class NodeWorld {
         counts.failedReplicas++;
       }
       if (failed || isUp(node) && stopping.contains(node)) {
-        bringDown(node, false); // as people do
+        bringDown(node, false); // as an operator would
       }
       if (isUp(node)) {
         sims.get(node).thaw();
@@ -349,13 +357,14 @@ final class NodeWorld {
         bringUp(node);
       }
     }
-    say("all is healed");
+    log("all faults end");
   }
 
   // ---- nodes ----
 
   /**
-   * Whether a node with an empty disk may take itself for a founder: until somebody was elected.
+   * Returns true if a node with an empty disk may act as a founding voter, which it may until the
+   * first election.
    */
   boolean founding() {
     return !founded;
@@ -374,35 +383,38 @@ final class NodeWorld {
     return isUp(node) && sims.get(node).node().isServing();
   }
 
-  /** Whether a client finds all nodes, whichever of them it asks. */
-  boolean allAreFound() {
-    return nodes.stream().allMatch(node -> addresses.areTold(sims.get(node).node().image(), nodes));
+  /** Returns true if every node's metadata has the current addresses of all nodes. */
+  boolean areAllAdvertised() {
+    return nodes.stream()
+        .allMatch(node -> addresses.areAdvertised(sims.get(node).node().image(), nodes));
   }
 
   int moves() {
     return addresses.moves();
   }
 
-  boolean allDisksWhole() {
+  boolean areAllDisksRecovered() {
     return nodes.stream().noneMatch(damagedDisks::isDamaged);
   }
 
-  String diskLacks() {
-    return damagedDisks.lacks();
+  String describeMissingData() {
+    return damagedDisks.describeMissingData();
   }
 
-  Life life(NodeId node) {
-    return lives.get(node);
+  NodeIncarnation incarnation(NodeId node) {
+    return incarnations.get(node);
   }
 
   void bringUp(NodeId node) {
     if (isUp(node)) {
       return;
     }
-    Life life = new Life(node, lives.containsKey(node) ? lives.get(node).number() + 1 : 1);
-    lives.put(node, life);
+    NodeIncarnation incarnation =
+        new NodeIncarnation(
+            node, incarnations.containsKey(node) ? incarnations.get(node).number() + 1 : 1);
+    incarnations.put(node, incarnation);
     stopping.remove(node);
-    say(node, "starts life " + life.number());
+    log(node, "starts incarnation " + incarnation.number());
     SimNode sim;
     try {
       sim =
@@ -415,84 +427,89 @@ final class NodeWorld {
               disks.get(node),
               streams::send,
               settings ->
-                  weighing
-                      .tuned(addresses.started(settings, life.number() > 1))
+                  loadBalancing
+                      .tuned(addresses.started(settings, incarnation.number() > 1))
                       .withSnapshotRecords(30)
                       .withFounding(founding())
-                      .withOpenedAtOnce(1)
-                      .withRestMs(2_000)
+                      .withOpenBatchSize(1)
+                      .withIdleMs(2_000)
                       .withUncleanRestartWaitMs(400)
                       .withJournal(JOURNAL)
                       .withStarted("log.segment.bytes", operators.segmentBytes())
-                      .withDiskReserveBytes(FullDisks.RESERVE_BYTES)
+                      .withDiskReserveBytes(FullDiskInjector.RESERVE_BYTES)
                       .withRetentionCheckMs(100)
                       .withCompactionCheckMs(50)
-                      .withScrubEveryMs(500),
-              weighing.tuned(faults.pace()));
+                      .withScrubIntervalMs(500),
+              loadBalancing.tuned(faults.timeouts()));
     } catch (DiskException e) {
-      say(node, "cannot start: " + e.getMessage());
-      diedOfItself(node);
+      log(node, "cannot start: " + e.getMessage());
+      onFatalError(node);
       return;
     }
     sims.put(node, sim);
-    say(node, "is at " + addresses.addressOf(node));
+    log(node, "listens on " + addresses.addressOf(node));
     addresses.onImage(node, sim.node().image());
     sim.node().onImage(image -> addresses.onImage(node, image));
     clusters.put(
         node,
-        NodeCluster.of(node, sim.node(), sim.clock(), new SimRng(0), ClientAddresses.ONE_EACH));
+        NodeCluster.of(
+            node, sim.node(), sim.clock(), new SimRng(0), ClientAddresses.SINGLE_LISTENER));
     observer.started(node);
-    accessLists.started(life, clusters.get(node));
-    sim.longestFlushUs(faults.longestFlushMs() * 1000L);
-    sim.observed(() -> {
-      disks.get(node).inspect(() -> observer.look(life, sim));
-      accessLists.look(life);
+    acls.started(incarnation, clusters.get(node));
+    sim.maxFlushUs(faults.maxFlushMs() * 1000L);
+    sim.afterEachTurn(() -> {
+      disks.get(node).inspect(() -> observer.inspect(incarnation, sim));
+      acls.checkBroker(incarnation);
     });
     sim.onFatal(() -> {
-      say(node, "stops: " + sim.fatal().orElse(""));
+      log(node, "stops: " + sim.fatal().orElse(""));
       streams.ended(node);
-      diedOfItself(node);
+      onFatalError(node);
     });
     sim.start();
     streams.started(node, nodes.stream().filter(each -> !each.equals(node)).toList());
   }
 
-  private void diedOfItself(NodeId node) {
+  private void onFatalError(NodeId node) {
     if (damagedDisks.isDamaged(node)) {
       counts.damagedStops++;
     } else {
       counts.failedFlushes++;
     }
     disks.get(node).crashProcess();
-    tellGone(node);
-    scheduler.afterMs(rng.between(1, faults.longestDownMs()), () -> bringUp(node));
+    notifyPeersOfExit(node);
+    scheduler.afterMs(rng.between(1, faults.maxDownMs()), () -> bringUp(node));
   }
 
-  void backLater(NodeId node) {
-    trouble.backLater(node);
+  void restartLater(NodeId node) {
+    faultInjector.restartLater(node);
   }
 
   void bringDown(NodeId node, boolean mayLosePower) {
-    boolean power = mayLosePower && memoryLosses.isPowerCutAllowed(damagedDisks.isDamaged(node));
-    say(node, power ? "loses power" : "is killed");
+    boolean power =
+        mayLosePower && pageCacheLosses.isPowerLossAllowed(damagedDisks.isDamaged(node));
+    log(node, power ? "loses power" : "is killed");
     sims.get(node).die();
     streams.ended(node);
     if (power) {
-      counts.powerCuts++;
+      counts.powerLosses++;
       durability.losesPower(node);
       disks.get(node).crash();
     } else {
       counts.kills++;
       disks.get(node).crashProcess();
     }
-    tellGone(node);
+    notifyPeersOfExit(node);
   }
 
-  /** As a signal does: it hands over what it leads, within so long, and ends, or should. */
+  /**
+   * Starts a controlled shutdown, as SIGTERM does. The node hands over its leaderships within the
+   * timeout and then exits, unless {@code ends} is false.
+   */
   void stop(NodeId node, long withinMs, boolean ends) {
     SimNode sim = sims.get(node);
-    say(node, "is told to stop" + (ends ? "" : ", but will not end"));
-    counts.stops++;
+    log(node, "starts a controlled shutdown" + (ends ? "" : ", but will not exit"));
+    counts.shutdowns++;
     stopping.add(node);
     sim.node()
         .handOver(
@@ -501,21 +518,24 @@ final class NodeWorld {
                 scheduler.afterUs(
                     1,
                     () -> {
-                      if (ends && !healed && !sim.isDead()) {
+                      if (ends && !faultsEnded && !sim.isDead()) {
                         bringDown(node, false);
-                        trouble.backLater(node);
+                        faultInjector.restartLater(node);
                       }
                     }));
   }
 
-  /** Those that dial it while it is down are refused; a quick restart goes unnoticed. */
-  private void tellGone(NodeId node) {
-    Life life = lives.get(node);
+  /**
+   * Notifies the peers, whose connections are refused while the node is down. A quick restart goes
+   * unnoticed.
+   */
+  private void notifyPeersOfExit(NodeId node) {
+    NodeIncarnation incarnation = incarnations.get(node);
     for (NodeId other : nodes) {
       scheduler.afterMs(
           rng.between(1, 40),
           () -> {
-            if (isUp(other) && !isUp(node) && lives.get(node).equals(life)) {
+            if (isUp(other) && !isUp(node) && incarnations.get(node).equals(incarnation)) {
               sims.get(other).node().peerGone(node);
             }
           });
@@ -523,14 +543,14 @@ final class NodeWorld {
   }
 
   void freeze(NodeId node) {
-    say(node, "freezes");
+    log(node, "freezes");
     counts.freezes++;
     sims.get(node).freeze();
   }
 
   void thaw(NodeId node, SimNode frozen) {
     if (!frozen.isDead() && frozen.isFrozen()) {
-      say(node, "goes on");
+      log(node, "resumes");
       frozen.thaw();
     }
   }
@@ -542,28 +562,31 @@ final class NodeWorld {
   // ---- streams ----
 
   private void receive(NodeId from, NodeId to, byte[] frame) {
-    damagedDisks.heard(from, to);
+    damagedDisks.onMessage(from, to);
     sims.get(to).receive(from, frame);
   }
 
-  /** As two nodes greet each other, the one that dials is told what the other knows of it. */
+  /**
+   * Models the handshake, in which the connecting node learns which of its incarnations the peer
+   * has seen.
+   */
   private void connected(NodeId from, NodeId to) {
     addresses.onHello(to, from);
     damagedDisks.connected(from, to);
     sims.get(to)
         .node()
-        .missingLife(from, sims.get(from).node().lives())
+        .findMissingProcess(from, sims.get(from).node().directoryHistory())
         .ifPresent(process -> {
-          sims.get(from).node().livedOn(process);
-          damagedDisks.toldOfMissingProcess(from);
+          sims.get(from).node().onProcessKnownToPeer(process);
+          damagedDisks.onMissingIncarnation(from);
         });
     sims.get(from).node().peerConnected(to);
   }
 
   void breakStream(NodeId from, NodeId to) {
-    if (streams.breakOff(from, to)) {
+    if (streams.breakStream(from, to)) {
       counts.breaks++;
-      say(from, "its stream to n" + to.value() + " breaks");
+      log(from, "its stream to n" + to.value() + " breaks");
     }
   }
 
@@ -571,15 +594,15 @@ final class NodeWorld {
     streams.pause(from, to, ms);
   }
 
-  void cut(NodeId from, NodeId to) {
-    counts.cuts++;
-    say(from, "is cut off from n" + to.value() + ", one way");
-    streams.cut(from, to);
+  void block(NodeId from, NodeId to) {
+    counts.blockedLinks++;
+    log(from, "cannot send to n" + to.value());
+    streams.block(from, to);
   }
 
-  void mend(NodeId from, NodeId to) {
-    say(from, "reaches n" + to.value() + " again");
-    streams.mend(from, to);
+  void unblock(NodeId from, NodeId to) {
+    log(from, "can send to n" + to.value() + " again");
+    streams.unblock(from, to);
   }
 
   // ---- topics and clients ----
@@ -588,7 +611,7 @@ final class NodeWorld {
     return controller().map(SimNode::id);
   }
 
-  /** All that is committed, as far as a controller knows it; empty while there is none. */
+  /** Returns the committed metadata known to a controller, or empty if there is no controller. */
   Optional<ClusterImage> committedImage() {
     return controller().map(sim -> sim.node().image());
   }
@@ -600,7 +623,9 @@ final class NodeWorld {
         .findFirst();
   }
 
-  void trace(Life life, PartitionId partition, Supplier<String> what) {
-    trace.say("n" + life.node().value(), () -> topics.nameOf(partition) + ": " + what.get());
+  void trace(NodeIncarnation incarnation, PartitionId partition, Supplier<String> description) {
+    trace.log(
+        "n" + incarnation.node().value(),
+        () -> topics.nameOf(partition) + ": " + description.get());
   }
 }

@@ -19,12 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Looks at all replicas of a node after each turn of its loops, and holds what has changed, and
- * what clients are told, against the {@link NodeInvariants}.
+ * Inspects all replicas of a node after each turn of its event loops, and checks the changes and
+ * the responses to clients against the {@link NodeInvariants}.
  */
 final class Observer {
-  /** How one replica stood after the last turn. */
-  private static final class Seen {
+  /** The state of one replica after the last turn. */
+  private static final class Observation {
     private final Object host;
     private long highWatermark;
     private int ledEpoch = -1;
@@ -36,24 +36,27 @@ final class Observer {
     private List<NodeId> voters = List.of();
     private Optional<EpochHistory> history = Optional.empty();
 
-    Seen(Object host) {
+    Observation(Object host) {
       this.host = host;
     }
   }
 
   private final NodeWorld world;
   private final CommittedLogs committed;
-  private final Durability durability;
+  private final DurabilityChecker durability;
   private final PermittedLosses losses;
   private final List<Invariant<NodeFact>> invariants;
-  private final Map<NodeId, Map<PartitionId, Seen>> seen = new HashMap<>();
+  private final Map<NodeId, Map<PartitionId, Observation>> seen = new HashMap<>();
   private final List<NodeFact.Read> reads = new ArrayList<>();
 
-  /** The newest epoch of the metadata in which it is known who votes. */
+  /** The newest metadata epoch whose voter set is settled. */
   private int settledEpoch = -1;
 
   Observer(
-      NodeWorld world, CommittedLogs committed, Durability durability, PermittedLosses losses) {
+      NodeWorld world,
+      CommittedLogs committed,
+      DurabilityChecker durability,
+      PermittedLosses losses) {
     this.world = world;
     this.losses = losses;
     this.committed = committed;
@@ -65,7 +68,7 @@ final class Observer {
     seen.put(node, new HashMap<>());
   }
 
-  /** It is judged once it is known what was committed. */
+  /** Queues a read, which is checked once the committed records are known. */
   void read(NodeFact.Read read) {
     reads.add(read);
   }
@@ -77,9 +80,9 @@ final class Observer {
         .toList();
   }
 
-  void tell(NodeFact fact) {
+  void report(NodeFact fact) {
     for (Invariant<NodeFact> invariant : invariants) {
-      Optional<String> broken = invariant.brokenBy(fact);
+      Optional<String> broken = invariant.check(fact);
       if (broken.isPresent()) {
         String what =
             "%s: %s of %s: %s"
@@ -88,35 +91,36 @@ final class Observer {
                     fact.getClass().getSimpleName().toLowerCase(Locale.ROOT),
                     world.topics().nameOf(fact.partition()),
                     broken.get());
-        world.say("VIOLATION " + what);
+        world.log("VIOLATION " + what);
         throw new Violation(what);
       }
     }
   }
 
-  void look(Life life, SimNode sim) {
+  void inspect(NodeIncarnation incarnation, SimNode sim) {
     if (sim.isDead()) {
       return;
     }
-    Map<PartitionId, Seen> before = seen.get(sim.id());
-    lookAtVoters(life, before, sim);
+    Map<PartitionId, Observation> before = seen.get(sim.id());
+    inspectVoters(incarnation, before, sim);
     Set<PartitionId> here = new HashSet<>();
     NodeProbe.each(
         sim.node(),
         replica -> {
           here.add(replica.partition());
-          look(life, before, replica);
+          inspect(incarnation, before, replica);
         });
-    // Committed, given out and dropped with its topic in one turn: nobody saw what it was.
+    // The records were committed, served and deleted with their topic within one turn, so they were
+    // never observed.
     reads.removeIf(read ->
-        read.life().equals(life)
+        read.incarnation().equals(incarnation)
             && !here.contains(read.partition())
             && reachesPast(read, committed.of(read.partition())));
     List<NodeFact.Read> given = List.copyOf(reads);
     reads.clear();
     given.forEach(read -> {
-      if (isKnown(read)) {
-        tell(read);
+      if (isVerifiable(read)) {
+        report(read);
       } else {
         reads.add(read);
       }
@@ -124,16 +128,17 @@ final class Observer {
   }
 
   /**
-   * A node may commit, give out, and lose its copy to others within one turn: then only they will
-   * show what was committed, and the read is judged by it later.
+   * Returns true if the read can be checked. A node may commit records, serve them and lose its
+   * replica within one turn. Only the other replicas then reveal what was committed, so the read is
+   * checked later.
    */
-  private boolean isKnown(NodeFact.Read read) {
+  private boolean isVerifiable(NodeFact.Read read) {
     return read.batches().isEmpty()
         || read.batches().getLast().end() <= committed.of(read.partition()).end();
   }
 
-  /** Reads that gave out what nobody is known to have committed. */
-  List<NodeFact.Read> readsNotKnown() {
+  /** Returns the reads of records whose commit was never observed. */
+  List<NodeFact.Read> unverifiedReads() {
     return List.copyOf(reads);
   }
 
@@ -141,75 +146,85 @@ final class Observer {
     return read.batches().stream().anyMatch(batch -> batch.end() > known.end());
   }
 
-  /** The voters of the metadata change within an epoch; fewer commit at once, more once settled. */
-  private void lookAtVoters(Life life, Map<PartitionId, Seen> before, SimNode sim) {
+  /**
+   * Tracks the metadata voters, which change within an epoch. A smaller quorum applies immediately,
+   * a larger one once the change has settled.
+   */
+  private void inspectVoters(
+      NodeIncarnation incarnation, Map<PartitionId, Observation> before, SimNode sim) {
     NodeProbe.Voters now = NodeProbe.voters(sim.node());
-    Seen last = before.get(PartitionId.METADATA);
+    Observation last = before.get(PartitionId.METADATA);
     if (last == null || now.ledEpoch() < 0) {
       return;
     }
     int quorum = now.nodes().size() / 2 + 1;
-    // Who was deposed and does not know it yet says nothing about who commits.
+    // Ignore a deposed leader that has not learned of the new epoch yet.
     boolean current = now.ledEpoch() >= settledEpoch;
     if (!now.nodes().equals(last.voters)) {
       last.voters = now.nodes();
       world.counts().voterChanges++;
-      world.trace(life, PartitionId.METADATA, () -> "is voted for by " + now.nodes());
+      world.trace(incarnation, PartitionId.METADATA, () -> "has the voters " + now.nodes());
       if (current) {
-        durability.led(PartitionId.METADATA, quorum);
+        durability.onEpochStarted(PartitionId.METADATA, quorum);
       }
     }
     if (current && now.settled()) {
       settledEpoch = now.ledEpoch();
-      durability.open(PartitionId.METADATA, quorum);
+      durability.onEpochOpened(PartitionId.METADATA, quorum);
     }
   }
 
-  private void look(Life life, Map<PartitionId, Seen> before, NodeProbe.Replica replica) {
+  private void inspect(
+      NodeIncarnation incarnation,
+      Map<PartitionId, Observation> before,
+      NodeProbe.Replica replica) {
     PartitionId partition = replica.partition();
-    if (losses.isOfBefore(replica)) {
+    if (losses.predatesLoss(replica)) {
       before.remove(partition);
       return;
     }
-    Seen last = before.get(partition);
+    Observation last = before.get(partition);
     if (last == null || last.host != replica.host()) {
-      last = new Seen(replica.host());
-      // A replica that was left out for a while may have joined meanwhile.
+      last = new Observation(replica.host());
+      // A replica that was skipped for a while may have joined in the meantime.
       last.joinedEnd = replica.heldEnd();
       before.put(partition, last);
-      tell(new NodeFact.Found(life, partition, durability.hasLost(life.node()), replica));
+      report(
+          new NodeFact.LogOpened(
+              incarnation, partition, durability.hasLost(incarnation.node()), replica));
     }
-    lookAtJoin(life, replica, last);
+    inspectJoin(incarnation, replica, last);
     boolean isCut = replica.log().generation() != last.generation;
     if (isCut) {
       last.generation = replica.log().generation();
       world.counts().truncations++;
-      world.trace(life, partition, () -> "cuts its log to " + replica.log().endOffset());
-      tell(new NodeFact.Cut(life, partition, replica.highWatermark(), replica));
+      world.trace(
+          incarnation, partition, () -> "truncates its log to " + replica.log().endOffset());
+      report(new NodeFact.Truncated(incarnation, partition, replica.highWatermark(), replica));
     }
     if (replica.ledEpoch() != last.ledEpoch) {
       int was = last.ledEpoch;
       last.ledEpoch = replica.ledEpoch();
       if (was >= 0) {
-        world.trace(life, partition, () -> "leads epoch " + was + " no more");
+        world.trace(incarnation, partition, () -> "stops leading epoch " + was);
       }
       if (replica.ledEpoch() >= 0) {
-        durability.led(partition, replica.commitQuorum());
+        durability.onEpochStarted(partition, replica.commitQuorum());
         world.counts().elections++;
         world.trace(
-            life,
+            incarnation,
             partition,
             () ->
                 "leads epoch %d, log ends at %d"
                     .formatted(replica.ledEpoch(), replica.log().endOffset()));
-        takeLosses(life, replica);
-        tell(new NodeFact.Led(life, partition, replica.ledEpoch(), replica));
+        applyLosses(incarnation, replica);
+        report(new NodeFact.BecameLeader(incarnation, partition, replica.ledEpoch(), replica));
       }
     }
     if (replica.open() && !last.open) {
-      world.trace(life, partition, () -> "has epoch " + replica.ledEpoch() + " open");
+      world.trace(incarnation, partition, () -> "has epoch " + replica.ledEpoch() + " open");
       if (!partition.equals(PartitionId.METADATA)) {
-        durability.open(partition, replica.commitQuorum());
+        durability.onEpochOpened(partition, replica.commitQuorum());
         losses.opened(partition);
       }
     }
@@ -217,36 +232,42 @@ final class Observer {
     if (replica.log().cleanedEnd() != last.cleanedEnd) {
       last.cleanedEnd = replica.log().cleanedEnd();
       world.counts().compactions++;
-      world.trace(life, partition, () -> "has compacted all before " + replica.log().cleanedEnd());
+      world.trace(
+          incarnation, partition, () -> "has compacted up to " + replica.log().cleanedEnd());
     }
     EpochHistory history = replica.log().history();
     last.history
         .filter(old -> old.start() < history.start())
-        // A log that cannot be compared with its leader's is replaced as a whole.
+        // A log that cannot be compared with its leader's is replaced entirely.
         .filter(_ -> !isCut || history.start() < history.end())
-        .ifPresent(old -> tell(new NodeFact.Dropped(life, partition, old, history.start())));
+        .ifPresent(
+            old -> report(new NodeFact.Dropped(incarnation, partition, old, history.start())));
     last.history = Optional.of(history);
     if (replica.ledEpoch() >= 0 && !partition.equals(PartitionId.METADATA)) {
       durability.startsAt(partition, history.start());
       durability.readableFrom(partition, replica.log().startOffset());
     }
     if (replica.highWatermark() != last.highWatermark) {
-      moved(life, replica, last);
+      onHighWatermarkMoved(incarnation, replica, last);
     }
   }
 
-  private void lookAtJoin(Life life, NodeProbe.Replica replica, Seen last) {
+  private void inspectJoin(
+      NodeIncarnation incarnation, NodeProbe.Replica replica, Observation last) {
     boolean joined = replica.durablyJoined() == replica.epoch();
     if (joined || last.joined) {
       last.joinedEnd = replica.log().endOffset();
     } else {
-      tell(new NodeFact.Joining(life, replica.partition(), last.joinedEnd, replica));
+      report(new NodeFact.Joining(incarnation, replica.partition(), last.joinedEnd, replica));
     }
     last.joined = joined;
   }
 
-  /** With the records goes what only others knew to be deleted. */
-  private void takeLosses(Life life, NodeProbe.Replica leader) {
+  /**
+   * Applies a permitted data loss. Deletions that only the lost replicas knew about are lost as
+   * well.
+   */
+  private void applyLosses(NodeIncarnation incarnation, NodeProbe.Replica leader) {
     PartitionId partition = leader.partition();
     if (!losses.isPermitted(partition)) {
       return;
@@ -254,57 +275,71 @@ final class Observer {
     long kept = losses.keptBy(leader);
     if (kept < committed.of(partition).end()) {
       world.trace(
-          life,
+          incarnation,
           partition,
-          () -> "lacks %d to %d for good".formatted(kept, committed.of(partition).end()));
+          () -> "permanently lost offsets %d to %d".formatted(kept, committed.of(partition).end()));
       losses
-          .moreAdvanced(partition, life.node())
+          .moreAdvanced(partition, incarnation.node())
           .ifPresent(other -> {
             throw new Violation(
                 "%s lost records of %s that %s has"
-                    .formatted(life, world.topics().nameOf(partition), other));
+                    .formatted(incarnation, world.topics().nameOf(partition), other));
           });
-      if (kept < losses.least(partition)) {
+      if (kept < losses.minKeptEnd(partition)) {
         throw new Violation(
             "%s lost records of %s from %d on, but they were flushed up to %d"
-                .formatted(life, world.topics().nameOf(partition), kept, losses.least(partition)));
+                .formatted(
+                    incarnation,
+                    world.topics().nameOf(partition),
+                    kept,
+                    losses.minKeptEnd(partition)));
       }
       committed.of(partition).loseFrom(kept);
       world.clients().lostFrom(partition, kept);
     }
     long start = Math.min(kept, leader.log().startOffset());
     durability.lost(partition, start);
-    tell(new NodeFact.Lost(life, partition, kept, start));
+    report(new NodeFact.Lost(incarnation, partition, kept, start));
   }
 
-  private void moved(Life life, NodeProbe.Replica replica, Seen last) {
+  private void onHighWatermarkMoved(
+      NodeIncarnation incarnation, NodeProbe.Replica replica, Observation last) {
     long from = Math.max(last.highWatermark, replica.log().history().start());
     long to = replica.highWatermark();
     long was = last.highWatermark;
     last.highWatermark = to;
     committed.of(replica.partition()).droppedBefore(from);
     long endBefore = committed.of(replica.partition()).end();
-    List<Batch> batches = batches(life, replica, from, Math.min(to, replica.log().endOffset()));
-    world.trace(life, replica.partition(), () -> "knows %d as committed".formatted(to));
-    tell(new NodeFact.Moved(life, replica.partition(), was, to, replica, batches));
+    List<Batch> batches =
+        batches(incarnation, replica, from, Math.min(to, replica.log().endOffset()));
+    world.trace(incarnation, replica.partition(), () -> "has high watermark %d".formatted(to));
+    report(
+        new NodeFact.HighWatermarkMoved(
+            incarnation, replica.partition(), was, to, replica, batches));
     world.counts().committed += committed.of(replica.partition()).end() - endBefore;
   }
 
-  /** Of what a damaged disk cannot read, only what nobody has shown yet is asked for. */
-  private List<Batch> batches(Life life, NodeProbe.Replica replica, long from, long to) {
+  /**
+   * Reads a range of batches. If a damaged disk cannot read it, reads only the batches that have
+   * not been observed yet.
+   */
+  private List<Batch> batches(
+      NodeIncarnation incarnation, NodeProbe.Replica replica, long from, long to) {
     try {
       return Batch.of(replica.log(), from, to);
     } catch (DiskException e) {
-      if (!world.wasDamaged(life.node())) {
+      if (!world.wasDamaged(incarnation.node())) {
         throw e;
       }
       world.trace(
-          life, replica.partition(), () -> "cannot read what is committed: " + e.getMessage());
+          incarnation,
+          replica.partition(),
+          () -> "cannot read committed records: " + e.getMessage());
     }
     try {
       return Batch.of(replica.log(), Math.max(from, committed.of(replica.partition()).end()), to);
     } catch (DiskException e) {
-      return List.of(); // another replica shows it
+      return List.of(); // another replica will provide the batches
     }
   }
 }

@@ -4,8 +4,8 @@ import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 
 /**
- * What people do to a cluster beside the trouble, in a third of the runs: topics get more
- * partitions, and nodes are started again with other settings.
+ * Administrative operations alongside the faults, in a third of the runs: partitions are added to
+ * topics, and nodes restart with different settings.
  */
 final class Operators {
   private static final int SEGMENT_BYTES = 4_000;
@@ -13,18 +13,18 @@ final class Operators {
   private final NodeWorld world;
   private final SimScheduler scheduler;
   private final SimRng rng;
-  private final boolean act;
-  private boolean over;
+  private final boolean enabled;
+  private boolean stopped;
 
   Operators(NodeWorld world, SimScheduler scheduler, SimRng rng) {
     this.world = world;
     this.scheduler = scheduler;
     this.rng = rng;
-    this.act = rng.below(3) == 0;
+    this.enabled = rng.below(3) == 0;
   }
 
   void begin() {
-    if (act) {
+    if (enabled) {
       next();
     }
   }
@@ -33,19 +33,19 @@ final class Operators {
     scheduler.afterMs(
         rng.between(50, 1_500),
         () -> {
-          if (!over) {
+          if (!stopped) {
             world.topics().grow(rng);
             next();
           }
         });
   }
 
-  /** What the next life of a node is started with. */
+  /** Returns the segment size for the next incarnation of a node. */
   String segmentBytes() {
-    return Long.toString(act ? rng.between(2_000, 9_000) : SEGMENT_BYTES);
+    return Long.toString(enabled ? rng.between(2_000, 9_000) : SEGMENT_BYTES);
   }
 
   void end() {
-    over = true;
+    stopped = true;
   }
 }

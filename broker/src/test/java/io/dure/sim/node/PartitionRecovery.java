@@ -20,30 +20,30 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A person who gives {@code ./dure broker recover} until every partition is led again, once or
- * twice, to one broker or two at once. Meanwhile brokers come back and the controller dies. Only
- * partitions that lack too many replicas may lose something by it.
+ * An operator who runs {@code ./dure broker recover} until every partition has a leader again, once
+ * or twice, against one broker or two concurrently. In the meantime brokers restart and the
+ * controller dies. Only partitions that have lost too many replicas may lose data.
  */
 final class PartitionRecovery {
-  private static final long LED_WITHIN_MS = 20_000;
+  private static final long LEADER_TIMEOUT_MS = 20_000;
 
-  /** What a broker passed on before it died has arrived by then. */
+  /** The time within which requests that a broker forwarded before it died have arrived. */
   private static final long SETTLED_AFTER_MS = 500;
 
-  private record Copy(NodeId node, PartitionId partition) {}
+  private record ReplicaKey(NodeId node, PartitionId partition) {}
 
   private final NodeWorld world;
   private final SimScheduler scheduler;
   private final SimRng rng;
   private final PermittedLosses losses;
 
-  private final Set<Copy> lost = new HashSet<>();
+  private final Set<ReplicaKey> lost = new HashSet<>();
   private final Set<NodeId> emptied = new HashSet<>();
-  private final Set<NodeId> away = new TreeSet<>();
-  private Optional<NodeId> shaky = Optional.empty();
+  private final Set<NodeId> offline = new TreeSet<>();
+  private Optional<NodeId> unstable = Optional.empty();
 
-  /** The brokers that have yet to answer a command. */
-  private final List<SimNode> asked = new ArrayList<>();
+  /** The brokers that have not responded to a command yet. */
+  private final List<SimNode> pending = new ArrayList<>();
 
   PartitionRecovery(NodeWorld world, SimScheduler scheduler, SimRng rng, PermittedLosses losses) {
     this.world = world;
@@ -52,82 +52,86 @@ final class PartitionRecovery {
     this.losses = losses;
   }
 
-  /** The broker runs, or will in a moment, but its disk has lost this replica. */
+  /** Records that the broker is running or about to start, but its disk has lost this replica. */
   void lost(NodeId node, PartitionId partition) {
-    lost.add(new Copy(node, partition));
+    lost.add(new ReplicaKey(node, partition));
   }
 
-  /** The broker runs, or will in a moment, but its disk has lost all replicas. */
+  /** Records that the broker is running or about to start, but its disk has lost all replicas. */
   void emptied(NodeId node) {
     emptied.add(node);
   }
 
-  /** The broker does not run, for all that the person knows for ever. */
-  void away(NodeId node) {
-    away.add(node);
+  /** Records that the broker is offline, permanently as far as the operator knows. */
+  void offline(NodeId node) {
+    offline.add(node);
   }
 
-  int awayCount() {
-    return away.size();
+  int offlineCount() {
+    return offline.size();
   }
 
-  /** The broker dies and comes back every now and then. */
-  void shaky(NodeId node) {
-    shaky = Optional.of(node);
+  /** Makes the broker die and restart occasionally. */
+  void unstable(NodeId node) {
+    unstable = Optional.of(node);
   }
 
-  /** All partitions are led and all brokers run in the end. */
+  /** Runs the recovery. Afterward all partitions have leaders and all brokers are running. */
   void run() {
     recoverAll();
     scheduler.runForMs(SETTLED_AFTER_MS);
-    List.copyOf(away).forEach(this::comeBack);
+    List.copyOf(offline).forEach(this::bringOnline);
     recoverAll();
     scheduler.runForMs(SETTLED_AFTER_MS);
-    world.until(
-        () -> "all is committed that partitions went on with: " + losses.notKept(),
-        LED_WITHIN_MS,
-        () -> losses.notKept().isEmpty());
+    world.await(
+        () -> "all records of the recovered leaders are committed: " + losses.notFullyCommitted(),
+        LEADER_TIMEOUT_MS,
+        () -> losses.notFullyCommitted().isEmpty());
   }
 
-  /** Gives the command until every partition that can be led is led. */
+  /** Repeats the command until every partition that can have a leader has one. */
   private void recoverAll() {
-    long untilMs = world.nowMs() + LED_WITHIN_MS;
-    while (isAnswerDue() || !leaderless().isEmpty()) {
+    long untilMs = world.nowMs() + LEADER_TIMEOUT_MS;
+    while (isResponsePending() || !leaderless().isEmpty()) {
       if (world.nowMs() > untilMs) {
         throw new Violation(
-            "no progress: recovered within %d ms: %s".formatted(LED_WITHIN_MS, leaderless()));
+            "no progress: not recovered within %d ms: %s"
+                .formatted(LEADER_TIMEOUT_MS, leaderless()));
       }
       int commands = rng.below(3) == 0 ? 2 : 1;
       for (int i = 0; i < commands; i++) {
         command(rng.pick(world.nodes()));
       }
       if (rng.below(4) == 0) {
-        away.stream().findFirst().ifPresent(this::comeBack);
+        offline.stream().findFirst().ifPresent(this::bringOnline);
       }
-      shaky.filter(world::isUp).filter(_ -> rng.below(3) == 0).ifPresent(this::restart);
+      unstable.filter(world::isUp).filter(_ -> rng.below(3) == 0).ifPresent(this::restart);
       scheduler.runForMs(rng.between(1, 700));
     }
   }
 
-  /** Who dies answers nothing more. */
-  private boolean isAnswerDue() {
-    return asked.stream().anyMatch(broker -> !broker.isDead());
+  /** Returns true if a response is outstanding. A dead broker does not respond. */
+  private boolean isResponsePending() {
+    return pending.stream().anyMatch(broker -> !broker.isDead());
   }
 
-  /** Partitions without an open leader that have a replica on some broker that runs. */
+  /**
+   * Returns the partitions that have a replica on a running broker but no leader with an open
+   * epoch.
+   */
   private List<PartitionImage> leaderless() {
     return world.newestImage().topics().stream()
         .flatMap(topic -> topic.partitions().stream())
         .filter(each ->
             each.votingSets().stream()
                 .flatMap(set -> set.replicas().stream())
-                .anyMatch(node -> !away.contains(node)))
-        .filter(each -> !world.isLed(each.id()))
+                .anyMatch(node -> !offline.contains(node)))
+        .filter(each -> !world.hasLeader(each.id()))
         .toList();
   }
 
-  private void comeBack(NodeId node) {
-    away.remove(node);
+  private void bringOnline(NodeId node) {
+    offline.remove(node);
     world.bringUp(node);
   }
 
@@ -143,7 +147,7 @@ final class PartitionRecovery {
     RecoveryCommand command = world.recoveryCommand(broker);
     ClusterImage image = world.sim(broker).node().image();
     for (PartitionImage partition : RecoveryCommand.withoutLeader(image)) {
-      // A person waits for a broker that runs until the others see it, too.
+      // The operator waits until a running broker is also live in the metadata.
       if (partition.members().stream()
           .anyMatch(node -> world.serves(node) && !image.isLive(node))) {
         continue;
@@ -152,40 +156,43 @@ final class PartitionRecovery {
       command.show(
           topic,
           partition,
-          copies -> {
-            world.say(
+          replicas -> {
+            world.log(
                 broker,
-                "is told to recover %s, of which it shows %s"
-                    .formatted(world.topics().nameOf(partition.id()), copies));
-            give(command, topic, partition.id(), copies);
+                "receives a request to recover %s, whose replicas are %s"
+                    .formatted(world.topics().nameOf(partition.id()), replicas));
+            runCommand(command, topic, partition.id(), replicas);
           });
     }
   }
 
-  private void give(
+  private void runCommand(
       RecoveryCommand command,
       TopicImage topic,
       PartitionId partition,
-      Map<NodeId, RecoveryCommand.Copy> copies) {
-    losses.shown(partition, copies);
+      Map<NodeId, RecoveryCommand.ReplicaInfo> replicas) {
+    losses.reported(partition, replicas);
     if (!canElect(partition)) {
       losses.permit(partition);
     }
     SimNode broker = command.broker();
-    asked.add(broker);
+    pending.add(broker);
     command.recover(
         topic,
         partition.index(),
         error -> {
-          asked.remove(broker);
+          pending.remove(broker);
           if (error == WireError.NONE) {
             world.counts().recoveries++;
           }
-          world.say("the recovery of %s: %s".formatted(world.topics().nameOf(partition), error));
+          world.log("recovery of %s: %s".formatted(world.topics().nameOf(partition), error));
         });
   }
 
-  /** Whether enough whole replicas are there, and stay: who comes back now may be too late. */
+  /**
+   * Returns true if enough intact replicas are online and stay online. A broker that restarts now
+   * may be too late.
+   */
   private boolean canElect(PartitionId partition) {
     return world
         .newestImage()
@@ -198,10 +205,10 @@ final class PartitionRecovery {
     return set.replicas().stream()
             .filter(node ->
                 world.serves(node)
-                    && !shaky.equals(Optional.of(node))
+                    && !unstable.equals(Optional.of(node))
                     && !emptied.contains(node)
-                    && !lost.contains(new Copy(node, partition)))
+                    && !lost.contains(new ReplicaKey(node, partition)))
             .count()
-        >= set.answersNeeded();
+        >= set.requiredResponses();
   }
 }

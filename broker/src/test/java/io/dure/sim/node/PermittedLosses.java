@@ -13,56 +13,61 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Partitions that a person has go on though too few of their replicas are left. What the next
- * leader of such a partition does not hold is lost, and taken out of what counts as committed;
- * everything else has to stay, and all that this leader holds becomes committed.
+ * The partitions that an operator forces to continue although too few replicas remain. Records that
+ * the next leader of such a partition lacks are lost and removed from the committed log. All other
+ * records must remain, and all records of that leader must become committed.
  */
 final class PermittedLosses {
   private final CommittedLogs committed;
   private final Set<PartitionId> permitted = new HashSet<>();
-  private final Map<PartitionId, Long> least = new HashMap<>();
+  private final Map<PartitionId, Long> minKeptEnd = new HashMap<>();
 
-  /** What the leader held when it was appointed: it has to be committed in the end. */
-  private final Map<PartitionId, Long> held = new HashMap<>();
+  /**
+   * The leader's log end offset when it was appointed. All of these records must eventually be
+   * committed.
+   */
+  private final Map<PartitionId, Long> leaderEnds = new HashMap<>();
 
-  /** The newest epoch before which something was lost. */
+  /** The newest epoch before which data was lost. */
   private final Map<PartitionId, Integer> epochs = new HashMap<>();
 
-  /** What the recovery command has shown of the replicas before it did anything. */
-  private final Map<PartitionId, Map<NodeId, RecoveryCommand.Copy>> shown = new HashMap<>();
+  /** The replica states that the recovery command reported before it changed anything. */
+  private final Map<PartitionId, Map<NodeId, RecoveryCommand.ReplicaInfo>> reported =
+      new HashMap<>();
 
   PermittedLosses(CommittedLogs committed) {
     this.committed = committed;
   }
 
-  /** Until an epoch of the partition is open, its leaders may lack what was committed. */
+  /** Allows the partition's leaders to lack committed records until an epoch is open. */
   void permit(PartitionId partition) {
     permitted.add(partition);
   }
 
-  /** As above, but not what is before {@code kept}. */
+  /** Like {@link #permit(PartitionId)}, but the records before {@code kept} must remain. */
   void permit(PartitionId partition, long kept) {
     permitted.add(partition);
-    least.put(partition, kept);
+    minKeptEnd.put(partition, kept);
   }
 
-  /** Where that begins which may be lost. */
-  long least(PartitionId partition) {
-    return least.getOrDefault(partition, 0L);
+  /** Returns the first offset that may be lost. */
+  long minKeptEnd(PartitionId partition) {
+    return minKeptEnd.getOrDefault(partition, 0L);
   }
 
-  void shown(PartitionId partition, Map<NodeId, RecoveryCommand.Copy> copies) {
-    shown.put(partition, Map.copyOf(copies));
+  void reported(PartitionId partition, Map<NodeId, RecoveryCommand.ReplicaInfo> replicas) {
+    reported.put(partition, Map.copyOf(replicas));
   }
 
-  /** The shown replica that is more advanced than this one; empty: there is none. */
+  /** Returns a reported replica that is more advanced than this one, if any. */
   Optional<NodeId> moreAdvanced(PartitionId partition, NodeId leader) {
-    Map<NodeId, RecoveryCommand.Copy> copies = shown.getOrDefault(partition, Map.of());
-    RecoveryCommand.Copy chosen = copies.get(leader);
+    Map<NodeId, RecoveryCommand.ReplicaInfo> replicas = reported.getOrDefault(partition, Map.of());
+    RecoveryCommand.ReplicaInfo chosen = replicas.get(leader);
     return chosen == null
         ? Optional.empty()
-        : copies.entrySet().stream()
-            .filter(each -> RecoveryCommand.Copy.ADVANCED.compare(each.getValue(), chosen) > 0)
+        : replicas.entrySet().stream()
+            .filter(
+                each -> RecoveryCommand.ReplicaInfo.ADVANCED.compare(each.getValue(), chosen) > 0)
             .map(Map.Entry::getKey)
             .findFirst();
   }
@@ -71,48 +76,55 @@ final class PermittedLosses {
     return permitted.contains(partition);
   }
 
-  /** An epoch is open, so that nothing may be lost from now on. */
+  /** Records that an epoch is open, so no more data may be lost. */
   void opened(PartitionId partition) {
     permitted.remove(partition);
-    least.remove(partition);
+    minKeptEnd.remove(partition);
   }
 
   /**
-   * Whether the replica has not followed any leader since the loss: what it takes for committed
-   * says nothing.
+   * Returns true if the replica has not followed a leader since the loss, so its high watermark is
+   * meaningless.
    */
-  boolean isOfBefore(NodeProbe.Replica replica) {
+  boolean predatesLoss(NodeProbe.Replica replica) {
     int epoch = epochs.getOrDefault(replica.partition(), -1);
     return replica.ledEpoch() < 0 && replica.joinedEpoch() < epoch;
   }
 
-  /** Partitions of which less is committed than the leader held that they went on with. */
-  List<PartitionId> notKept() {
-    return held.entrySet().stream()
+  /**
+   * Returns the partitions whose committed end is below the log end offset of their recovered
+   * leader.
+   */
+  List<PartitionId> notFullyCommitted() {
+    return leaderEnds.entrySet().stream()
         .filter(each -> committed.of(each.getKey()).end() < each.getValue())
         .map(Map.Entry::getKey)
         .toList();
   }
 
-  /** Where what was committed ends for this new leader of a partition that may lose something. */
+  /**
+   * Returns the end of the committed records that this new leader has kept, for a partition that
+   * may lose data.
+   */
   long keptBy(NodeProbe.Replica leader) {
-    CommittedLogs.Log truth = committed.of(leader.partition());
+    CommittedLogs.Log committedLog = committed.of(leader.partition());
     epochs.put(leader.partition(), leader.ledEpoch());
-    held.put(leader.partition(), leader.log().endOffset());
-    return sameUpTo(leader.log(), truth);
+    leaderEnds.put(leader.partition(), leader.log().endOffset());
+    return commonEnd(leader.log(), committedLog);
   }
 
-  private static long sameUpTo(PartitionLog log, CommittedLogs.Log truth) {
-    long end = Math.min(log.endOffset(), truth.end());
+  private static long commonEnd(PartitionLog log, CommittedLogs.Log committedLog) {
+    long end = Math.min(log.endOffset(), committedLog.end());
     long start = Math.min(end, log.history().start());
     try {
       for (Batch batch : Batch.of(log, start, end)) {
-        if (truth.differs(batch).isPresent()) {
+        if (committedLog.findMismatch(batch).isPresent()) {
           return batch.base();
         }
       }
     } catch (DiskException e) {
-      return end; // what is damaged there comes from the other replicas, or is found to differ
+      return end; // corrupt records are repaired from other replicas, or detected as a mismatch
+      // later
     }
     return end;
   }

@@ -9,15 +9,15 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * An idempotent producer of one partition, as unmodified clients are: several batches on their way,
- * each with its sequence number; after any doubt everything that was not acknowledged is sent again
- * in order, to whom it then takes for the leader.
+ * An idempotent producer for one partition that behaves like an unmodified client. It has several
+ * batches in flight, each with a sequence number. After any failure it resends all unacknowledged
+ * batches in order to the presumed leader.
  */
 final class Producer {
-  /** Below the five that a leader remembers. */
+  /** The maximum number of in-flight batches; less than the five that a leader remembers. */
   private static final int WINDOW = 3;
 
-  private static final long PATIENCE_MS = 1_200;
+  private static final long REQUEST_TIMEOUT_MS = 1_200;
 
   private record Item(int sequence, ByteBuffer batch) {}
 
@@ -28,7 +28,7 @@ final class Producer {
   private final ArrayDeque<Item> unacknowledged = new ArrayDeque<>();
   private Optional<NodeId> leader = Optional.empty();
   private int attempt;
-  private int sentOfThem;
+  private int inFlightCount;
   private long lastSentMs;
   private int nextSequence;
   private boolean established;
@@ -50,18 +50,18 @@ final class Producer {
     return rng;
   }
 
-  /** Sends nothing more, whatever is left. */
+  /** Stops sending, even if batches are pending. */
   void stop() {
     stopped = true;
   }
 
-  /** Makes no new batches, but sends what is left. */
+  /** Stops creating batches, but sends the pending ones. */
   void drain() {
     draining = true;
   }
 
-  /** Makes new batches again. */
-  void goOn() {
+  /** Resumes creating batches. */
+  void resume() {
     draining = false;
   }
 
@@ -73,43 +73,44 @@ final class Producer {
     return stopped || unacknowledged.isEmpty();
   }
 
-  /** One more batch, even when draining. */
-  void makeOne() {
+  /** Creates one more batch, even while draining. */
+  void createBatch() {
     int records = rng.between(0, 9) < 7 ? 1 : (int) rng.between(2, 4);
     ByteBuffer batch = Batches.of(id, nextSequence, records, rng);
     unacknowledged.add(new Item(nextSequence, batch));
     nextSequence += records;
   }
 
-  /** To be called every few milliseconds. */
+  /** Advances the producer. Called every few milliseconds. */
   void step() {
     if (stopped) {
       return;
     }
     if (!draining && unacknowledged.size() < WINDOW) {
-      makeOne();
+      createBatch();
     }
-    if (sentOfThem > 0 && world.nowMs() - lastSentMs > PATIENCE_MS) {
-      doubt();
+    if (inFlightCount > 0 && world.nowMs() - lastSentMs > REQUEST_TIMEOUT_MS) {
+      resendAll();
     }
-    if (sentOfThem == 0) {
-      leader = world.clients().believedLeader(partition);
+    if (inFlightCount == 0) {
+      leader = world.clients().reportedLeader(partition);
     }
-    // Until one is acknowledged a leader knows nothing of this producer and takes any sequence.
+    // Until a batch is acknowledged, a leader does not know this producer and accepts any sequence
+    // number.
     int most = established ? unacknowledged.size() : Math.min(1, unacknowledged.size());
-    if (leader.isPresent() && sentOfThem < most) {
+    if (leader.isPresent() && inFlightCount < most) {
       unacknowledged.stream()
-          .skip(sentOfThem)
-          .limit(most - sentOfThem)
+          .skip(inFlightCount)
+          .limit(most - inFlightCount)
           .toList()
           .forEach(this::send);
     }
   }
 
   private void send(Item item) {
-    sentOfThem++;
+    inFlightCount++;
     lastSentMs = world.nowMs();
-    int of = attempt;
+    int sentInAttempt = attempt;
     ByteBuffer bytes = Batches.copy(item.batch());
     world
         .clients()
@@ -117,41 +118,42 @@ final class Producer {
             leader.orElseThrow(),
             partition,
             bytes,
-            (life, outcome) -> answered(of, item, life, outcome));
+            (incarnation, outcome) -> onResponse(sentInAttempt, item, incarnation, outcome));
   }
 
-  private void answered(int of, Item item, Life life, AppendOutcome outcome) {
+  private void onResponse(
+      int sentInAttempt, Item item, NodeIncarnation incarnation, AppendOutcome outcome) {
     switch (outcome) {
       case AppendOutcome.Committed committed -> {
         world
             .clients()
-            .acknowledged(life, partition, committed.baseOffset(), item.batch().getInt(17));
+            .acknowledged(incarnation, partition, committed.baseOffset(), item.batch().getInt(17));
         if (rng.chance(20)) {
-          doubt(); // the answer is lost with its connection
-        } else if (of == attempt) {
+          resendAll(); // the response is lost with its connection
+        } else if (sentInAttempt == attempt) {
           boolean first = item.equals(unacknowledged.peekFirst());
           if (unacknowledged.remove(item)) {
             established = true;
-            sentOfThem--;
+            inFlightCount--;
             if (!first) {
-              doubt(); // a connection's answers come in order: that of the first one is lost
+              resendAll(); // responses on a connection arrive in order, so the first one was lost
             }
           }
         }
       }
-      case AppendOutcome.Refused refused -> {
-        world.clients().refused(life, partition, refused.error());
-        if (of == attempt) {
-          doubt();
+      case AppendOutcome.Rejected rejected -> {
+        world.clients().rejected(incarnation, partition, rejected.error());
+        if (sentInAttempt == attempt) {
+          resendAll();
         }
       }
     }
   }
 
-  /** Nobody knows what became of what is on its way. */
-  private void doubt() {
+  /** Treats the outcome of all in-flight batches as unknown, so that they are resent. */
+  private void resendAll() {
     attempt++;
-    sentOfThem = 0;
+    inFlightCount = 0;
   }
 
   @Override

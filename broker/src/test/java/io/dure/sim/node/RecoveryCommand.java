@@ -3,7 +3,7 @@ package io.dure.sim.node;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.broker.NodeCluster;
-import io.dure.broker.admin.AdminScene;
+import io.dure.broker.admin.AdminFixture;
 import io.dure.broker.admin.ClusterReports;
 import io.dure.broker.replica.ElectLeadersHandler;
 import io.dure.broker.request.Access;
@@ -32,8 +32,8 @@ import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * {@code ./dure broker recover}, given to one broker: the requests that the command line sends,
- * answered by the broker's own handlers.
+ * Runs {@code ./dure broker recover} against one broker: sends the command line's requests to the
+ * broker's real handlers.
  */
 final class RecoveryCommand {
   private static final byte UNCLEAN = 1;
@@ -41,15 +41,15 @@ final class RecoveryCommand {
   private static final int TIMEOUT_MS = 5_000;
 
   /**
-   * What a replica holds, as the command shows it.
+   * The state of a replica, as the command reports it.
    *
-   * @param end exclusive; below 0: the replica is out of use
+   * @param end the log end offset (exclusive); negative if the replica is offline
    */
-  record Copy(int joinedEpoch, long end) {
-    /** The order in the manual: the most advanced replica leads. */
-    static final Comparator<Copy> ADVANCED =
-        Comparator.<Copy>comparingInt(copy -> Math.max(copy.joinedEpoch, -1))
-            .thenComparingLong(Copy::end);
+  record ReplicaInfo(int joinedEpoch, long end) {
+    /** The order described in the manual: the most advanced replica becomes the leader. */
+    static final Comparator<ReplicaInfo> ADVANCED =
+        Comparator.<ReplicaInfo>comparingInt(copy -> Math.max(copy.joinedEpoch, -1))
+            .thenComparingLong(ReplicaInfo::end);
   }
 
   private final SimNode broker;
@@ -57,7 +57,9 @@ final class RecoveryCommand {
   private final ClusterReports reports;
 
   /**
-   * @param cluster as that broker knows it
+   * Creates the command.
+   *
+   * @param cluster the broker's view of the cluster
    */
   RecoveryCommand(SimNode broker, NodeCluster cluster, Consumer<String> audit) {
     this.broker = broker;
@@ -68,7 +70,7 @@ final class RecoveryCommand {
         new ClusterReports(
             cluster,
             cluster.node().partitions(),
-            () -> AdminScene.STATUS,
+            () -> AdminFixture.STATUS,
             broker.loop(),
             Runnable::run);
   }
@@ -77,7 +79,10 @@ final class RecoveryCommand {
     return broker;
   }
 
-  /** Partitions that the command would act on: those of which the broker knows no live leader. */
+  /**
+   * Returns the partitions that the command would act on: those for which the broker knows no live
+   * leader.
+   */
   static List<PartitionImage> withoutLeader(ClusterImage image) {
     return image.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
@@ -85,12 +90,15 @@ final class RecoveryCommand {
         .toList();
   }
 
-  /** {@code ./dure broker recover}: what each live replica of a partition holds. */
-  void show(TopicImage topic, PartitionImage partition, Consumer<Map<NodeId, Copy>> done) {
+  /**
+   * Runs {@code ./dure broker recover}, which reports the state of each live replica of a
+   * partition.
+   */
+  void show(TopicImage topic, PartitionImage partition, Consumer<Map<NodeId, ReplicaInfo>> done) {
     ClusterImage image = broker.node().image();
     var name = new DescribeReplicas.Partition(topic.name(), partition.id().index());
     List<NodeId> live = partition.members().stream().filter(image::isLive).sorted().toList();
-    Map<NodeId, Copy> found = new HashMap<>();
+    Map<NodeId, ReplicaInfo> found = new HashMap<>();
     var pending = new CompletionCounter(() -> done.accept(found));
     broker
         .loop()
@@ -103,7 +111,8 @@ final class RecoveryCommand {
                 response -> {
                   response
                       .map(it -> it.replicas().get(name))
-                      .ifPresent(it -> found.put(node, new Copy(it.joinedEpoch(), it.end())));
+                      .ifPresent(
+                          it -> found.put(node, new ReplicaInfo(it.joinedEpoch(), it.end())));
                   pending.close();
                 });
           }
@@ -111,7 +120,7 @@ final class RecoveryCommand {
         });
   }
 
-  /** {@code ./dure broker recover TOPIC-PARTITION --yes-lose-data}. */
+  /** Runs {@code ./dure broker recover TOPIC-PARTITION --yes-lose-data}. */
   void recover(TopicImage topic, int partition, Consumer<WireError> done) {
     var request = new ElectLeadersRequestData().setElectionType(UNCLEAN).setTimeoutMs(TIMEOUT_MS);
     request
@@ -163,13 +172,14 @@ final class RecoveryCommand {
                   }
 
                   @Override
-                  public void silence() {
-                    throw new AssertionError("the command is not answered");
+                  public void completeWithoutResponse() {
+                    throw new AssertionError("the command received no response");
                   }
 
                   @Override
-                  public void hangUp(String reason) {
-                    throw new AssertionError("the command is hung up on: " + reason);
+                  public void closeConnection(String reason) {
+                    throw new AssertionError(
+                        "the broker closed the command's connection: " + reason);
                   }
                 }));
   }

@@ -8,10 +8,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The segments of one log as they lie on a disk, by their first offsets.
+ * The segments of one log as stored on a disk, by base offset.
  *
- * @param swaps what compaction has written and not yet put in its place
- * @param journaled batches that the node's journal has of the log
+ * @param swaps segments that compaction has written but not swapped in yet
+ * @param journaled the batches of this log in the node's journal
  */
 record Segments(
     TreeMap<Long, ByteBuffer> logs,
@@ -19,7 +19,7 @@ record Segments(
     Supplier<List<ByteBuffer>> journaled) {
   private static final String SNAPSHOT = ".checkpoint";
 
-  /** Those among the files of a folder. */
+  /** Returns the segments among the files of a directory. */
   static Segments in(TreeMap<String, ByteBuffer> files) {
     return in(files, List::of);
   }
@@ -40,7 +40,10 @@ record Segments(
     return Long.parseLong(name.substring(0, name.indexOf('.')));
   }
 
-  /** Where the newest snapshot of the metadata ends that can be read; -1: there is none. */
+  /**
+   * Returns the end offset of the newest readable metadata snapshot, or -1 if there is no such
+   * snapshot.
+   */
   static long snapshotEnd(TreeMap<String, ByteBuffer> files) {
     for (var file : files.descendingMap().entrySet()) {
       if (file.getKey().endsWith(SNAPSHOT)) {
@@ -49,20 +52,20 @@ record Segments(
         try {
           return ImageSnapshot.read(bytes).endOffset();
         } catch (MetadataFormatException e) {
-          continue; // it was damaged, and an older one may do
+          continue; // the snapshot is corrupt; try an older one
         }
       }
     }
     return -1;
   }
 
-  /** The first offset; beyond all others when there is no segment. */
+  /** Returns the first offset, or {@code Long.MAX_VALUE} if there is no segment. */
   long start() {
     return logs.isEmpty() ? Long.MAX_VALUE : logs.firstKey();
   }
 
-  /** Whether some batch begins at {@code offset} or later. */
-  boolean haveBatchFrom(long offset) {
+  /** Returns true if a batch starts at or after {@code offset}. */
+  boolean hasBatchFrom(long offset) {
     for (ByteBuffer bytes : logs.values()) {
       for (int at = next(bytes, 0); at >= 0; at = next(bytes, at + Batch.sizeAt(bytes, at))) {
         if (Batch.baseAt(bytes, at) >= offset) {
@@ -73,26 +76,27 @@ record Segments(
     return false;
   }
 
-  /** Whether a batch is there, or was dropped with the beginning of the log. */
-  boolean hold(boolean compacted, long base, int contentCrc) {
-    // A swap may have taken the place of others without that its own name is durable: recovery
-    // gives it that. Whether it does is seen whenever power is lost.
+  /** Returns true if a batch is present, or was deleted with the start of the log. */
+  boolean contains(boolean compacted, long base, int contentCrc) {
+    // A swap file may have replaced other segments before its own rename is durable. Recovery
+    // completes the rename, which every power loss verifies.
     return !logs.isEmpty() && logs.firstKey() > base
-        || hold(logs, compacted, base, contentCrc)
-        || hold(swaps, compacted, base, contentCrc)
-        || journaled.get().stream().anyMatch(bytes -> holds(bytes, false, base, contentCrc));
+        || contains(logs, compacted, base, contentCrc)
+        || contains(swaps, compacted, base, contentCrc)
+        || journaled.get().stream()
+            .anyMatch(bytes -> containsBatch(bytes, false, base, contentCrc));
   }
 
   /**
-   * Like {@link #hold}, also if the batch lies behind one whose length is damaged: such a batch may
-   * reach over it. Reads every byte, so it is for those that are found in no other way.
+   * Like {@link #contains}, but also finds a batch that follows one with a corrupt length, which
+   * may overlap it. Reads every byte, so it is used only as a last resort.
    */
-  boolean holdBehindDamage(long base, int contentCrc) {
+  boolean containsAfterCorruption(long base, int contentCrc) {
     return logs.headMap(base, true).values().stream()
         .anyMatch(bytes -> {
           int at = next(bytes, 0);
           while (at >= 0) {
-            boolean sound = Batch.isSound(bytes, at);
+            boolean sound = Batch.hasValidCrc(bytes, at);
             if (sound && Batch.baseAt(bytes, at) == base && bytes.getInt(at + 17) == contentCrc) {
               return true;
             }
@@ -103,42 +107,47 @@ record Segments(
   }
 
   /**
-   * The segment that starts next to it may be one that compaction has replaced by an earlier one,
-   * and whose deletion is not durable: recovery finds that, too.
+   * Searches the segments. The nearest segment may be one that compaction has merged into an
+   * earlier one and whose deletion is not durable; recovery handles that case too.
    */
-  private static boolean hold(
+  private static boolean contains(
       TreeMap<Long, ByteBuffer> segments, boolean compacted, long base, int contentCrc) {
     var there = segments.headMap(base, true).descendingMap().values().stream();
     return there
         .limit(compacted ? Long.MAX_VALUE : 1)
-        .anyMatch(segment -> holds(segment, compacted, base, contentCrc));
+        .anyMatch(segment -> containsBatch(segment, compacted, base, contentCrc));
   }
 
-  private static boolean holds(ByteBuffer bytes, boolean compacted, long base, int contentCrc) {
+  private static boolean containsBatch(
+      ByteBuffer bytes, boolean compacted, long base, int contentCrc) {
     for (int at = next(bytes, 0); at >= 0; at = next(bytes, at + Batch.sizeAt(bytes, at))) {
       long last = Batch.baseAt(bytes, at) + bytes.getInt(at + 23);
       if (compacted && Batch.baseAt(bytes, at) <= base && base <= last) {
-        return Batch.isSound(bytes, at); // what compaction may drop is checked elsewhere
+        return Batch.hasValidCrc(
+            bytes, at); // records that compaction may remove are checked elsewhere
       }
       if (Batch.baseAt(bytes, at) == base) {
-        return bytes.getInt(at + 17) == contentCrc && Batch.isSound(bytes, at);
+        return bytes.getInt(at + 17) == contentCrc && Batch.hasValidCrc(bytes, at);
       }
     }
     return false;
   }
 
-  /** The batch there, or the next one behind a damaged stretch, which hides nothing; -1: none. */
+  /**
+   * Returns the position of the batch at {@code at}, or of the next batch after a corrupt range, or
+   * -1 if no batch follows.
+   */
   private static int next(ByteBuffer bytes, int at) {
-    if (Batch.isWhole(bytes, at)) {
+    if (Batch.isComplete(bytes, at)) {
       return at;
     }
     int written = at;
     while (written + Long.BYTES <= bytes.limit() && bytes.getLong(written) == 0) {
       written += Long.BYTES;
     }
-    // The first offset of a batch may be 0.
+    // The base offset of a batch may be 0.
     for (int i = Math.max(at, written - Long.BYTES); i < bytes.limit(); i++) {
-      if (Batch.isWhole(bytes, i) && Batch.isSound(bytes, i)) {
+      if (Batch.isComplete(bytes, i) && Batch.hasValidCrc(bytes, i)) {
         return i;
       }
     }

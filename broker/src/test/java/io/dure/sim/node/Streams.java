@@ -14,12 +14,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * The streams between nodes, one for each direction. A stream keeps order until it breaks; what was
- * under way then is lost, or comes late and among what the next stream brings, or comes twice. A
- * stream that is cut takes messages and delivers none.
+ * The streams between nodes, one for each direction. A stream preserves order until it breaks.
+ * Messages in flight at that time are lost, duplicated, or delivered late and interleaved with
+ * those of the next stream. A blocked stream accepts messages but delivers none.
  */
 final class Streams {
-  /** Where frames come out. */
+  /** Receives the delivered frames. */
   interface Receiver {
     void receive(NodeId from, NodeId to, byte[] frame);
   }
@@ -28,20 +28,20 @@ final class Streams {
     UNBROKEN,
     LOST,
     LATE,
-    REPEATED
+    DUPLICATED
   }
 
   private record Link(NodeId from, NodeId to) {}
 
-  /** A stream from its connection to its end. */
+  /** One stream, from connection to close. */
   private static final class Stream {
-    private final int toLife;
+    private final int targetIncarnation;
     private Fate fate = Fate.UNBROKEN;
     private long lastArrivalUs;
     private long pausedUntilUs;
 
-    Stream(int toLife) {
-      this.toLife = toLife;
+    Stream(int targetIncarnation) {
+      this.targetIncarnation = targetIncarnation;
     }
   }
 
@@ -52,8 +52,8 @@ final class Streams {
   private final Receiver receiver;
   private final BiConsumer<NodeId, NodeId> onConnected;
   private final Map<Link, Stream> streams = new HashMap<>();
-  private final Map<NodeId, Integer> lives = new HashMap<>();
-  private final Set<Link> cuts = new HashSet<>();
+  private final Map<NodeId, Integer> incarnations = new HashMap<>();
+  private final Set<Link> blockedLinks = new HashSet<>();
   private long messages;
 
   Streams(
@@ -79,7 +79,7 @@ final class Streams {
     Link link = new Link(from, to);
     Stream stream = streams.get(link);
     messages++;
-    if (stream == null || cuts.contains(link)) {
+    if (stream == null || blockedLinks.contains(link)) {
       return;
     }
     long earliest = Math.max(stream.lastArrivalUs, stream.pausedUntilUs);
@@ -92,7 +92,7 @@ final class Streams {
       case UNBROKEN -> deliver(link, stream, frame);
       case LOST -> {}
       case LATE -> scheduler.afterUs(rng.between(1, 3_000), () -> deliver(link, stream, frame));
-      case REPEATED -> {
+      case DUPLICATED -> {
         deliver(link, stream, frame);
         scheduler.afterUs(rng.between(1, 150_000), () -> deliver(link, stream, frame));
       }
@@ -100,21 +100,21 @@ final class Streams {
   }
 
   private void deliver(Link link, Stream stream, byte[] frame) {
-    if (alive.test(link.to) && stream.toLife == lives.getOrDefault(link.to, 0)) {
+    if (alive.test(link.to) && stream.targetIncarnation == incarnations.getOrDefault(link.to, 0)) {
       receiver.receive(link.from, link.to, frame);
     }
   }
 
-  /** A new life of a node: it dials all others, and they dial it. */
+  /** Called when a node starts. It connects to all other nodes, and they connect to it. */
   void started(NodeId node, List<NodeId> others) {
-    lives.merge(node, 1, Integer::sum);
+    incarnations.merge(node, 1, Integer::sum);
     for (NodeId other : others) {
       connectLater(new Link(node, other), 1, 20);
       connectLater(new Link(other, node), 1, 60);
     }
   }
 
-  /** A node is gone: so are its streams. What it sent last may still arrive. */
+  /** Closes the streams of a node that has exited. Its last messages may still arrive. */
   void ended(NodeId node) {
     for (Link link : List.copyOf(streams.keySet())) {
       if (link.from.equals(node) || link.to.equals(node)) {
@@ -130,22 +130,22 @@ final class Streams {
     }
   }
 
-  /** Breaks a stream, which is dialled anew. False when there was none. */
-  boolean breakOff(NodeId from, NodeId to) {
+  /** Breaks a stream, which then reconnects. Returns false if the stream did not exist. */
+  boolean breakStream(NodeId from, NodeId to) {
     Link link = new Link(from, to);
     boolean there = streams.containsKey(link);
     end(
         link,
         switch (rng.below(5)) {
           case 0 -> Fate.LATE;
-          case 1 -> Fate.REPEATED;
+          case 1 -> Fate.DUPLICATED;
           default -> Fate.LOST;
         });
     connectLater(link, 1, 120);
     return there;
   }
 
-  /** Nothing arrives for so long, then everything does. */
+  /** Delays all messages for the given time, then delivers them. */
   void pause(NodeId from, NodeId to, long ms) {
     Stream stream = streams.get(new Link(from, to));
     if (stream != null) {
@@ -153,40 +153,40 @@ final class Streams {
     }
   }
 
-  /** Loses everything in this one direction until mended. */
-  void cut(NodeId from, NodeId to) {
-    cuts.add(new Link(from, to));
+  /** Drops all messages in this direction until the link is unblocked. */
+  void block(NodeId from, NodeId to) {
+    blockedLinks.add(new Link(from, to));
   }
 
-  void mend(NodeId from, NodeId to) {
-    if (cuts.remove(new Link(from, to))) {
-      breakOff(from, to);
+  void unblock(NodeId from, NodeId to) {
+    if (blockedLinks.remove(new Link(from, to))) {
+      breakStream(from, to);
     }
   }
 
-  void mendAll() {
-    for (Link link : new ArrayList<>(cuts)) {
-      mend(link.from, link.to);
+  void unblockAll() {
+    for (Link link : new ArrayList<>(blockedLinks)) {
+      unblock(link.from, link.to);
     }
   }
 
-  private void connectLater(Link link, long leastMs, long mostMs) {
-    int life = lives.getOrDefault(link.from, 0);
-    scheduler.afterMs(rng.between(leastMs, mostMs), () -> connect(link, life));
+  private void connectLater(Link link, long minMs, long maxMs) {
+    int incarnation = incarnations.getOrDefault(link.from, 0);
+    scheduler.afterMs(rng.between(minMs, maxMs), () -> connect(link, incarnation));
   }
 
-  private void connect(Link link, int life) {
+  private void connect(Link link, int incarnation) {
     if (!alive.test(link.from)
-        || lives.getOrDefault(link.from, 0) != life
+        || incarnations.getOrDefault(link.from, 0) != incarnation
         || !alive.test(link.to)
         || streams.containsKey(link)) {
       return;
     }
-    if (cuts.contains(link) || !canDial.test(link.from, link.to)) {
+    if (blockedLinks.contains(link) || !canDial.test(link.from, link.to)) {
       connectLater(link, 50, 100);
       return;
     }
-    streams.put(link, new Stream(lives.getOrDefault(link.to, 0)));
+    streams.put(link, new Stream(incarnations.getOrDefault(link.to, 0)));
     onConnected.accept(link.from, link.to);
   }
 }

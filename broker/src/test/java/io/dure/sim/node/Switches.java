@@ -5,14 +5,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Which faults and demands take part in the runs: all, if nobody looks at some alone. */
+/**
+ * Selects the faults and checks of the runs. All are enabled unless a developer narrows them down.
+ */
 final class Switches {
-  /** {@link DamagedDisks}. */
+  /** Enables {@link DiskDamageInjector}. */
   static final boolean DAMAGED_DISKS = true;
 
-  /**
-   * What may happen to a disk there; {@code -Dsim.damages=EMPTY,OLDER} looks at some kinds alone.
-   */
+  /** The kinds of disk damage. {@code -Dsim.damages=EMPTY,OLDER} selects a subset. */
   static final Set<DiskDamage> DAMAGES = damages(System.getProperty("sim.damages", ""));
 
   private static Set<DiskDamage> damages(String names) {
@@ -24,38 +24,45 @@ final class Switches {
   }
 
   /**
-   * Whether records may rot where the next start does not look: before the recovery point. Nobody
-   * can know of that until somebody reads them.
+   * Whether records may be corrupted before the recovery point, where the next startup does not
+   * check. Such corruption is detected only when the records are read.
    */
   static final boolean UNSEEN_DAMAGES = true;
 
   /**
-   * Whether a disk may be damaged at any time, not only while the others hold all that is
-   * committed: with it goes one of just as many copies as a commit needs. Enough are left for every
-   * election, as long as a damaged replica counts in none.
+   * Whether a disk may be damaged at any time, rather than only while the other nodes have all
+   * committed records. This may destroy one replica of a bare commit quorum. Enough remain for
+   * every election, provided that a damaged replica is excluded from elections.
    */
   static final boolean DAMAGE_AT_ANY_TIME = true;
 
   /**
-   * {@code -Dsim.recoveries=true}: a person recovers partitions and metadata in every run, after
-   * hardly any other trouble.
+   * {@code -Dsim.recoveries=true}: an operator recovers partitions and metadata in every run, after
+   * very few other faults.
    */
   static final boolean ALWAYS_RECOVER = Boolean.getBoolean("sim.recoveries");
 
-  /** {@code -Dsim.memory=true}: {@link MemoryLosses} in every run with damaged disks. */
+  /**
+   * {@code -Dsim.memory=true}: enables {@link PageCacheLossScenario} in every run with damaged
+   * disks.
+   */
   static final boolean ALWAYS_IN_MEMORY = Boolean.getBoolean("sim.memory");
 
   /**
-   * {@code -Dsim.rots=20}: so often a disk changes some bits while all is well, in every run. Each
-   * time the damage has to be mended. Without it, that happens once in a third of the runs.
+   * {@code -Dsim.rots=20}: the number of times that bits are flipped on a disk of the healthy
+   * cluster, in every run. The damage must be repaired each time. By default this happens once, in
+   * a third of the runs.
    */
-  static final int ROTS = Integer.getInteger("sim.rots", 1);
+  static final int BIT_ROT_ROUNDS = Integer.getInteger("sim.rots", 1);
 
-  /** {@link LongCuts}. */
-  static final boolean LONG_CUTS = true;
+  /** Enables {@link LongPartitions}. */
+  static final boolean LONG_PARTITIONS = true;
 
-  /** {@link Ends}, and that no answer is smaller than one that was given before its question. */
-  static final boolean ENDS_NEVER_GO_BACK = true;
+  /**
+   * Enables {@link Ends} and the check that no returned end offset is below one returned before the
+   * request.
+   */
+  static final boolean MONOTONIC_END_OFFSETS = true;
 
   private Switches() {}
 }

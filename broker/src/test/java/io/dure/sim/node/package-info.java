@@ -1,6 +1,6 @@
 /**
- * Whole nodes in the simulator: the production node over simulated loops, disks and streams, under
- * trouble of every kind, with clients that produce and read. {@link io.dure.sim.node.NodeWorld} is
+ * Simulation of complete nodes: the production node on simulated event loops, disks and streams,
+ * under all kinds of faults, with producers and consumers. {@link io.dure.sim.node.NodeWorld} is
  * one run.
  */
 @NullMarked

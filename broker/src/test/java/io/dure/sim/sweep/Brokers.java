@@ -31,16 +31,16 @@ import java.util.function.Consumer;
 
 /** The three brokers of a history or a case, and the requests that the sweep sends to them. */
 final class Brokers {
-  /** Has every acknowledged record, and returns last. */
-  static final NodeId SOUND = new NodeId(1);
+  /** The broker that has every acknowledged record and restarts last. */
+  static final NodeId HEALTHY = new NodeId(1);
 
-  /** Has every acknowledged record until a fault is applied to its disk. */
+  /** The broker that has every acknowledged record until a fault is applied to its disk. */
   static final NodeId VICTIM = new NodeId(2);
 
-  /** Stops early and lacks the newest records. */
+  /** The broker that stops early and lacks the newest records. */
   static final NodeId STALE = new NodeId(3);
 
-  static final List<NodeId> ALL = List.of(SOUND, VICTIM, STALE);
+  static final List<NodeId> ALL = List.of(HEALTHY, VICTIM, STALE);
   static final String TOPIC = "t";
   static final TopicId TOPIC_ID = new TopicId(new UUID(1, 1));
   static final List<PartitionId> PARTITIONS =
@@ -62,18 +62,18 @@ final class Brokers {
   Brokers(long seed, Trace.Sink sink) {
     this.cluster = new SimCluster(seed, ALL.size(), 1);
     this.trace = new Trace(cluster.scheduler(), sink);
-    this.traced = sink != Trace.NOBODY;
+    this.traced = sink != Trace.DISCARD;
   }
 
   /** Sets the settings of the brokers that start from now on. */
   void configure(SimNode.Tuning tuning) {
-    cluster.tuned(settings ->
+    cluster.withTuning(settings ->
         tuning.apply(
             settings
                 .withJournal(JOURNAL)
                 .withSnapshotRecords(20)
                 .withCompactionCheckMs(200)
-                .withScrubEveryMs(6_000)));
+                .withScrubIntervalMs(6_000)));
   }
 
   SimCluster cluster() {
@@ -92,28 +92,28 @@ final class Brokers {
     return cluster.alive().stream().map(SimNode::id).toList();
   }
 
-  /** Starts a broker. It is a violation if the broker stops by itself. */
+  /** Starts a broker. A fatal error of the broker is a violation. */
   void start(NodeId id) {
-    say(id + " starts");
+    log(id + " starts");
     SimNode node = cluster.start(id);
-    node.observed(traced ? () -> traceReplicas(node) : () -> {});
+    node.afterEachTurn(traced ? () -> traceReplicas(node) : () -> {});
     node.onFatal(() -> {
       throw new Violation(id + " stopped: " + node.fatal().orElseThrow());
     });
   }
 
   void kill(NodeId id) {
-    say(id + " is killed");
+    log(id + " is killed");
     cluster.kill(id);
   }
 
   void stop(NodeId id) {
-    say(id + " is stopped");
+    log(id + " is stopped");
     cluster.stop(id);
   }
 
-  void say(String what) {
-    trace.say("sweep", () -> what);
+  void log(String what) {
+    trace.log("sweep", () -> what);
   }
 
   private void traceReplicas(SimNode node) {
@@ -124,19 +124,19 @@ final class Brokers {
           String state =
               "%s: epoch %d, joined %d, end %d, committed %d%s"
                   .formatted(
-                      replica.folder(),
+                      replica.directory(),
                       replica.epoch(),
                       replica.joinedEpoch(),
                       replica.log().endOffset(),
                       replica.highWatermark(),
                       replica.ledEpoch() < 0 ? "" : ", leader");
-          if (!state.equals(tracedStates.put(name + replica.folder(), state))) {
-            trace.say(name, () -> state);
+          if (!state.equals(tracedStates.put(name + replica.directory(), state))) {
+            trace.log(name, () -> state);
           }
         });
   }
 
-  /** Runs the cluster until the condition holds. It is a violation if that takes too long. */
+  /** Runs the cluster until the condition is true. A timeout is a violation. */
   void await(String what, BooleanSupplier condition) {
     long deadlineMs = nowMs() + PROGRESS_MS;
     for (long pauseMs = 1; !condition.getAsBoolean(); pauseMs = Math.min(2 * pauseMs, 200)) {
@@ -151,7 +151,7 @@ final class Brokers {
   <T> T call(Consumer<Consumer<T>> request) {
     var response = new SimClient.Pending<T>();
     request.accept(response);
-    cluster.runUntil("a response", PROGRESS_MS, response::isThere);
+    cluster.runUntil("a response", PROGRESS_MS, response::isDone);
     return response.get();
   }
 
@@ -177,7 +177,7 @@ final class Brokers {
     return call(done -> partitions(broker).locate(partition, what, -1, Runnable::run, done));
   }
 
-  /** Whether the broker leads the partition and accepts requests for it. */
+  /** Returns true if the broker leads the partition and accepts requests for it. */
   boolean leads(NodeId broker, PartitionId partition) {
     Optional<NodeId> appointed =
         cluster.node(broker).image().partition(partition).flatMap(PartitionImage::leader);
@@ -231,7 +231,7 @@ final class Brokers {
         });
   }
 
-  /** The name of the partition, which is also that of its directory. */
+  /** Returns the name of the partition, which is also the name of its directory. */
   static String name(PartitionId partition) {
     return TOPIC + "-" + partition.index();
   }

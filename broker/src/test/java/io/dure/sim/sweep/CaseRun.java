@@ -1,7 +1,7 @@
 package io.dure.sim.sweep;
 
+import static io.dure.sim.sweep.Brokers.HEALTHY;
 import static io.dure.sim.sweep.Brokers.PARTITIONS;
-import static io.dure.sim.sweep.Brokers.SOUND;
 import static io.dure.sim.sweep.Brokers.STALE;
 import static io.dure.sim.sweep.Brokers.TOPIC;
 import static io.dure.sim.sweep.Brokers.VICTIM;
@@ -24,11 +24,14 @@ import java.util.OptionalLong;
 
 /**
  * Runs one case: applies a fault to the victim's disk and restarts the cluster in the worst order.
- * The victim and the stale broker start first and form a bare majority. The sound broker follows
+ * The victim and the stale broker start first and form a bare majority. The healthy broker follows
  * when they have accepted writes or had enough time to do so. Throws if a check fails.
  */
 final class CaseRun {
-  /** Time for a metadata election, fencing the sound broker, and the partitions' elections. */
+  /**
+   * The time for a metadata election, for fencing the healthy broker, and for the partition
+   * elections.
+   */
   private static final long BARE_MAJORITY_MS = 3_000;
 
   private static final long POLL_MS = 100;
@@ -65,9 +68,9 @@ final class CaseRun {
   }
 
   /**
-   * Returns whether the bare majority accepted writes.
+   * Runs a case. Returns true if the bare majority accepted writes.
    *
-   * @param waits whether the brokers have the election wait, within which the sound one returns
+   * @param waits whether the election wait is enabled; the healthy broker restarts within it
    */
   static boolean run(Recording recording, Fault fault, boolean waits, Trace.Sink sink) {
     return new CaseRun(recording, fault, sink).run(waits);
@@ -77,14 +80,14 @@ final class CaseRun {
     cluster.runForMs(recording.endMs());
     Brokers.ALL.forEach(id -> cluster.attach(id, recording.forkDisk(id, cluster.rng().split())));
     fault.injection().accept(cluster.disk(VICTIM));
-    brokers.say(
+    brokers.log(
         "%s: %s, %s the election wait".formatted(VICTIM, fault.name(), waits ? "with" : "without"));
     long waitMs = waits ? NodeSettings.UNCLEAN_RESTART_WAIT_MS : 0;
     brokers.configure(settings -> settings.withFounding(false).withUncleanRestartWaitMs(waitMs));
     brokers.start(STALE);
     brokers.start(VICTIM);
     boolean wroteEarly = runBareMajority();
-    brokers.start(SOUND);
+    brokers.start(HEALTHY);
     recover();
     checkVictimAsLeader();
     checkAllReplicas();
@@ -96,7 +99,7 @@ final class CaseRun {
     long untilMs = brokers.nowMs() + BARE_MAJORITY_MS;
     while (brokers.nowMs() < untilMs && !unwritten.isEmpty()) {
       cluster.runForMs(POLL_MS);
-      checkWhatIsServed();
+      checkServedRecords();
       unwritten.removeIf(this::tryWrite);
     }
     return unwritten.size() < clients.size();
@@ -113,7 +116,7 @@ final class CaseRun {
   }
 
   /** Checks each replica whenever it begins to serve or its high watermark changes. */
-  private void checkWhatIsServed() {
+  private void checkServedRecords() {
     for (Client client : clients) {
       for (NodeId broker : brokers.running()) {
         OptionalLong highWatermark = client.consumer().highWatermark(broker);
@@ -129,16 +132,16 @@ final class CaseRun {
     brokers.await(
         "all partitions have leaders",
         () -> {
-          checkWhatIsServed();
+          checkServedRecords();
           return PARTITIONS.stream().allMatch(partition -> brokers.leader(partition).isPresent());
         });
     brokers.awaitComplete();
-    checkWhatIsServed();
+    checkServedRecords();
   }
 
   /** Only a leader uses its time index, its producer state and its open transactions. */
   private void checkVictimAsLeader() {
-    Optional<List<NodeId>> order = Optional.of(List.of(VICTIM, SOUND, STALE));
+    Optional<List<NodeId>> order = Optional.of(List.of(VICTIM, HEALTHY, STALE));
     brokers.command(
         new Command.AlterReassignments(
             PARTITIONS.stream()
@@ -167,7 +170,8 @@ final class CaseRun {
     brokers.await(
         "all brokers have the same metadata",
         () -> Brokers.ALL.stream().map(id -> cluster.node(id).image()).distinct().count() == 1);
-    Map<String, String> configs = cluster.node(SOUND).image().topic(TOPIC).orElseThrow().configs();
+    Map<String, String> configs =
+        cluster.node(HEALTHY).image().topic(TOPIC).orElseThrow().configs();
     if (!recording.retentionMs().equals(configs.get("retention.ms"))) {
       throw new Violation("an acknowledged metadata change is lost: the topic has " + configs);
     }

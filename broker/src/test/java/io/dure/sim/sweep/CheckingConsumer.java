@@ -24,7 +24,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Reads one partition from any broker that serves it, and checks each response with the ledger. */
+/**
+ * Reads one partition from any broker that serves it, and checks each response against the ledger.
+ */
 final class CheckingConsumer {
   private static final int FETCH_BYTES = 1 << 20;
 
@@ -41,25 +43,26 @@ final class CheckingConsumer {
     this.ledger = ledger;
   }
 
-  /** The broker's high watermark; empty if it does not serve the partition. */
+  /** Returns the broker's high watermark, or empty if it does not serve the partition. */
   OptionalLong highWatermark(NodeId broker) {
     return switch (read(broker, 0, 1, Isolation.READ_UNCOMMITTED)) {
       case ReadOutcome.Found found -> OptionalLong.of(found.highWatermark());
-      case ReadOutcome.Refused refused when refused.error() == WireError.KAFKA_STORAGE_ERROR ->
-          OptionalLong.of(refused.highWatermark());
+      case ReadOutcome.Rejected rejected when rejected.error() == WireError.KAFKA_STORAGE_ERROR ->
+          OptionalLong.of(rejected.highWatermark());
       default -> OptionalLong.empty();
     };
   }
 
   /**
-   * Reads everything that the broker serves in every way, and returns whether that was the whole
-   * ledger. A retriable error is no violation.
+   * Reads everything that the broker serves, with every kind of request. Returns true if that
+   * covered the whole ledger. A retriable error is not a violation.
    */
   boolean check(NodeId broker) {
     return describing(
         broker,
         () -> {
-          // Lookups first, and then backwards, so that no earlier read has verified the batch.
+          // Do the lookups first and then read backward, so that no earlier read has verified the
+          // batch.
           checkLookups(broker);
           long end = Math.min(ledger.end(), highWatermark(broker).orElse(0));
           for (long offset = end - 1; offset >= 0; offset--) {
@@ -70,7 +73,7 @@ final class CheckingConsumer {
         });
   }
 
-  /** Reads the records after the ledger's end, and so adds them to it. */
+  /** Reads the records after the end of the ledger, which adds them to it. */
   void readNew(NodeId broker) {
     describing(broker, () -> scan(broker, ledger.end()));
   }
@@ -93,7 +96,10 @@ final class CheckingConsumer {
     return offset;
   }
 
-  /** Reads as a read_committed consumer; returns whether it got all that it may get. */
+  /**
+   * Reads as a read_committed consumer. Returns true if it received all records that are visible to
+   * it.
+   */
   private boolean scanCommitted(NodeId broker) {
     var values = new HashMap<String, Optional<String>>();
     long offset = 0;
@@ -139,7 +145,7 @@ final class CheckingConsumer {
     return delivered;
   }
 
-  /** Fetches and checks records; empty if the broker returns none. */
+  /** Fetches and checks records. Returns empty if the broker returns no records. */
   private Optional<Fetched> fetch(NodeId broker, long offset, int maxBytes, Isolation isolation) {
     if (!(read(broker, offset, maxBytes, isolation) instanceof ReadOutcome.Found found)
         || found.slice().sizeBytes() == 0) {
@@ -189,8 +195,8 @@ final class CheckingConsumer {
     ReadOutcome outcome =
         brokers.call(
             done -> brokers.partitions(broker).read(partition, request, Runnable::run, done));
-    if (outcome instanceof ReadOutcome.Refused refused
-        && refused.error() == WireError.OFFSET_OUT_OF_RANGE) {
+    if (outcome instanceof ReadOutcome.Rejected rejected
+        && rejected.error() == WireError.OFFSET_OUT_OF_RANGE) {
       throw new Violation(
           "acknowledged records are lost: offset %d is out of range".formatted(offset));
     }

@@ -92,7 +92,7 @@ final class CheckingProducer {
     }
     ledger.onSent(records);
     AppendOutcome outcome = append.apply(leader.get());
-    brokers.say("%s: %s responds %s".formatted(Brokers.name(partition), leader.get(), outcome));
+    brokers.log("%s: %s responds %s".formatted(Brokers.name(partition), leader.get(), outcome));
     return outcome instanceof AppendOutcome.Committed committed
         ? OptionalLong.of(committed.baseOffset())
         : OptionalLong.empty();
@@ -110,7 +110,7 @@ final class CheckingProducer {
             brokers
                 .partitions(leader)
                 .prepareTransactional(partition, writer, Runnable::run, done));
-    return preparation instanceof Preparation.ToConfirm(VerificationGuard guard)
+    return preparation instanceof Preparation.NeedsVerification(VerificationGuard guard)
         ? guard
         : VerificationGuard.NONE;
   }

@@ -10,8 +10,10 @@ import java.util.List;
 /** The successive contents of the victim's data directory during a history, flushed or not. */
 final class DiskVersions {
   /**
-   * @param timeMs when the directory had this content first
-   * @param process number of the victim's newest process at that time, from 1
+   * One version of the directory.
+   *
+   * @param timeMs the time at which the directory first had this content
+   * @param process the number of the victim's newest process at that time, starting at 1
    */
   record Version(long timeMs, int process, DiskCopy content) {}
 
@@ -34,12 +36,12 @@ final class DiskVersions {
     versions.add(new Version(nowMs, process, now));
   }
 
-  /** All versions, oldest first. */
+  /** Returns all versions, oldest first. */
   List<Version> all() {
     return Collections.unmodifiableList(versions);
   }
 
-  /** The newest version that was captured at or before {@code timeMs}. */
+  /** Returns the newest version that was captured at or before {@code timeMs}. */
   DiskCopy at(long timeMs) {
     return versions.reversed().stream()
         .filter(version -> version.timeMs() <= timeMs)

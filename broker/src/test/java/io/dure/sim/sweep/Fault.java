@@ -34,7 +34,7 @@ record Fault(Kind kind, String path, String detail, Consumer<SimDisk> injection)
     /** A file or directory is deleted. */
     DELETE,
 
-    /** A file or directory is replaced by an earlier version. The detail is its index. */
+    /** A file or directory is replaced with an earlier version. The detail is its index. */
     RESTORE,
 
     /** Unflushed writes are lost, with or without a reboot. */
@@ -45,7 +45,7 @@ record Fault(Kind kind, String path, String detail, Consumer<SimDisk> injection)
     }
   }
 
-  /** Unique within a history. */
+  /** Returns a name that is unique within a history. */
   String name() {
     return kind.label() + ":" + path + (detail.isEmpty() ? "" : ":" + detail);
   }

@@ -18,7 +18,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Enumerates the faults of the victim's disk. It knows no file names except that of segments. */
+/**
+ * Enumerates the faults of the victim's disk. It depends on no file names except those of segments.
+ */
 final class Faults {
   private static final int SECTOR = SimDisk.SECTOR_BYTES;
   private static final int RANDOM_CACHE_LOSSES = 8;
@@ -62,7 +64,7 @@ final class Faults {
     return faults;
   }
 
-  /** Each case has another seed, so the random losses differ. */
+  /** Each case has a different seed, so the random losses differ. */
   private void addCacheLosses(String name, Consumer<SimDisk> loss) {
     Consumer<SimDisk> total = Faults::loseUnflushed;
     faults.add(new Fault(Kind.CACHE, Fault.WHOLE_DISK, name + "-all", total.andThen(loss)));
@@ -163,12 +165,14 @@ final class Faults {
 
   private static void remove(DiskCopy copy, String path) {
     copy.files().keySet().removeIf(name -> isWithin(name, path));
-    copy.folders().removeIf(name -> !name.isEmpty() && isWithin(name, path));
+    copy.directories().removeIf(name -> !name.isEmpty() && isWithin(name, path));
   }
 
   private static void replace(DiskCopy copy, String path, DiskCopy source) {
     remove(copy, path);
-    source.folders().stream().filter(name -> isWithin(name, path)).forEach(copy.folders()::add);
+    source.directories().stream()
+        .filter(name -> isWithin(name, path))
+        .forEach(copy.directories()::add);
     source
         .files()
         .forEach((name, bytes) -> {
@@ -190,7 +194,7 @@ final class Faults {
   }
 
   private static List<String> pathsOf(DiskCopy copy) {
-    return Stream.concat(copy.files().keySet().stream(), copy.folders().stream())
+    return Stream.concat(copy.files().keySet().stream(), copy.directories().stream())
         .map(name -> name.isEmpty() ? Fault.WHOLE_DISK : name)
         .toList();
   }
@@ -203,7 +207,10 @@ final class Faults {
     return name.endsWith(".log");
   }
 
-  /** The position after the last byte in [from, end) that is not zero; {@code from} if none is. */
+  /**
+   * Returns the position after the last nonzero byte in [from, end), or {@code from} if all bytes
+   * are zero.
+   */
   private static int writtenEnd(byte[] bytes, int from, int end) {
     int position = end;
     while (position > from && bytes[position - 1] == 0) {

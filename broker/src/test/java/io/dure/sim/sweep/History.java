@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 
 /** A scripted run of the cluster, after which faults are applied. See {@link HistoryRun}. */
 record History(Workload workload, Ending ending) {
-  /** How the processes of the victim and the sound broker end. */
+  /** The way in which the processes of the victim and the healthy broker exit. */
   enum Ending {
-    /** Both are killed right after the last acknowledgement. */
+    /** Both are killed right after the last acknowledgment. */
     KILLED,
 
     /** As {@link #KILLED}, and the victim reboots and loses all unflushed writes. */
@@ -18,7 +18,7 @@ record History(Workload workload, Ending ending) {
     /** Both are killed after some idle seconds. */
     IDLE,
 
-    /** The sound broker is killed, and the victim is stopped with SIGTERM. */
+    /** The healthy broker is killed, and the victim is stopped with SIGTERM. */
     STOPPED,
 
     /** Both are restarted after some idle seconds, and killed right after joining new epochs. */
@@ -28,7 +28,10 @@ record History(Workload workload, Ending ending) {
     DIVERGED
   }
 
-  /** Every ending for the two ways to make a record durable, and some for the other workloads. */
+  /**
+   * Returns every ending for the two ways to make a record durable, and some endings for the other
+   * workloads.
+   */
   static List<History> all() {
     return Stream.of(
             of(Workload.JOURNALED, Ending.values()),

@@ -1,7 +1,7 @@
 package io.dure.sim.sweep;
 
+import static io.dure.sim.sweep.Brokers.HEALTHY;
 import static io.dure.sim.sweep.Brokers.PARTITIONS;
-import static io.dure.sim.sweep.Brokers.SOUND;
 import static io.dure.sim.sweep.Brokers.STALE;
 import static io.dure.sim.sweep.Brokers.TOPIC;
 import static io.dure.sim.sweep.Brokers.TOPIC_ID;
@@ -24,16 +24,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Runs the script of a history. The topic has two partitions; in the end the victim is the leader
+ * Runs the script of a history. The topic has two partitions; at the end the victim is the leader
  * of partition 0 and a follower of partition 1.
  *
  * <ol>
- *   <li>The victim is restarted after SIGTERM, and the sound broker after a kill. Both cause
- *       elections, and records are written before, between and after them.
+ *   <li>The victim is restarted after SIGTERM, and the healthy broker after a kill. Both restarts
+ *       cause elections, and records are written before, between and after them.
  *   <li>The stale broker is stopped. Partition 0 stays in its epoch, and partition 1 gets a new
  *       leader.
  *   <li>The other two acknowledge a metadata change and more records, with a pause between them.
- *   <li>Their processes end as the {@link History.Ending} says.
+ *   <li>Their processes exit as the {@link History.Ending} specifies.
  * </ol>
  */
 final class HistoryRun {
@@ -41,7 +41,7 @@ final class HistoryRun {
   private static final long PAUSE_MS = 3_500;
   private static final long IDLE_MS = 6_000;
   private static final List<List<NodeId>> ASSIGNMENTS =
-      List.of(List.of(VICTIM, SOUND, STALE), List.of(STALE, SOUND, VICTIM));
+      List.of(List.of(VICTIM, HEALTHY, STALE), List.of(STALE, HEALTHY, VICTIM));
 
   private final History history;
   private final Brokers brokers;
@@ -77,8 +77,8 @@ final class HistoryRun {
     writeRound();
     restart(VICTIM);
     writeRound();
-    brokers.kill(SOUND);
-    restart(SOUND);
+    brokers.kill(HEALTHY);
+    restart(HEALTHY);
     writeRound();
     int processKnownToStale = victimProcess;
     if (history.ending() == Ending.DIVERGED) {
@@ -142,7 +142,10 @@ final class HistoryRun {
     round++;
   }
 
-  /** Lets all followers store the batch, and gives the next one another timestamp. */
+  /**
+   * Waits for all followers to store the batch, which also gives the next batch a different
+   * timestamp.
+   */
   private void afterWrite() {
     cluster.runForMs(5);
     capture();
@@ -156,11 +159,14 @@ final class HistoryRun {
     brokers.command(new Command.AlterConfigs(List.of(alteration), false));
   }
 
-  /** The victim appends a batch while it is cut off, and the next leader uses the same offset. */
+  /**
+   * Makes the victim append a batch while it is isolated, so that the next leader reuses the
+   * offset.
+   */
   private void diverge() {
     cluster.runForMs(PAUSE_MS);
-    cluster.cut(VICTIM, SOUND);
-    cluster.cut(VICTIM, STALE);
+    cluster.disconnect(VICTIM, HEALTHY);
+    cluster.disconnect(VICTIM, STALE);
     ByteBuffer batch =
         PartitionWriter.records(List.of("a"), Optional.of("never acknowledged"), brokers.wallMs())
             .build();
@@ -183,7 +189,7 @@ final class HistoryRun {
         killBoth();
       }
       case STOPPED -> {
-        brokers.kill(SOUND);
+        brokers.kill(HEALTHY);
         brokers.stop(VICTIM);
         victimEndMs = brokers.nowMs();
       }
@@ -194,17 +200,17 @@ final class HistoryRun {
       }
       case DIVERGED -> {
         brokers.stop(STALE);
-        brokers.kill(SOUND);
+        brokers.kill(HEALTHY);
       }
     }
   }
 
   /** Restarts both brokers, and runs until the victim has durably joined new epochs. */
   private void rejoin() {
-    brokers.stop(SOUND);
+    brokers.stop(HEALTHY);
     int[] before = joinedEpochs();
     brokers.stop(VICTIM);
-    start(SOUND);
+    start(HEALTHY);
     start(VICTIM);
     cluster.runUntil(
         "the victim joins new epochs",
@@ -215,7 +221,10 @@ final class HistoryRun {
         });
   }
 
-  /** The epochs that the victim has durably joined, by partition index; -1 if there is none. */
+  /**
+   * Returns the epochs that the victim has durably joined, by partition index; -1 for a partition
+   * without one.
+   */
   private int[] joinedEpochs() {
     int[] epochs = new int[PARTITIONS.size()];
     Arrays.fill(epochs, -1);
@@ -230,7 +239,7 @@ final class HistoryRun {
   }
 
   private void killBoth() {
-    brokers.kill(SOUND);
+    brokers.kill(HEALTHY);
     killVictim();
   }
 

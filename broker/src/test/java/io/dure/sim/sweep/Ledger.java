@@ -33,7 +33,7 @@ final class Ledger {
     return compacted;
   }
 
-  /** The offset after the last record. */
+  /** Returns the offset after the last record. */
   long end() {
     return records.size();
   }
@@ -63,13 +63,13 @@ final class Ledger {
     }
   }
 
-  /** Whether two records differ only in what the leader assigns. */
+  /** Returns true if two records differ only in the fields that the leader assigns. */
   static boolean isSame(StoredRecord sent, StoredRecord stored) {
     long timestampMs = stored.isMarker() ? stored.timestampMs() : sent.timestampMs();
     return sent.at(stored.offset(), stored.epoch(), timestampMs).equals(stored);
   }
 
-  /** Whether a read_committed consumer must receive the record, unless it was compacted. */
+  /** Returns true if a read_committed consumer must receive the record, unless it was compacted. */
   boolean isVisible(StoredRecord record) {
     return switch (record.type()) {
       case PLAIN -> true;
@@ -78,7 +78,10 @@ final class Ledger {
     };
   }
 
-  /** The type of the marker that ends the record's transaction; empty while that is open. */
+  /**
+   * Returns the type of the marker that ends the record's transaction, or empty while the
+   * transaction is open.
+   */
   private Optional<StoredRecord.Type> outcome(StoredRecord record) {
     return after(record)
         .filter(later -> later.isMarker() && later.producerId() == record.producerId())
@@ -86,7 +89,7 @@ final class Ledger {
         .findFirst();
   }
 
-  /** The producers that have an open transaction. */
+  /** Returns the producers that have an open transaction. */
   List<Long> openTransactions() {
     return records.stream()
         .filter(each -> each.type() == StoredRecord.Type.TRANSACTIONAL && outcome(each).isEmpty())
@@ -95,13 +98,13 @@ final class Ledger {
         .toList();
   }
 
-  /** Whether the record is visible and no later visible record has its key. */
+  /** Returns true if the record is visible and no later visible record has its key. */
   boolean isLatest(StoredRecord record) {
     return isVisible(record)
         && after(record).noneMatch(later -> later.key().equals(record.key()) && isVisible(later));
   }
 
-  /** Whether compaction may have removed the record. */
+  /** Returns true if compaction may have removed the record. */
   boolean isRemovable(StoredRecord record) {
     return compacted && (record.value().isEmpty() || !isLatest(record));
   }

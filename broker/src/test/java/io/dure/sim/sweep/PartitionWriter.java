@@ -25,7 +25,7 @@ final class PartitionWriter {
     this.afterWrite = afterWrite;
   }
 
-  /** The last batch outside a transaction. */
+  /** Returns the last batch outside a transaction. */
   Written last() {
     return last.orElseThrow();
   }

@@ -69,7 +69,7 @@ record StoredRecord(
     return type == Type.COMMIT || type == Type.ABORT;
   }
 
-  /** This record as a leader stores it. */
+  /** Returns this record as a leader stores it. */
   StoredRecord at(long newOffset, int newEpoch, long newTimestampMs) {
     return new StoredRecord(newOffset, newEpoch, newTimestampMs, key, value, producerId, type);
   }

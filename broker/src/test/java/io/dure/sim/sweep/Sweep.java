@@ -14,9 +14,9 @@ import java.util.stream.IntStream;
 /** Runs the selected cases of the selected histories on several threads. */
 final class Sweep {
   /**
-   * Selects cases. Each text selects the names that contain it.
+   * Selects cases. Each string matches the names that contain it.
    *
-   * @param oneIn the size of the sample: one in so many matching cases is run
+   * @param oneIn the sampling interval: one in this many matching cases is run
    */
   record Selection(String history, String file, String fault, int oneIn) {
     List<History> histories() {
@@ -24,7 +24,7 @@ final class Sweep {
     }
 
     List<Fault> faults(Recording recording) {
-      // Histories are similar, so each one starts its sample at another position.
+      // Histories are similar, so each one starts its sample at a different position.
       int start = Math.floorMod(recording.history().name().hashCode(), oneIn);
       List<Fault> matching =
           Faults.of(recording).stream()
@@ -50,7 +50,8 @@ final class Sweep {
               .toList();
       var cases = new ArrayList<Runnable>();
       histories.forEach(each -> cases.addAll(each.join()));
-      // Violations in any history show early, and an interrupted sweep is a sample of all of them.
+      // Shuffle so that violations in any history appear early, and an interrupted sweep samples
+      // all histories.
       Collections.shuffle(cases, new Random(0));
       report.onStart(cases.size());
       cases.stream()
@@ -63,7 +64,7 @@ final class Sweep {
   private static List<Runnable> cases(History history, Selection selection, SweepReport report) {
     Recording recording;
     try {
-      recording = HistoryRun.record(history, Trace.NOBODY);
+      recording = HistoryRun.record(history, Trace.DISCARD);
     } catch (RuntimeException | AssertionError e) {
       report.onFailure(history, Fault.NONE, false, e);
       return List.of();
@@ -76,7 +77,7 @@ final class Sweep {
   private static void runCase(Recording recording, Fault fault, SweepReport report) {
     boolean waits = UndetectableFaults.includes(recording, fault);
     try {
-      boolean wroteEarly = CaseRun.run(recording, fault, waits, Trace.NOBODY);
+      boolean wroteEarly = CaseRun.run(recording, fault, waits, Trace.DISCARD);
       report.onPass(recording.history(), fault, waits, wroteEarly);
     } catch (RuntimeException | AssertionError e) {
       report.onFailure(recording.history(), fault, waits, e);

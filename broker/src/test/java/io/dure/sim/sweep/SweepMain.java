@@ -33,7 +33,7 @@ public final class SweepMain {
 
   public static void main(String[] args) {
     if (System.getProperty("dure.test.log") == null) {
-      // The nodes log every fault, which is only of use in the trace of one case.
+      // The nodes log every fault, which is useful only in the trace of a single case.
       System.setProperty("dure.test.log", List.of(args).contains("--case") ? "WARN" : "OFF");
     }
     System.exit(run(List.of(args), System.out));
@@ -87,7 +87,7 @@ public final class SweepMain {
               .filter(each -> name.equals(history.orElseThrow().name() + ":" + each.name()))
               .findFirst();
       if (fault.isEmpty()) {
-        out.println("There is no case " + name);
+        out.println("Unknown case " + name);
         return 2;
       }
       boolean waits = UndetectableFaults.includes(recording.orElseThrow(), fault.get());

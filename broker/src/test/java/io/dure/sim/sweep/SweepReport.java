@@ -90,7 +90,7 @@ final class SweepReport {
     return done;
   }
 
-  /** Each failure with the command that repeats it. */
+  /** Returns each failure with the command that reproduces it. */
   synchronized List<String> failures() {
     return List.copyOf(failures);
   }

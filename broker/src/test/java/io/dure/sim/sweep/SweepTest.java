@@ -37,11 +37,11 @@ class SweepTest {
     assertThat(report.caseCount()).isGreaterThan(10_000 / oneIn);
   }
 
-  /** Shows that the checks can fail, and that this fault belongs among the undetectable ones. */
+  /** Verifies that the checks can fail, and that this fault is undetectable. */
   @Test
   void rollbackLosesRecordsOnlyWithoutElectionWait() {
     Recording recording =
-        HistoryRun.record(new History(Workload.JOURNALED, Ending.IDLE), Trace.NOBODY);
+        HistoryRun.record(new History(Workload.JOURNALED, Ending.IDLE), Trace.DISCARD);
     Fault rollback =
         Faults.of(recording).stream()
             .filter(fault -> fault.path().equals(Fault.WHOLE_DISK))
@@ -49,8 +49,8 @@ class SweepTest {
             .findFirst()
             .orElseThrow();
 
-    assertThat(CaseRun.run(recording, rollback, true, Trace.NOBODY)).isFalse();
-    assertThatThrownBy(() -> CaseRun.run(recording, rollback, false, Trace.NOBODY))
+    assertThat(CaseRun.run(recording, rollback, true, Trace.DISCARD)).isFalse();
+    assertThatThrownBy(() -> CaseRun.run(recording, rollback, false, Trace.DISCARD))
         .isInstanceOf(Violation.class)
         .hasMessageContaining("acknowledged records are lost");
   }

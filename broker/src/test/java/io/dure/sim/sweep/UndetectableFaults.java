@@ -2,7 +2,7 @@ package io.dure.sim.sweep;
 
 import static io.dure.sim.sweep.Brokers.VICTIM;
 
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  * </ol>
  */
 final class UndetectableFaults {
-  /** The interval at which a replica stores its durable end, and the time that this takes. */
+  /** The interval at which a replica stores its durable end, plus the duration of that write. */
   private static final long RECENT_MS = 2_100;
 
   private UndetectableFaults() {}
@@ -56,7 +56,7 @@ final class UndetectableFaults {
       return false;
     }
     boolean bypassesJournal =
-        fault.path().startsWith(PartitionFolders.METADATA)
+        fault.path().startsWith(PartitionDirectories.METADATA)
             || recording.history().workload() == Workload.FLUSHED;
     DiskCopy intact = recording.forkDisk(VICTIM, new SimRng(0)).copyWithUnflushed();
     DiskCopy settled = recording.versions().at(recording.victimEndMs() - RECENT_MS);
@@ -96,7 +96,10 @@ final class UndetectableFaults {
     return false;
   }
 
-  /** Whether {@code damaged} has every byte in which {@code after} differs from {@code before}. */
+  /**
+   * Returns true if {@code damaged} has every byte in which {@code after} differs from {@code
+   * before}.
+   */
   private static boolean keeps(byte[] before, byte[] after, byte[] damaged) {
     return IntStream.range(0, after.length)
         .allMatch(i -> after[i] == byteAt(before, i) || after[i] == byteAt(damaged, i));

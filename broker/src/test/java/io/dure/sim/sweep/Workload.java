@@ -28,7 +28,10 @@ enum Workload {
   private static final long TRANSACTIONAL_PRODUCER = 20;
   private static final int LARGE_VALUE_BYTES = 270;
 
-  /** Segments and index intervals are so small that each log has several of them. */
+  /**
+   * Returns the topic settings. Segments and index intervals are small, so that each log has
+   * several of them.
+   */
   Map<String, Optional<String>> topicConfigs() {
     var all = new TreeMap<String, Optional<String>>();
     all.put("internal.segment.bytes", Optional.of("700"));
@@ -61,7 +64,8 @@ enum Workload {
         writer.write(PRODUCER, List.of("b", "c"), value + ".".repeat(LARGE_VALUE_BYTES / 2));
       }
       case TRANSACTIONS -> {
-        // Each transaction spans a round, and so elections, restarts and the end of the history.
+        // Each transaction spans a round, and therefore elections, restarts and the end of the
+        // history.
         writer.writeInTransaction(TRANSACTIONAL_PRODUCER + round % 2, "a", value);
         if (round > 0) {
           writer.endTransaction(TRANSACTIONAL_PRODUCER + (round - 1) % 2, round % 3 == 0);

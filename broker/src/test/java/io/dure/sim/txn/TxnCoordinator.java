@@ -5,9 +5,9 @@ import io.dure.log.format.TxnMarker;
 import io.dure.sim.SimRng;
 import io.dure.txn.MarkerRequest;
 import io.dure.txn.NamedPartition;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnRecord;
+import io.dure.txn.TxnResponse;
 import io.dure.txn.TxnSettings;
 import io.dure.txn.TxnShard;
 import io.dure.wire.WireError;
@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The transaction coordinator: the real {@link TxnShard} on a list of records of which the first
- * ones are committed. A coordinator that was replaced may still send markers for a while.
+ * The transaction coordinator: the real {@link TxnShard} on a list of records, a prefix of which is
+ * committed. A replaced coordinator may still send markers for a while.
  */
 final class TxnCoordinator {
   private final TxnWorld world;
@@ -31,7 +31,7 @@ final class TxnCoordinator {
   private final List<TxnRecord> log = new ArrayList<>();
   private int committed;
   private int epoch;
-  private Optional<Life> serving = Optional.empty();
+  private Optional<Instance> serving = Optional.empty();
 
   TxnCoordinator(TxnWorld world, SimRng rng) {
     this.world = world;
@@ -39,8 +39,8 @@ final class TxnCoordinator {
     open();
   }
 
-  /** Sends a command to the coordinator. The answer is empty if there is none. */
-  void ask(TxnCommand command, Consumer<Optional<TxnAnswer>> done) {
+  /** Sends a command to the coordinator. The response is empty if no coordinator is serving. */
+  void request(TxnCommand command, Consumer<Optional<TxnResponse>> done) {
     if (serving.isEmpty()) {
       done.accept(Optional.empty());
     } else {
@@ -49,25 +49,25 @@ final class TxnCoordinator {
   }
 
   void tick() {
-    serving.ifPresent(life -> life.take(life.shard.tick(world.now())));
+    serving.ifPresent(life -> life.apply(life.shard.tick(world.now())));
   }
 
   void commitSome() {
     committed = Math.min(log.size(), committed + 1 + rng.below(4));
-    serving.ifPresent(Life::release);
+    serving.ifPresent(Instance::release);
   }
 
   void commitAll() {
     committed = log.size();
-    serving.ifPresent(Life::release);
+    serving.ifPresent(Instance::release);
   }
 
-  /** Replaces the coordinator, after a while, by one that has all committed records. */
+  /** Replaces the coordinator, after a delay, with one that has all committed records. */
   void changeLeader() {
     if (serving.isEmpty()) {
       return;
     }
-    Life old = serving.get();
+    Instance old = serving.get();
     serving = Optional.empty();
     old.resign(rng.chance(500) ? rng.below(2_000) : 0);
     int kept = committed + rng.below(log.size() - committed + 1);
@@ -78,22 +78,22 @@ final class TxnCoordinator {
   private void open() {
     committed = log.size();
     epoch++;
-    world.say(() -> "coord", () -> "epoch " + epoch + " of " + log.size() + " records");
-    var life = new Life(epoch);
+    world.log(() -> "coord", () -> "epoch " + epoch + " with " + log.size() + " records");
+    var life = new Instance(epoch);
     serving = Optional.of(life);
     log.forEach(life.shard::apply);
-    life.take(life.shard.resume(world.now()));
+    life.apply(life.shard.resume(world.now()));
   }
 
-  boolean isAtRest() {
+  boolean isIdle() {
     if (serving.isEmpty()) {
       return false;
     }
-    var open = new ArrayList<TxnAnswer.Entry>();
-    ask(
+    var open = new ArrayList<TxnResponse.Entry>();
+    request(
         new TxnCommand.ListAll(),
-        answer -> {
-          for (TxnAnswer.Entry each : ((TxnAnswer.Listed) answer.orElseThrow()).entries()) {
+        response -> {
+          for (TxnResponse.Entry each : ((TxnResponse.Listed) response.orElseThrow()).entries()) {
             switch (each.transaction().state()) {
               case EMPTY, COMPLETE_COMMIT, COMPLETE_ABORT -> {}
               case ONGOING, PREPARE_COMMIT, PREPARE_ABORT -> open.add(each);
@@ -105,105 +105,114 @@ final class TxnCoordinator {
   }
 
   /** One coordinator, from its election to its replacement. */
-  private final class Life {
-    private record Held(int records, Runnable then) {}
+  private final class Instance {
+    private record Deferred(int records, Runnable then) {}
 
     private final int epoch;
     private final TxnShard shard =
         new TxnShard(new TxnSettings(60_000, 3_600_000_000L, 600_000, 100, 100, 100));
-    private final Map<Long, Consumer<Optional<TxnAnswer>>> asked = new HashMap<>();
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private final Map<Long, Consumer<Optional<TxnResponse>>> pending = new HashMap<>();
+    private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
     private boolean leads = true;
     private boolean sends = true;
     private long tickets;
     private long numbers;
 
-    Life(int epoch) {
+    Instance(int epoch) {
       this.epoch = epoch;
     }
 
-    void decide(TxnCommand command, Consumer<Optional<TxnAnswer>> done) {
+    void decide(TxnCommand command, Consumer<Optional<TxnResponse>> done) {
       long ticket = tickets++;
-      asked.put(ticket, done);
-      take(shard.decide(ticket, command, world.now()));
+      pending.put(ticket, done);
+      apply(shard.decide(ticket, command, world.now()));
     }
 
-    void take(Decision<TxnRecord, TxnAnswer, MarkerRequest> decision) {
+    void apply(Decision<TxnRecord, TxnResponse, MarkerRequest> decision) {
       log.addAll(decision.records());
       int all = log.size();
       decision
           .replies()
           .forEach(reply ->
-              held.add(
-                  new Held(
+              deferred.add(
+                  new Deferred(
                       all,
                       () ->
-                          Optional.ofNullable(asked.remove(reply.ticket()))
-                              .ifPresent(done -> done.accept(Optional.of(reply.answer()))))));
-      decision.effects().forEach(order -> held.add(new Held(all, () -> send(order))));
+                          Optional.ofNullable(pending.remove(reply.ticket()))
+                              .ifPresent(done -> done.accept(Optional.of(reply.response()))))));
+      decision
+          .effects()
+          .forEach(markerRequest -> deferred.add(new Deferred(all, () -> send(markerRequest))));
       release();
     }
 
     void release() {
-      while (leads && !held.isEmpty() && held.peek().records() <= committed) {
-        held.remove().then().run();
+      while (leads && !deferred.isEmpty() && deferred.peek().records() <= committed) {
+        deferred.remove().then().run();
       }
     }
 
     void resign(long sendsForMs) {
       leads = false;
-      asked.values().forEach(done -> done.accept(Optional.empty()));
-      asked.clear();
-      held.clear();
+      pending.values().forEach(done -> done.accept(Optional.empty()));
+      pending.clear();
+      deferred.clear();
       world.scheduler().afterMs(sendsForMs, () -> sends = false);
     }
 
-    private void send(MarkerRequest order) {
-      world.say(() -> "coord", () -> "epoch " + epoch + " orders " + order);
-      Set<NamedPartition> left = new HashSet<>(order.partitions());
-      order.partitions().forEach(part -> send(order, part, left));
-      completeIfDone(order, left);
+    private void send(MarkerRequest markerRequest) {
+      world.log(() -> "coord", () -> "epoch " + epoch + " requests markers " + markerRequest);
+      Set<NamedPartition> left = new HashSet<>(markerRequest.partitions());
+      markerRequest.partitions().forEach(part -> send(markerRequest, part, left));
+      completeIfDone(markerRequest, left);
     }
 
-    private void send(MarkerRequest order, NamedPartition part, Set<NamedPartition> left) {
+    private void send(MarkerRequest markerRequest, NamedPartition part, Set<NamedPartition> left) {
       if (!sends) {
         return;
       }
       TxnPartition partition = world.partition(part.partition());
       var marker =
           new TxnMarker(
-              order.producer().id(),
-              order.producer().epoch(),
+              markerRequest.producer().id(),
+              markerRequest.producer().epoch(),
               epoch,
-              order.commit(),
-              order.transactionVersion());
+              markerRequest.commit(),
+              markerRequest.transactionVersion());
       int node = partition.leader();
       int leaderEpoch = partition.epoch();
       long number = numbers++;
       world
           .network()
-          .<WireError>ask(
-              done -> partition.mark(node, leaderEpoch, "epoch " + epoch, number, marker, done),
-              answer -> {
-                switch (answer.orElse(WireError.REQUEST_TIMED_OUT)) {
-                  case NONE -> written(order, part, left);
+          .<WireError>request(
+              done ->
+                  partition.writeMarker(node, leaderEpoch, "epoch " + epoch, number, marker, done),
+              response -> {
+                switch (response.orElse(WireError.REQUEST_TIMED_OUT)) {
+                  case NONE -> written(markerRequest, part, left);
                   // A newer coordinator, or the next transaction, has replaced this one.
                   case TRANSACTION_COORDINATOR_FENCED -> {}
-                  case INVALID_PRODUCER_EPOCH -> written(order, part, left);
+                  case INVALID_PRODUCER_EPOCH -> written(markerRequest, part, left);
                   default ->
-                      world.scheduler().afterMs(rng.below(100), () -> send(order, part, left));
+                      world
+                          .scheduler()
+                          .afterMs(rng.below(100), () -> send(markerRequest, part, left));
                 }
               });
     }
 
-    private void written(MarkerRequest order, NamedPartition part, Set<NamedPartition> left) {
+    private void written(
+        MarkerRequest markerRequest, NamedPartition part, Set<NamedPartition> left) {
       left.remove(part);
-      completeIfDone(order, left);
+      completeIfDone(markerRequest, left);
     }
 
-    private void completeIfDone(MarkerRequest order, Set<NamedPartition> left) {
+    private void completeIfDone(MarkerRequest markerRequest, Set<NamedPartition> left) {
       if (left.isEmpty() && leads) {
-        decide(new TxnCommand.MarkersWritten(order.transactionalId(), order.producer()), _ -> {});
+        decide(
+            new TxnCommand.MarkersWritten(
+                markerRequest.transactionalId(), markerRequest.producer()),
+            _ -> {});
       }
     }
   }

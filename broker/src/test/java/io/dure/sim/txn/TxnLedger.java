@@ -8,18 +8,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Records for each transaction what it wrote, what its producer asked for and was answered, and
- * what readers of committed transactions have seen.
+ * Records, for each transaction, what it wrote, the outcome that its producer requested and
+ * received, and what read-committed consumers have read.
  *
- * <p>Invariants: no record is seen of a transaction that nobody asked to commit, or that was
- * reported as aborted. No record is seen twice. In the end either all records of a transaction are
- * seen or none, and all of one that was reported as committed.
+ * <p>Invariants: no record is visible if its transaction's commit was never requested or if the
+ * transaction was reported as aborted. No record is read twice. At the end either all records of a
+ * transaction are visible or none, and all records of a transaction reported as committed are
+ * visible.
  */
 final class TxnLedger {
   private static final class Entry {
     private final Set<String> written = new HashSet<>();
-    private boolean commitAsked;
-    private Optional<Boolean> told = Optional.empty();
+    private boolean commitRequested;
+    private Optional<Boolean> reportedOutcome = Optional.empty();
     private int seen;
   }
 
@@ -39,15 +40,16 @@ final class TxnLedger {
     entry(transaction).written.add(value);
   }
 
-  void askedToCommit(int transaction) {
-    entry(transaction).commitAsked = true;
+  void onCommitRequested(int transaction) {
+    entry(transaction).commitRequested = true;
   }
 
-  void told(int transaction, boolean committed) {
+  void reportedOutcome(int transaction, boolean committed) {
     Entry entry = entry(transaction);
-    entry.told = Optional.of(committed);
+    entry.reportedOutcome = Optional.of(committed);
     if (!committed && entry.seen > 0) {
-      throw new Violation("transaction " + transaction + " was told aborted and seen before");
+      throw new Violation(
+          "transaction " + transaction + " was reported as aborted after its records were read");
     }
   }
 
@@ -55,27 +57,31 @@ final class TxnLedger {
     int transaction = Integer.parseInt(value.substring(0, value.indexOf('/')));
     Entry entry = entry(transaction);
     if (!seen.add(value)) {
-      throw new Violation(value + " is seen twice");
+      throw new Violation(value + " was read twice");
     }
-    if (!entry.commitAsked) {
-      throw new Violation(value + " is seen, and nobody asked to commit its transaction");
+    if (!entry.commitRequested) {
+      throw new Violation(
+          value + " was read, but the commit of its transaction was never requested");
     }
-    if (entry.told.filter(committed -> !committed).isPresent()) {
-      throw new Violation(value + " is seen, and its transaction was told aborted");
+    if (entry.reportedOutcome.filter(committed -> !committed).isPresent()) {
+      throw new Violation(value + " was read, but its transaction was reported as aborted");
     }
     entry.seen++;
   }
 
-  /** Checks the transactions after all producers have finished and readers have read everything. */
-  void checkAtTheEnd() {
+  /**
+   * Checks the transactions after all producers have finished and consumers have read everything.
+   */
+  void checkFinalState() {
     entries.forEach((transaction, entry) -> {
-      boolean committed = entry.told.orElse(entry.seen > 0);
+      boolean committed = entry.reportedOutcome.orElse(entry.seen > 0);
       if (committed) {
         for (String value : entry.written) {
           if (!seen.contains(value)) {
             throw new Violation(
-                "transaction %d is torn: %s is not seen, of %d that were acknowledged (told %s)"
-                    .formatted(transaction, value, entry.written.size(), entry.told));
+                ("transaction %d is partially visible: %s is missing, of %d acknowledged"
+                        + " records (reported outcome: %s)")
+                    .formatted(transaction, value, entry.written.size(), entry.reportedOutcome));
           }
         }
       }
@@ -83,7 +89,7 @@ final class TxnLedger {
   }
 
   long committed() {
-    return entries.values().stream().filter(e -> e.told.orElse(false)).count();
+    return entries.values().stream().filter(e -> e.reportedOutcome.orElse(false)).count();
   }
 
   long transactions() {

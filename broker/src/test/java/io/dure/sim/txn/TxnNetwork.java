@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Transports requests and responses: loses, repeats, delays and reorders them. The sender gives a
- * request up after {@link #TIMEOUT_MS}; it may still arrive.
+ * Transports requests and responses, and drops, duplicates, delays and reorders them. A request
+ * times out after {@link #TIMEOUT_MS}, but may still arrive.
  */
 final class TxnNetwork {
   private static final long TIMEOUT_MS = 150;
@@ -32,57 +32,58 @@ final class TxnNetwork {
     latePerMille = 0;
   }
 
-  /** Sends a request to {@code server}, which may answer at any time or never. */
-  <A> void ask(Consumer<Consumer<A>> server, Consumer<Optional<A>> done) {
-    ask(server, done, true);
+  /** Sends a request to {@code server}, which may respond at any time or never. */
+  <A> void request(Consumer<Consumer<A>> server, Consumer<Optional<A>> done) {
+    request(server, done, true);
   }
 
   /**
-   * Like {@link #ask}, but on one connection: no message is repeated or arrives after the request
-   * was given up. Clients of transactions before version 2 rely on this.
+   * Like {@link #request}, but on one connection: no message is duplicated or arrives after the
+   * request has timed out. Transactional clients before version 2 rely on this.
    */
-  <A> void askInOrder(Consumer<Consumer<A>> server, Consumer<Optional<A>> done) {
-    ask(server, done, false);
+  <A> void requestInOrder(Consumer<Consumer<A>> server, Consumer<Optional<A>> done) {
+    request(server, done, false);
   }
 
-  private <A> void ask(Consumer<Consumer<A>> server, Consumer<Optional<A>> done, boolean wild) {
+  private <A> void request(
+      Consumer<Consumer<A>> server, Consumer<Optional<A>> done, boolean unordered) {
     var once = new Once<>(done);
     if (!rng.chance(lossPerMille)) {
-      int copies = wild && rng.chance(repeatPerMille) ? 2 : 1;
+      int copies = unordered && rng.chance(repeatPerMille) ? 2 : 1;
       for (int i = 0; i < copies; i++) {
         long delayUs =
-            wild && rng.chance(latePerMille)
+            unordered && rng.chance(latePerMille)
                 ? rng.between(1_000, 3_000_000)
                 : rng.between(100, 5_000);
         scheduler.afterUs(
             delayUs,
             () ->
-                server.accept(answer -> {
+                server.accept(response -> {
                   if (!rng.chance(lossPerMille)) {
                     long backUs =
                         rng.chance(latePerMille)
                             ? rng.between(5_000, TIMEOUT_MS * 1_000)
                             : rng.between(100, 5_000);
-                    scheduler.afterUs(backUs, () -> once.take(Optional.of(answer)));
+                    scheduler.afterUs(backUs, () -> once.complete(Optional.of(response)));
                   }
                 }));
       }
     }
-    scheduler.afterMs(TIMEOUT_MS + rng.below(50), () -> once.take(Optional.empty()));
+    scheduler.afterMs(TIMEOUT_MS + rng.below(50), () -> once.complete(Optional.empty()));
   }
 
   private static final class Once<A> {
     private final Consumer<Optional<A>> done;
-    private boolean taken;
+    private boolean completed;
 
     Once(Consumer<Optional<A>> done) {
       this.done = done;
     }
 
-    void take(Optional<A> answer) {
-      if (!taken) {
-        taken = true;
-        done.accept(answer);
+    void complete(Optional<A> response) {
+      if (!completed) {
+        completed = true;
+        done.accept(response);
       }
     }
   }

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 
 /**
  * One partition, with the real log and producer table. Replication is simplified to a high
- * watermark; a new leader keeps the committed records and some of the others.
+ * watermark; a new leader keeps the committed records and some of the uncommitted ones.
  */
 final class TxnPartition {
   private record Waiting(long end, Consumer<WireError> done) {}
@@ -45,7 +45,7 @@ final class TxnPartition {
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   // Number of the last marker request by partition leader and coordinator. Requests with lower
   // numbers come from a broken connection and are ignored.
-  private final Map<String, Long> lastAsks = new HashMap<>();
+  private final Map<String, Long> lastRequests = new HashMap<>();
   private PartitionLog log;
   private int epoch = 1;
   private int leader;
@@ -77,11 +77,11 @@ final class TxnPartition {
     return epoch;
   }
 
-  // ---- what is asked of its leader ----
+  // ---- requests to the leader ----
 
   /**
-   * Handles a produce request. With {@code ownEpoch}, version 2 of transactions, it adds the
-   * partition to the transaction by itself.
+   * Handles a produce request. With {@code ownEpoch} (transaction version 2), the leader adds the
+   * partition to the transaction implicitly.
    */
   void produce(
       String transactionalId,
@@ -126,9 +126,9 @@ final class TxnPartition {
       case ProducerVerdict.Accepted _ -> write(batch, done);
       case ProducerVerdict.Duplicate repeated -> acknowledgeAt(repeated.endOffset(), done);
       case ProducerVerdict.OldDuplicate repeated -> acknowledgeAt(repeated.endOffset(), done);
-      case ProducerVerdict.Refused refused -> {
-        world.say(this::name, () -> "refuses " + value + ": " + refused.text());
-        done.accept(WireError.valueOf(refused.reason().name()));
+      case ProducerVerdict.Rejected rejected -> {
+        world.log(this::name, () -> "rejects " + value + ": " + rejected.text());
+        done.accept(WireError.valueOf(rejected.reason().name()));
       }
     }
   }
@@ -150,34 +150,35 @@ final class TxnPartition {
   /**
    * Handles a request to write a transaction marker.
    *
-   * @param node the node that the request was sent to, which may not lead any more, or lead again
+   * @param node the node that the request was sent to, which may have lost or regained the
+   *     leadership
    * @param leaderEpoch the leader epoch when the request was sent
-   * @param life the coordinator that sent the request; it numbers its requests
+   * @param coordinator the coordinator instance that sent the request, which numbers its requests
    */
-  void mark(
+  void writeMarker(
       int node,
       int leaderEpoch,
-      String life,
+      String coordinator,
       long number,
       TxnMarker marker,
       Consumer<WireError> done) {
-    String asked = node + " of " + life;
-    if (lastAsks.getOrDefault(asked, -1L) >= number) {
+    String asked = node + " of " + coordinator;
+    if (lastRequests.getOrDefault(asked, -1L) >= number) {
       return;
     }
-    lastAsks.put(asked, number);
+    lastRequests.put(asked, number);
     if (node != leader || leaderEpoch != epoch) {
       done.accept(WireError.NOT_LEADER_OR_FOLLOWER);
       return;
     }
     switch (log.producers().check(marker)) {
       case ProducerVerdict.Accepted _ -> {
-        world.say(this::name, () -> log.endOffset() + " " + marker);
+        world.log(this::name, () -> log.endOffset() + " " + marker);
         write(ControlBatch.of(marker, world.wallMs()), done);
       }
-      case ProducerVerdict.Refused refused -> {
-        world.say(this::name, () -> "refuses " + marker + ": " + refused.text());
-        done.accept(WireError.valueOf(refused.reason().name()));
+      case ProducerVerdict.Rejected rejected -> {
+        world.log(this::name, () -> "rejects " + marker + ": " + rejected.text());
+        done.accept(WireError.valueOf(rejected.reason().name()));
       }
       case ProducerVerdict.Duplicate _, ProducerVerdict.OldDuplicate _ ->
           throw new Violation("a marker is a duplicate");
@@ -210,7 +211,7 @@ final class TxnPartition {
   }
 
   /**
-   * Elects another replica, which has all committed records and maybe more, or restarts the same
+   * Elects another replica, which has all committed records and possibly more, or restarts the same
    * one.
    */
   void changeLeader() {
@@ -233,7 +234,7 @@ final class TxnPartition {
     List<Waiting> lost = List.copyOf(waiting);
     waiting.clear();
     lost.forEach(w -> w.done().accept(WireError.NOT_LEADER_OR_FOLLOWER));
-    world.say(
+    world.log(
         this::name, () -> "led by " + leader + " from " + end + ", committed " + highWatermark);
     read();
   }
@@ -248,13 +249,13 @@ final class TxnPartition {
     log = PartitionLog.open(disk, "t-" + index, settings);
   }
 
-  // ---- a reader of committed transactions ----
+  // ---- read-committed consumer ----
 
   private void read() {
     long stable = Math.min(highWatermark, log.producers().firstUnstable());
     if (stable < lastStable) {
       throw new Violation(
-          "%s: what was stable up to %d is so up to %d only".formatted(name(), lastStable, stable));
+          "%s: last stable offset decreased from %d to %d".formatted(name(), lastStable, stable));
     }
     lastStable = stable;
     while (readTo < stable) {
@@ -285,17 +286,18 @@ final class TxnPartition {
         }
       } else if (!passedOver.contains(record.producerId())) {
         String value = StandardCharsets.UTF_8.decode(record.value().orElseThrow()).toString();
-        world.say(this::name, () -> record.offset() + " seen: " + value);
+        world.log(this::name, () -> record.offset() + " read: " + value);
         world.ledger().seen(value);
       }
     }
   }
 
   /** Checks that no transaction is open and that all records are committed and were read. */
-  void checkAtRest() {
+  void checkIdle() {
     if (readTo != log.endOffset() || lastStable != highWatermark) {
       throw new Violation(
-          "%s hangs: stable up to %d, committed up to %d, end %d, %s"
+          ("%s has a hanging transaction: last stable offset %d, high watermark %d, log end"
+                  + " offset %d, %s")
               .formatted(
                   name(), lastStable, highWatermark, log.endOffset(), log.producers().states()));
     }

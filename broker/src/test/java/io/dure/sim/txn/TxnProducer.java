@@ -3,8 +3,8 @@ package io.dure.sim.txn;
 import io.dure.coordinator.ProducerRef;
 import io.dure.sim.SimRng;
 import io.dure.txn.NamedPartition;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,9 +14,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A producer process that writes one transaction after the other, with version 2 of transactions or
- * an older one. It may stop at any point and continue much later, when another process uses its
- * transactional id.
+ * A producer process that writes transactions one after another, with transaction version 2 or an
+ * older one. It may pause at any point and resume much later, when another process already uses its
+ * transactional ID.
  */
 final class TxnProducer {
 
@@ -25,14 +25,14 @@ final class TxnProducer {
   private final String transactionalId;
   private final boolean version2;
   private final String name;
-  private final int mostTries;
+  private final int maxTries;
   private final Map<Integer, Integer> sequences = new HashMap<>();
   private final Set<Integer> added = new HashSet<>();
   private ProducerRef self = ProducerRef.NONE;
   private int transaction;
   private int batches;
   private int written;
-  private boolean doubtful;
+  private boolean outcomeUnknown;
   private boolean stopped;
 
   TxnProducer(TxnWorld world, SimRng rng, String transactionalId, boolean version2, String name) {
@@ -41,19 +41,19 @@ final class TxnProducer {
     this.transactionalId = transactionalId;
     this.version2 = version2;
     this.name = name;
-    this.mostTries = rng.below(7);
+    this.maxTries = rng.below(7);
   }
 
   void start() {
     init(Optional.empty());
   }
 
-  /** Stops the process for good. */
+  /** Stops the process permanently. */
   void stop() {
     stopped = true;
   }
 
-  /** Runs the next step, at once or after a pause, or never if the process has stopped. */
+  /** Runs the next step, immediately or after a pause, unless the process has stopped. */
   private void then(Runnable next) {
     if (stopped) {
       return;
@@ -70,28 +70,29 @@ final class TxnProducer {
             });
   }
 
-  private void ask(TxnCommand command, java.util.function.Consumer<Optional<TxnAnswer>> done) {
-    java.util.function.Consumer<java.util.function.Consumer<Optional<TxnAnswer>>> server =
-        answer -> world.coordinator().ask(command, answer);
+  private void request(
+      TxnCommand command, java.util.function.Consumer<Optional<TxnResponse>> done) {
+    java.util.function.Consumer<java.util.function.Consumer<Optional<TxnResponse>>> server =
+        response -> world.coordinator().request(command, response);
     if (version2) {
-      world.network().ask(server, found -> done.accept(found.flatMap(a -> a)));
+      world.network().request(server, found -> done.accept(found.flatMap(a -> a)));
     } else {
-      world.network().askInOrder(server, found -> done.accept(found.flatMap(a -> a)));
+      world.network().requestInOrder(server, found -> done.accept(found.flatMap(a -> a)));
     }
   }
 
   private void init(Optional<ProducerRef> expected) {
-    ask(
+    request(
         new TxnCommand.Init(
             transactionalId,
             (int) rng.between(200, 2_000),
             expected,
             OptionalLong.of(world.freshProducerId())),
-        answer -> {
-          if (answer.orElse(null) instanceof TxnAnswer.Given given) {
+        response -> {
+          if (response.orElse(null) instanceof TxnResponse.ProducerResult given) {
             switch (given.error()) {
               case NONE -> {
-                become(given.producer());
+                adoptIdentity(given.producer());
                 then(this::begin);
               }
               case CONCURRENT_TRANSACTIONS -> then(() -> init(expected));
@@ -103,9 +104,9 @@ final class TxnProducer {
         });
   }
 
-  private void become(ProducerRef now) {
+  private void adoptIdentity(ProducerRef now) {
     if (!now.equals(self)) {
-      world.say(this::name, () -> "is " + now);
+      world.log(this::name, () -> "is " + now);
       self = now;
       sequences.clear();
     }
@@ -118,7 +119,7 @@ final class TxnProducer {
     transaction = world.ledger().begin();
     batches = 1 + rng.below(5);
     written = 0;
-    doubtful = false;
+    outcomeUnknown = false;
     added.clear();
     next();
   }
@@ -127,7 +128,7 @@ final class TxnProducer {
     if (written == batches) {
       boolean commit = rng.chance(750);
       if (commit) {
-        world.ledger().askedToCommit(transaction);
+        world.ledger().onCommitRequested(transaction);
       }
       end(commit);
       return;
@@ -143,11 +144,11 @@ final class TxnProducer {
 
   private void add(int partition, String value, int tries) {
     var part = new NamedPartition("t", partition);
-    ask(
+    request(
         new TxnCommand.Add(transactionalId, self, Set.of(part), (short) 0),
-        answer -> {
+        response -> {
           WireError error =
-              answer.orElse(null) instanceof TxnAnswer.Partitions partitions
+              response.orElse(null) instanceof TxnResponse.Partitions partitions
                   ? partitions.errors().getOrDefault(part, WireError.UNKNOWN_SERVER_ERROR)
                   : WireError.REQUEST_TIMED_OUT;
           switch (error) {
@@ -156,10 +157,10 @@ final class TxnProducer {
               then(() -> produce(partition, value, 0));
             }
             case REQUEST_TIMED_OUT, CONCURRENT_TRANSACTIONS -> {
-              if (tries < mostTries) {
+              if (tries < maxTries) {
                 then(() -> add(partition, value, tries + 1));
               } else {
-                giveUp();
+                abort();
               }
             }
             default -> fenced("add: " + error);
@@ -172,18 +173,18 @@ final class TxnProducer {
     int sequence = sequences.getOrDefault(partition, 0);
     world
         .network()
-        .<WireError>ask(
+        .<WireError>request(
             done ->
                 world
                     .partition(partition)
                     .produce(transactionalId, as, sequence, value, version2, done),
-            answer -> {
+            response -> {
               if (stopped) {
                 return;
               }
-              switch (answer.orElse(WireError.REQUEST_TIMED_OUT)) {
+              switch (response.orElse(WireError.REQUEST_TIMED_OUT)) {
                 case NONE -> {
-                  world.say(this::name, () -> "wrote " + value + " to p" + partition);
+                  world.log(this::name, () -> "wrote " + value + " to p" + partition);
                   sequences.put(partition, sequence + 1);
                   world.ledger().acknowledged(transaction, value);
                   then(this::next);
@@ -192,38 +193,38 @@ final class TxnProducer {
                     NOT_LEADER_OR_FOLLOWER,
                     CONCURRENT_TRANSACTIONS,
                     NOT_ENOUGH_REPLICAS -> {
-                  if (tries < mostTries) {
+                  if (tries < maxTries) {
                     then(() -> produce(partition, value, tries + 1));
                   } else {
-                    giveUp();
+                    abort();
                   }
                 }
                 case INVALID_TXN_STATE,
                     INVALID_PRODUCER_EPOCH,
-                    PRODUCER_FENCED, // clients get it as INVALID_PRODUCER_EPOCH
+                    PRODUCER_FENCED, // clients receive it as INVALID_PRODUCER_EPOCH
                     TRANSACTION_ABORTABLE,
                     OUT_OF_ORDER_SEQUENCE_NUMBER ->
-                    giveUp();
-                default -> fenced("produce: " + answer);
+                    abort();
+                default -> fenced("produce: " + response);
               }
             });
   }
 
-  /** Aborts the transaction: it is not known whether its last request was processed. */
-  private void giveUp() {
-    doubtful = true;
+  /** Aborts the transaction, because the outcome of its last request is unknown. */
+  private void abort() {
+    outcomeUnknown = true;
     then(() -> end(false));
   }
 
   private void end(boolean commit) {
-    ask(
+    request(
         new TxnCommand.End(
             transactionalId, self, commit, version2, OptionalLong.of(world.freshProducerId())),
-        answer -> {
+        response -> {
           if (stopped) {
             return;
           }
-          if (answer.orElse(null) instanceof TxnAnswer.Given given) {
+          if (response.orElse(null) instanceof TxnResponse.ProducerResult given) {
             switch (given.error()) {
               case NONE -> ended(commit, given.producer());
               case CONCURRENT_TRANSACTIONS -> then(() -> end(commit));
@@ -236,13 +237,13 @@ final class TxnProducer {
   }
 
   private void ended(boolean commit, ProducerRef next) {
-    world.say(this::name, () -> (commit ? "committed " : "aborted ") + transaction);
-    world.ledger().told(transaction, commit);
+    world.log(this::name, () -> (commit ? "committed " : "aborted ") + transaction);
+    world.ledger().reportedOutcome(transaction, commit);
     if (version2) {
-      become(next);
+      adoptIdentity(next);
       then(this::begin);
-    } else if (doubtful) {
-      // Older clients take a new epoch, so that delayed requests do not become part of the next
+    } else if (outcomeUnknown) {
+      // Older clients bump their epoch, so that delayed requests do not become part of the next
       // transaction.
       ProducerRef expected = self;
       then(() -> init(Optional.of(expected)));
@@ -252,7 +253,7 @@ final class TxnProducer {
   }
 
   private void fenced(String why) {
-    world.say(this::name, () -> "gives up: " + why);
+    world.log(this::name, () -> "is fenced: " + why);
     stopped = true;
     world.replace(transactionalId, version2);
   }

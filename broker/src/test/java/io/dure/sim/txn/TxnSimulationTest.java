@@ -6,12 +6,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Under any schedule and faults, readers see either all records of a transaction or none. */
+/** Under any schedule and faults, consumers read either all records of a transaction or none. */
 class TxnSimulationTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void transactionsAreAtomicAndNoneHangs(long seed) {
-    new TxnSimulation().run(seed, Trace.NOBODY);
+    new TxnSimulation().run(seed, Trace.DISCARD);
   }
 
   static LongStream seeds() {

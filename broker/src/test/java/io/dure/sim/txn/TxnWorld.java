@@ -4,12 +4,12 @@ import io.dure.base.Moment;
 import io.dure.coordinator.ProducerRef;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
-import io.dure.sim.Simulation.Figures;
+import io.dure.sim.Simulation.Stats;
 import io.dure.sim.Trace;
 import io.dure.sim.Violation;
 import io.dure.txn.NamedPartition;
-import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
+import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,14 +19,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One run: faults for a while, then none. In the end no transaction may be open, and none may be
- * visible in part.
+ * One run: a phase with faults, then a phase without. At the end no transaction may be open or
+ * partially visible.
  */
 final class TxnWorld {
   static final int NODES = 2;
 
-  private static final int TROUBLED_MS = 8_000;
-  private static final int HEALED_MS = 12_000;
+  private static final int FAULT_PHASE_MS = 8_000;
+  private static final int RECOVERY_PHASE_MS = 12_000;
   private static final long WALL_MS = 1_700_000_000_000L;
 
   private final SimScheduler scheduler = new SimScheduler();
@@ -37,10 +37,10 @@ final class TxnWorld {
   private final List<TxnPartition> partitions = new ArrayList<>();
   private final List<TxnProducer> producers = new ArrayList<>();
   private final TxnCoordinator coordinator;
-  private final int partitionTrouble;
-  private final int coordinatorTrouble;
+  private final int partitionFaultRate;
+  private final int coordinatorFaultRate;
   private int frozenPerMille;
-  private boolean troubled = true;
+  private boolean faultsEnabled = true;
   private long producerIds = 100;
 
   TxnWorld(long seed, Trace.Sink sink) {
@@ -52,8 +52,8 @@ final class TxnWorld {
       partitions.add(new TxnPartition(this, rng.split(), i));
     }
     coordinator = new TxnCoordinator(this, rng.split());
-    partitionTrouble = rng.pick(List.of(0, 5, 30));
-    coordinatorTrouble = rng.pick(List.of(0, 5, 30));
+    partitionFaultRate = rng.pick(List.of(0, 5, 30));
+    coordinatorFaultRate = rng.pick(List.of(0, 5, 30));
     frozenPerMille = rng.pick(List.of(0, 20, 80));
     for (int id = 1 + rng.below(3); id > 0; id--) {
       boolean version2 = rng.chance(600);
@@ -65,7 +65,7 @@ final class TxnWorld {
     }
   }
 
-  // ---- what everybody uses ----
+  // ---- shared services ----
 
   SimScheduler scheduler() {
     return scheduler;
@@ -96,7 +96,7 @@ final class TxnWorld {
   }
 
   boolean isOver() {
-    return !troubled;
+    return !faultsEnabled;
   }
 
   long freshProducerId() {
@@ -111,8 +111,8 @@ final class TxnWorld {
     return new Moment(scheduler.nowMs(), wallMs());
   }
 
-  void say(Supplier<String> who, Supplier<String> what) {
-    trace.say("", () -> who.get() + " " + what.get());
+  void log(Supplier<String> source, Supplier<String> message) {
+    trace.log("", () -> source.get() + " " + message.get());
   }
 
   private void spawn(String transactionalId, boolean version2) {
@@ -126,14 +126,14 @@ final class TxnWorld {
     producer.start();
   }
 
-  /** Starts another process with the same transactional id. */
+  /** Starts another process with the same transactional ID. */
   void replace(String transactionalId, boolean version2) {
     scheduler.afterMs(rng.below(1_000), () -> spawn(transactionalId, version2));
   }
 
   /**
-   * Sends the request of a partition leader to the coordinator: to add the partition to the
-   * transaction, or to verify that it belongs to it.
+   * Sends a partition leader's request to the coordinator, to add the partition to the transaction
+   * or to verify that it was added.
    */
   void confirm(
       String transactionalId,
@@ -146,56 +146,56 @@ final class TxnWorld {
         add
             ? new TxnCommand.Add(transactionalId, producer, Set.of(part), (short) 2)
             : new TxnCommand.Verify(transactionalId, producer, Set.of(part));
-    network.<Optional<TxnAnswer>>ask(
-        answer -> coordinator.ask(command, answer),
+    network.<Optional<TxnResponse>>request(
+        response -> coordinator.request(command, response),
         found ->
             done.accept(
-                found.flatMap(a -> a).orElse(null) instanceof TxnAnswer.Partitions partitions
+                found.flatMap(a -> a).orElse(null) instanceof TxnResponse.Partitions partitions
                     ? partitions.errors().getOrDefault(part, WireError.UNKNOWN_SERVER_ERROR)
                     : WireError.NOT_ENOUGH_REPLICAS));
   }
 
   // ---- the run ----
 
-  Figures run() {
+  Stats run() {
     every(
         5,
         () ->
             partitions.forEach(p -> {
-              if (!troubled || rng.chance(400)) {
+              if (!faultsEnabled || rng.chance(400)) {
                 p.commitSome();
               }
             }));
     every(
         4,
         () -> {
-          if (!troubled || rng.chance(400)) {
+          if (!faultsEnabled || rng.chance(400)) {
             coordinator.commitSome();
           }
         });
     every(50, coordinator::tick);
-    every(20, this::trouble);
-    scheduler.runForMs(TROUBLED_MS);
-    say(() -> "world", () -> "all is healed");
-    troubled = false;
+    every(20, this::injectFaults);
+    scheduler.runForMs(FAULT_PHASE_MS);
+    log(() -> "world", () -> "all faults end");
+    faultsEnabled = false;
     frozenPerMille = 0;
     network.heal();
-    scheduler.runForMs(HEALED_MS);
+    scheduler.runForMs(RECOVERY_PHASE_MS);
     partitions.forEach(TxnPartition::commitAll);
-    if (!coordinator.isAtRest()) {
+    if (!coordinator.isIdle()) {
       throw new Violation("a transaction is neither committed nor aborted");
     }
-    partitions.forEach(TxnPartition::checkAtRest);
-    ledger.checkAtTheEnd();
+    partitions.forEach(TxnPartition::checkIdle);
+    ledger.checkFinalState();
     var figures =
-        new Figures(
+        new Stats(
             scheduler.steps(),
             partitions.stream().mapToLong(TxnPartition::end).sum(),
             0,
             0,
             scheduler.nowMs());
     figures.others().put("transactions", ledger.transactions());
-    figures.others().put("of them committed", ledger.committed());
+    figures.others().put("transactions committed", ledger.committed());
     return figures;
   }
 
@@ -208,16 +208,16 @@ final class TxnWorld {
         });
   }
 
-  private void trouble() {
-    if (!troubled) {
+  private void injectFaults() {
+    if (!faultsEnabled) {
       return;
     }
     for (TxnPartition partition : partitions) {
-      if (rng.chance(partitionTrouble)) {
+      if (rng.chance(partitionFaultRate)) {
         partition.changeLeader();
       }
     }
-    if (rng.chance(coordinatorTrouble)) {
+    if (rng.chance(coordinatorFaultRate)) {
       coordinator.changeLeader();
     }
     if (rng.chance(3)) {

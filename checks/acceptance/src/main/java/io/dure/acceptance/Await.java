@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Waiting with an end. */
+/** Waits for a condition with a timeout. */
 public final class Await {
-  /** Something to ask again and again. */
+  /** A condition that is polled. */
   public interface Condition {
-    boolean holds() throws Exception;
+    boolean isMet() throws Exception;
   }
 
   private static final long PAUSE_MS = 50;
@@ -16,20 +16,20 @@ public final class Await {
   private Await() {}
 
   /**
-   * Asks until it holds; an exception counts as not yet.
+   * Polls the condition until it is true. An exception counts as false.
    *
-   * @param standing what to say of it when the time is over
-   * @return how long it took, in milliseconds
+   * @param details describes the current state for the timeout message
+   * @return the elapsed time in milliseconds
    */
   public static long until(
-      String what, Duration atMost, Condition condition, Supplier<String> standing)
+      String what, Duration timeout, Condition condition, Supplier<String> details)
       throws InterruptedException, TimeoutException {
     long startNs = System.nanoTime();
     Exception last = null;
     while (true) {
       try {
         last = null;
-        if (condition.holds()) {
+        if (condition.isMet()) {
           return (System.nanoTime() - startNs) / 1_000_000;
         }
       } catch (InterruptedException e) {
@@ -37,17 +37,18 @@ public final class Await {
       } catch (Exception e) {
         last = e;
       }
-      if (System.nanoTime() - startNs > atMost.toNanos()) {
+      if (System.nanoTime() - startNs > timeout.toNanos()) {
         String why = last == null ? "" : "; " + last;
         throw new TimeoutException(
-            "%s: not within %d s; %s%s".formatted(what, atMost.toSeconds(), standing.get(), why));
+            "%s: timed out after %d s; %s%s"
+                .formatted(what, timeout.toSeconds(), details.get(), why));
       }
       Thread.sleep(PAUSE_MS);
     }
   }
 
-  public static long until(String what, Duration atMost, Condition condition)
+  public static long until(String what, Duration timeout, Condition condition)
       throws InterruptedException, TimeoutException {
-    return until(what, atMost, condition, () -> "nothing more is known");
+    return until(what, timeout, condition, () -> "no further details");
   }
 }

@@ -14,37 +14,44 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 
 /**
- * Brokers 1 to n, each a {@code ./dure start} of its own. Used by one thread.
+ * Brokers 1 to n, each a separate {@code ./dure start} process. Not thread-safe.
  *
- * <p>Each is started in a session of its own, as service managers start services: Linux then shares
- * out processors among sessions (or control groups) first, and not among threads, of which a
- * hundred clients have hundreds.
+ * <p>Each broker runs in its own session, as under a service manager. Linux then divides CPU time
+ * among sessions (or control groups) first, rather than among the hundreds of threads of the
+ * clients.
  */
 public final class Brokers implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final int count;
-  private final Path folder;
+  private final Path directory;
   private final int firstPort;
-  private final int firstToldPort;
+  private final int firstAdvertisedPort;
   private final List<String> settings;
   private final BrokerProcess[] running;
 
-  /** The folder of each broker's program. */
+  /** The installation directory of each broker. */
   private final Path[] homes;
 
   /**
-   * @param home the folder of the program that they run
-   * @param firstPort broker n listens on this and n
-   * @param firstToldPort clients and the other brokers are told this and n; another one than {@code
-   *     firstPort} where something stands between
+   * Creates the brokers without starting them.
+   *
+   * @param home the installation directory
+   * @param firstPort broker n listens on this port + n
+   * @param firstAdvertisedPort broker n advertises this port + n; differs from {@code firstPort} if
+   *     there is a proxy
    */
   Brokers(
-      int count, Path folder, int firstPort, int firstToldPort, List<String> settings, Path home) {
+      int count,
+      Path directory,
+      int firstPort,
+      int firstAdvertisedPort,
+      List<String> settings,
+      Path home) {
     this.count = count;
-    this.folder = folder;
+    this.directory = directory;
     this.firstPort = firstPort;
-    this.firstToldPort = firstToldPort;
+    this.firstAdvertisedPort = firstAdvertisedPort;
     this.settings = settings;
     this.running = new BrokerProcess[count];
     this.homes = new Path[count];
@@ -55,23 +62,23 @@ public final class Brokers implements AutoCloseable {
     return count;
   }
 
-  /** Where others reach it. */
+  /** Returns the broker's advertised address. */
   public String address(int node) {
-    return "127.0.0.1:" + (firstToldPort + node);
+    return "127.0.0.1:" + (firstAdvertisedPort + node);
   }
 
   public String bootstrap() {
     return IntStream.rangeClosed(1, count).mapToObj(this::address).collect(Collectors.joining(","));
   }
 
-  /** Where a node keeps its partitions: {@code topic-0} and the like. */
+  /** Returns the broker's data directory. */
   public Path data(int node) {
-    return folder.resolve("node-" + node);
+    return directory.resolve("node-" + node);
   }
 
-  /** What it says of itself, of all its lives. */
+  /** Returns the broker's log file, which spans all its incarnations. */
   public Path log(int node) {
-    return folder.resolve("node-" + node + ".log");
+    return directory.resolve("node-" + node + ".log");
   }
 
   void startAll() {
@@ -83,7 +90,7 @@ public final class Brokers implements AutoCloseable {
     }
   }
 
-  /** The same folder and address as before; does not wait for it. */
+  /** Starts the broker with its previous directory and address, without waiting for it. */
   public void start(int node) {
     Path launcher = homes[node - 1].resolve("dure");
     BrokerCommand command =
@@ -104,7 +111,7 @@ public final class Brokers implements AutoCloseable {
     running[node - 1].awaitReady(TIMEOUT);
   }
 
-  /** SIGKILL, and waits until the process is gone. */
+  /** Sends SIGKILL and waits for the process to exit. */
   public void kill(int node) {
     running[node - 1].kill();
   }
@@ -114,19 +121,22 @@ public final class Brokers implements AutoCloseable {
     return running[node - 1].stop(TIMEOUT).orElse(-1);
   }
 
-  /** The same folder and address again; returns when it serves. */
+  /** Starts the broker with its previous directory and address, and waits until it is ready. */
   public void restart(int node) {
     start(node);
     awaitReady(node);
   }
 
-  /** As above, with the program in another folder, from now on. */
+  /** Restarts the broker from another installation, which later starts also use. */
   public void restart(int node, Path home) {
     homes[node - 1] = home;
     restart(node);
   }
 
-  /** As above; returns false if the broker exits instead of serving. */
+  /**
+   * Restarts the broker from another installation. Returns false if it exits instead of becoming
+   * ready.
+   */
   public boolean tryRestart(int node, Path home) {
     homes[node - 1] = home;
     start(node);
@@ -137,7 +147,7 @@ public final class Brokers implements AutoCloseable {
     return running[node - 1].isAlive();
   }
 
-  /** Whether it has said, since its last start, that it serves. */
+  /** Returns whether the broker has reported ready since it was last started. */
   public boolean isReady(int node) {
     return running[node - 1].wasReady();
   }
@@ -146,15 +156,15 @@ public final class Brokers implements AutoCloseable {
     return IntStream.range(0, count).allMatch(i -> running[i].isAlive());
   }
 
-  /** Waits until every partition of every topic has a leader and all its replicas in step. */
-  public void awaitInStep(Duration atMost) throws Exception {
+  /** Waits until every partition has a leader and all its replicas are in sync. */
+  public void awaitInSync(Duration timeout) throws Exception {
     try (Admin admin = Clients.admin(bootstrap())) {
-      Await.until("all replicas in step", atMost, () -> behind(admin) == 0);
+      Await.until("all replicas are in sync", timeout, () -> countUnhealthyPartitions(admin) == 0);
     }
   }
 
-  /** How many partitions have no leader or a replica that is not in step. */
-  public static long behind(Admin admin) throws Exception {
+  /** Returns the number of partitions that are offline or under-replicated. */
+  public static long countUnhealthyPartitions(Admin admin) throws Exception {
     var names = admin.listTopics(Clients.withInternal()).names().get();
     Map<String, TopicDescription> topics = admin.describeTopics(names).allTopicNames().get();
     return topics.values().stream()

@@ -10,11 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A JVM of its own on this program's class path: one of our programs, or one of Kafka's. Its lines
- * go to a listener and into a file, and so do its complaints and its log.
+ * A child JVM on this program's class path that runs a test program or a Kafka tool. Its standard
+ * output goes to a listener; its standard error and its log go to files.
  */
 public final class Child implements AutoCloseable {
-  private static final int ORDERLY_END_S = 20;
+  private static final int SHUTDOWN_TIMEOUT_S = 20;
 
   private final String name;
   private final Process process;
@@ -29,10 +29,12 @@ public final class Child implements AutoCloseable {
   }
 
   /**
-   * @param onLine hears each line it prints, on a thread of the child's
+   * Starts the JVM.
+   *
+   * @param onLine called with each line of output, on the child's reader thread
    */
   public static Child start(
-      Path folder, String name, Consumer<String> onLine, Class<?> main, List<String> args)
+      Path directory, String name, Consumer<String> onLine, Class<?> main, List<String> args)
       throws IOException {
     var command =
         new ArrayList<>(
@@ -43,13 +45,13 @@ public final class Child implements AutoCloseable {
                 "-Xmx512m",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
-                "-Daccept.log=" + folder.resolve(name + ".log"),
+                "-Daccept.log=" + directory.resolve(name + ".log"),
                 "-Daccept.level=INFO",
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName()));
     command.addAll(args);
-    Path errors = folder.resolve(name + ".err");
+    Path errors = directory.resolve(name + ".err");
     Process process =
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
@@ -65,7 +67,7 @@ public final class Child implements AutoCloseable {
         onLine.accept(line);
       }
     } catch (IOException e) {
-      // Killed in the middle of a line.
+      // The process was killed in the middle of a line.
     }
   }
 
@@ -73,18 +75,18 @@ public final class Child implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** A line for it to read. */
-  public void tell(String line) throws IOException {
+  /** Writes a line to the process's standard input. */
+  public void sendLine(String line) throws IOException {
     process.outputWriter().write(line + "\n");
     process.outputWriter().flush();
   }
 
-  /** As {@code kill -STOP}: it stands still and knows nothing of it, until {@link #wake}. */
+  /** Suspends the process with SIGSTOP until {@link #resume} is called. */
   public void freeze() throws IOException, InterruptedException {
     signal("STOP");
   }
 
-  public void wake() throws IOException, InterruptedException {
+  public void resume() throws IOException, InterruptedException {
     signal("CONT");
   }
 
@@ -92,33 +94,33 @@ public final class Child implements AutoCloseable {
     new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
   }
 
-  /** SIGKILL, and waits until it is gone. */
+  /** Sends SIGKILL and waits for the process to exit. */
   public void kill() throws InterruptedException {
     process
         .toHandle()
-        .destroyForcibly(); // its own method closes the stream that is read, and waits for its
-    // reader
+        .destroyForcibly(); // Process.destroyForcibly() would close the output stream and block on
+    // its reader
     process.waitFor();
     reader.join();
   }
 
   /**
-   * SIGTERM.
+   * Sends SIGTERM and waits for the process to exit.
    *
-   * @return its exit status; -1 when it had to be killed
+   * @return the exit status, or -1 if the process had to be killed
    */
   public int stop() throws InterruptedException {
-    // Not Process.destroy(), which closes the stream that its last words come by.
+    // Not Process.destroy(), which closes the stream before the final output is read.
     process.toHandle().destroy();
-    return end(ORDERLY_END_S);
+    return awaitExit(SHUTDOWN_TIMEOUT_S);
   }
 
   /**
-   * Waits for its own end.
+   * Waits for the process to exit.
    *
-   * @return its exit status; -1 when it had to be killed
+   * @return the exit status, or -1 if the process had to be killed
    */
-  public int end(int withinSeconds) throws InterruptedException {
+  public int awaitExit(int withinSeconds) throws InterruptedException {
     if (!process.waitFor(withinSeconds, TimeUnit.SECONDS)) {
       kill();
       return -1;
@@ -127,13 +129,13 @@ public final class Child implements AutoCloseable {
     return process.exitValue();
   }
 
-  /** The end of what it complained of. */
-  public String lastWords() {
+  /** Returns the last lines of standard error. */
+  public String errorTail() {
     try {
       List<String> lines = Files.readAllLines(errors);
       return String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));
     } catch (IOException e) {
-      return "nothing was said";
+      return "no error output";
     }
   }
 

@@ -20,7 +20,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The ordinary clients, with default settings but for what is said here. */
+/** Creates standard Kafka clients, with default settings except where noted. */
 public final class Clients {
   private Clients() {}
 
@@ -38,7 +38,9 @@ public final class Clients {
     return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
   }
 
-  /** Reads from the beginning what is committed, and commits nothing itself. */
+  /**
+   * Creates a read_committed consumer that starts at the earliest offset and does not auto-commit.
+   */
   public static KafkaConsumer<String, String> consumer(String bootstrap, Map<String, Object> more) {
     var settings =
         new HashMap<String, Object>(
@@ -55,7 +57,7 @@ public final class Clients {
     return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
   }
 
-  /** A client that asks again, as its first question took too long, hears that it is there. */
+  /** Creates topics. Ignores TopicExistsException, which a retry after a timeout can cause. */
   public static void create(Admin admin, int partitions, String... topics) throws Exception {
     List<NewTopic> all =
         List.of(topics).stream().map(t -> new NewTopic(t, partitions, (short) 3)).toList();
@@ -73,11 +75,11 @@ public final class Clients {
   }
 
   /**
-   * Everything committed in some partitions, from their start to the end they have now; a
-   * partition's records keep their order.
+   * Returns all committed records of the partitions up to their current end offsets, in order
+   * within each partition.
    */
   public static List<ConsumerRecord<String, String>> readAll(
-      String bootstrap, List<TopicPartition> partitions, Duration atMost) throws Exception {
+      String bootstrap, List<TopicPartition> partitions, Duration timeout) throws Exception {
     var all = new ArrayList<ConsumerRecord<String, String>>();
     try (KafkaConsumer<String, String> consumer =
         consumer(bootstrap, Map.of("max.poll.records", 20_000))) {
@@ -87,13 +89,13 @@ public final class Clients {
       Set<TopicPartition> left = new HashSet<>(partitions);
       Await.until(
           "reading to the end",
-          atMost,
+          timeout,
           () -> {
             consumer.poll(Duration.ofMillis(200)).forEach(all::add);
             left.removeIf(p -> consumer.position(p) >= ends.get(p));
             return left.isEmpty();
           },
-          () -> all.size() + " records read, not at the end of " + left);
+          () -> all.size() + " records consumed; end not reached in " + left);
     }
     return all;
   }

@@ -11,42 +11,50 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs looks one after the other and tells what came of them. */
+/** Runs scenarios in sequence and reports their results. */
 @Command(
     name = "./dev accept",
     mixinStandardHelpOptions = true,
-    description = "Apache Kafka's own programs against three brokers, some of them killed.")
+    description =
+        "Runs Apache Kafka's own programs against three brokers while brokers are killed.")
 final class Main implements Callable<Integer> {
-  @Parameters(paramLabel = "LOOK", description = "list, all, or names of looks.")
+  @Parameters(paramLabel = "SCENARIO", description = "Scenario names, all, or list.")
   List<String> names = List.of();
 
-  @Option(names = "-o", description = "table (as without it) or json.", defaultValue = "table")
+  @Option(
+      names = "-o",
+      description = "Output format: table (default) or json.",
+      defaultValue = "table")
   String output = "table";
 
   @Option(
       names = "--dir",
-      description = "Where each look makes its folder (default: the temporary folder).")
+      description =
+          "Parent of each scenario's working directory (default: the temporary directory).")
   Path dir = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Option(
       names = "--port",
       defaultValue = "23000",
-      description = "First of a hundred ports (default ${DEFAULT-VALUE}).")
+      description = "First of 100 consecutive ports to use (default: ${DEFAULT-VALUE}).")
   int port = 23_000;
 
-  @Option(names = "--keep", description = "Leaves data and logs of looks that hold, too.")
+  @Option(names = "--keep", description = "Keep the data and logs of scenarios that pass.")
   boolean keep;
 
-  @Option(names = "--rounds", description = "Of damage (default ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--rounds",
+      description = "Number of rounds of the damage scenario (default: ${DEFAULT-VALUE}).")
   int rounds = 40;
 
-  @Option(names = "--seed", description = "Decides what happens in which round of damage.")
+  @Option(names = "--seed", description = "Random seed of the damage scenario.")
   long seed = System.nanoTime() & 0xfffff;
 
   @Option(
       names = "--only",
       split = ",",
-      description = "Kinds of damage, with commas (default: all; a wrong one tells which).")
+      description =
+          "Comma-separated damage types (default: all). An invalid value lists the valid ones.")
   List<String> only = List.of();
 
   public static void main(String[] args) throws IOException {
@@ -59,42 +67,43 @@ final class Main implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     if (names.isEmpty() || names.equals(List.of("list"))) {
-      Looks.ALL.forEach(look -> System.out.printf("%-9s %s%n", look.name(), look.about()));
+      Scenarios.ALL.forEach(
+          scenario -> System.out.printf("%-9s %s%n", scenario.name(), scenario.description()));
       return 0;
     }
-    List<Look> looks = Looks.named(names);
+    List<Scenario> scenarios = Scenarios.named(names);
     Files.createDirectories(dir);
-    var verdicts = new ArrayList<Verdict>();
-    for (Look look : looks) {
-      Verdict verdict = take(look);
+    var verdicts = new ArrayList<ScenarioResult>();
+    for (Scenario scenario : scenarios) {
+      ScenarioResult verdict = runScenario(scenario);
       verdicts.add(verdict);
       System.err.println(Report.line(verdict));
     }
     System.out.print(output.equals("json") ? Report.json(verdicts) : Report.table(verdicts));
-    return verdicts.stream().allMatch(Verdict::held) ? 0 : 1;
+    return verdicts.stream().allMatch(ScenarioResult::held) ? 0 : 1;
   }
 
-  private Verdict take(Look look) throws IOException {
-    var findings = new Findings(look.name());
-    var stage = new Stage(dir, port, new Repetition(rounds, seed, only), findings);
-    var closer = new Thread(stage::close);
+  private ScenarioResult runScenario(Scenario scenario) throws IOException {
+    var checks = new Checks(scenario.name());
+    var context = new ScenarioContext(dir, port, new RandomOptions(rounds, seed, only), checks);
+    var closer = new Thread(context::close);
     Runtime.getRuntime().addShutdownHook(closer);
-    try (stage) {
-      look.run(stage);
+    try (context) {
+      scenario.run(context);
     } catch (Exception | AssertionError e) {
-      findings.claim(false, "the look runs to its end", told(e));
+      checks.check(false, "the scenario runs to completion", describe(e));
     }
     Runtime.getRuntime().removeShutdownHook(closer);
-    Verdict verdict = findings.verdict();
+    ScenarioResult verdict = checks.result();
     if (verdict.held() && !keep) {
-      stage.deleteFolder();
+      context.deleteDirectory();
     } else {
-      findings.progress("data and logs are in %s", stage.folder());
+      checks.progress("data and logs are in %s", context.directory());
     }
     return verdict;
   }
 
-  private static String told(Throwable e) {
+  private static String describe(Throwable e) {
     var text = new StringBuilder(e.toString());
     for (StackTraceElement frame : e.getStackTrace()) {
       if (frame.getClassName().startsWith("io.dure")) {
@@ -102,7 +111,7 @@ final class Main implements Callable<Integer> {
       }
     }
     if (e.getCause() != null) {
-      text.append("\n  because ").append(e.getCause());
+      text.append("\n  caused by ").append(e.getCause());
     }
     return text.toString();
   }

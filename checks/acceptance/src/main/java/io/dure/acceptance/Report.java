@@ -5,25 +5,26 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.util.List;
 
-/** Verdicts, for people and for programs. */
+/** Formats results as text or JSON. */
 final class Report {
   private Report() {}
 
-  static String line(Verdict verdict) {
-    return "%s: %s, %d claims in %.0f s: %s"
+  static String line(ScenarioResult verdict) {
+    return "%s: %s, %d checks in %.0f s: %s"
         .formatted(
             verdict.look(), outcome(verdict), verdict.claims(), verdict.seconds(), verdict.told());
   }
 
-  private static String outcome(Verdict verdict) {
-    return verdict.held() ? "holds" : "FAILS";
+  private static String outcome(ScenarioResult verdict) {
+    return verdict.held() ? "passed" : "FAILED";
   }
 
-  static String table(List<Verdict> verdicts) {
+  static String table(List<ScenarioResult> verdicts) {
     var table =
         new StringBuilder(
-            "| look | verdict | claims | broken | seconds | seen |\n|---|---|---|---|---|---|\n");
-    for (Verdict v : verdicts) {
+            "| scenario | result | checks | failed | seconds | summary"
+                + " |\n|---|---|---|---|---|---|\n");
+    for (ScenarioResult v : verdicts) {
       table.append(
           "| %s | %s | %d | %d | %.0f | %s |%n"
               .formatted(v.look(), outcome(v), v.claims(), v.broken(), v.seconds(), v.told()));
@@ -31,7 +32,7 @@ final class Report {
     return table.toString();
   }
 
-  static String json(List<Verdict> verdicts) throws IOException {
+  static String json(List<ScenarioResult> verdicts) throws IOException {
     return new ObjectMapper()
             .enable(SerializationFeature.INDENT_OUTPUT)
             .writeValueAsString(verdicts)

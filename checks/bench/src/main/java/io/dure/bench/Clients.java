@@ -21,7 +21,10 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** The ordinary clients of one cluster, with default settings but for what a workload says. */
+/**
+ * Creates standard Kafka clients for one cluster, with default settings unless a workload overrides
+ * them.
+ */
 final class Clients {
   private final Map<String, Object> connection;
 
@@ -30,6 +33,8 @@ final class Clients {
   }
 
   /**
+   * Creates the factory.
+   *
    * @param security settings such as {@code security.protocol}
    */
   Clients(String bootstrap, Map<String, ?> security) {
@@ -45,7 +50,7 @@ final class Clients {
     return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
-  /** What the producer itself says of its last half minute. */
+  /** Returns a producer metric, which covers about the last 30 seconds. */
   static double metric(KafkaProducer<byte[], byte[]> producer, String name) {
     return producer.metrics().values().stream()
         .filter(m -> m.metricName().name().equals(name) && m.metricValue() instanceof Double)
@@ -94,8 +99,9 @@ final class Clients {
           .all()
           .get();
       awaitLeaders(admin, topic);
-      // Apache Kafka names a leader before it has its log. If it refuses a producer's first batch
-      // and takes the second, the producer repeats the first until it times out.
+      // Apache Kafka announces a leader before the leader has created its log. If it rejects a
+      // producer's first batch and accepts the second, the producer retries the first until it
+      // times out.
       var ends = new HashMap<TopicPartition, OffsetSpec>();
       for (int partition = 0; partition < partitions; partition++) {
         ends.put(new TopicPartition(topic, partition), OffsetSpec.latest());
@@ -128,7 +134,7 @@ final class Clients {
           return;
         }
       } catch (ExecutionException notYet) {
-        // Asked again.
+        // Retry.
       }
       Thread.sleep(50);
     }
@@ -141,7 +147,7 @@ final class Clients {
     }
   }
 
-  /** The partitions of a topic by who leads them. */
+  /** Returns the topic's partitions, grouped by leader. */
   Map<Integer, List<Integer>> ledPartitions(String topic)
       throws ExecutionException, InterruptedException {
     return partitions(topic).stream()
@@ -151,7 +157,7 @@ final class Clients {
                 mapping(TopicPartitionInfo::partition, toList())));
   }
 
-  /** Who leads the first partition of a topic. */
+  /** Returns the leader of the topic's first partition. */
   int leader(String topic) throws ExecutionException, InterruptedException {
     return partitions(topic).getFirst().leader().id();
   }

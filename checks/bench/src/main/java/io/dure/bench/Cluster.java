@@ -17,20 +17,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Brokers of one system as child processes, on free loopback ports, in a folder of their own. Nodes
- * count from 1.
+ * The brokers of one system, run as child processes on free loopback ports in a temporary
+ * directory. Node IDs start at 1.
  */
 final class Cluster implements AutoCloseable {
-  /** Which program. */
+  /** The broker implementation. */
   enum System {
     DURE,
     KAFKA
   }
 
-  private static final String MOST_HEAP = "-Xmx1G";
+  private static final String MAX_HEAP = "-Xmx1G";
   private static final List<String> KAFKA_FLAGS =
       List.of(
-          MOST_HEAP,
+          MAX_HEAP,
           WarmTurn.JVM_FLAG,
           "-Xms1G",
           "-server",
@@ -44,7 +44,7 @@ final class Cluster implements AutoCloseable {
 
   private final System system;
   private final int nodes;
-  private final Path folder;
+  private final Path directory;
   private final boolean flushEach;
   private final Optional<Tls> tls;
   private final String home;
@@ -57,7 +57,7 @@ final class Cluster implements AutoCloseable {
     this(system, nodes, parent, flushEach, tls, java.lang.System.getenv("DURE_HOME"));
   }
 
-  /** As above, with the Dure of another working tree. */
+  /** Creates a cluster that runs Dure from the working tree in {@code home}. */
   Cluster(System system, int nodes, Path parent, boolean flushEach, Optional<Tls> tls, String home)
       throws IOException {
     this.tls = tls;
@@ -65,11 +65,12 @@ final class Cluster implements AutoCloseable {
     this.system = system;
     this.nodes = nodes;
     this.flushEach = flushEach;
-    this.folder = Files.createTempDirectory(parent, "bench-" + system.name().toLowerCase() + "-");
+    this.directory =
+        Files.createTempDirectory(parent, "bench-" + system.name().toLowerCase() + "-");
     this.ports = FreePorts.next(2 * nodes);
   }
 
-  /** Has brokers of Dure started with further options. */
+  /** Adds command-line options for Dure brokers. */
   Cluster with(String... more) {
     options.addAll(List.of(more));
     return this;
@@ -106,13 +107,13 @@ final class Cluster implements AutoCloseable {
         .toList();
   }
 
-  /** What Kafka needs before a first start; nothing for Dure. */
+  /** Configures and formats Kafka's storage before the first start. Does nothing for Dure. */
   void prepare() throws IOException, InterruptedException {
     if (system == System.DURE) {
       return;
     }
     for (int node = 1; node <= nodes; node++) {
-      Path config = folder.resolve("kafka-" + node + ".properties");
+      Path config = directory.resolve("kafka-" + node + ".properties");
       Files.writeString(config, kafkaConfig(node));
       List<String> command =
           List.of(
@@ -128,12 +129,12 @@ final class Cluster implements AutoCloseable {
       int status =
           new ProcessBuilder(command)
               .redirectErrorStream(true)
-              .redirectOutput(folder.resolve("format.log").toFile())
+              .redirectOutput(directory.resolve("format.log").toFile())
               .start()
               .waitFor();
       if (status != 0) {
         throw new IOException(
-            "formatting failed:\n" + Files.readString(folder.resolve("format.log")));
+            "formatting failed:\n" + Files.readString(directory.resolve("format.log")));
       }
     }
   }
@@ -145,7 +146,7 @@ final class Cluster implements AutoCloseable {
   }
 
   void start(int node) {
-    Path log = folder.resolve("node-" + node + ".log");
+    Path log = directory.resolve("node-" + node + ".log");
     processes.put(
         node,
         switch (system) {
@@ -157,7 +158,7 @@ final class Cluster implements AutoCloseable {
   private ProcessBuilder kafkaCommand(int node, Path log) {
     var command = new ArrayList<>(List.of(java()));
     command.addAll(KAFKA_FLAGS);
-    Path config = folder.resolve("kafka-" + node + ".properties");
+    Path config = directory.resolve("kafka-" + node + ".properties");
     command.addAll(List.of("-cp", kafkaLib(), "kafka.Kafka", config.toString()));
     return new ProcessBuilder(command)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
@@ -165,8 +166,8 @@ final class Cluster implements AutoCloseable {
 
   private BrokerCommand dureCommand(int node) {
     String listen = (tls.isPresent() ? "SSL://" : "") + address(node);
-    return BrokerCommand.of(Path.of(home, "dure"), listen, folder.resolve("node-" + node))
-        .withJvmOptions(MOST_HEAP, WarmTurn.JVM_FLAG)
+    return BrokerCommand.of(Path.of(home, "dure"), listen, directory.resolve("node-" + node))
+        .withJvmOptions(MAX_HEAP, WarmTurn.JVM_FLAG)
         .withNodeId(node)
         .withSettings(tls.map(Tls::brokerSettings).orElse(Map.of()))
         .withArguments(options)
@@ -179,7 +180,7 @@ final class Cluster implements AutoCloseable {
         IntStream.rangeClosed(1, nodes)
             .mapToObj(n -> n + "@127.0.0.1:" + ports.get(nodes + n - 1))
             .collect(Collectors.joining(","));
-    int copies = Math.min(3, nodes);
+    int replicas = Math.min(3, nodes);
     String protocol = tls.isPresent() ? "SSL" : "PLAINTEXT";
     return String.join(
         "\n",
@@ -193,13 +194,13 @@ final class Cluster implements AutoCloseable {
         "controller.listener.names=CONTROLLER",
         "listener.security.protocol.map=%s:%s,CONTROLLER:%s"
             .formatted(protocol, protocol, protocol),
-        "log.dirs=" + folder.resolve("kafka-data-" + node),
-        "default.replication.factor=" + copies,
-        "offsets.topic.replication.factor=" + copies,
-        "transaction.state.log.replication.factor=" + copies,
-        "transaction.state.log.min.isr=" + Math.max(1, copies - 1),
-        "min.insync.replicas=" + Math.max(1, copies - 1),
-        // A deleted topic is removed at once, not during the turn of another system.
+        "log.dirs=" + directory.resolve("kafka-data-" + node),
+        "default.replication.factor=" + replicas,
+        "offsets.topic.replication.factor=" + replicas,
+        "transaction.state.log.replication.factor=" + replicas,
+        "transaction.state.log.min.isr=" + Math.max(1, replicas - 1),
+        "min.insync.replicas=" + Math.max(1, replicas - 1),
+        // Remove a deleted topic immediately, not during another system's turn.
         "log.segment.delete.delay.ms=0",
         flushEach ? "log.flush.interval.messages=1" : "",
         tls.map(Tls::brokerSettings).orElse(Map.of()).entrySet().stream()
@@ -228,10 +229,10 @@ final class Cluster implements AutoCloseable {
   @Override
   public void close() throws IOException {
     killAll();
-    if (!Files.exists(folder)) {
+    if (!Files.exists(directory)) {
       return;
     }
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);
       }

@@ -17,8 +17,8 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
- * The same loads for several systems. All run at once and have short turns, so that whatever else
- * the machine does troubles them alike.
+ * Runs the same workloads against several systems. All systems stay up and take short turns, so
+ * that background activity on the machine affects them equally.
  */
 @Command(
     name = "compare",
@@ -40,15 +40,15 @@ final class Compare implements Callable<Integer> {
       split = ",",
       defaultValue = "dure,kafka",
       description =
-          "Default ${DEFAULT-VALUE}. replicated is Dure with durability=replicated, NAME=FOLDER"
-              + " another working tree of Dure.")
+          "Systems to compare (default: ${DEFAULT-VALUE}). replicated is Dure with"
+              + " durability=replicated; NAME=DIR is another Dure working tree.")
   List<String> systems = List.of();
 
   @Option(
       names = "--nodes",
       split = ",",
       defaultValue = "1,3",
-      description = "Default ${DEFAULT-VALUE}.")
+      description = "Cluster sizes (default: ${DEFAULT-VALUE}).")
   List<Integer> nodes = List.of();
 
   @Option(
@@ -56,70 +56,76 @@ final class Compare implements Callable<Integer> {
       split = ",",
       defaultValue =
           "startup,idle,produce,consume,small,latency,growth,partitions,failover,restart",
-      description = "Default ${DEFAULT-VALUE}. There is also rest, which takes ten minutes.")
+      description =
+          "Workloads to run (default: ${DEFAULT-VALUE}). Also available: rest, which measures"
+              + " idle partitions and takes ten minutes.")
   List<String> what = List.of();
 
   @Option(
       names = "--only",
       defaultValue = "",
-      description = "Only measurements whose name has this regular expression, such as lz4.")
+      description =
+          "Run only the measurements whose name matches this regular expression, such as lz4.")
   Pattern only = Pattern.compile("");
 
   @Option(
       names = "--short",
       description =
-          "Short loads and little data, without waiting for the JIT compilers: not for publication."
-              + " Without --what or --only, the main rows alone.")
+          "Use short runs and little data, and skip the JIT warm-up. Not suitable for"
+              + " publication. Without --what or --only, runs only the main measurements.")
   boolean brief;
 
   @Option(
       names = "--seconds",
       defaultValue = "10",
-      description = "Of each load in each turn (default ${DEFAULT-VALUE}).")
+      description = "Duration of each workload per turn, in seconds (default: ${DEFAULT-VALUE}).")
   int seconds = 10;
 
   @Option(
       names = "--runs",
       defaultValue = "1",
-      description = "Turns that each system has with each load (default ${DEFAULT-VALUE}).")
+      description = "Number of turns per system and workload (default: ${DEFAULT-VALUE}).")
   int runs = 1;
 
   @Option(
       names = "--warm",
       defaultValue = "8",
       description =
-          "Seconds per node of the first warm-up (default ${DEFAULT-VALUE}). Each load is then"
-              + " repeated until the JIT compilers take less than 5 %% of the brokers' CPU time.")
+          "Initial warm-up in seconds per broker (default: ${DEFAULT-VALUE}). Each workload"
+              + " is then repeated until the JIT compilers use less than 5%% of the brokers' CPU"
+              + " time.")
   int warm = 8;
 
-  @Option(names = "--flush", description = "Apache Kafka flushes every message, as Dure does.")
+  @Option(names = "--flush", description = "Make Apache Kafka flush every record, as Dure does.")
   boolean flush;
 
   @Option(
       names = "--tls",
-      description = "Clients and brokers use TLS, with the same certificate for both systems.")
+      description = "Use TLS for clients and brokers, with the same certificate for both systems.")
   boolean tls;
 
   @Option(
       names = "--dir",
-      description = "Where the brokers' data goes (default: the temporary folder).")
+      description = "Directory for broker data (default: the temporary directory).")
   Path dir = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Option(
       names = "--flame-graphs",
-      paramLabel = "FOLDER",
-      description = "Profiles brokers and client in the last turn of each load, which slows it.")
+      paramLabel = "DIR",
+      description =
+          "Profile the brokers and the client in the last turn of each workload, which slows it"
+              + " down.")
   Optional<Path> flameGraphs = Optional.empty();
 
   private Optional<Profiler> profiler = Optional.empty();
 
-  /** The number of turns that have ended, of all systems and loads. */
+  /** The number of completed turns across all systems and workloads. */
   private int turn;
 
   private static final String REPLICATED = "replicated";
 
   private record Subject(String name, Cluster cluster) {
-    /** For the processes that run now, as some loads start brokers again. */
+    /** Returns workloads for the current broker processes, since some workloads restart brokers. */
     Workloads loads() {
       return new Workloads(cluster.clients(), cluster.pids());
     }
@@ -133,7 +139,7 @@ final class Compare implements Callable<Integer> {
     Figures run(Subject subject) throws Exception;
   }
 
-  /** By measurement, then by system: the medians are taken at the end. */
+  /** The results by measurement and system. Medians are computed at the end. */
   private final Map<String, Map<String, List<Map<String, Double>>>> results = new LinkedHashMap<>();
 
   @Override
@@ -149,7 +155,7 @@ final class Compare implements Callable<Integer> {
     if (flameGraphs.isPresent()) {
       profiler = Optional.of(new Profiler(flameGraphs.get()));
     }
-    Optional<Tls> security = tls ? Optional.of(Tls.make(dir)) : Optional.empty();
+    Optional<Tls> security = tls ? Optional.of(Tls.generate(dir)) : Optional.empty();
     try {
       for (int count : nodes) {
         measure(count, security);
@@ -198,21 +204,21 @@ final class Compare implements Callable<Integer> {
     double freshCpu = ProcStat.cpuSeconds(cluster.pids());
     var subject = new Subject(name, cluster);
     if (what.contains("startup")) {
-      note(
+      record(
           subject,
           "start, fresh",
           new Figures().put("first ack ms", freshMs).put("CPU s", freshCpu));
     }
     if (what.contains("idle")) {
       Thread.sleep(2_000);
-      note(subject, "idle", subject.loads().idle(5));
+      record(subject, "idle", subject.loads().idle(5));
     }
     return subject;
   }
 
   private void load(List<Subject> subjects) throws Exception {
     for (Subject subject : subjects) {
-      // Otherwise the first turns would measure the JIT compilers, also that of the clients.
+      // Otherwise the first turns would measure JIT compilation in the brokers and the clients.
       int warmSeconds = brief ? 3 : warm * subject.cluster().nodes();
       subject.loads().produce("warm-up", 1_024, warmSeconds, Main.ACKS_ALL);
       subject.loads().consume("warm-up", 0);
@@ -240,7 +246,7 @@ final class Compare implements Callable<Integer> {
 
   private List<Row> rows() {
     var rows = new ArrayList<Row>();
-    // Latencies come first: the machine has work with what the large loads leave.
+    // Measure latencies first, because the large workloads leave background work behind.
     for (int producers : new int[] {50, 500}) {
       rows.add(
           new Row(
@@ -287,7 +293,7 @@ final class Compare implements Callable<Integer> {
         new Row(
             "rest",
             "10000 partitions at rest",
-            each -> new ManyPartitions(each.cluster()).atRest(10_000)));
+            each -> new ManyPartitions(each.cluster()).measureIdle(10_000)));
     // Prepared requests are sent without TLS.
     rows.removeIf(row -> tls && row.what().equals("growth"));
     return rows;
@@ -295,7 +301,7 @@ final class Compare implements Callable<Integer> {
 
   private void produce(
       List<Row> rows, String topic, int size, String name, Map<String, Object> settings) {
-    // Each turn has a topic of its own, so that any number of turns fits on the disk.
+    // Each turn uses a new topic and deletes it, so that any number of turns fits on the disk.
     rows.add(
         new Row(
             "produce",
@@ -316,7 +322,9 @@ final class Compare implements Callable<Integer> {
             _ -> {}));
   }
 
-  /** The order alternates, so that no system always runs after the same other one. */
+  /**
+   * Runs the turns in alternating order, so that no system always follows the same other system.
+   */
   private void turns(List<Subject> subjects, Row row) throws Exception {
     for (Subject subject : subjects) {
       row.before().run(subject);
@@ -325,7 +333,7 @@ final class Compare implements Callable<Integer> {
     for (int run = 0; run < runs; run++) {
       for (Subject subject : run % 2 == 0 ? subjects : subjects.reversed()) {
         boolean profiled = profiler.isPresent() && run == runs - 1;
-        note(subject, row.name(), warmTurn(subject, row, profiled));
+        record(subject, row.name(), warmTurn(subject, row, profiled));
       }
     }
   }
@@ -341,10 +349,10 @@ final class Compare implements Callable<Integer> {
         : WarmTurn.measure(subject.name() + "  " + row.name(), pids, turn);
   }
 
-  /** What a system leaves in the page cache is written to the disk before the next turn. */
+  /** Runs one turn, then syncs the page cache so that writeback does not affect the next turn. */
   private Figures turn(Subject subject, Row row, boolean profiled) throws Exception {
     if (row.what().equals("produce") && !brief) {
-      FreeMemory.fetch();
+      FreeMemory.prefault();
     }
     Figures figures = profiled ? profile(subject, row) : row.load().run(subject);
     row.after().run(subject);
@@ -371,34 +379,34 @@ final class Compare implements Callable<Integer> {
 
   private void end(Subject subject) throws Exception {
     Cluster cluster = subject.cluster();
-    note(
+    record(
         subject,
         "after the loads",
         new Figures().put("resident MB each", ProcStat.residentMb(cluster.pids())));
     var failures = new Failures(cluster);
     if (isWanted("failover", "leader killed") && cluster.nodes() > 1) {
-      note(subject, "leader killed", failures.failover("failover", Failures.How.KILLED));
+      record(subject, "leader killed", failures.failover("failover", Failures.FailureType.KILLED));
     }
     if (isWanted("failover", "leader frozen") && cluster.nodes() > 1) {
-      note(subject, "leader frozen", failures.failover("failover", Failures.How.FROZEN));
+      record(subject, "leader frozen", failures.failover("failover", Failures.FailureType.FROZEN));
     }
     if (isWanted("startup", "start, after kill -9")) {
       cluster.killAll();
       long againNs = System.nanoTime();
       cluster.startAll();
       double againMs = new Workloads(cluster.clients(), List.of()).untilFirstAck(againNs, "first");
-      note(subject, "start, after kill -9", new Figures().put("first ack ms", againMs));
+      record(subject, "start, after kill -9", new Figures().put("first ack ms", againMs));
     }
   }
 
-  /** Stores the data once, and adds a little before each further restart. */
+  /** Measures restarts. Writes the data once, and adds a little before each further restart. */
   private void restarts(List<Subject> subjects) throws Exception {
     double gib = brief ? 0.25 : 4;
     String name = "start, after kill -9 with %s GiB".formatted(gib);
     for (int run = 0; run < runs; run++) {
       for (Subject subject : run % 2 == 0 ? subjects : subjects.reversed()) {
         var failures = new Failures(subject.cluster());
-        note(subject, name, failures.restart("filled", run == 0 ? gib : gib / 64));
+        record(subject, name, failures.restart("filled", run == 0 ? gib : gib / 64));
         subject.cluster().clients().awaitReplicas("filled");
         sync();
       }
@@ -409,10 +417,11 @@ final class Compare implements Callable<Integer> {
     return what.contains(kind) && only.matcher(name).find();
   }
 
-  private void note(Subject subject, String name, Figures figures) {
+  private void record(Subject subject, String name, Figures figures) {
     int count = subject.cluster().nodes();
     String measurement = count + (count == 1 ? " node, " : " nodes, ") + name;
-    System.out.println(subject.name() + "  " + measurement + "  " + Report.told(figures.values()));
+    System.out.println(
+        subject.name() + "  " + measurement + "  " + Report.format(figures.values()));
     results
         .computeIfAbsent(measurement, _ -> new LinkedHashMap<>())
         .computeIfAbsent(subject.name(), _ -> new ArrayList<>())

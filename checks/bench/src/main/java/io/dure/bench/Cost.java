@@ -15,14 +15,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * What a fixed amount of work costs brokers in processor time, by thread, once they are warm.
- * Several working trees of Dure can be compared with each other and with Apache Kafka: all are
- * there at once and have short turns, so that whatever else the machine does troubles them alike.
+ * Measures the CPU time per thread that warm brokers need for a fixed amount of work. Several Dure
+ * working trees can be compared with each other and with Apache Kafka. All stay up and take short
+ * turns, so that background activity on the machine affects them equally.
  */
 @Command(
     name = "cost",
     mixinStandardHelpOptions = true,
-    description = "Processor time of brokers for a fixed amount of work, by thread.")
+    description = "Measures broker CPU time per thread for a fixed amount of work.")
 final class Cost implements Callable<Integer> {
   private static final double GIB = 1L << 30;
   private static final long MIB = 1L << 20;
@@ -31,55 +31,62 @@ final class Cost implements Callable<Integer> {
       names = "--trees",
       split = ",",
       defaultValue = "here",
-      description = "Working trees of Dure, NAME=FOLDER; here is this one, kafka Apache Kafka.")
+      description = "Dure working trees as NAME=DIR; here is this tree, and kafka is Apache Kafka.")
   List<String> trees = List.of();
 
   @Option(
       names = "--what",
       split = ",",
       defaultValue = "100,1024,small,fetch",
-      description = "Produce records of so many bytes; small requests; fetch what was produced.")
+      description =
+          "Workloads: a record size in bytes to produce, small for small requests, or fetch to"
+              + " read the produced records.")
   List<String> what = List.of();
 
-  @Option(names = "--nodes", defaultValue = "1", description = "Default ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--nodes",
+      defaultValue = "1",
+      description = "Number of brokers (default: ${DEFAULT-VALUE}).")
   int nodes = 1;
 
   @Option(
       names = "--warm",
       defaultValue = "512",
-      description = "MiB of values before anything is measured (default ${DEFAULT-VALUE}).")
+      description = "MiB of record values for the warm-up (default: ${DEFAULT-VALUE}).")
   long warmMib = 512;
 
   @Option(
       names = "--mib",
       defaultValue = "64",
-      description = "MiB of values in each round (default ${DEFAULT-VALUE}).")
+      description = "MiB of record values per round (default: ${DEFAULT-VALUE}).")
   long mib = 64;
 
   @Option(
       names = "--batch",
       defaultValue = "16384",
-      description = "Bytes of a batch, one for each of 6 partitions (default ${DEFAULT-VALUE}).")
+      description =
+          "Batch size in bytes; a request has one batch for each of 6 partitions (default:"
+              + " ${DEFAULT-VALUE}).")
   int batchBytes = 16_384;
 
   @Option(
       names = "--rounds",
       defaultValue = "9",
-      description = "In each, every system has its turn (default ${DEFAULT-VALUE}).")
+      description = "Number of rounds, each with one turn per system (default: ${DEFAULT-VALUE}).")
   int rounds = 9;
 
   @Option(
       names = {"-b", "--bootstrap"},
-      description = "A running broker instead, of one node; with --pid.")
+      description = "Measure a running single-broker cluster instead. Requires --pid.")
   String bootstrap = "";
 
-  @Option(names = "--pid", description = "The running broker's process.")
+  @Option(names = "--pid", description = "PID of the running broker.")
   long pid;
 
-  @Option(names = "--dir", description = "Where the brokers' data goes.")
+  @Option(names = "--dir", description = "Directory for broker data.")
   Path dir = Path.of(System.getProperty("java.io.tmpdir"));
 
-  /** Small requests take about as long as so many bytes in large ones. */
+  /** The number of small requests that take about as long as 1 MiB of large requests. */
   private static final int REQUESTS_PER_MIB = 150;
 
   private record Run(double perUnit, double perSecond, Figures figures) {}
@@ -161,13 +168,14 @@ final class Cost implements Callable<Integer> {
     }
     for (int round = 0; round < rounds; round++) {
       for (Subject subject : subjects) {
-        note(subject, load, work, perRequest);
+        measureRound(subject, load, work, perRequest);
       }
     }
   }
 
-  private void note(Subject subject, String load, Load work, boolean perRequest) throws Exception {
-    FreeMemory.fetch();
+  private void measureRound(Subject subject, String load, Load work, boolean perRequest)
+      throws Exception {
+    FreeMemory.prefault();
     ThreadStat before = ThreadStat.of(subject.pids());
     double processBefore = ProcStat.cpuSeconds(subject.pids());
     long startedNs = System.nanoTime();
@@ -197,16 +205,20 @@ final class Cost implements Callable<Integer> {
         load,
         process / units,
         perRequest ? "us/request" : "s/GiB",
-        Report.told(figures.values()),
+        Report.format(figures.values()),
         Report.number(speed),
         perRequest ? "requests" : "MB");
   }
 
-  /** The least of the rounds is what it costs when nobody disturbs; the median what was usual. */
+  /**
+   * Prints the results. The minimum is the cost without interference, and the median is the typical
+   * cost.
+   */
   private void print(String first) {
     System.out.println();
     System.out.println(
-        "| work | system | least | median | of the first | per second, median | thread: median |");
+        "| workload | system | min | median | ratio to first | per second, median | thread:"
+            + " median |");
     System.out.println("|---|---|---|---|---|---|---|");
     results.forEach((load, byName) ->
         byName.forEach((name, runs) ->
@@ -218,7 +230,7 @@ final class Cost implements Callable<Integer> {
                 median(runs, Run::perUnit),
                 median(runs, Run::perUnit) / median(byName.get(first), Run::perUnit),
                 Report.number(median(runs, Run::perSecond)),
-                Report.told(medians(runs)))));
+                Report.format(medians(runs)))));
   }
 
   private static Map<String, Double> medians(List<Run> runs) {

@@ -5,7 +5,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** What clients notice when brokers fail. */
+/** Measures the effect of broker failures on clients. */
 final class Failures {
   private static final int PER_SECOND = 1_000;
   private static final int SECONDS = 18;
@@ -20,17 +20,17 @@ final class Failures {
     this.clients = cluster.clients();
   }
 
-  /** What happens to the leader. */
-  enum How {
+  /** The type of leader failure. */
+  enum FailureType {
     KILLED,
     FROZEN
   }
 
   /**
-   * Longest time between two acknowledgements while the leader of a one-partition topic fails, for
-   * a producer with default settings.
+   * Measures the longest time between two acknowledgements for a default producer while the leader
+   * of a single-partition topic fails.
    */
-  Figures failover(String topic, How how) throws Exception {
+  Figures failover(String topic, FailureType how) throws Exception {
     clients.createTopic(topic, 1);
     var gap = new AtomicLong();
     var lastAckNs = new AtomicLong(System.nanoTime());
@@ -58,7 +58,7 @@ final class Failures {
       failing.join();
       producer.flush();
     } finally {
-      if (how == How.FROZEN) {
+      if (how == FailureType.FROZEN) {
         cluster.process(victim).thaw();
       } else {
         cluster.start(victim);
@@ -70,11 +70,11 @@ final class Failures {
         .put("acknowledged", acknowledged.get());
   }
 
-  private void fail(int victim, How how, AtomicLong gap) {
+  private void fail(int victim, FailureType how, AtomicLong gap) {
     try {
       Thread.sleep(BEFORE_MS);
       gap.set(0);
-      if (how == How.FROZEN) {
+      if (how == FailureType.FROZEN) {
         cluster.process(victim).freeze();
       } else {
         cluster.process(victim).kill();
@@ -84,7 +84,7 @@ final class Failures {
     }
   }
 
-  /** Kills all brokers while they are written to, and starts them again. */
+  /** Fills a topic, kills all brokers, and measures their restart. */
   Figures restart(String topic, double gib) throws Exception {
     fill(topic, (long) (gib * (1L << 30)));
     cluster.killAll();

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** Named numbers of one measurement, in the order they were put. */
+/** The named values of one measurement, in insertion order. */
 final class Figures {
   private final Map<String, Double> values = new LinkedHashMap<>();
 

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Draws collapsed stacks as an SVG picture that is small enough for a page of the manual: threads
- * at the top, and below each frame what it calls, as wide as its share of the samples.
+ * Renders collapsed stacks as an SVG image that is small enough for the manual. Threads are at the
+ * top and callees below their callers; a frame's width is its share of the samples.
  */
 final class FlameGraph {
   private static final int WIDTH = 1200;
@@ -16,8 +16,8 @@ final class FlameGraph {
   private static final double LETTER_WIDTH = 6.1;
   private static final double NARROWEST = 6;
 
-  /** Frames that only pass a call on. */
-  private static final Pattern LEFT_OUT =
+  /** Frames that only delegate and are omitted. */
+  private static final Pattern OMITTED =
       Pattern.compile("\\$\\$Lambda|lambda\\$|^java/(util|lang)/|^sun/nio/|^Java_|_SYS|_sys");
 
   private static final String KERNEL = "_[k]";
@@ -28,8 +28,10 @@ final class FlameGraph {
   private FlameGraph() {}
 
   /**
-   * @param stacks one line for each: the thread and its frames between semicolons, a blank, and the
-   *     number of samples
+   * Renders the image.
+   *
+   * @param stacks one line per stack: the thread and its frames separated by semicolons, a space,
+   *     and the sample count
    */
   static String svg(String title, List<String> stacks) {
     var root = new FlameGraph();
@@ -51,7 +53,7 @@ final class FlameGraph {
     samples += count;
     FlameGraph at = this;
     for (String frame : line.substring(0, blank).replaceFirst("(-\\d+)? tid=\\d+", "").split(";")) {
-      if (!LEFT_OUT.matcher(frame).find()) {
+      if (!OMITTED.matcher(frame).find()) {
         at = at.callees.computeIfAbsent(frame, _ -> new FlameGraph());
         at.samples += count;
       }
@@ -76,7 +78,7 @@ final class FlameGraph {
   private static String box(String frame, double x, int row, double share) {
     String name = frame.substring(frame.lastIndexOf('/') + 1).replace(KERNEL, "");
     boolean isJava = frame.contains("/") && !frame.startsWith("/");
-    String colour = frame.endsWith(KERNEL) ? "#fb7" : isJava ? "#9d9" : "#ccc";
+    String color = frame.endsWith(KERNEL) ? "#fb7" : isJava ? "#9d9" : "#ccc";
     int letters = (int) ((share * WIDTH - 3) / LETTER_WIDTH);
     return String.format(
         Locale.ROOT,
@@ -88,7 +90,7 @@ final class FlameGraph {
         share * 100,
         share * WIDTH - 1,
         ROW - 1,
-        colour,
+        color,
         escaped(name.substring(0, letters < 3 ? 0 : Math.min(letters, name.length()))));
   }
 

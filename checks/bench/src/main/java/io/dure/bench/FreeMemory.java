@@ -6,21 +6,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A virtual machine may give memory that it does not use back to its host. The first program that
- * uses it again waits for it, up to 2 s per GiB, and whose turn that is depends on chance. Giving
- * it back may hold the disk up for 100 ms at a time, so this is only for loads that fill the page
- * cache.
+ * Pre-faults free memory. A virtual machine may return unused memory to its host, and the next
+ * program that touches it waits up to 2 s per GiB, which would penalize a random turn. Returning
+ * the memory can stall the disk for 100 ms at a time, so this is used only for workloads that fill
+ * the page cache.
  */
 final class FreeMemory {
-  private static final long MOST_BYTES = 3L << 29;
+  private static final long MAX_BYTES = 3L << 29;
   private static final int SHARE = 3;
 
   private FreeMemory() {}
 
   /**
-   * Uses a third of the free memory for a moment, so that those who follow need not wait for it.
+   * Briefly touches a third of the free memory, so that the next workload does not have to wait for
+   * it.
    */
-  static void fetch() throws IOException {
+  static void prefault() throws IOException {
     long free =
         Files.readString(Path.of("/proc/meminfo"))
             .lines()
@@ -28,10 +29,10 @@ final class FreeMemory {
             .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
             .findFirst()
             .orElse(0);
-    long bytes = Math.min(free / SHARE, MOST_BYTES);
+    long bytes = Math.min(free / SHARE, MAX_BYTES);
     if (bytes > 0) {
       try (Arena memory = Arena.ofConfined()) {
-        memory.allocate(bytes); // which fills it with zeros
+        memory.allocate(bytes); // allocation zeroes the memory
       }
     }
   }

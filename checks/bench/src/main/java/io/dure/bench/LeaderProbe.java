@@ -21,17 +21,23 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * Finds out when partitions have a leader again, without the pauses and the metadata requests of a
- * client. It asks every broker where the logs end, which only a leader that can commit tells.
+ * Detects when partitions have a leader again, without a client's backoff and metadata requests. It
+ * requests the end offsets from every broker, which only a leader that can commit returns.
  */
 final class LeaderProbe implements AutoCloseable {
   private static final short VERSION = 6;
-  private static final int PATIENCE_MINUTES = 10;
+  private static final int TIMEOUT_MINUTES = 10;
 
-  /** Between two questions: nothing announces a new leader. A figure may be so much too high. */
+  /**
+   * The polling interval, since new leaders are not announced. A result may be too high by this
+   * amount.
+   */
   private static final long PAUSE_MS = 20;
 
-  /** So many partitions are asked for until they have leaders. Asking for all would delay that. */
+  /**
+   * The number of partitions that are polled first. Polling all partitions would delay the
+   * elections.
+   */
   private static final int SAMPLE = 20;
 
   private final String topic;
@@ -46,45 +52,45 @@ final class LeaderProbe implements AutoCloseable {
     }
   }
 
-  /** Returns when each of the partitions has been answered for by one of the brokers. */
+  /** Waits until a broker has returned the end offset of each partition. */
   void await(List<Integer> partitions) throws IOException, InterruptedException {
     Set<Integer> sample = new TreeSet<>();
     for (int i = 0; i < SAMPLE; i++) {
       sample.add(partitions.get((partitions.size() - 1) * i / (SAMPLE - 1)));
     }
-    // Closing also ends the wait for a broker that does not answer at all.
+    // Closing also interrupts the wait for an unresponsive broker.
     CompletableFuture<Void> limit =
         CompletableFuture.runAsync(
-            this::close, CompletableFuture.delayedExecutor(PATIENCE_MINUTES, TimeUnit.MINUTES));
+            this::close, CompletableFuture.delayedExecutor(TIMEOUT_MINUTES, TimeUnit.MINUTES));
     try {
-      askUntilNone(sample);
-      askUntilNone(new TreeSet<>(partitions));
+      pollUntilEmpty(sample);
+      pollUntilEmpty(new TreeSet<>(partitions));
     } catch (ClosedChannelException e) {
       throw new IOException(
-          "partitions of %s have no leader after %d minutes; the brokers' logs may say why"
-              .formatted(topic, PATIENCE_MINUTES),
+          "partitions of %s have no leader after %d minutes; check the broker logs"
+              .formatted(topic, TIMEOUT_MINUTES),
           e);
     } finally {
       limit.cancel(false);
     }
   }
 
-  private void askUntilNone(Set<Integer> left) throws IOException, InterruptedException {
-    for (ask(left); !left.isEmpty(); ask(left)) {
+  private void pollUntilEmpty(Set<Integer> left) throws IOException, InterruptedException {
+    for (poll(left); !left.isEmpty(); poll(left)) {
       Thread.sleep(PAUSE_MS);
     }
   }
 
-  /** Removes the partitions whose end a broker tells. */
-  private void ask(Set<Integer> left) throws IOException {
+  /** Queries all brokers, and removes the partitions whose end offset was returned. */
+  private void poll(Set<Integer> left) throws IOException {
     var frame = Wire.frame(ApiKeys.LIST_OFFSETS, request(left));
     for (Wire broker : brokers) {
       broker.send(frame);
     }
     for (Wire broker : brokers) {
-      var answer = broker.receive();
-      var header = new RequestHeader(ApiKeys.LIST_OFFSETS, VERSION, "", answer.getInt(0));
-      ((ListOffsetsResponse) AbstractResponse.parseResponse(answer, header))
+      var response = broker.receive();
+      var header = new RequestHeader(ApiKeys.LIST_OFFSETS, VERSION, "", response.getInt(0));
+      ((ListOffsetsResponse) AbstractResponse.parseResponse(response, header))
           .topics().stream()
               .flatMap(each -> each.partitions().stream())
               .filter(each -> each.errorCode() == Errors.NONE.code())

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The objects that a running JVM keeps, as {@code jcmd} counts them after a full collection. */
+/** Measures the live heap of a running JVM with {@code jcmd} after a full collection. */
 final class LiveHeap {
   private static final int BYTES_COLUMN = 2;
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private LiveHeap() {}
 
-  /** Their bytes, for each of the processes. */
+  /** Returns the live bytes of each process. */
   static long[] bytes(List<Long> pids) throws IOException, InterruptedException {
     long[] bytes = new long[pids.size()];
     for (int i = 0; i < bytes.length; i++) {
@@ -31,10 +31,11 @@ final class LiveHeap {
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start();
-      if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
         process.destroyForcibly();
         throw new IOException(
-            "jcmd cannot count the heap of broker process %d; see whether it still runs: %s"
+            ("jcmd failed to measure the heap of broker process %d; check that it is still"
+                    + " running: %s")
                 .formatted(pid, Files.readString(output).lines().limit(3).toList()));
       }
       return Files.readString(output);
@@ -44,7 +45,7 @@ final class LiveHeap {
   }
 
   private static long bytes(long pid) throws IOException, InterruptedException {
-    // The collector fills gaps that it does not close with such objects.
+    // Exclude the filler objects that the collector puts into gaps.
     return histogram(pid)
         .lines()
         .filter(

@@ -7,10 +7,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The bench's command line. Figures of one machine in one run: compare systems, not runs. */
+/**
+ * The benchmark command line. Results are comparable only between systems in the same run on the
+ * same machine.
+ */
 @Command(
     name = "./dev bench",
-    description = "Loads over the ordinary Kafka clients.",
+    description = "Runs benchmarks with the standard Kafka clients.",
     subcommands = {Compare.class, Main.Load.class, Cost.class, CommandLine.HelpCommand.class},
     synopsisSubcommandLabel = "(compare | load | cost)")
 final class Main {
@@ -28,36 +31,39 @@ final class Main {
   @Command(
       name = "load",
       mixinStandardHelpOptions = true,
-      description = "One load against a running cluster.")
+      description = "Runs one workload against a running cluster.")
   static final class Load implements Callable<Integer> {
     @Option(
         names = {"-b", "--bootstrap"},
         defaultValue = "127.0.0.1:9092",
-        description = "Default ${DEFAULT-VALUE}.")
+        description = "Bootstrap servers (default: ${DEFAULT-VALUE}).")
     String bootstrap = "";
 
-    @Option(
-        names = "--pids",
-        split = ",",
-        description = "The brokers' processes, for their processor time.")
+    @Option(names = "--pids", split = ",", description = "Broker PIDs, for measuring CPU time.")
     Long[] pids = {};
 
-    @Option(names = "--what", defaultValue = "produce", description = "produce, small or latency.")
+    @Option(
+        names = "--what",
+        defaultValue = "produce",
+        description = "Workload: produce, small or latency.")
     String what = "produce";
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Default ${DEFAULT-VALUE}.")
+    @Option(
+        names = "--seconds",
+        defaultValue = "10",
+        description = "Duration in seconds (default: ${DEFAULT-VALUE}).")
     int seconds = 10;
 
     @Option(
         names = "--size",
         defaultValue = "1024",
-        description = "Bytes of a record (default ${DEFAULT-VALUE}).")
+        description = "Record size in bytes (default: ${DEFAULT-VALUE}).")
     int size = 1_024;
 
     @Option(
         names = "--rate",
         defaultValue = "5000",
-        description = "Records/s of latency (default ${DEFAULT-VALUE}).")
+        description = "Records per second for the latency workload (default: ${DEFAULT-VALUE}).")
     int rate = 5_000;
 
     @Override
@@ -68,9 +74,10 @@ final class Main {
             case "produce" -> loads.produce("bench-produce", size, seconds, ACKS_ALL);
             case "small" -> loads.small("bench-small", 50, seconds);
             case "latency" -> loads.endToEnd("bench-latency", 6, rate, seconds);
-            default -> throw new IllegalArgumentException("--what takes produce, small or latency");
+            default ->
+                throw new IllegalArgumentException("--what must be produce, small or latency");
           };
-      System.out.println(Report.told(figures.values()));
+      System.out.println(Report.format(figures.values()));
       return 0;
     }
   }

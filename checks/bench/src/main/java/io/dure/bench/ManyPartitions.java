@@ -11,23 +11,25 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** What a topic with many partitions costs. */
+/** Measures the cost of a topic with many partitions. */
 final class ManyPartitions {
-  private static final int PATIENCE_MS = 600_000;
+  private static final int TIMEOUT_MS = 600_000;
   private static final int PRODUCERS = 50;
 
-  /** Until what the creation has left to do is done; then as long again is measured. */
+  /**
+   * The wait for background work after topic creation, and also the length of the idle measurement.
+   */
   private static final int IDLE_MS = 10_000;
 
-  /** With the default size of batches, the producer's memory would last for 2,048 partitions. */
-  private static final Map<String, Object> PATIENT =
+  /** With the default batch size, the producer's buffer would suffice for only 2,048 partitions. */
+  private static final Map<String, Object> LONG_TIMEOUTS =
       Map.of(
           "acks",
           "all",
           "max.block.ms",
-          PATIENCE_MS,
+          TIMEOUT_MS,
           "delivery.timeout.ms",
-          PATIENCE_MS,
+          TIMEOUT_MS,
           "batch.size",
           256);
 
@@ -40,7 +42,7 @@ final class ManyPartitions {
   }
 
   /**
-   * Creates the topic and writes a record to each partition, leaves it alone, kills a broker where
+   * Creates the topic, writes a record to each partition, measures idle usage, kills a broker if
    * there are several, and deletes the topic.
    */
   Figures measure(int partitions) throws Exception {
@@ -50,14 +52,14 @@ final class ManyPartitions {
     long startedNs = System.nanoTime();
     double createdMs = createAndWrite(topic, partitions);
     double writtenMs = (System.nanoTime() - startedNs) / 1e6;
-    double idle = idlePerCent(pids);
+    double idle = idleCpuPercent(pids);
     double resident = ProcStat.residentMb(pids);
     var figures =
         new Figures()
             .put("created ms", createdMs)
             .put("all written to ms", writtenMs)
             .put("idle CPU % each", idle)
-            .put("resident MB more each", resident - before);
+            .put("extra resident MB each", resident - before);
     if (cluster.nodes() > 1) {
       failover(topic, figures);
     }
@@ -66,33 +68,33 @@ final class ManyPartitions {
   }
 
   /**
-   * What partitions with a record each cost once the brokers have closed their files, which takes
-   * some minutes; after ten it is measured anyway.
+   * Measures the cost of idle partitions with one record each after the brokers have closed their
+   * files. That takes a few minutes; the wait is limited to ten.
    */
-  Figures atRest(int partitions) throws Exception {
+  Figures measureIdle(int partitions) throws Exception {
     List<Long> pids = cluster.pids();
     String topic = "resting-" + partitions;
     long[] before = LiveHeap.bytes(pids);
     long files = ProcStat.openFiles(pids);
-    double idleBefore = idlePerCent(pids);
+    double idleBefore = idleCpuPercent(pids);
     createAndWrite(topic, partitions);
-    long deadlineNs = System.nanoTime() + PATIENCE_MS * 1_000_000L;
+    long deadlineNs = System.nanoTime() + TIMEOUT_MS * 1_000_000L;
     while (ProcStat.openFiles(pids) > files + partitions / 100 && System.nanoTime() < deadlineNs) {
-      Thread.sleep(IDLE_MS); // only /proc tells that files are closed
+      Thread.sleep(IDLE_MS); // closed files are visible only in /proc
     }
     var figures =
         new Figures()
-            .put("open files more, all brokers", ProcStat.openFiles(pids) - files)
-            .put("idle CPU % each without them", idleBefore)
-            .put("idle CPU % each", idlePerCent(pids));
+            .put("extra open files, all brokers", ProcStat.openFiles(pids) - files)
+            .put("idle CPU % each, baseline", idleBefore)
+            .put("idle CPU % each", idleCpuPercent(pids));
     long[] after = LiveHeap.bytes(pids);
     var more =
         IntStream.range(0, after.length)
             .mapToLong(i -> (after[i] - before[i]) / partitions)
             .summaryStatistics();
     figures
-        .put("heap bytes for one, least", more.getMin())
-        .put("heap bytes for one, most", more.getMax());
+        .put("heap bytes per partition, min", more.getMin())
+        .put("heap bytes per partition, max", more.getMax());
     if (cluster.nodes() > 1) {
       failover(topic, figures);
     }
@@ -100,19 +102,19 @@ final class ManyPartitions {
     return figures;
   }
 
-  /** Returns the milliseconds until the topic was created. */
+  /** Creates the topic and writes to each partition. Returns the creation time in milliseconds. */
   private double createAndWrite(String topic, int partitions) throws Exception {
     long startedNs = System.nanoTime();
     clients.createTopicWithoutWaiting(topic, partitions);
     double createdMs = (System.nanoTime() - startedNs) / 1e6;
-    try (var producer = clients.producer(PATIENT)) {
+    try (var producer = clients.producer(LONG_TIMEOUTS)) {
       writeToEach(producer, topic, IntStream.range(0, partitions).boxed().toList());
     }
     return createdMs;
   }
 
-  /** The share of a processor that a broker uses while it is left alone. */
-  private static double idlePerCent(List<Long> pids) throws InterruptedException {
+  /** Returns the CPU usage of an idle broker, in percent of one CPU. */
+  private static double idleCpuPercent(List<Long> pids) throws InterruptedException {
     Thread.sleep(IDLE_MS);
     double cpu = ProcStat.cpuSeconds(pids);
     Thread.sleep(IDLE_MS);
@@ -120,8 +122,8 @@ final class ManyPartitions {
   }
 
   /**
-   * What a small request costs while all partitions of a topic are written to. The requests are
-   * prepared ones, as the Java producer's own work grows with the number of partitions.
+   * Measures the cost of a small request while all partitions of a topic are written to. Uses
+   * prepared requests, because the Java producer's own overhead grows with the partition count.
    */
   Figures requests(int partitions, long requests) throws Exception {
     String topic = "written-" + partitions;
@@ -142,46 +144,46 @@ final class ManyPartitions {
 
   private void delete(String topic) throws ExecutionException, InterruptedException {
     try (Admin admin =
-        clients.admin(Map.of(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, PATIENCE_MS))) {
+        clients.admin(Map.of(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MS))) {
       admin.deleteTopics(List.of(topic)).all().get();
     }
   }
 
   /**
-   * How long it takes until each partition that a killed broker led has another leader, until each
-   * has acknowledged a record after that, and until that broker is in sync again.
+   * Measures the time until all partitions led by a killed broker have a new leader, until each has
+   * acknowledged a record, and until the restarted broker is in sync.
    */
   private void failover(String topic, Figures figures) throws Exception {
     Map<Integer, List<Integer>> led = clients.ledPartitions(topic);
     int victim = led.keySet().iterator().next();
     List<Integer> others = led.keySet().stream().filter(node -> node != victim).toList();
-    // The probe speaks no TLS.
+    // The probe does not support TLS.
     boolean probed = !cluster.hasTls();
-    try (var producer = clients.producer(PATIENT);
+    try (var producer = clients.producer(LONG_TIMEOUTS);
         var probe =
             new LeaderProbe(
                 probed ? others.stream().map(cluster::address).toList() : List.of(), topic)) {
-      // So that it has its connections and knows the leaders.
+      // Establish the producer's connections and metadata first.
       for (List<Integer> each : led.values()) {
         writeToEach(producer, topic, each.subList(0, 1));
       }
       if (probed) {
-        probe.await(led.get(others.getFirst())); // loads its classes before the time counts
+        probe.await(led.get(others.getFirst())); // loads the probe's classes before timing starts
       }
-      // The others begin while the process is still ending.
+      // Start timing before the kill, because failover begins while the process is still exiting.
       long killedNs = System.nanoTime();
       cluster.process(victim).kill();
       if (probed) {
         probe.await(led.get(victim));
-        figures.put("led again after a death ms", (System.nanoTime() - killedNs) / 1e6);
+        figures.put("new leaders after kill ms", (System.nanoTime() - killedNs) / 1e6);
       }
       writeToEach(producer, topic, led.get(victim));
-      figures.put("written to after a death ms", (System.nanoTime() - killedNs) / 1e6);
+      figures.put("all written to after kill ms", (System.nanoTime() - killedNs) / 1e6);
     } finally {
       long startedNs = System.nanoTime();
       cluster.start(victim);
       clients.awaitReplicas(topic);
-      figures.put("in sync after its start ms", (System.nanoTime() - startedNs) / 1e6);
+      figures.put("in sync after restart ms", (System.nanoTime() - startedNs) / 1e6);
     }
   }
 
@@ -189,12 +191,12 @@ final class ManyPartitions {
       KafkaProducer<byte[], byte[]> producer, String topic, List<Integer> partitions)
       throws ExecutionException, InterruptedException {
     byte[] value = Workloads.value(100);
-    var answers = new ArrayList<Future<?>>();
+    var responses = new ArrayList<Future<?>>();
     for (int partition : partitions) {
-      answers.add(producer.send(new ProducerRecord<>(topic, partition, null, value)));
+      responses.add(producer.send(new ProducerRecord<>(topic, partition, null, value)));
     }
-    for (Future<?> answer : answers) {
-      answer.get();
+    for (Future<?> response : responses) {
+      response.get();
     }
   }
 }

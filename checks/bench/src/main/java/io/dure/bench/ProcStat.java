@@ -7,22 +7,25 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What processes have used, from {@code /proc}. A process that ended counts as zero. */
+/**
+ * Reads the resource usage of processes from {@code /proc}. A process that has exited counts as
+ * zero.
+ */
 final class ProcStat {
-  /** Linux counts processor time in hundredths of a second for all user space. */
+  /** Linux reports CPU time to user space in hundredths of a second. */
   private static final double TICKS_PER_SECOND = 100;
 
   private static final int UTIME = 11;
 
   private ProcStat() {}
 
-  /** Seconds of processor time, user and system together, since each process began. */
+  /** Returns the total user and system CPU time of the processes, in seconds. */
   static double cpuSeconds(List<Long> pids) {
     double ticks = 0;
     for (long pid : pids) {
       String stat = read(pid, "stat");
       if (!stat.isEmpty()) {
-        // The name in parentheses may hold blanks: count fields after it.
+        // The name in parentheses may contain spaces, so count the fields after it.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         ticks += Long.parseLong(fields[UTIME]) + Long.parseLong(fields[UTIME + 1]);
       }
@@ -30,7 +33,7 @@ final class ProcStat {
     return ticks / TICKS_PER_SECOND;
   }
 
-  /** Resident memory in MB, the average of the processes. */
+  /** Returns the average resident memory of the processes, in MB. */
   static double residentMb(List<Long> pids) {
     return pids.stream()
             .mapToLong(pid ->
@@ -45,7 +48,7 @@ final class ProcStat {
         / 1024;
   }
 
-  /** The files and sockets that the processes have open, all together. */
+  /** Returns the total number of open files and sockets of the processes. */
   static long openFiles(List<Long> pids) throws IOException {
     long count = 0;
     for (long pid : pids) {

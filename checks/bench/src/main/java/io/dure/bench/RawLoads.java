@@ -28,10 +28,9 @@ import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Loads of a fixed amount of work: the same requests in the same number whoever else uses the
- * machine, so that processor time per byte and per request can be compared between runs. Requests
- * are those of an idempotent producer with acks=all and default settings, and of a consumer with
- * default settings.
+ * Workloads with a fixed amount of work. They send the same requests regardless of machine load, so
+ * that CPU time per byte and per request is comparable between runs. The requests match those of a
+ * default idempotent producer with acks=all and of a default consumer.
  */
 final class RawLoads {
   private static final short PRODUCE_VERSION = 11;
@@ -48,18 +47,20 @@ final class RawLoads {
   private final int batchBytes;
 
   /**
-   * @param batchBytes of a full batch, as the producer's setting {@code batch.size}
+   * Creates the workloads.
+   *
+   * @param batchBytes the size of a full batch, like the producer's {@code batch.size}
    */
   RawLoads(String bootstrap, int batchBytes) {
     this.bootstrap = bootstrap;
     this.batchBytes = batchBytes;
   }
 
-  /** What was done. */
+  /** The amount of work completed. */
   record Done(long requests, long valueBytes) {}
 
-  /** The batches of one request, to one broker. */
-  private static final class Lane implements AutoCloseable {
+  /** A connection to one broker, with a prepared produce request. */
+  private static final class ProducerConnection implements AutoCloseable {
     final Wire wire;
     final ByteBuffer frame;
     final int records;
@@ -71,7 +72,8 @@ final class RawLoads {
     private int turn;
     int inFlight;
 
-    Lane(Node broker, String topic, List<Integer> partitions, int records, int sizeBytes)
+    ProducerConnection(
+        Node broker, String topic, List<Integer> partitions, int records, int sizeBytes)
         throws IOException {
       this.wire = new Wire(broker.host(), broker.port());
       this.records = records;
@@ -114,16 +116,16 @@ final class RawLoads {
             Wire.frame(
                 ApiKeys.INIT_PRODUCER_ID,
                 new InitProducerIdRequest.Builder(data).build(INIT_VERSION)));
-        ByteBuffer answer = afterHeader(wire.receive(), true);
-        var found = InitProducerIdResponse.parse(new ByteBufferAccessor(answer), INIT_VERSION);
+        ByteBuffer response = afterHeader(wire.receive(), true);
+        var found = InitProducerIdResponse.parse(new ByteBufferAccessor(response), INIT_VERSION);
         if (found.data().errorCode() == 0) {
           return found.data().producerId();
         }
       }
     }
 
-    /** Has a request with one batch go to these partitions in turn. */
-    Lane inTurn(List<Integer> partitions) {
+    /** Rotates a single-batch request through the given partitions. */
+    ProducerConnection inTurn(List<Integer> partitions) {
       inTurn = partitions;
       return this;
     }
@@ -147,9 +149,9 @@ final class RawLoads {
     }
 
     void receive() throws IOException {
-      ByteBuffer answer = afterHeader(wire.receive(), true);
+      ByteBuffer response = afterHeader(wire.receive(), true);
       inFlight--;
-      ProduceResponse.parse(new ByteBufferAccessor(answer), PRODUCE_VERSION)
+      ProduceResponse.parse(new ByteBufferAccessor(response), PRODUCE_VERSION)
           .data()
           .responses()
           .forEach(topic ->
@@ -158,7 +160,7 @@ final class RawLoads {
                   .forEach(partition -> {
                     if (partition.errorCode() != 0) {
                       throw new IllegalStateException(
-                          "produce answered with error " + partition.errorCode());
+                          "produce failed with error " + partition.errorCode());
                     }
                   }));
     }
@@ -169,12 +171,12 @@ final class RawLoads {
     }
   }
 
-  /** Behind the correlation id, and the tagged fields of flexible versions. */
-  private static ByteBuffer afterHeader(ByteBuffer answer, boolean flexible) {
-    return answer.position(flexible ? 5 : 4);
+  /** Skips the correlation ID and, for flexible versions, the tagged fields. */
+  private static ByteBuffer afterHeader(ByteBuffer response, boolean flexible) {
+    return response.position(flexible ? 5 : 4);
   }
 
-  /** Makes a topic, and returns once each of its partitions has taken a record. */
+  /** Creates a topic and waits until each partition has accepted a record. */
   void prepare(String topic) throws ExecutionException, InterruptedException {
     var clients = new Clients(bootstrap);
     clients.createTopic(topic, PARTITIONS);
@@ -185,45 +187,49 @@ final class RawLoads {
     }
   }
 
-  /** Full batches for all partitions in each request, five requests on their way to each broker. */
+  /**
+   * Produces requests with a full batch for each partition, with five requests in flight per
+   * broker.
+   */
   Done produce(String topic, int sizeBytes, long valueBytes)
       throws IOException, ExecutionException, InterruptedException {
     int records = Math.max(1, (batchBytes - 61) / (sizeBytes + (sizeBytes < 120 ? 8 : 10)));
-    List<Lane> lanes = new ArrayList<>();
+    List<ProducerConnection> connections = new ArrayList<>();
     try {
       for (Map.Entry<Node, List<Integer>> each : leaders(topic).entrySet()) {
-        lanes.add(new Lane(each.getKey(), topic, each.getValue(), records, sizeBytes));
+        connections.add(
+            new ProducerConnection(each.getKey(), topic, each.getValue(), records, sizeBytes));
       }
       long requests = 0;
       long sent = 0;
       while (sent < valueBytes) {
-        for (Lane lane : lanes) {
-          while (lane.inFlight < IN_FLIGHT) {
-            lane.send();
+        for (ProducerConnection connection : connections) {
+          while (connection.inFlight < IN_FLIGHT) {
+            connection.send();
             requests++;
-            sent += lane.valueBytes;
+            sent += connection.valueBytes;
           }
-          lane.receive();
+          connection.receive();
         }
       }
-      for (Lane lane : lanes) {
-        while (lane.inFlight > 0) {
-          lane.receive();
+      for (ProducerConnection connection : connections) {
+        while (connection.inFlight > 0) {
+          connection.receive();
         }
       }
       return new Done(requests, sent);
     } finally {
-      closeAll(lanes);
+      closeAll(connections);
     }
   }
 
   /**
-   * So many producers, each with one record of so many bytes on its way, to each of its share of
-   * the partitions in turn.
+   * Runs producers that each keep one record in flight and rotate through their share of the
+   * partitions.
    */
   Done small(String topic, int producers, int sizeBytes, long requests)
       throws IOException, ExecutionException, InterruptedException {
-    List<Lane> lanes = new ArrayList<>();
+    List<ProducerConnection> connections = new ArrayList<>();
     try {
       var leaders = List.copyOf(leaders(topic).entrySet());
       int perBroker = Math.max(1, producers / leaders.size());
@@ -234,30 +240,33 @@ final class RawLoads {
         for (int at = i / leaders.size() % led.size(); at < led.size(); at += perBroker) {
           share.add(led.get(at));
         }
-        lanes.add(
-            new Lane(leader.getKey(), topic, share.subList(0, 1), 1, sizeBytes).inTurn(share));
+        connections.add(
+            new ProducerConnection(leader.getKey(), topic, share.subList(0, 1), 1, sizeBytes)
+                .inTurn(share));
       }
-      for (Lane lane : lanes) {
-        lane.send();
+      for (ProducerConnection connection : connections) {
+        connection.send();
       }
-      long answered = 0;
-      while (answered < requests) {
-        for (Lane lane : lanes) {
-          lane.receive();
-          lane.send();
-          answered++;
+      long completed = 0;
+      while (completed < requests) {
+        for (ProducerConnection connection : connections) {
+          connection.receive();
+          connection.send();
+          completed++;
         }
       }
-      for (Lane lane : lanes) {
-        lane.receive();
+      for (ProducerConnection connection : connections) {
+        connection.receive();
       }
-      return new Done(answered + lanes.size(), (answered + lanes.size()) * sizeBytes);
+      return new Done(completed + connections.size(), (completed + connections.size()) * sizeBytes);
     } finally {
-      closeAll(lanes);
+      closeAll(connections);
     }
   }
 
-  /** Reads at least so many bytes of batches, from the start; less where there are not so many. */
+  /**
+   * Fetches at least the given number of bytes from the beginning, or all data if there is less.
+   */
   Done fetch(String topic, long bytes)
       throws IOException, ExecutionException, InterruptedException {
     long requests = 0;
@@ -266,26 +275,25 @@ final class RawLoads {
       try (var wire = new Wire(each.getKey().host(), each.getKey().port())) {
         Map<Integer, Long> offsets = new TreeMap<>();
         each.getValue().forEach(partition -> offsets.put(partition, 0L));
-        long came = 1;
+        long received = 1;
         long end = read + bytes * each.getValue().size() / PARTITIONS;
-        while (came > 0 && read < end) {
+        while (received > 0 && read < end) {
           wire.send(fetchFrame(topic, offsets));
-          came = 0;
-          ByteBuffer answer = afterHeader(wire.receive(), true);
-          var data = FetchResponse.parse(new ByteBufferAccessor(answer), FETCH_VERSION).data();
+          received = 0;
+          ByteBuffer response = afterHeader(wire.receive(), true);
+          var data = FetchResponse.parse(new ByteBufferAccessor(response), FETCH_VERSION).data();
           for (var of : data.responses()) {
             for (var partition : of.partitions()) {
               if (partition.errorCode() != 0) {
-                throw new IllegalStateException(
-                    "fetch answered with error " + partition.errorCode());
+                throw new IllegalStateException("fetch failed with error " + partition.errorCode());
               }
               for (RecordBatch batch : ((MemoryRecords) partition.records()).batches()) {
                 offsets.put(partition.partitionIndex(), batch.nextOffset());
-                came += batch.sizeInBytes();
+                received += batch.sizeInBytes();
               }
             }
           }
-          read += came;
+          read += received;
           requests++;
         }
       }
@@ -329,9 +337,9 @@ final class RawLoads {
     return leaders;
   }
 
-  private static void closeAll(List<Lane> lanes) throws IOException {
-    for (Lane lane : lanes) {
-      lane.close();
+  private static void closeAll(List<ProducerConnection> connections) throws IOException {
+    for (ProducerConnection connection : connections) {
+      connection.close();
     }
   }
 }

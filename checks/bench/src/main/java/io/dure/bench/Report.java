@@ -7,13 +7,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Prints what was measured: the median of the runs per system, side by side, as a Markdown table.
- * Each but the last is also divided by the last; of several runs with the range of the ratio.
+ * Prints a Markdown table with the median result of each system, and each system's ratio to the
+ * last one. With several runs, it includes the range of the ratio.
  */
 final class Report {
   private Report() {}
 
-  static String told(Map<String, Double> figures) {
+  static String format(Map<String, Double> figures) {
     return figures.entrySet().stream()
         .map(e -> e.getKey() + " " + number(e.getValue()))
         .collect(Collectors.joining(", "));
@@ -26,7 +26,7 @@ final class Report {
             .distinct()
             .toList();
     System.out.println();
-    // Kafka comes last by default: the others are divided by it.
+    // Kafka is last by default, so it is the baseline.
     List<String> compared = systems.subList(0, Math.max(0, systems.size() - 1));
     String last = systems.isEmpty() ? "" : systems.getLast();
     System.out.println(

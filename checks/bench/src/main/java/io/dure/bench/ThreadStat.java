@@ -9,14 +9,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What the threads of processes have used since they began, by their names without numbers: seconds
- * of processor time, how often they gave up the processor to wait, and their reads and writes. From
- * {@code /proc}; threads that have ended are missing.
+ * The cumulative resource usage of the threads of some processes, read from {@code /proc}. Threads
+ * are grouped by name without digits; threads that have exited are not included.
  *
- * @param cpuSeconds user and system together, by name
- * @param waits how often a thread waited for something (voluntary context switches)
- * @param calls read and write calls of all kinds that the system counts ({@code syscr}, {@code
- *     syscw})
+ * @param cpuSeconds the user and system CPU time by thread name
+ * @param waits the number of voluntary context switches
+ * @param calls the number of read and write system calls ({@code syscr}, {@code syscw})
  */
 record ThreadStat(Map<String, Double> cpuSeconds, long waits, long calls) {
   private static final double NS = 1e9;
@@ -42,7 +40,7 @@ record ThreadStat(Map<String, Double> cpuSeconds, long waits, long calls) {
     return new ThreadStat(seconds, waits, calls);
   }
 
-  /** What was used since {@code before}. */
+  /** Returns the usage since {@code before}. */
   ThreadStat since(ThreadStat before) {
     Map<String, Double> used = new TreeMap<>();
     cpuSeconds.forEach(

@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One certificate for 127.0.0.1, which all brokers of a comparison show and trust, and all clients
- * trust: the two systems do the same work for it.
+ * One certificate for 127.0.0.1 that all brokers present and all brokers and clients trust, so that
+ * both systems do the same TLS work.
  */
 record Tls(Path store) {
   private static final String PASSWORD = "benchmark";
 
-  /** Made by the JDK's keytool, in a new file in {@code folder}. */
-  static Tls make(Path folder) throws IOException, InterruptedException {
-    Path store = Files.createTempDirectory(folder, "bench-tls-").resolve("store.p12");
+  /** Generates the certificate with keytool, in a new file under {@code directory}. */
+  static Tls generate(Path directory) throws IOException, InterruptedException {
+    Path store = Files.createTempDirectory(directory, "bench-tls-").resolve("store.p12");
     List<String> command =
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
@@ -38,9 +38,9 @@ record Tls(Path store) {
             "-storepass",
             PASSWORD);
     Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(keytool.getInputStream().readAllBytes());
+    String output = new String(keytool.getInputStream().readAllBytes());
     if (keytool.waitFor() != 0) {
-      throw new IOException("keytool could not make a certificate: " + said);
+      throw new IOException("keytool failed to generate a certificate: " + output);
     }
     return new Tls(store);
   }

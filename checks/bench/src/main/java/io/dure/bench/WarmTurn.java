@@ -22,7 +22,7 @@ final class WarmTurn {
   /**
    * Returns the figures of the first turn in which the brokers were warm.
    *
-   * @param name of the system and the load, for progress and errors
+   * @param name the system and workload, for progress and error messages
    * @throws IllegalStateException if the brokers do not become warm
    */
   static Figures measure(String name, List<Long> pids, Callable<Figures> turn) throws Exception {
@@ -31,14 +31,14 @@ final class WarmTurn {
       if (figures.values().getOrDefault(COMPILER_PERCENT, Double.NaN) < MAX_COMPILER_PERCENT) {
         return figures;
       }
-      System.out.println(name + "  warming up, not counted: " + Report.told(figures.values()));
+      System.out.println(name + "  warming up, not counted: " + Report.format(figures.values()));
     }
     throw new IllegalStateException(
         "%s: the JIT compilers still take %.0f %% or more of the CPU time after %d turns. Try longer turns with --seconds."
             .formatted(name, MAX_COMPILER_PERCENT, MAX_ATTEMPTS));
   }
 
-  /** Returns the figures of one turn with the compilers' share, whatever that is. */
+  /** Runs one turn and returns its figures, including the compilers' share of CPU time. */
   static Figures measureOnce(List<Long> pids, Callable<Figures> turn) throws Exception {
     double compilerBefore = compilerSeconds(ThreadStat.of(pids));
     double totalBefore = ProcStat.cpuSeconds(pids);

@@ -11,8 +11,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * One blocking connection that sends frames made beforehand: a client that costs next to nothing,
- * so that what is measured is the broker. Confined to one thread.
+ * A blocking connection that sends prebuilt frames, so that client overhead is negligible. Not
+ * thread-safe.
  */
 final class Wire implements AutoCloseable {
   private static final int CORRELATION_AT = 8;
@@ -20,7 +20,7 @@ final class Wire implements AutoCloseable {
 
   private final SocketChannel channel;
   private final ByteBuffer size = ByteBuffer.allocate(SIZE_BYTES);
-  private ByteBuffer answer = ByteBuffer.allocate(64 << 10);
+  private ByteBuffer response = ByteBuffer.allocate(64 << 10);
   private int nextCorrelation;
 
   Wire(String host, int port) throws IOException {
@@ -28,7 +28,7 @@ final class Wire implements AutoCloseable {
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
   }
 
-  /** A request with its header and length, as it goes over the wire. */
+  /** Serializes a request with its length prefix and header. */
   static ByteBuffer frame(ApiKeys api, AbstractRequest request) {
     ByteBuffer body =
         request.serializeWithHeader(new RequestHeader(api, request.version(), "dure-bench", 0));
@@ -46,15 +46,17 @@ final class Wire implements AutoCloseable {
     }
   }
 
-  /** The next answer, after its length; good until the one after it. */
+  /**
+   * Returns the next response without its length prefix. The buffer is valid until the next call.
+   */
   ByteBuffer receive() throws IOException {
     read(size.clear());
     int length = size.getInt(0);
-    if (answer.capacity() < length) {
-      answer = ByteBuffer.allocate(length);
+    if (response.capacity() < length) {
+      response = ByteBuffer.allocate(length);
     }
-    read(answer.clear().limit(length));
-    return answer.flip();
+    read(response.clear().limit(length));
+    return response.flip();
   }
 
   private void read(ByteBuffer into) throws IOException {

@@ -18,8 +18,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The loads. Each returns its figures; processor time of the brokers is that of {@code pids} during
- * the load, per GiB of record values (counted once, however many copies) or per record or request.
+ * The workloads, each of which returns its measurements. Broker CPU time is that of {@code pids}
+ * during the workload, per record, per request, or per GiB of record values (regardless of the
+ * replication factor).
  */
 final class Workloads {
   private static final double GIB = 1L << 30;
@@ -35,7 +36,10 @@ final class Workloads {
     this.pids = pids;
   }
 
-  /** As fast as one producer goes, for so many seconds after a warm-up of a third of it. */
+  /**
+   * Runs one producer at full speed for the given duration, after a warm-up of a third of that
+   * duration.
+   */
   Figures produce(String topic, int sizeBytes, int seconds, Map<String, Object> settings)
       throws Exception {
     clients.createTopic(topic, 6);
@@ -99,9 +103,9 @@ final class Workloads {
       double ownCpu = ProcStat.cpuSeconds(self());
       long startedNs = System.nanoTime();
       while (records < wanted && System.nanoTime() - startedNs < (seconds + 120) * 1_000_000_000L) {
-        ConsumerRecords<byte[], byte[]> came = consumer.poll(POLL);
-        came.forEach(record -> bytes[0] += record.serializedValueSize());
-        records += came.count();
+        ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
+        polled.forEach(record -> bytes[0] += record.serializedValueSize());
+        records += polled.count();
         if (records == wanted && System.nanoTime() - startedNs < seconds * 1_000_000_000L) {
           consumer.seekToBeginning(partitions);
           wanted += stored;
@@ -117,9 +121,7 @@ final class Workloads {
     }
   }
 
-  /**
-   * So many producers, each sending one small record after the other and waiting for its answer.
-   */
+  /** Runs producers that each send small records one at a time and wait for the response. */
   Figures small(String topic, int producers, int seconds) throws Exception {
     clients.createTopic(topic, 6);
     var latencies = new ConcurrentHistogram(LONGEST_MICROS, 3);
@@ -165,8 +167,8 @@ final class Workloads {
   }
 
   /**
-   * From the time at which a record was to be sent to the consumer's hands, at a fixed rate. So a
-   * producer that has to wait does not hide how long the records behind it wait.
+   * Measures the latency from a record's scheduled send time to its consumption, at a fixed rate.
+   * Using the scheduled time avoids coordinated omission.
    */
   Figures endToEnd(String topic, int partitions, int perSecond, int seconds) throws Exception {
     clients.createTopic(topic, partitions);
@@ -226,9 +228,9 @@ final class Workloads {
     producer.send(new ProducerRecord<>(topic, partition, null, value));
   }
 
-  /** Milliseconds until a record is acknowledged, from {@code startedNs} on. */
+  /** Returns the milliseconds from {@code startedNs} until a record is acknowledged. */
   double untilFirstAck(long startedNs, String topic) throws InterruptedException {
-    Map<String, Object> impatient =
+    Map<String, Object> shortBackoff =
         new HashMap<>(
             Map.of(
                 "acks",
@@ -245,7 +247,7 @@ final class Workloads {
                 20,
                 "retry.backoff.max.ms",
                 50));
-    try (var producer = clients.producer(impatient)) {
+    try (var producer = clients.producer(shortBackoff)) {
       Future<?> first = producer.send(new ProducerRecord<>(topic, value(100)));
       first.get();
       return (System.nanoTime() - startedNs) / 1e6;
@@ -254,7 +256,7 @@ final class Workloads {
     }
   }
 
-  /** Memory and processor of brokers that nobody uses. */
+  /** Measures the memory and CPU usage of idle brokers. */
   Figures idle(int seconds) throws InterruptedException {
     double cpu = ProcStat.cpuSeconds(pids);
     Thread.sleep(seconds * 1_000L);
@@ -293,7 +295,7 @@ final class Workloads {
     return value;
   }
 
-  /** Lines with numbers in them, which lz4 packs to about a third. */
+  /** Returns JSON lines with random numbers, which lz4 compresses to about a third. */
   private static byte[] text(int sizeBytes) {
     var random = new java.util.SplittableRandom(sizeBytes);
     var text = new StringBuilder();

@@ -5,8 +5,8 @@ import io.dure.runtime.Node;
 import io.dure.runtime.host.ScrubMetrics;
 
 /**
- * Counters of the partitions of one event loop since the node started. Accessed only from that
- * loop; {@link Node#numbers} returns the sum over all loops.
+ * The partition counters of one event loop since startup. Accessed only from that loop; {@link
+ * Node#collectMetrics} returns the sum over all loops.
  */
 public final class PartitionMetrics {
   private final Latencies commits = new Latencies();
@@ -14,32 +14,32 @@ public final class PartitionMetrics {
   private int replicas;
   private long records;
   private long bytes;
-  private long refused;
+  private long rejected;
   private long readBytes;
 
   public PartitionMetrics() {}
 
-  /** Counters at zero. */
+  /** Returns metrics with all counters at zero. */
   public static PartitionMetrics none() {
     return new PartitionMetrics();
   }
 
-  /** Counts a producer's batch that was appended as leader. */
+  /** Counts a produced batch that was appended as leader. */
   public void appended(long newRecords, int sizeBytes) {
     records += newRecords;
     bytes += sizeBytes;
   }
 
-  /** Counts a producer's batch that was refused. */
-  public void refuse() {
-    refused++;
+  /** Counts a produced batch that was rejected. */
+  public void countRejection() {
+    rejected++;
   }
 
   public void read(int sizeBytes) {
     readBytes += sizeBytes;
   }
 
-  public void holds(int count) {
+  public void setReplicaCount(int count) {
     replicas = count;
   }
 
@@ -49,41 +49,41 @@ public final class PartitionMetrics {
     replicas += other.replicas;
     records += other.records;
     bytes += other.bytes;
-    refused += other.refused;
+    rejected += other.rejected;
     readBytes += other.readBytes;
   }
 
-  /** Time from append to commit, of producers' and coordinators' batches. */
+  /** Returns the append-to-commit latencies of producer and coordinator batches. */
   public Latencies commits() {
     return commits;
   }
 
-  /** Counters of the scrubber. */
+  /** Returns the scrubber counters. */
   public ScrubMetrics scrub() {
     return scrub;
   }
 
-  /** Replicas on this node, led or not. */
+  /** Returns the number of leader and follower replicas on this node. */
   public int replicas() {
     return replicas;
   }
 
-  /** Producers' records, appended as leader. */
+  /** Returns the number of produced records appended as leader. */
   public long records() {
     return records;
   }
 
-  /** Bytes of producers' batches, appended as leader. */
+  /** Returns the bytes of produced batches appended as leader. */
   public long bytes() {
     return bytes;
   }
 
-  /** Producers' batches that were refused. */
-  public long refused() {
-    return refused;
+  /** Returns the number of produced batches that were rejected. */
+  public long rejected() {
+    return rejected;
   }
 
-  /** Bytes of the records that fetches returned. */
+  /** Returns the bytes of records returned by fetches. */
   public long readBytes() {
     return readBytes;
   }

@@ -17,19 +17,20 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The partitions of which this node holds a replica, for request handlers. Callable from any
- * thread. Every call returns at once, and its answer arrives exactly once, through {@code caller}.
- * An event loop that owns the partition and is itself the caller gets the answer in place.
+ * The interface through which request handlers access the partitions with a replica on this node.
+ * Callable from any thread. Every call returns immediately, and its result is delivered exactly
+ * once on {@code caller}. If the caller is the event loop that owns the partition, the result is
+ * delivered inline.
  */
 public interface Partitions {
   /**
-   * Appends a producer's batches. Answers when they are committed, or refused. The caller must not
-   * use the buffer afterwards.
+   * Appends a producer's batches. Completes when they are committed or rejected. The caller must
+   * not use the buffer afterwards.
    *
-   * @param leaderEpoch the epoch that the client knows, or -1
-   * @param guard from {@link #prepareTransactional}, for the first batch of a transaction on the
-   *     partition
-   * @param deadlineMs monotonic time (see {@link io.dure.base.Clock#nowMs}) at which the append
+   * @param leaderEpoch the leader epoch known to the client, or -1
+   * @param guard the guard from {@link #prepareTransactional}, for the first batch of a transaction
+   *     on the partition
+   * @param deadlineMs the monotonic time (see {@link io.dure.base.Clock#nowMs}) at which the append
    *     times out
    */
   void append(
@@ -41,7 +42,7 @@ public interface Partitions {
       Executor caller,
       Consumer<AppendOutcome> done);
 
-  /** Appends batches that begin no transaction. */
+  /** Appends batches that do not begin a transaction. */
   default void append(
       PartitionId partition,
       ByteBuffer batches,
@@ -53,8 +54,8 @@ public interface Partitions {
   }
 
   /**
-   * To be called before a transactional batch is appended. Answers whether its transaction is open
-   * on the partition, or the transaction coordinator has to confirm it first (KIP-890).
+   * Determines whether a transaction is already open on the partition or must first be verified by
+   * the transaction coordinator (KIP-890). Must be called before a transactional batch is appended.
    */
   void prepareTransactional(
       PartitionId partition, TxnWriter writer, Executor caller, Consumer<Preparation> done);
@@ -62,32 +63,33 @@ public interface Partitions {
   /**
    * The producer of a transactional batch.
    *
-   * @param firstSequence of the batch that is to be appended
-   * @param ownEpoch whether each transaction of this producer has an epoch of its own (transaction
-   *     version 2)
+   * @param firstSequence the first sequence number of the batch to append
+   * @param ownEpoch whether the producer epoch is bumped for each transaction (transaction version
+   *     2)
    */
   record TxnWriter(long producerId, short producerEpoch, int firstSequence, boolean ownEpoch) {}
 
   sealed interface Preparation {
-    /** The transaction is open: append the batch. */
+    /** The transaction is open, and the batch can be appended. */
     record Open() implements Preparation {}
 
-    /** Have the coordinator confirm the transaction, then append the batch with this guard. */
-    record ToConfirm(VerificationGuard guard) implements Preparation {}
+    /** The coordinator must verify the transaction before the batch is appended with this guard. */
+    record NeedsVerification(VerificationGuard guard) implements Preparation {}
 
     /**
-     * CONCURRENT_TRANSACTIONS while the marker of the producer's previous transaction is missing.
+     * The batch is rejected, with CONCURRENT_TRANSACTIONS while the marker of the producer's
+     * previous transaction is missing.
      */
-    record Refused(WireError error, String reason, Optional<Leadership> where)
+    record Rejected(WireError error, String reason, Optional<Leadership> where)
         implements Preparation {}
   }
 
   /**
-   * Appends the marker that ends a producer's transaction on a partition. Answers when the marker
-   * is committed and the coordinator whose state the partition holds, if any, was told. Refuses an
-   * outdated marker with TRANSACTION_COORDINATOR_FENCED or INVALID_PRODUCER_EPOCH.
+   * Appends the marker that ends a producer's transaction on a partition. Completes when the marker
+   * is committed and the coordinator that stores its state in the partition, if any, has been
+   * notified. Rejects a stale marker with TRANSACTION_COORDINATOR_FENCED or INVALID_PRODUCER_EPOCH.
    *
-   * @param leaderEpoch the epoch that the coordinator knows, or -1
+   * @param leaderEpoch the leader epoch known to the coordinator, or -1
    */
   void appendMarker(
       PartitionId partition,
@@ -97,7 +99,7 @@ public interface Partitions {
       Executor caller,
       Consumer<AppendOutcome> done);
 
-  /** Appends a marker in whichever epoch this node leads. */
+  /** Appends a marker in this node's current leader epoch. */
   default void appendMarker(
       PartitionId partition,
       TxnMarker marker,
@@ -107,48 +109,48 @@ public interface Partitions {
     appendMarker(partition, marker, -1, deadlineMs, caller, done);
   }
 
-  /** The producers that a replica on this node knows, whether it leads or not. */
+  /** Describes the producers known to the local replica, whether it is the leader or a follower. */
   void describeProducers(PartitionId partition, Executor caller, Consumer<ProducersOutcome> done);
 
-  /** All replicas on this node, whether they lead or not, in no order. */
-  void copies(Executor caller, Consumer<List<Copy>> done);
+  /** Lists all leader and follower replicas on this node, in no particular order. */
+  void listReplicas(Executor caller, Consumer<List<LocalReplica>> done);
 
   /**
    * A replica on this node's disk.
    *
-   * @param sizeBytes of all its segments
-   * @param lag records that it knows to be committed and does not hold yet
+   * @param sizeBytes the total size of its segments
+   * @param lag the number of records that it knows to be committed but has not yet replicated
    */
-  record Copy(PartitionId partition, long sizeBytes, long lag) {}
+  record LocalReplica(PartitionId partition, long sizeBytes, long lag) {}
 
   /**
-   * The replicas on this node that are out of use, because the disk failed under them, and those
-   * that lack records.
+   * Lists the replicas on this node that are offline after a disk failure or are missing records.
    */
   void failures(Executor caller, Consumer<List<Failure>> done);
 
   /**
-   * A replica that is out of use or lacks records.
+   * A replica that is offline or is missing records.
    *
-   * @param folder within the data folder
+   * @param directory its directory within the data directory
    */
-  record Failure(PartitionId partition, String folder, String reason) {}
+  record Failure(PartitionId partition, String directory, String reason) {}
 
   /**
-   * What this node's replica of a partition holds; empty if it has none, or has not opened it yet.
+   * Describes the log of the local replica of a partition. The result is empty if there is no such
+   * replica or it has not been opened yet.
    */
-  void holding(PartitionId partition, Executor caller, Consumer<Optional<Holding>> done);
+  void describeLog(PartitionId partition, Executor caller, Consumer<Optional<LogSummary>> done);
 
   /**
-   * What a replica holds, committed or not. An election chooses the replica with the largest joined
-   * epoch, then the largest end.
+   * A summary of a replica's log, including uncommitted records. An election chooses the replica
+   * with the highest joined epoch, then the highest end offset.
    *
-   * @param joinedEpoch the last epoch that it joined; below 0 if none counts
-   * @param lastEpoch of its last record; -1 if it has none
-   * @param end offset after the last record (exclusive); -1 if the replica is out of use
-   * @param flaw why it may lack records that it acknowledged; empty if it is complete
+   * @param joinedEpoch the last epoch that it joined; negative if no epoch is valid
+   * @param lastEpoch the epoch of its last record, or -1 if the log is empty
+   * @param end the log end offset (exclusive), or -1 if the replica is offline
+   * @param flaw the reason why it may be missing acknowledged records; empty if it is complete
    */
-  record Holding(
+  record LogSummary(
       int joinedEpoch,
       int lastEpoch,
       long start,
@@ -159,42 +161,45 @@ public interface Partitions {
   sealed interface ProducersOutcome {
     record Found(List<ProducerState> producers) implements ProducersOutcome {}
 
-    record Refused(WireError error) implements ProducersOutcome {}
+    record Rejected(WireError error) implements ProducersOutcome {}
   }
 
   /** The outcome of an append. */
   sealed interface AppendOutcome {
     /**
-     * The records are committed. For a repeated batch of an idempotent producer {@code baseOffset}
-     * is that of the first copy.
+     * The records are committed. For a duplicate batch from an idempotent producer, {@code
+     * baseOffset} is that of the original batch.
      */
     record Committed(long baseOffset, long appendTimeMs, long logStart) implements AppendOutcome {}
 
     /**
-     * The request gets an error. The records are not acknowledged, except by
-     * DUPLICATE_SEQUENCE_NUMBER, which means that an earlier copy is committed at an unknown
-     * offset. {@code where} names the leader if this node does not lead.
+     * The request failed. The records are not acknowledged, except with DUPLICATE_SEQUENCE_NUMBER,
+     * which means that the original batch is committed at an unknown offset. {@code where} contains
+     * the leader if this node is not the leader.
      */
-    record Refused(WireError error, String reason, Optional<Leadership> where)
+    record Rejected(WireError error, String reason, Optional<Leadership> where)
         implements AppendOutcome {}
   }
 
-  /** A leader and its epoch, as this node knows them. */
+  /** A leader and its epoch, as known to this node. */
   record Leadership(NodeId leader, int epoch) {}
 
-  /** Reads whole committed batches from {@code offset}. */
+  /** Reads complete committed batches starting at {@code offset}. */
   void read(
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done);
 
   /**
-   * @param offset first offset wanted (inclusive)
-   * @param maxBytes bound of the answer; the first batch is returned whole even if it is larger
-   * @param leaderEpoch the epoch that the client knows, or -1
-   * @param lastFetchedEpoch the epoch of the client's last record, or -1; the answer says where the
-   *     client's log diverges
+   * The parameters of a read.
+   *
+   * @param offset the first offset to read (inclusive)
+   * @param maxBytes the maximum response size; the first batch is returned in full even if it is
+   *     larger
+   * @param leaderEpoch the leader epoch known to the client, or -1
+   * @param lastFetchedEpoch the epoch of the client's last record, or -1; the response reports
+   *     where the client's log diverges
    * @param isolation whether the client sees records of open and aborted transactions
-   * @param near nodes in the client's rack. A follower among them may serve the client; if empty,
-   *     only the leader may
+   * @param near the nodes in the client's rack. A follower among them may serve the client; if
+   *     empty, only the leader may
    */
   record ReadRequest(
       long offset,
@@ -203,19 +208,19 @@ public interface Partitions {
       int lastFetchedEpoch,
       Isolation isolation,
       Set<NodeId> near) {
-    /** A read that only the leader may serve. */
+    /** Creates a read that only the leader may serve. */
     public ReadRequest(
         long offset, int maxBytes, int leaderEpoch, int lastFetchedEpoch, Isolation isolation) {
       this(offset, maxBytes, leaderEpoch, lastFetchedEpoch, isolation, Set.of());
     }
   }
 
-  /** Which records of transactions a reader sees. */
+  /** The isolation level of a read. */
   enum Isolation {
     /** All committed records. */
     READ_UNCOMMITTED,
     /**
-     * Records below the last stable offset. The answer lists the aborted transactions among them.
+     * Records below the last stable offset. The response lists the aborted transactions among them.
      */
     READ_COMMITTED
   }
@@ -223,11 +228,11 @@ public interface Partitions {
   /** The outcome of a read. */
   sealed interface ReadOutcome {
     /**
-     * The records, possibly none. All lie below {@code highWatermark}, or below {@code lastStable}
-     * for {@link Isolation#READ_COMMITTED}.
+     * The records read, possibly none. All are below {@code highWatermark}, or below {@code
+     * lastStable} for {@link Isolation#READ_COMMITTED}.
      *
-     * @param aborted transactions of which the slice may hold records, by their first offset; only
-     *     for {@link Isolation#READ_COMMITTED}
+     * @param aborted the aborted transactions that may have records in the slice, ordered by first
+     *     offset; only for {@link Isolation#READ_COMMITTED}
      */
     record Found(
         LogSlice slice,
@@ -238,25 +243,24 @@ public interface Partitions {
         implements ReadOutcome {}
 
     /**
-     * The client holds records that were never committed here, and has to truncate its log to
-     * {@code common} (KIP-595).
+     * The client has records that were never committed here, and must truncate its log to {@code
+     * common} (KIP-595).
      */
     record Diverged(LogPosition common, long highWatermark, long logStart, long lastStable)
         implements ReadOutcome {}
 
-    /** A follower that is in sync and nearer to the client can serve it (KIP-392). */
-    record Nearer(NodeId follower, long highWatermark, long logStart, long lastStable)
+    /** The client should fetch from a closer in-sync follower (KIP-392). */
+    record PreferredReplica(NodeId follower, long highWatermark, long logStart, long lastStable)
         implements ReadOutcome {}
 
-    record Refused(WireError error, Optional<Leadership> where, long logStart, long highWatermark)
+    record Rejected(WireError error, Optional<Leadership> where, long logStart, long highWatermark)
         implements ReadOutcome {}
   }
 
   /**
-   * Runs {@code wake} once through {@code caller}: when the high watermark (for {@link
-   * Isolation#READ_COMMITTED} the last stable offset) is past {@code offset}, or when the
-   * leadership of this node changes, or at once if either is true already. Closing the handle
-   * removes the watch.
+   * Runs {@code wake} once on {@code caller} when the high watermark (the last stable offset for
+   * {@link Isolation#READ_COMMITTED}) passes {@code offset} or this node's leadership changes, or
+   * immediately if either has already happened. Closing the handle removes the watch.
    */
   Watch watch(
       PartitionId partition, long offset, Isolation isolation, Executor caller, Runnable wake);
@@ -267,8 +271,8 @@ public interface Partitions {
   }
 
   /**
-   * Deletes a partition's records before {@code offset}, or all committed ones if it is -1. Answers
-   * when all replicas in sync have done so.
+   * Deletes a partition's records below {@code offset}, or all committed records if it is -1.
+   * Completes when all in-sync replicas have deleted them.
    */
   void deleteRecords(
       PartitionId partition,
@@ -279,10 +283,10 @@ public interface Partitions {
 
   /** The outcome of a deletion. */
   sealed interface DeleteOutcome {
-    /** All replicas in sync start at {@code lowWatermark} or later. */
+    /** The log start offset of all in-sync replicas is at least {@code lowWatermark}. */
     record Deleted(long lowWatermark) implements DeleteOutcome {}
 
-    record Refused(WireError error, long lowWatermark) implements DeleteOutcome {}
+    record Rejected(WireError error, long lowWatermark) implements DeleteOutcome {}
   }
 
   /** Looks up an offset in a partition that this node leads. */
@@ -297,30 +301,28 @@ public interface Partitions {
     record Earliest() implements Locate {}
 
     /**
-     * The high watermark, or the last stable offset. Refused with OFFSET_NOT_AVAILABLE until the
+     * The high watermark or the last stable offset. Rejected with OFFSET_NOT_AVAILABLE until the
      * epoch is open.
      */
     record Latest(Isolation isolation) implements Locate {}
 
     record MaxTimestamp(Isolation isolation) implements Locate {}
 
-    /**
-     * The first record with a timestamp at or after {@code timestampMs} that the reader may see.
-     */
+    /** The first record visible to the reader with a timestamp at or after {@code timestampMs}. */
     record AtTime(long timestampMs, Isolation isolation) implements Locate {}
 
-    /** The end of an epoch at or below the given one (OffsetForLeaderEpoch). */
+    /** The end offset of the largest epoch at or below the given one (OffsetForLeaderEpoch). */
     record EndOfEpoch(int epoch) implements Locate {}
   }
 
   sealed interface LocateOutcome {
     /**
-     * {@code offset} and {@code timestampMs} are -1 if no record fits. {@code epoch} is that of the
-     * record, or -1.
+     * The lookup result. {@code offset} and {@code timestampMs} are -1 if no record matches. {@code
+     * epoch} is the record's epoch, or -1.
      */
     record Found(long offset, long timestampMs, int epoch) implements LocateOutcome {}
 
-    record Refused(WireError error, Optional<Leadership> where) implements LocateOutcome {}
+    record Rejected(WireError error, Optional<Leadership> where) implements LocateOutcome {}
   }
 
   /**
@@ -330,65 +332,69 @@ public interface Partitions {
   void listen(String topicName, LeadershipListener listener);
 
   /**
-   * A coordinator that keeps its state in partitions. Called only on the partition's event loop.
+   * A coordinator that stores its state in partitions. Called only on the partition's event loop.
    */
   interface LeadershipListener {
     /**
-     * This node leads {@code epoch}, and all records before it are committed. The coordinator
-     * replays them and then serves requests.
+     * Called when this node leads {@code epoch} and all earlier records are committed. The
+     * coordinator replays them and then serves requests.
      */
     void opened(PartitionId partition, int epoch, LedPartition log);
 
-    /** This node does not lead any more. The coordinator drops its state. */
+    /** Called when this node is no longer the leader. The coordinator discards its state. */
     void resigned(PartitionId partition, int epoch);
 
     /** Called about every 50 ms while this node leads the partition. */
     void tick(PartitionId partition, long nowMs);
 
     /**
-     * A transaction marker that was appended at {@code offset} in this epoch is committed. The node
-     * that sent it is answered afterwards. Older markers are part of the replay. A marker that is
-     * committed during the replay may be seen twice, so compare offsets.
+     * Called when a transaction marker appended at {@code offset} in this epoch is committed,
+     * before the response is sent to the node that wrote it. Older markers are part of the replay.
+     * A marker committed during the replay may be seen twice, so listeners must compare offsets.
      */
     default void markerCommitted(PartitionId partition, TxnMarker marker, long offset) {}
   }
 
   /** A partition that this node leads. Used only on the partition's event loop. */
   interface LedPartition {
-    /** The event loop that owns the partition. Work of other threads has to go through it. */
+    /** Returns the event loop that owns the partition. Other threads must post their work to it. */
     Executor loop();
 
     long startOffset();
 
-    /** End (exclusive) of the log, committed or not. */
+    /** Returns the log end offset (exclusive), including uncommitted records. */
     long endOffset();
 
     /**
-     * Tells {@code done}, on the partition's event loop, whether no other node led the partition in
-     * a later epoch when this method was called; false also if too few replicas answer.
+     * Verifies that no other node led the partition in a later epoch at the time of the call, and
+     * passes the result to {@code done} on the partition's event loop. The result is also false if
+     * too few replicas respond.
      */
     void checkLeadership(Consumer<Boolean> done);
 
     /**
-     * Whole committed batches, for a replay only, because it waits for the disk. Empty at the end
-     * of the log.
+     * Reads complete committed batches. Intended only for replay, because it blocks on disk I/O.
+     * Returns empty at the end of the log.
      */
     Optional<ByteBuffer> readCommitted(long offset, int maxBytes);
 
-    /** Appends one batch of records. Answers when it is committed or refused. */
+    /** Appends one batch of records. Completes when it is committed or rejected. */
     void append(List<KeyValue> records, Consumer<AppendOutcome> done);
 
-    /** As {@link Partitions#prepareTransactional}, for {@link #appendTransactional}. */
+    /** Like {@link Partitions#prepareTransactional}, for {@link #appendTransactional}. */
     Preparation prepareTransactional(long producerId, short producerEpoch);
 
-    /** Why {@link #appendTransactional} would refuse records now; empty if it would append them. */
-    Optional<AppendOutcome.Refused> transactionalRefusal(
+    /**
+     * Returns the reason why {@link #appendTransactional} would currently reject records, or empty
+     * if it would append them.
+     */
+    Optional<AppendOutcome.Rejected> transactionalRejection(
         long producerId, short producerEpoch, VerificationGuard guard);
 
     /**
      * Appends one batch as part of a producer's transaction. It takes effect when a commit marker
-     * of that producer follows. It is checked like a producer's own batch, except for its sequence
-     * number.
+     * of that producer follows. It is validated like a batch from the producer, except for its
+     * sequence number.
      */
     void appendTransactional(
         long producerId,
@@ -398,6 +404,6 @@ public interface Partitions {
         Consumer<AppendOutcome> done);
   }
 
-  /** Key and value of a record; without a value it is a tombstone. */
+  /** The key and value of a record. A record without a value is a tombstone. */
   record KeyValue(byte[] key, Optional<byte[]> value) {}
 }

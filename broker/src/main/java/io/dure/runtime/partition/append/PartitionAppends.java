@@ -10,7 +10,7 @@ import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
 import io.dure.runtime.partition.replica.PartitionState;
-import io.dure.runtime.partition.replica.PendingAppends.Waiting;
+import io.dure.runtime.partition.replica.PendingAppends.PendingAppend;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaServices;
 import io.dure.wire.WireError;
@@ -21,20 +21,20 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Appends of producers and coordinators to one partition that this node leads: checks a batch,
- * writes it to the log, and has its request wait in {@code PendingAppends} until the batch is
+ * Handles producer and coordinator appends to a partition that this node leads: validates a batch,
+ * writes it to the log, and parks the request in {@code PendingAppends} until the batch is
  * committed. Accessed only from the partition's event loop.
  */
 public final class PartitionAppends {
-  /** How long an append of a coordinator may wait until it is committed. */
+  /** The commit timeout for a coordinator's append. */
   static final long COORDINATOR_WAIT_MS = 10_000;
 
-  private static final String NO_ROOM =
-      "the disks of too many replicas are nearly full, or they have too many files open; records"
-          + " are taken again when there is room";
+  private static final String NO_SPACE =
+      "too many replicas are low on disk space or have too many open files; records will be"
+          + " accepted again when resources are available";
 
   private static final AppendOutcome OLD_DUPLICATE =
-      new AppendOutcome.Refused(
+      new AppendOutcome.Rejected(
           WireError.DUPLICATE_SEQUENCE_NUMBER,
           "the batch is already committed; its offset is no longer known",
           Optional.empty());
@@ -53,7 +53,7 @@ public final class PartitionAppends {
     this.groupCommitLog = host.groupCommitLog();
   }
 
-  /** Appends batches of a producer; the parameters are those of {@code Partitions#append}. */
+  /** Appends a producer's batches; see {@code Partitions#append} for the parameters. */
   public void append(
       ByteBuffer batches,
       int leaderEpoch,
@@ -62,31 +62,31 @@ public final class PartitionAppends {
       Executor caller,
       Consumer<AppendOutcome> done) {
     if (host.isStepping()) {
-      // A response callback called this method. The effects of the current event come first.
+      // Called from a response callback. The effects of the current event must run first.
       services.loop().execute(() -> append(batches, leaderEpoch, guard, deadlineMs, caller, done));
       return;
     }
     int sizeBytes = batches.remaining();
-    Optional<AppendOutcome.Refused> refusal = refusal(sizeBytes, leaderEpoch);
-    if (refusal.isPresent()) {
-      services.metrics().refuse();
-      Loop.reply(caller, done, refusal.get());
+    Optional<AppendOutcome.Rejected> rejection = rejection(sizeBytes, leaderEpoch);
+    if (rejection.isPresent()) {
+      services.metrics().countRejection();
+      Loop.reply(caller, done, rejection.get());
       return;
     }
-    switch (groupCommitLog.log().producers().check(batches, inForce(guard))) {
+    switch (groupCommitLog.log().producers().check(batches, currentGuard(guard))) {
       case ProducerVerdict.Accepted _ when !partition.enoughDiskSpace(sizeBytes) -> {
-        // Of Kafka's errors about disks this is the one that clients retry, after they have asked
-        // for the leader.
-        services.metrics().refuse();
-        Loop.reply(caller, done, partition.refused(WireError.KAFKA_STORAGE_ERROR, NO_ROOM));
+        // This is the Kafka disk error that clients retry, after refreshing their metadata.
+        services.metrics().countRejection();
+        Loop.reply(caller, done, partition.rejected(WireError.KAFKA_STORAGE_ERROR, NO_SPACE));
       }
       case ProducerVerdict.Accepted _ -> appendIfAdmitted(batches, deadlineMs, caller, done);
-      case ProducerVerdict.Duplicate duplicate -> repeat(duplicate, deadlineMs, caller, done);
+      case ProducerVerdict.Duplicate duplicate ->
+          replyToDuplicate(duplicate, deadlineMs, caller, done);
       case ProducerVerdict.OldDuplicate(long endOffset) ->
           replyWhenCommitted(endOffset, OLD_DUPLICATE, deadlineMs, caller, done);
-      case ProducerVerdict.Refused refused -> {
-        services.metrics().refuse();
-        Loop.reply(caller, done, refused(refused, guard));
+      case ProducerVerdict.Rejected rejected -> {
+        services.metrics().countRejection();
+        Loop.reply(caller, done, rejected(rejected, guard));
       }
     }
   }
@@ -97,8 +97,8 @@ public final class PartitionAppends {
         admission.rejection(host.id(), host.topicName(), groupCommitLog.log().producers(), batches);
     if (rejection.isPresent()) {
       // All clients retry this error, without a metadata request.
-      services.metrics().refuse();
-      Loop.reply(caller, done, partition.refused(WireError.NOT_ENOUGH_REPLICAS, rejection.get()));
+      services.metrics().countRejection();
+      Loop.reply(caller, done, partition.rejected(WireError.NOT_ENOUGH_REPLICAS, rejection.get()));
       return;
     }
     int sizeBytes = batches.remaining();
@@ -107,78 +107,82 @@ public final class PartitionAppends {
             info -> services.metrics().appended(info.endOffset() - info.baseOffset(), sizeBytes));
   }
 
-  /** The guard if it is of the epoch that this node leads now, or else none. */
-  VerificationGuard inForce(VerificationGuard guard) {
+  /**
+   * Returns the guard if it belongs to this node's current leader epoch, and otherwise the empty
+   * guard.
+   */
+  VerificationGuard currentGuard(VerificationGuard guard) {
     return guard.leaderEpoch() == partition.ledEpoch() ? guard : VerificationGuard.NONE;
   }
 
   /**
-   * Maps the rejection of a batch that came with {@code guard}. If the coordinator has verified the
-   * transaction, a new leader epoch or a marker has only invalidated that verification; the
-   * transaction may still be open. The client then gets a retriable error, and its retry is
-   * verified again.
+   * Maps the rejection of a batch that was submitted with {@code guard}. If the coordinator has
+   * verified the transaction, a new leader epoch or a marker has only invalidated that
+   * verification; the transaction may still be open. The client then gets a retriable error, and
+   * its retry is verified again.
    */
-  AppendOutcome.Refused refused(ProducerVerdict.Refused refused, VerificationGuard guard) {
+  AppendOutcome.Rejected rejected(ProducerVerdict.Rejected rejected, VerificationGuard guard) {
     boolean verified = !guard.equals(VerificationGuard.NONE);
-    return verified && refused.reason() == ProducerVerdict.Reason.INVALID_TXN_STATE
-        ? partition.refused(
+    return verified && rejected.reason() == ProducerVerdict.Reason.INVALID_TXN_STATE
+        ? partition.rejected(
             WireError.NOT_ENOUGH_REPLICAS,
             "the transaction must be verified again with its coordinator")
-        : refused(refused);
+        : rejected(rejected);
   }
 
-  AppendOutcome.Refused refused(ProducerVerdict.Refused refused) {
+  AppendOutcome.Rejected rejected(ProducerVerdict.Rejected rejected) {
     WireError error =
-        switch (refused.reason()) {
+        switch (rejected.reason()) {
           case INVALID_PRODUCER_EPOCH -> WireError.INVALID_PRODUCER_EPOCH;
           case OUT_OF_ORDER_SEQUENCE_NUMBER -> WireError.OUT_OF_ORDER_SEQUENCE_NUMBER;
           case INVALID_TXN_STATE -> WireError.INVALID_TXN_STATE;
           case TRANSACTION_COORDINATOR_FENCED -> WireError.TRANSACTION_COORDINATOR_FENCED;
         };
-    return partition.refused(error, refused.text());
+    return partition.rejected(error, rejected.text());
   }
 
   /**
-   * Why this node cannot append {@code sizeBytes} now, whatever they hold; empty if it can.
+   * Returns the reason why this node cannot currently append {@code sizeBytes} bytes, regardless of
+   * their content, or empty if it can.
    *
-   * @param leaderEpoch the epoch that the sender knows, or -1
+   * @param leaderEpoch the leader epoch known to the sender, or -1
    */
-  Optional<AppendOutcome.Refused> refusal(int sizeBytes, int leaderEpoch) {
+  Optional<AppendOutcome.Rejected> rejection(int sizeBytes, int leaderEpoch) {
     if (!partition.leads()) {
       return Optional.of(
-          partition.refused(
-              WireError.NOT_LEADER_OR_FOLLOWER, "this node does not lead the partition"));
+          partition.rejected(
+              WireError.NOT_LEADER_OR_FOLLOWER, "this broker is not the leader for the partition"));
     }
     int ledEpoch = partition.ledEpoch();
     if (leaderEpoch >= 0 && leaderEpoch != ledEpoch) {
       return Optional.of(
-          partition.refused(
+          partition.rejected(
               leaderEpoch < ledEpoch
                   ? WireError.FENCED_LEADER_EPOCH
                   : WireError.UNKNOWN_LEADER_EPOCH,
-              "the epoch here is " + ledEpoch));
+              "the current leader epoch is " + ledEpoch));
     }
     if (!partition.enoughReachable()) {
-      // Clients look for another leader upon the first error only. A node that is cut off from the
-      // majority does not know whether there is one.
+      // Only the first error makes clients look for a new leader. A node that is partitioned from
+      // the majority cannot know whether a new leader exists.
       return Optional.of(
-          partition.refused(
+          partition.rejected(
               services.metadata().isMinority()
                   ? WireError.NOT_LEADER_OR_FOLLOWER
                   : WireError.NOT_ENOUGH_REPLICAS,
-              "too few replicas are within reach to commit it"));
+              "too few replicas are reachable to commit the batch"));
     }
     if (!services.waitingBytes().allows(sizeBytes)) {
       return Optional.of(
-          partition.refused(
-              WireError.REQUEST_TIMED_OUT, "too much is waiting to be committed already"));
+          partition.rejected(
+              WireError.REQUEST_TIMED_OUT, "too much data is already waiting to be committed"));
     }
     return Optional.empty();
   }
 
   /**
-   * Writes checked batches to the log. {@code done} gets the outcome when they are committed.
-   * Returns nothing, after a refusal, if the disk failed or no file could be opened.
+   * Writes validated batches to the log. {@code done} receives the outcome once they are committed.
+   * If the disk failed or a file could not be opened, rejects the append and returns empty.
    */
   Optional<AppendInfo> appendNow(
       ByteBuffer batches, long deadlineMs, Executor caller, Consumer<AppendOutcome> done) {
@@ -194,15 +198,16 @@ public final class PartitionAppends {
       Loop.reply(
           caller,
           done,
-          partition.refused(
+          partition.rejected(
               WireError.KAFKA_STORAGE_ERROR,
-              (e.passes() ? "not now: " : "the disk failed: ") + e.getMessage()));
+              (e.isTransient() ? "temporary storage error: " : "the disk failed: ")
+                  + e.getMessage()));
       return Optional.empty();
     }
     host.clients()
         .appends()
         .add(
-            new Waiting(
+            new PendingAppend(
                 info.endOffset(),
                 sizeBytes,
                 sinceNs,
@@ -216,17 +221,17 @@ public final class PartitionAppends {
   }
 
   /**
-   * Writes to the log. If the process has too many files open to begin a segment, the log stays as
-   * it was.
+   * Writes to the log. If a segment cannot be rolled because of too many open files, the log is
+   * left unchanged.
    *
-   * @throws DiskException if the batches are not written; if the disk failed, this replica is out
-   *     of use from now on
+   * @throws DiskException if the batches were not written; if the disk failed, this replica is
+   *     taken offline
    */
   private AppendInfo write(ByteBuffer batches) {
     try {
       boolean hasFollowers = partition.image().members().size() > 1;
       AppendInfo info = groupCommitLog.appendAsLeader(batches, partition.ledEpoch(), hasFollowers);
-      host.load().took(info.records().sizeBytes());
+      host.load().recordWrite(info.records().sizeBytes());
       return info;
     } catch (DiskException e) {
       if (!e.isOutOfFiles()) {
@@ -239,38 +244,38 @@ public final class PartitionAppends {
   }
 
   /**
-   * Answers a repeated batch of an idempotent producer. The log holds it already, so it is
-   * acknowledged when the first copy is committed.
+   * Responds to a duplicate batch from an idempotent producer. The batch is already in the log, so
+   * it is acknowledged once the original is committed.
    */
-  private void repeat(
+  private void replyToDuplicate(
       ProducerVerdict.Duplicate duplicate,
       long deadlineMs,
       Executor caller,
       Consumer<AppendOutcome> done) {
-    AppendOutcome.Committed answer =
+    AppendOutcome.Committed response =
         new AppendOutcome.Committed(duplicate.baseOffset(), -1, groupCommitLog.log().startOffset());
-    replyWhenCommitted(duplicate.endOffset(), answer, deadlineMs, caller, done);
+    replyWhenCommitted(duplicate.endOffset(), response, deadlineMs, caller, done);
   }
 
-  /** Sends {@code answer} when everything below {@code endOffset} (exclusive) is committed. */
+  /** Sends {@code response} when everything below {@code endOffset} (exclusive) is committed. */
   private void replyWhenCommitted(
       long endOffset,
-      AppendOutcome answer,
+      AppendOutcome response,
       long deadlineMs,
       Executor caller,
       Consumer<AppendOutcome> done) {
     if (endOffset <= partition.highWatermark()) {
-      Loop.reply(caller, done, answer);
+      Loop.reply(caller, done, response);
     } else {
       host.clients()
           .appends()
-          .addRepeated(new Waiting(endOffset, 0, 0, deadlineMs, answer, caller, done));
+          .addDuplicate(new PendingAppend(endOffset, 0, 0, deadlineMs, response, caller, done));
     }
   }
 
   /**
-   * Appends records of a coordinator. They are refused if this node does not lead {@code epoch} any
-   * more, the epoch in which the coordinator decided them.
+   * Appends a coordinator's records. They are rejected if this node no longer leads {@code epoch},
+   * the epoch in which the coordinator generated them.
    */
   public void appendRecords(int epoch, List<KeyValue> records, Consumer<AppendOutcome> done) {
     if (host.isStepping()) {
@@ -278,22 +283,24 @@ public final class PartitionAppends {
       return;
     }
     ByteBuffer bytes = batchOf(records).build();
-    Optional<AppendOutcome.Refused> refusal =
-        partition.ledEpoch() == epoch ? refusal(bytes.remaining(), epoch) : resigned();
-    if (refusal.isPresent()) {
-      done.accept(refusal.get());
+    Optional<AppendOutcome.Rejected> rejection =
+        partition.ledEpoch() == epoch ? rejection(bytes.remaining(), epoch) : resigned();
+    if (rejection.isPresent()) {
+      done.accept(rejection.get());
       return;
     }
     appendCoordinated(bytes, done);
   }
 
-  /** The refusal of a coordinator's records if this node does not lead their epoch any more. */
-  Optional<AppendOutcome.Refused> resigned() {
+  /** Returns the rejection for a coordinator's records whose epoch this node no longer leads. */
+  Optional<AppendOutcome.Rejected> resigned() {
     return Optional.of(
-        partition.refused(WireError.NOT_LEADER_OR_FOLLOWER, "resigned since it was decided"));
+        partition.rejected(
+            WireError.NOT_LEADER_OR_FOLLOWER,
+            "leadership changed after the records were generated"));
   }
 
-  /** Writes a checked batch of a coordinator. */
+  /** Writes a coordinator's validated batch. */
   void appendCoordinated(ByteBuffer batch, Consumer<AppendOutcome> done) {
     long deadlineMs = services.context().clock().nowMs() + COORDINATOR_WAIT_MS;
     appendNow(batch, deadlineMs, services.loop(), done);

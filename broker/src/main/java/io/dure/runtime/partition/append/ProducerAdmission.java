@@ -10,13 +10,13 @@ import java.util.SequencedMap;
 import java.util.function.IntSupplier;
 
 /**
- * Decides whether a leader accepts the first batch of a producer that its partition does not know.
+ * Decides whether a leader accepts the first batch of a producer that is unknown to the partition.
  * Accessed only from one event loop.
  *
- * <p>An unknown producer may begin with any sequence number, and may have several batches in
- * flight. A later one must not overtake one that was rejected: here for lack of memory, or by any
- * broker before this one became the leader (KAFKA-15591). So after either event, a batch that does
- * not have sequence 0 is accepted only as a retry, and only if no lower sequence was seen.
+ * <p>An unknown producer may start at any sequence number and may have several batches in flight. A
+ * later batch must not overtake one that was rejected, either here for lack of memory or by any
+ * broker before this one became the leader (KAFKA-15591). After either event, a batch with a
+ * nonzero sequence is therefore accepted only as a retry, and only if no lower sequence was seen.
  */
 public final class ProducerAdmission {
   private static final String NO_MEMORY =
@@ -28,7 +28,7 @@ public final class ProducerAdmission {
 
   private static final int MAX_WAITING = 4_096;
 
-  /** A client sends the batches that it has in flight within this time. */
+  /** The time within which a client sends its in-flight batches. */
   private static final long IN_FLIGHT_MS = 30_000;
 
   private record Key(PartitionId partition, long producerId, short epoch) {}
@@ -41,7 +41,7 @@ public final class ProducerAdmission {
   private long orderedUntilMs = Long.MIN_VALUE;
 
   /**
-   * Creates the admission of one event loop.
+   * Creates the admission control for one event loop.
    *
    * @param replicas the number of replicas on the loop
    */
@@ -50,13 +50,14 @@ public final class ProducerAdmission {
     this.replicas = replicas;
   }
 
-  /** A replica of this loop has become the leader of its partition. */
+  /** Called when a replica on this loop becomes the leader of its partition. */
   public void onLeaderChange() {
     orderedUntilMs = memory.nowMs() + IN_FLIGHT_MS;
   }
 
   /**
-   * Returns why batches that the table has accepted must be retried; empty if they are admitted.
+   * Returns the reason why batches accepted by the producer table must be retried, or empty if they
+   * are admitted.
    */
   Optional<String> rejection(
       PartitionId partition, String topic, ProducerTable table, ByteBuffer batches) {
@@ -81,7 +82,7 @@ public final class ProducerAdmission {
       orderedUntilMs = nowMs + IN_FLIGHT_MS;
       memory.countRejection(topic + "-" + partition.index());
     }
-    // Sequence 0 needs no entry of its own, so a flood of new producers displaces none.
+    // Sequence 0 needs no entry, so a flood of new producers evicts no entries.
     if (sequence <= lowestSequence && (known || sequence != 0)) {
       waiting.putLast(key, new Lowest(sequence, nowMs));
       if (waiting.size() > MAX_WAITING) {

@@ -29,15 +29,15 @@ import java.util.stream.Stream;
  * that are being opened, and of transaction markers.
  */
 public final class ProducerMemory implements ProducerTracker {
-  /** The default {@code delivery.timeout.ms}: a client sends no retry of an older batch. */
+  /** The default {@code delivery.timeout.ms}. Clients do not retry batches older than this. */
   static final long RETRY_WINDOW_MS = 120_000;
 
-  /** A producer with five batches in one partition. */
+  /** The size of one producer with five batches in one partition. */
   public static final int ENTRY_BYTES = 340;
 
   private static final long IDLE_CHECK_MS = 1_000;
 
-  /** Admissions are saved up for so long. */
+  /** The maximum time for which unused admissions accumulate. */
   private static final long BURST_MS = 5_000;
 
   private static final String ADVICE =
@@ -57,7 +57,7 @@ public final class ProducerMemory implements ProducerTracker {
   private long nextForcedMs;
 
   /**
-   * Creates the bound of one event loop.
+   * Creates the limiter for one event loop.
    *
    * @param loops the number of event loops that have replicas
    * @param tables the producer state of this loop's open replicas
@@ -97,10 +97,10 @@ public final class ProducerMemory implements ProducerTracker {
   }
 
   /**
-   * Returns whether a partition may get a new producer while memory is scarce. Partitions with few
-   * producers do not compete with those that are flooded.
+   * Returns whether a partition may add a new producer while memory is scarce. Partitions with few
+   * producers do not compete with flooded partitions.
    *
-   * @param entries the number of producers that the partition has
+   * @param entries the partition's current number of producers
    * @param replicas the number of replicas on this event loop
    */
   boolean admit(int entries, int replicas) {
@@ -150,8 +150,8 @@ public final class ProducerMemory implements ProducerTracker {
   }
 
   /**
-   * Evicts from the largest tables if the share is exceeded. The time of a producer that was loaded
-   * from a snapshot is unknown, so producers whose batches have old timestamps go first.
+   * Evicts from the largest tables if the share is exceeded. The last activity of a producer loaded
+   * from a snapshot is unknown, so producers whose batches have old timestamps are evicted first.
    */
   private void enforceLimit() {
     long target = sixteenths(14);

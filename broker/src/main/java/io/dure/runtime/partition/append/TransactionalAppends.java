@@ -21,17 +21,17 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Transactions on one partition that this node leads: guards their first batch, ends them with
- * markers, and appends coordinators' records as part of them. Accessed only from the partition's
+ * Handles transactions on a partition that this node leads: guards their first batch, ends them
+ * with markers, and appends coordinator records as part of them. Accessed only from the partition's
  * event loop.
  *
- * <p>The guard (KIP-890): a batch that would open a transaction here is accepted only if the
- * coordinator confirmed the transaction after {@link #prepare}, and no marker of the producer was
- * appended since. So a batch that arrives after its transaction ended cannot open another
- * transaction, which nothing would end.
+ * <p>The verification guard (KIP-890) accepts a batch that would open a transaction only if the
+ * coordinator verified the transaction after {@link #prepare} and no marker for the producer has
+ * been appended since. A batch that arrives after its transaction has ended therefore cannot open a
+ * hanging transaction.
  */
 public final class TransactionalAppends {
-  /** Sequence number of all coordinators' batches. It is not checked. */
+  /** The sequence number of all coordinator batches. It is not validated. */
   private static final int COORDINATOR_SEQUENCE = 0;
 
   private final ReplicaHost host;
@@ -45,44 +45,44 @@ public final class TransactionalAppends {
   }
 
   /**
-   * Says whether a transactional batch may be appended, or its transaction has to be confirmed
+   * Determines whether a transactional batch may be appended or its transaction must be verified
    * first.
    *
-   * @param epoch the leader epoch that the caller knows, or -1
+   * @param epoch the leader epoch known to the caller, or -1
    * @param sequenced whether the writer's batches carry sequence numbers
    */
   public Preparation prepare(int epoch, TxnWriter writer, boolean sequenced) {
     PartitionLog log = host.log();
     ProducerTable producers = log.producers();
-    Optional<AppendOutcome.Refused> refusal =
+    Optional<AppendOutcome.Rejected> rejection =
         appends
-            .refusal(0, epoch)
+            .rejection(0, epoch)
             .or(() ->
                 producers
-                    .refusalOfOld(writer.producerId(), writer.producerEpoch())
-                    .map(appends::refused));
-    if (refusal.isPresent()) {
-      AppendOutcome.Refused refused = refusal.get();
-      return new Preparation.Refused(refused.error(), refused.reason(), refused.where());
+                    .rejectStaleEpoch(writer.producerId(), writer.producerEpoch())
+                    .map(appends::rejected));
+    if (rejection.isPresent()) {
+      AppendOutcome.Rejected rejected = rejection.get();
+      return new Preparation.Rejected(rejected.error(), rejected.reason(), rejected.where());
     }
     if (producers.inTransaction(writer.producerId(), writer.producerEpoch())) {
       return new Preparation.Open();
     }
     if (producers.awaitsMarkerBefore(writer.producerId(), writer.producerEpoch())) {
-      return new Preparation.Refused(
+      return new Preparation.Rejected(
           WireError.CONCURRENT_TRANSACTIONS,
-          "the marker of the producer's transaction before is on its way",
+          "the marker of the producer's previous transaction has not been written yet",
           Optional.empty());
     }
     if (sequenced) {
       producers.announce(
           writer.producerId(), writer.producerEpoch(), writer.firstSequence(), writer.ownEpoch());
     }
-    return new Preparation.ToConfirm(
+    return new Preparation.NeedsVerification(
         new VerificationGuard(host.partition().ledEpoch(), log.endOffset()));
   }
 
-  /** The parameters are those of {@code Partitions#appendMarker}. */
+  /** Appends a transaction marker; see {@code Partitions#appendMarker} for the parameters. */
   public void appendMarker(
       TxnMarker marker,
       int leaderEpoch,
@@ -94,9 +94,9 @@ public final class TransactionalAppends {
       return;
     }
     ByteBuffer batch = ControlBatch.of(marker, services.context().clock().plausibleWallMs());
-    Optional<AppendOutcome.Refused> refusal = appends.refusal(batch.remaining(), leaderEpoch);
-    if (refusal.isPresent()) {
-      Loop.reply(caller, done, refusal.get());
+    Optional<AppendOutcome.Rejected> rejection = appends.rejection(batch.remaining(), leaderEpoch);
+    if (rejection.isPresent()) {
+      Loop.reply(caller, done, rejection.get());
       return;
     }
     switch (host.log().producers().check(marker)) {
@@ -104,13 +104,14 @@ public final class TransactionalAppends {
         host.pendingMarkers().appended(host.log().endOffset(), marker);
         var _ = appends.appendNow(batch, deadlineMs, caller, done);
       }
-      case ProducerVerdict.Refused refused -> Loop.reply(caller, done, appends.refused(refused));
+      case ProducerVerdict.Rejected rejected ->
+          Loop.reply(caller, done, appends.rejected(rejected));
       case ProducerVerdict.Duplicate _, ProducerVerdict.OldDuplicate _ ->
           throw new IllegalStateException("markers have no sequence"); // see ProducerTable
     }
   }
 
-  /** As {@link PartitionAppends#appendRecords}, as part of a producer's transaction. */
+  /** Like {@link PartitionAppends#appendRecords}, but as part of a producer's transaction. */
   public void appendRecords(
       int epoch,
       long producerId,
@@ -124,9 +125,9 @@ public final class TransactionalAppends {
           .execute(() -> appendRecords(epoch, producerId, producerEpoch, guard, records, done));
       return;
     }
-    Optional<AppendOutcome.Refused> refusal = refusal(epoch, producerId, producerEpoch, guard);
-    if (refusal.isPresent()) {
-      done.accept(refusal.get());
+    Optional<AppendOutcome.Rejected> rejection = rejection(epoch, producerId, producerEpoch, guard);
+    if (rejection.isPresent()) {
+      done.accept(rejection.get());
       return;
     }
     appends.appendCoordinated(
@@ -136,20 +137,23 @@ public final class TransactionalAppends {
         done);
   }
 
-  /** Why {@link #appendRecords} would refuse records now; empty if it would append them. */
-  public Optional<AppendOutcome.Refused> refusal(
+  /**
+   * Returns the reason why {@link #appendRecords} would currently reject records, or empty if it
+   * would append them.
+   */
+  public Optional<AppendOutcome.Rejected> rejection(
       int epoch, long producerId, short producerEpoch, VerificationGuard guard) {
     if (host.partition().ledEpoch() != epoch) {
       return appends.resigned();
     }
     return appends
-        .refusal(0, epoch)
+        .rejection(0, epoch)
         .or(() ->
             host.log()
                         .producers()
-                        .checkCoordinated(producerId, producerEpoch, appends.inForce(guard))
-                    instanceof ProducerVerdict.Refused refused
-                ? Optional.of(appends.refused(refused, guard))
+                        .checkCoordinated(producerId, producerEpoch, appends.currentGuard(guard))
+                    instanceof ProducerVerdict.Rejected rejected
+                ? Optional.of(appends.rejected(rejected, guard))
                 : Optional.empty());
   }
 }

@@ -1,4 +1,4 @@
-/** Appends of producers and coordinators to a leader's log. */
+/** Producer and coordinator appends to a leader's log. */
 @NullMarked
 package io.dure.runtime.partition.append;
 

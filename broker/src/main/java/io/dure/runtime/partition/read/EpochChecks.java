@@ -21,30 +21,32 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Checks whether the epoch that this node leads is still the newest. Accessed only from the
- * partitions' event loop, but for {@link #respond}.
+ * Checks whether the epoch that this node leads is still the latest. Accessed only from the
+ * partitions' event loop, except for {@link #respond}.
  *
- * <p>Any leader, current or not, may serve committed records, but only the current one knows where
- * the log ends. Another leader may have replaced this one while it was paused or cut off. So this
- * node asks the replicas which epoch they have adopted, as in Raft's read index. An election needs
- * an answer of at least one replica of every commit quorum. If a commit quorum has adopted no newer
- * epoch after a read began, no other leader can have served that reader more before.
+ * <p>Any leader, current or not, may serve committed records, but only the current leader knows the
+ * log end. This leader may have been replaced while it was paused or partitioned, so it queries the
+ * replicas for their adopted epoch, as in Raft's read index. An election needs a response from at
+ * least one replica of every commit quorum. If a commit quorum has not adopted a newer epoch after
+ * a read began, no other leader can have served later records to that reader.
  *
- * <p>All checks of one turn of the loop go to each node in one request.
+ * <p>All checks of one loop turn are batched into one request per node.
  */
 public final class EpochChecks {
-  /** After so long without enough answers the client has to retry. */
+  /** The time to wait for enough responses before the client must retry. */
   private static final long TIMEOUT_MS = 2_000;
 
-  /** Bound of the partitions in requests under way. Beyond it clients have to retry. */
-  private static final int MAX_UNDER_WAY = 100_000;
+  /**
+   * The maximum number of partitions in in-flight requests. Beyond this limit clients must retry.
+   */
+  private static final int MAX_IN_FLIGHT = 100_000;
 
   /** The check of one partition in one turn of the loop. */
   private static final class Check {
     private final Appointment appointment;
     private final Set<NodeId> agreed = new HashSet<>();
     private final List<Consumer<Boolean>> waiting = new ArrayList<>(1);
-    private int unanswered;
+    private int pendingResponses;
 
     Check(Appointment appointment) {
       this.appointment = appointment;
@@ -56,16 +58,16 @@ public final class EpochChecks {
     }
 
     void complete(boolean confirmed) {
-      List<Consumer<Boolean>> told = List.copyOf(waiting);
+      List<Consumer<Boolean>> callbacks = List.copyOf(waiting);
       waiting.clear();
-      told.forEach(each -> each.accept(confirmed));
+      callbacks.forEach(each -> each.accept(confirmed));
     }
   }
 
   private final LoopContext context;
   private final BrokerRequests brokerRequests;
   private Map<PartitionId, Check> next = new LinkedHashMap<>();
-  private int underWay;
+  private int inFlight;
 
   public EpochChecks(LoopContext context, BrokerRequests brokerRequests) {
     this.context = context;
@@ -73,8 +75,8 @@ public final class EpochChecks {
   }
 
   /**
-   * Tells {@code done} whether no other node led the partition in a later epoch when this method
-   * was called; false also if too few replicas answer.
+   * Verifies that no other node led the partition in a later epoch at the time of the call, and
+   * passes the result to {@code done}. The result is also false if too few replicas respond.
    */
   public void check(ReplicaHost host, Consumer<Boolean> done) {
     if (!(host.replica().role() instanceof Role.Leading(var leadership))) {
@@ -87,7 +89,7 @@ public final class EpochChecks {
       done.accept(true);
       return;
     }
-    if (underWay + next.size() >= MAX_UNDER_WAY) {
+    if (inFlight + next.size() >= MAX_IN_FLIGHT) {
       done.accept(false);
       return;
     }
@@ -106,23 +108,23 @@ public final class EpochChecks {
   }
 
   private void requestAll() {
-    Map<PartitionId, Check> asked = next;
+    Map<PartitionId, Check> batch = next;
     next = new LinkedHashMap<>();
-    Map<NodeId, List<PartitionId>> questions = new TreeMap<>();
-    asked.forEach((partition, check) -> {
+    Map<NodeId, List<PartitionId>> partitionsByNode = new TreeMap<>();
+    batch.forEach((partition, check) -> {
       for (NodeId replica : check.appointment.replicas()) {
         if (replica.equals(context.settings().self())) {
           check.agreed.add(replica);
         } else {
-          check.unanswered++;
-          questions.computeIfAbsent(replica, _ -> new ArrayList<>()).add(partition);
+          check.pendingResponses++;
+          partitionsByNode.computeIfAbsent(replica, _ -> new ArrayList<>()).add(partition);
         }
       }
     });
-    underWay += asked.size();
+    inFlight += batch.size();
     long deadlineMs = context.clock().nowMs() + TIMEOUT_MS;
-    questions.forEach((node, partitions) -> {
-      List<Check> checks = partitions.stream().map(asked::get).toList();
+    partitionsByNode.forEach((node, partitions) -> {
+      List<Check> checks = partitions.stream().map(batch::get).toList();
       brokerRequests.request(
           node,
           new AdoptedEpochs(partitions),
@@ -142,20 +144,21 @@ public final class EpochChecks {
           check.complete(true);
         }
       }
-      onAnswered(check);
+      onResponseCounted(check);
     }
   }
 
-  private void onAnswered(Check check) {
-    check.unanswered--;
-    if (check.unanswered == 0) {
-      underWay--;
-      check.complete(false); // the callers that still wait
+  private void onResponseCounted(Check check) {
+    check.pendingResponses--;
+    if (check.pendingResponses == 0) {
+      inFlight--;
+      check.complete(false); // fails the callers that are still waiting
     }
   }
 
   /**
-   * Callable from any thread, because {@code states} has a new epoch before the replica reports it.
+   * Returns the adopted epochs. Callable from any thread, because {@code states} contains a new
+   * epoch before the replica reports it.
    */
   public static AdoptedEpochs.Response respond(AdoptedEpochs request, ReplicaStates states) {
     return new AdoptedEpochs.Response(

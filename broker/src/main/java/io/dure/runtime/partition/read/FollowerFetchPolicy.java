@@ -7,7 +7,7 @@ import io.dure.runtime.partition.replica.ReplicaHost;
 import java.util.Optional;
 
 /**
- * Decides which follower may serve a consumer that it is nearer to than the leader (KIP-392).
+ * Decides which follower may serve a consumer that is closer to it than to the leader (KIP-392).
  * Stateless; called only on the partition's event loop.
  */
 final class FollowerFetchPolicy {
@@ -18,8 +18,8 @@ final class FollowerFetchPolicy {
   }
 
   /**
-   * Whether this follower may serve the fetch: it is in sync, and holds the requested offset.
-   * Otherwise the consumer is sent back to the leader.
+   * Returns true if this follower may serve the fetch, that is, it is in sync and has the requested
+   * offset. Otherwise the consumer is redirected to the leader.
    */
   static boolean mayServe(ReplicaHost host, ReadRequest request) {
     PartitionImage image = host.partition().image();
@@ -31,7 +31,10 @@ final class FollowerFetchPolicy {
         && request.offset() <= host.log().endOffset();
   }
 
-  /** The follower to which this leader sends the consumer; empty if the leader serves it. */
+  /**
+   * Returns the follower to which this leader redirects the consumer, or empty if the leader serves
+   * it.
+   */
   static Optional<NodeId> followerFor(ReplicaHost host, ReadRequest request) {
     if (request.near().isEmpty() || isNear(host, request)) {
       return Optional.empty();
@@ -40,7 +43,7 @@ final class FollowerFetchPolicy {
     return image.replicas().stream()
         .filter(request.near()::contains)
         .filter(image.inSync()::contains)
-        .filter(node -> host.replica().holds(node, request.offset()))
+        .filter(node -> host.replica().isReplicatedTo(node, request.offset()))
         .findFirst();
   }
 }

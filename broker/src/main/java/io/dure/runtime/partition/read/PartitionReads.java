@@ -34,10 +34,10 @@ public final class PartitionReads {
   private PartitionReads() {}
 
   /**
-   * Reads records. If the disk fails, the client gets an error, and the node goes on.
+   * Reads records. If the disk fails, the client receives an error and the node keeps running.
    *
-   * <p>A client may have received an offset or an epoch that this log lacks from a newer leader. So
-   * this node confirms its leadership before it reports that the position does not exist.
+   * <p>A client may have received an offset or epoch from a newer leader that is not in this log.
+   * This node therefore confirms its leadership before reporting that the position does not exist.
    */
   public static void read(
       ReplicaHost host, boolean minority, ReadRequest request, Consumer<ReadOutcome> done) {
@@ -47,21 +47,21 @@ public final class PartitionReads {
           done.accept(
               newest
                   ? read(host, minority, request)
-                  : refused(host, WireError.OFFSET_NOT_AVAILABLE)));
+                  : rejected(host, WireError.OFFSET_NOT_AVAILABLE)));
     } else {
       done.accept(outcome);
     }
   }
 
-  /** Whether {@code outcome} is valid only if no newer leader exists. */
+  /** Returns true if {@code outcome} is valid only when no newer leader exists. */
   private static boolean dependsOnEnd(ReplicaHost host, ReadRequest request, ReadOutcome outcome) {
     long highWatermark = host.partition().highWatermark();
     return switch (outcome) {
       case ReadOutcome.Diverged diverged ->
           request.offset() > highWatermark || diverged.common().end() >= highWatermark;
-      case ReadOutcome.Refused refused ->
-          request.offset() > highWatermark && refused.error() == WireError.OFFSET_OUT_OF_RANGE;
-      case ReadOutcome.Found _, ReadOutcome.Nearer _ -> false;
+      case ReadOutcome.Rejected rejected ->
+          request.offset() > highWatermark && rejected.error() == WireError.OFFSET_OUT_OF_RANGE;
+      case ReadOutcome.Found _, ReadOutcome.PreferredReplica _ -> false;
     };
   }
 
@@ -70,43 +70,47 @@ public final class PartitionReads {
       return readNow(host, minority, request);
     } catch (DiskException e) {
       if (e.isCorrupt()) {
-        host.lookForDamage(request.offset());
+        host.requestScrub(request.offset());
       }
       LOG.error(
-          "partition {} cannot be read at {}: {}", host.id(), request.offset(), e.getMessage());
-      return refused(host, WireError.KAFKA_STORAGE_ERROR);
+          "failed to read partition {} at offset {}: {}",
+          host.id(),
+          request.offset(),
+          e.getMessage());
+      return rejected(host, WireError.KAFKA_STORAGE_ERROR);
     }
   }
 
   private static ReadOutcome readNow(ReplicaHost host, boolean minority, ReadRequest request) {
     // Committed records never change, so a node that cannot reach the leader may still serve them.
-    // A consumer that was sent here as to its nearest replica (KIP-392) is sent back once it has
-    // read them all: it may still reach the leader.
-    boolean cutOff = minority && !host.partition().leaderReachable();
+    // A consumer that uses this node as its preferred read replica (KIP-392) is redirected once it
+    // has read them all, because it may still be able to reach the leader.
+    boolean partitioned = minority && !host.partition().leaderReachable();
     boolean hasMore = request.offset() < host.partition().highWatermark();
-    boolean mayReadOn =
+    boolean mayServeAsFollower =
         FollowerFetchPolicy.mayServe(host, request)
-            || (cutOff && (hasMore || !FollowerFetchPolicy.isNear(host, request)))
-            || host.clients().leaderChange().isOnForDeposed();
-    Optional<WireError> refusal = refusal(host, mayReadOn, request.leaderEpoch());
-    if (refusal.isPresent()) {
-      return refused(host, refusal.get());
+            || (partitioned && (hasMore || !FollowerFetchPolicy.isNear(host, request)))
+            || host.clients().leaderChange().isInProgressForDeposedLeader();
+    Optional<WireError> rejection = rejection(host, mayServeAsFollower, request.leaderEpoch());
+    if (rejection.isPresent()) {
+      return rejected(host, rejection.get());
     }
     PartitionLog log = host.log();
     if (request.offset() < log.startOffset()) {
-      return refused(host, WireError.OFFSET_OUT_OF_RANGE);
+      return rejected(host, WireError.OFFSET_OUT_OF_RANGE);
     }
     if (request.offset() > host.partition().highWatermark()) {
-      // A leader whose epoch is not open yet may not know the newest high watermark.
+      // A leader whose epoch is not open yet may not know the latest high watermark.
       boolean mayBeCommitted = !host.partition().isOpened() || request.offset() <= log.endOffset();
       if (!mayBeCommitted) {
-        // A client that sends the epoch of its last record is told where its log diverges.
+        // A client that sends the epoch of its last record receives the point where its log
+        // diverges.
         return divergence(host, request)
             .map(common -> diverged(host, common))
-            .orElseGet(() -> refused(host, WireError.OFFSET_OUT_OF_RANGE));
+            .orElseGet(() -> rejected(host, WireError.OFFSET_OUT_OF_RANGE));
       }
       if (request.offset() > log.endOffset()) {
-        return refused(host, WireError.OFFSET_NOT_AVAILABLE);
+        return rejected(host, WireError.OFFSET_NOT_AVAILABLE);
       }
     }
     Optional<LogPosition> divergence = divergence(host, request);
@@ -115,7 +119,7 @@ public final class PartitionReads {
     }
     return FollowerFetchPolicy.followerFor(host, request)
         .<ReadOutcome>map(follower ->
-            new ReadOutcome.Nearer(
+            new ReadOutcome.PreferredReplica(
                 follower, host.partition().highWatermark(), log.startOffset(), host.lastStable()))
         .orElseGet(() -> found(host, request));
   }
@@ -139,7 +143,7 @@ public final class PartitionReads {
         slice, host.partition().highWatermark(), log.startOffset(), lastStable, aborted);
   }
 
-  /** The end (exclusive) of the records that a reader may see. */
+  /** Returns the end offset (exclusive) of the records visible to a reader. */
   private static long visibleEnd(ReplicaHost host, Isolation isolation) {
     return switch (isolation) {
       case READ_UNCOMMITTED -> host.partition().highWatermark();
@@ -153,15 +157,16 @@ public final class PartitionReads {
     }
     LogPosition here = endOfEpoch(host, request.lastFetchedEpoch());
     boolean same = here.lastEpoch() == request.lastFetchedEpoch() && here.end() >= request.offset();
-    // At the log's start nothing is known about an epoch whose records are all deleted.
+    // At the log start offset, nothing is known about an epoch whose records have all been deleted.
     return same || request.offset() == host.log().startOffset()
         ? Optional.empty()
         : Optional.of(here);
   }
 
   /**
-   * The end of the newest epoch up to {@code epoch} that has records here. The epoch that this node
-   * leads counts even without records: a client has it from the answer to {@link Locate.Latest}.
+   * Returns the end of the latest epoch up to {@code epoch} that has records in this log. This
+   * node's current leader epoch is included even without records, because a client may have it from
+   * the response to {@link Locate.Latest}.
    */
   private static LogPosition endOfEpoch(ReplicaHost host, int epoch) {
     LogPosition end = host.log().history().endOf(epoch);
@@ -169,23 +174,25 @@ public final class PartitionReads {
     return led ? new LogPosition(epoch, end.end()) : end;
   }
 
-  private static ReadOutcome refused(ReplicaHost host, WireError error) {
+  private static ReadOutcome rejected(ReplicaHost host, WireError error) {
     Optional<Leadership> leader =
         host.partition().leads()
             ? Optional.of(host.partition().leadership())
             : host.partition().leadershipElsewhere();
-    return new ReadOutcome.Refused(
+    return new ReadOutcome.Rejected(
         error, leader, host.log().startOffset(), host.partition().highWatermark());
   }
 
   /**
-   * Why this replica may not serve a client; empty if it may.
+   * Returns the error that prevents this replica from serving a client, or empty if it may serve
+   * it.
    *
-   * @param leaderEpoch the epoch that the client knows, or -1
+   * @param leaderEpoch the leader epoch known to the client, or -1
    */
-  private static Optional<WireError> refusal(ReplicaHost host, boolean mayReadOn, int leaderEpoch) {
+  private static Optional<WireError> rejection(
+      ReplicaHost host, boolean mayServeAsFollower, int leaderEpoch) {
     boolean leads = host.partition().leads();
-    if (!leads && mayReadOn) {
+    if (!leads && mayServeAsFollower) {
       return Optional.empty();
     }
     int newest = newestEpoch(host);
@@ -196,7 +203,7 @@ public final class PartitionReads {
     return leads ? Optional.empty() : Optional.of(WireError.NOT_LEADER_OR_FOLLOWER);
   }
 
-  /** The newest leader epoch that this replica knows. */
+  /** Returns the latest leader epoch known to this replica. */
   private static int newestEpoch(ReplicaHost host) {
     return host.partition().leads()
         ? host.partition().ledEpoch()
@@ -204,9 +211,9 @@ public final class PartitionReads {
   }
 
   /**
-   * Looks up an offset. Only the current leader knows where the log ends, so this node checks its
-   * leadership first if the answer depends on the end: a client must not be told less than an
-   * earlier leader has told it.
+   * Looks up an offset. Only the current leader knows the log end, so this node first confirms its
+   * leadership if the result depends on it: a client must never receive a lower offset than another
+   * leader has already returned.
    */
   public static void locate(
       ReplicaHost host,
@@ -218,18 +225,18 @@ public final class PartitionReads {
     if (outcome instanceof LocateOutcome.Found found && dependsOnEnd(host, what, found)) {
       host.checkLeadership(newest -> {
         LocateOutcome now = locate(host, minority, what, leaderEpoch);
-        done.accept(newest || now instanceof LocateOutcome.Refused ? now : notAvailable());
+        done.accept(newest || now instanceof LocateOutcome.Rejected ? now : notAvailable());
       });
     } else {
       done.accept(outcome);
     }
   }
 
-  /** Whether {@code found} is valid only if no newer leader exists. */
+  /** Returns true if {@code found} is valid only when no newer leader exists. */
   private static boolean dependsOnEnd(ReplicaHost host, Locate what, LocateOutcome.Found found) {
     return switch (what) {
       case Locate.Latest _, Locate.MaxTimestamp _ -> true;
-      // A newer leader may have a later record that fits.
+      // A newer leader may have a later matching record.
       case Locate.AtTime _ -> found.offset() < 0;
       case Locate.EndOfEpoch(int epoch) -> epoch >= 0 && !isEndFinal(host, epoch);
       case Locate.Earliest _ -> false;
@@ -237,9 +244,9 @@ public final class PartitionReads {
   }
 
   /**
-   * Whether no newer leader can have records of {@code epoch} that this log lacks. This holds if a
-   * committed record of a later epoch follows, or if this node has opened that epoch or a later
-   * one.
+   * Returns true if no newer leader can have records of {@code epoch} that are missing from this
+   * log. This is the case if a committed record of a later epoch follows, or if this node has
+   * opened that epoch or a later one.
    */
   private static boolean isEndFinal(ReplicaHost host, int epoch) {
     PartitionState partition = host.partition();
@@ -255,27 +262,27 @@ public final class PartitionReads {
           .takeUnreadable()
           .ifPresent(batch ->
               LOG.warn(
-                  "partition {}: the records of the batch at {} cannot be unpacked ({}); such"
-                      + " batches are found by the timestamp in their header",
+                  "partition {}: cannot decode the records of the batch at offset {} ({});"
+                      + " timestamp lookups use the header timestamp of such batches",
                   host.id(),
                   batch.offset(),
-                  batch.why()));
+                  batch.reason()));
       return outcome;
     } catch (DiskException e) {
       if (e.isCorrupt()) {
-        host.lookForDamage(host.history().start());
+        host.requestScrub(host.history().start());
       }
-      LOG.error("partition {} cannot be searched: {}", host.id(), e.getMessage());
-      return new LocateOutcome.Refused(WireError.KAFKA_STORAGE_ERROR, Optional.empty());
+      LOG.error("failed to look up an offset in partition {}: {}", host.id(), e.getMessage());
+      return new LocateOutcome.Rejected(WireError.KAFKA_STORAGE_ERROR, Optional.empty());
     }
   }
 
   private static LocateOutcome locateNow(
       ReplicaHost host, boolean minority, Locate what, int leaderEpoch) {
-    Optional<WireError> refusal =
-        refusal(host, minority && !host.partition().leaderReachable(), leaderEpoch);
-    if (refusal.isPresent()) {
-      return new LocateOutcome.Refused(refusal.get(), host.partition().leadershipElsewhere());
+    Optional<WireError> rejection =
+        rejection(host, minority && !host.partition().leaderReachable(), leaderEpoch);
+    if (rejection.isPresent()) {
+      return new LocateOutcome.Rejected(rejection.get(), host.partition().leadershipElsewhere());
     }
     PartitionLog log = host.log();
     return switch (what) {
@@ -290,7 +297,7 @@ public final class PartitionReads {
               : found(host, log, log.maxTimestamp(visibleEnd(host, isolation)));
       case Locate.AtTime(long timestampMs, Isolation isolation) -> {
         Optional<TimedOffset> at = log.firstAtOrAfter(timestampMs, visibleEnd(host, isolation));
-        // The record may lie above the known high watermark and be committed nevertheless.
+        // The record may be above the known high watermark and still be committed.
         yield at.isEmpty() && endUnknown(host) ? notAvailable() : found(host, log, at);
       }
       case Locate.EndOfEpoch(int epoch) -> {
@@ -299,19 +306,19 @@ public final class PartitionReads {
         if (epoch < 0 || epoch > Math.max(newestEpoch(host), log.history().lastEpoch())) {
           yield new LocateOutcome.Found(-1, -1, -1);
         }
-        // If no record of that epoch or an older one is left, a client of that epoch has read
-        // everything before the start. It is told that it may go on, and not that its log was
-        // truncated.
-        int told = end.lastEpoch() < 0 ? epoch : end.lastEpoch();
-        yield new LocateOutcome.Found(end.end(), -1, told);
+        // If no record of that epoch or an older one remains, a client in that epoch has read
+        // everything below the log start offset. Return its own epoch, so that it continues instead
+        // of detecting a truncation.
+        int reportedEpoch = end.lastEpoch() < 0 ? epoch : end.lastEpoch();
+        yield new LocateOutcome.Found(end.end(), -1, reportedEpoch);
       }
     };
   }
 
   /**
-   * Whether this node leads an epoch that is not open yet, so that more records may be committed
-   * than it knows. These lie below the end that its log had when the epoch began; a new topic has
-   * none.
+   * Returns true if this node leads an epoch that is not open yet, so that more records may be
+   * committed than it knows of. Such records are below the log end offset at the start of the
+   * epoch, so a new topic has none.
    */
   private static boolean endUnknown(ReplicaHost host) {
     return !host.partition().isOpened()
@@ -320,7 +327,7 @@ public final class PartitionReads {
   }
 
   private static LocateOutcome notAvailable() {
-    return new LocateOutcome.Refused(WireError.OFFSET_NOT_AVAILABLE, Optional.empty());
+    return new LocateOutcome.Rejected(WireError.OFFSET_NOT_AVAILABLE, Optional.empty());
   }
 
   private static LocateOutcome found(ReplicaHost host, PartitionLog log, Optional<TimedOffset> at) {
@@ -329,8 +336,8 @@ public final class PartitionReads {
   }
 
   /**
-   * In an empty log the epoch is that of the current leader, which will write the record at that
-   * offset.
+   * Builds a lookup result. For an empty log the epoch is that of the current leader, which will
+   * write the record at that offset.
    */
   private static LocateOutcome found(
       ReplicaHost host, PartitionLog log, long offset, long timestampMs) {
@@ -341,8 +348,8 @@ public final class PartitionReads {
   }
 
   /**
-   * Whole committed batches, copied to the heap. Empty at the end of the log, and while the batches
-   * are damaged.
+   * Returns complete committed batches, copied to the heap. Empty at the end of the log and while
+   * the batches are corrupt.
    */
   public static Optional<ByteBuffer> committedBytes(ReplicaHost host, long offset, int maxBytes) {
     if (offset >= host.partition().highWatermark()) {
@@ -354,7 +361,7 @@ public final class PartitionReads {
       if (!e.isCorrupt()) {
         throw e;
       }
-      host.lookForDamage(offset);
+      host.requestScrub(offset);
       return Optional.empty();
     }
   }

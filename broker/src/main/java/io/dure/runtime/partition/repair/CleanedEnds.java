@@ -10,9 +10,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/** Requests how far the other replicas have compacted their logs. */
+/** Queries the other replicas for the offset up to which they have compacted their logs. */
 final class CleanedEnds {
-  /** The compactions of an event loop wait at most this long for the responses. */
+  /** The maximum time that the compactions of an event loop wait for the responses. */
   private static final long TIMEOUT_MS = 1_000;
 
   private CleanedEnds() {}

@@ -20,32 +20,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the logs of one event loop, one at a time, always the log whose compaction is worth
- * most. Every replica compacts its own log, below the high watermark that it knows. Accessed only
- * from that loop.
+ * Compacts the logs of one event loop, one at a time, always choosing the log that benefits most.
+ * Each replica compacts its own log below its local high watermark. Accessed only from that loop.
  *
- * <p>Before each compaction the other replicas are asked how far they have compacted, because
+ * <p>Before each compaction the other replicas are queried for their compaction progress, because
  * tombstones and markers are purged only below that offset; see {@link io.dure.log.PurgeGuard}.
  *
- * <p>Background tasks read and write the segments, about 1 MiB at a time with a pause after it, so
- * that flushes are not delayed. Only the swap of a finished segment runs on the loop.
+ * <p>Background tasks read and write the segments in steps of about 1 MiB with a pause in between,
+ * so that flushes are not delayed. Only the swap of a finished segment runs on the loop.
  *
- * <p>If the disk fails to read a log, its replica fails and not the node. If it fails to write a
- * compacted segment, only that new segment is lost, and the log stays as it was.
+ * <p>A read failure takes the replica offline but does not stop the node. If writing a compacted
+ * segment fails, only the new segment is lost and the log is left unchanged.
  */
 public final class Compactor {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
-  /** Pause after each piece of work. It limits the share of the disk that compaction takes. */
+  /** The pause after each step. It limits the share of disk bandwidth used by compaction. */
   private static final long PAUSE_MS = 5;
 
   private final LoopContext context;
   private final BrokerRequests brokerRequests;
-  private final LongSupplier everyMs;
+  private final LongSupplier intervalMs;
   private final Supplier<Collection<ReplicaHost>> hosts;
   private final Set<ReplicaHost> uncompactable = new HashSet<>(0);
 
-  /** The offset to which a log has to be compacted before it can repair another replica. */
+  /** The offset up to which a log must be compacted before it can repair another replica. */
   private final Map<ReplicaHost, Long> requestedEnds = new HashMap<>(0);
 
   private boolean awaitingReplicas;
@@ -55,20 +54,24 @@ public final class Compactor {
   private record Running(ReplicaHost host, Compaction compaction) {}
 
   /**
-   * @param everyMs current period of the search for a log to compact
+   * Creates the compactor.
+   *
+   * @param intervalMs returns the current interval between checks for a log to compact
    */
   public Compactor(
       LoopContext context,
       BrokerRequests brokerRequests,
-      LongSupplier everyMs,
+      LongSupplier intervalMs,
       Supplier<Collection<ReplicaHost>> hosts) {
     this.context = context;
     this.brokerRequests = brokerRequests;
-    this.everyMs = everyMs;
+    this.intervalMs = intervalMs;
     this.hosts = hosts;
   }
 
-  /** Has the log compacted up to {@code end} (exclusive), however little of it is dirty. */
+  /**
+   * Requests compaction of the log up to {@code end} (exclusive), regardless of its dirty ratio.
+   */
   void request(ReplicaHost host, long end) {
     requestedEnds.merge(host, end, Math::max);
   }
@@ -77,7 +80,7 @@ public final class Compactor {
     if (awaitingReplicas || running.isPresent() || nowMs < nextCheckMs) {
       return;
     }
-    nextCheckMs = nowMs + everyMs.getAsLong();
+    nextCheckMs = nowMs + intervalMs.getAsLong();
     uncompactable.retainAll(hosts.get());
     requestedEnds
         .entrySet()
@@ -87,16 +90,16 @@ public final class Compactor {
     Optional<ReplicaHost> best = Optional.empty();
     double most = 0;
     for (ReplicaHost host : hosts.get()) {
-      double worth = reading(host, () -> worth(host, wallMs)).orElse(0.0);
-      if (worth > most) {
-        most = worth;
+      double priority = tryRead(host, () -> priority(host, wallMs)).orElse(0.0);
+      if (priority > most) {
+        most = priority;
         best = Optional.of(host);
       }
     }
-    best.ifPresent(this::askReplicas);
+    best.ifPresent(this::queryReplicas);
   }
 
-  private void askReplicas(ReplicaHost host) {
+  private void queryReplicas(ReplicaHost host) {
     awaitingReplicas = true;
     CleanedEnds.lowestOfOthers(
         host,
@@ -116,33 +119,33 @@ public final class Compactor {
         && host.log().repair().damages().isEmpty();
   }
 
-  private double worth(ReplicaHost host, long wallMs) {
+  private double priority(ReplicaHost host, long wallMs) {
     if (!isCompactable(host)) {
       return 0;
     }
     host.groupCommitLog().rollIfOld(wallMs);
-    if (!context.diskSpace().acceptsReplication(mayWrite(host))) {
+    if (!context.diskSpace().acceptsReplication(maxWriteBytes(host))) {
       return 0;
     }
-    double worth = host.log().worthCompacting(host.partition().highWatermark(), wallMs);
+    double priority = host.log().compactionPriority(host.partition().highWatermark(), wallMs);
     Long requestedEnd = requestedEnds.get(host);
     if (requestedEnd == null || requestedEnd > host.partition().highWatermark()) {
-      return worth;
+      return priority;
     }
     host.groupCommitLog().rollIfActive(requestedEnd - 1);
-    // The lowest priority, as the records may be too young to be compacted yet.
-    return Math.max(worth, Double.MIN_VALUE);
+    // Use the lowest priority, because the records may be too recent to be compacted yet.
+    return Math.max(priority, Double.MIN_VALUE);
   }
 
   /**
-   * Runs {@code read}. Returns nothing if the disk failed, which takes the replica out of use, or
-   * if no file can be opened now.
+   * Runs {@code read}. Returns empty if the disk failed, which takes the replica offline, or if no
+   * file can currently be opened.
    */
-  private static <T> Optional<T> reading(ReplicaHost host, Supplier<T> read) {
+  private static <T> Optional<T> tryRead(ReplicaHost host, Supplier<T> read) {
     try {
       return Optional.of(read.get());
     } catch (DiskException e) {
-      if (!e.passes()) {
+      if (!e.isTransient()) {
         host.diskFailed(e);
       }
       return Optional.empty();
@@ -150,10 +153,10 @@ public final class Compactor {
   }
 
   /**
-   * Upper bound of what a compaction writes. The old segment is deleted only after the new one is
-   * complete.
+   * Returns an upper bound on the bytes that a compaction writes. The old segment is deleted only
+   * after the new one is complete.
    */
-  private static long mayWrite(ReplicaHost host) {
+  private static long maxWriteBytes(ReplicaHost host) {
     return Math.min(host.log().sizeBytes(), host.log().settings().segmentBytes());
   }
 
@@ -161,7 +164,7 @@ public final class Compactor {
     long committed = host.partition().highWatermark();
     long wallMs = context.clock().plausibleWallMs();
     int maxKeys = Compaction.maxKeys(context.memory().budget().heapBytes());
-    reading(host, () -> host.log().beginCompaction(committed, wallMs, maxKeys, cleanedByOthers))
+    tryRead(host, () -> host.log().beginCompaction(committed, wallMs, maxKeys, cleanedByOthers))
         .flatMap(begun -> begun)
         .ifPresent(compaction -> {
           var now = new Running(host, compaction);
@@ -180,10 +183,10 @@ public final class Compactor {
     var attempt = new LogFileTask(now.compaction()::work);
     context
         .backgroundTasks()
-        .submit(attempt, context.loop(), () -> onWorked(now, attempt.failure()));
+        .submit(attempt, context.loop(), () -> onStepCompleted(now, attempt.failure()));
   }
 
-  private void onWorked(Running now, Optional<DiskException> failure) {
+  private void onStepCompleted(Running now, Optional<DiskException> failure) {
     Compaction compaction = now.compaction();
     GroupCommitLog groupCommitLog = now.host().groupCommitLog();
     if (groupCommitLog.isClosing()) {
@@ -196,10 +199,11 @@ public final class Compactor {
     if (failure.isPresent()) {
       end(now);
       abandon(now);
-      if (failure.get().passes()) {
-        LOG.warn("partition {} is compacted later: {}", now.host().id(), messageOf(failure.get()));
+      if (failure.get().isTransient()) {
+        LOG.warn(
+            "postponing compaction of partition {}: {}", now.host().id(), messageOf(failure.get()));
       } else {
-        giveUp(now.host(), messageOf(failure.get()));
+        markUncompactable(now.host(), messageOf(failure.get()));
       }
       return;
     }
@@ -216,26 +220,29 @@ public final class Compactor {
         .unreadable()
         .ifPresent(batch ->
             LOG.warn(
-                "partition {}: the records of the batch at {} cannot be unpacked ({}); compaction"
-                    + " keeps such batches as they are",
+                "partition {}: cannot decode the records of the batch at offset {} ({});"
+                    + " compaction retains such batches unchanged",
                 now.host().id(),
                 batch.offset(),
-                batch.why()));
-    // Another log may need compaction, or this one may need more.
+                batch.reason()));
+    // Another log may need compaction, or this log may need another pass.
     nextCheckMs = Math.min(nextCheckMs, context.clock().nowMs() + PAUSE_MS);
     compaction
         .failure()
         .ifPresent(why -> {
           abandon(now);
-          nextCheckMs = context.clock().nowMs() + everyMs.getAsLong();
-          LOG.warn("partition {} is compacted once it is mended: {}", now.host().id(), why);
-          now.host().lookForDamage(compaction.failedIn());
+          nextCheckMs = context.clock().nowMs() + intervalMs.getAsLong();
+          LOG.warn(
+              "postponing compaction of partition {} until it is repaired: {}",
+              now.host().id(),
+              why);
+          now.host().requestScrub(compaction.failedSegment());
         });
   }
 
   /**
-   * Returns false if the disk failed on the way. The recovery point may name the new segment
-   * already, so its file is left to recovery, which finishes the swap.
+   * Swaps in the compacted segment. Returns false if the disk failed. The recovery point may
+   * already refer to the new segment, so its file is left for recovery, which completes the swap.
    */
   private boolean swap(Running now) {
     var failure = new ArrayList<DiskException>(0);
@@ -245,8 +252,9 @@ public final class Compactor {
           try {
             now.host().log().swap(now.compaction());
           } catch (DiskException e) {
-            if (e.passes()) {
-              throw e; // the swap is half done: the node stops, and its next start finishes it
+            if (e.isTransient()) {
+              throw e; // the swap is incomplete: the node stops and completes it at the next
+              // startup
             }
             failure.add(e);
           }
@@ -263,20 +271,23 @@ public final class Compactor {
     running = Optional.empty();
   }
 
-  private void giveUp(ReplicaHost host, String why) {
-    LOG.error("partition {} is not compacted any more: {}", host.id(), why);
+  private void markUncompactable(ReplicaHost host, String why) {
+    LOG.error("compaction of partition {} has been disabled: {}", host.id(), why);
     uncompactable.add(host);
   }
 
   /**
-   * Deletes the unfinished segment. If that fails, the next compaction or the next opening of the
-   * log deletes it.
+   * Deletes the unfinished segment. If that fails, it is deleted by the next compaction or when the
+   * log is next opened.
    */
   private static void abandon(Running now) {
     try {
       now.compaction().abandon();
     } catch (DiskException e) {
-      LOG.warn("partition {}: {}", now.host().id(), messageOf(e));
+      LOG.warn(
+          "partition {}: failed to delete an unfinished compacted segment: {}",
+          now.host().id(),
+          messageOf(e));
     }
   }
 

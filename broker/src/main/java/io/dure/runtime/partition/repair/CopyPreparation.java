@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The follower's side of {@link PrepareCopy}; see {@link io.dure.log.PurgeGuard#prepareCopy}. A
- * follower whose log is outdated discards it, and is ready after that.
+ * follower whose log is stale discards it and is then ready.
  */
 public final class CopyPreparation {
   private static final Logger LOG = LoggerFactory.getLogger(CopyPreparation.class);
@@ -31,9 +31,10 @@ public final class CopyPreparation {
       return false;
     }
     LOG.warn(
-        "the replica in {} ends at offset {}, but its leader has purged tombstones or transaction"
-            + " markers below offset {}: the replica is copied again, and is incomplete until then",
-        host.folder(),
+        "the replica in {} ends at offset {}, but its leader has purged tombstones or"
+            + " transaction markers below offset {}; the replica will be rebuilt and is incomplete"
+            + " until it has caught up",
+        host.directory(),
         host.log().endOffset(),
         purgedEnd);
     host.discardLog();

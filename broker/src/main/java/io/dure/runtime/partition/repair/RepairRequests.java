@@ -13,17 +13,18 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Both sides of the requests for the records of a damaged range. A response holds committed records
- * only: an incomplete or lagging replica may have other records above the high watermark.
+ * The requester and responder sides of requests for the records of a corrupt range. A response
+ * contains only committed records, because an incomplete or lagging replica may have different
+ * records above the high watermark.
  *
- * <p>Compacted batches have to fit between the records that the requester keeps, so a replica sends
- * them only if
+ * <p>Compacted batches must be consistent with the records that the requester retains, so a replica
+ * sends them only if
  *
  * <ul>
  *   <li>it has compacted its log at least as far as the requester. Otherwise aborted records and
- *       values of deleted keys would return. A replica that has not compacts its log now, and
+ *       values of deleted keys would reappear. A replica that is behind compacts its log now and
  *       responds to a later request;
- *   <li>it has purged no tombstone or marker that the requester's earlier records still need.
+ *   <li>it has not purged any tombstone or marker that the requester's earlier records still need.
  * </ul>
  */
 public final class RepairRequests {
@@ -32,13 +33,16 @@ public final class RepairRequests {
   static CompactedRepair compacted(ReplicaHost host, long from, long end) {
     PartitionLog log = host.log();
     long compactedEnd = log.purgeGuard().compactedEnd();
-    // Without compaction, a segment was rewritten only to repair it.
+    // Without compaction, a segment can only have been rewritten for a repair.
     long touchedEnd =
         isCompacted(log) ? Math.max(compactedEnd, log.lastCompactedEnd()) : compactedEnd;
     return new CompactedRepair(host.id(), from, end, compactedEnd, touchedEnd);
   }
 
-  /** Stores the purged end of a response before its batches are used. False if that fails. */
+  /**
+   * Stores the purged end offset of a response before its batches are used. Returns false on
+   * failure.
+   */
   static boolean inheritPurgedEnd(ReplicaHost host, Batches response) {
     try {
       host.log().purgeGuard().inherit(response.purgedEnd());
@@ -58,8 +62,8 @@ public final class RepairRequests {
           LogRepair log = host.log().repair();
           Optional<BatchSpan> records =
               request.compacted()
-                  ? log.asCompacted(request.from(), request.end())
-                  : log.asWritten(request.from(), request.end());
+                  ? log.readAsCompacted(request.from(), request.end())
+                  : log.readAsWritten(request.from(), request.end());
           return records.map(span -> new Batches(span.bytes(), 0));
         });
   }
@@ -75,7 +79,7 @@ public final class RepairRequests {
     try {
       return end <= host.partition().highWatermark() ? read.get() : Optional.empty();
     } catch (DiskException e) {
-      host.lookForDamage(from);
+      host.requestScrub(from);
       return Optional.empty();
     }
   }
@@ -94,13 +98,14 @@ public final class RepairRequests {
     long purgedEnd = request.from() < guard.purgedEnd() ? guard.purgedEnd() : 0;
     return host.log()
         .repair()
-        .asCompacted(request.from(), request.end())
+        .readAsCompacted(request.from(), request.end())
         .map(span -> new Batches(span.bytes(), purgedEnd));
   }
 
   /**
-   * How far the responder has to be compacted. The range must have no aborted records either: a
-   * requester that copied its log after they were removed does not know their transaction.
+   * Returns the offset up to which the responder must be compacted. The range must also be free of
+   * aborted records, because a requester that replicated its log after their removal has no record
+   * of their transaction.
    */
   private static long requiredEnd(CompactedRepair request, ReplicaHost host) {
     PartitionLog log = host.log();

@@ -21,51 +21,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all logs of one event loop again, slowly, to find damage while other replicas still hold
- * the same records, and repairs it from them. The first round begins soon after the start, because
- * the disk may have changed while the node was down; further rounds follow periodically. Accessed
- * only from that loop; background tasks read the disk.
+ * Slowly rereads all logs of one event loop to detect corruption while other replicas still have
+ * the same records, and repairs it from those replicas. The first round begins shortly after
+ * startup, because the disk may have changed while the node was down; further rounds follow
+ * periodically. Accessed only from that loop; background tasks read the disk.
  */
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
   /**
-   * Reading rate of one loop. It is higher if a round would otherwise take more than half its
-   * period.
+   * The minimum read rate of one loop. The rate is raised if a round would otherwise take more than
+   * half its interval.
    */
-  private static final long LEAST_BYTES_PER_SECOND = 8L << 20;
+  private static final long MIN_BYTES_PER_SECOND = 8L << 20;
 
-  /**
-   * After this time damage that could not be repaired is tried again: another replica may be back.
-   */
-  private static final long TRY_AGAIN_MS = 30_000;
+  /** The retry interval for failed repairs, since another replica may have come back online. */
+  private static final long RETRY_MS = 30_000;
 
   private final LoopContext context;
   private final BrokerRequests brokerRequests;
   private final Supplier<Collection<ReplicaHost>> hosts;
   private final ScrubMetrics metrics;
-  private final ArrayDeque<Place> round = new ArrayDeque<>();
-  private final ArrayDeque<Place> urgent = new ArrayDeque<>();
+  private final ArrayDeque<Position> round = new ArrayDeque<>();
+  private final ArrayDeque<Position> urgent = new ArrayDeque<>();
   private final ArrayDeque<Unrepaired> unrepaired = new ArrayDeque<>();
-  private final long everyMs;
-  private Optional<Place> current = Optional.empty();
+  private final long intervalMs;
+  private Optional<Position> current = Optional.empty();
   private Optional<SegmentScrub> segment = Optional.empty();
-  private long bytesPerSecond = LEAST_BYTES_PER_SECOND;
+  private long bytesPerSecond = MIN_BYTES_PER_SECOND;
 
-  /** Whether {@link #current} was urgent. */
-  private boolean hurried;
+  /** Whether {@link #current} came from the urgent queue. */
+  private boolean currentIsUrgent;
 
-  /** Whether the next round is only for what was on the disk before this process. */
+  /** Whether the next round covers only logs that existed before this process started. */
   private boolean earlyRound;
 
   private boolean working;
   private long nextMs;
   private long nextRoundMs;
-  private long tryAgainMs;
+  private long nextRetryMs;
 
-  /** Where to read a log: from {@code offset} (inclusive) on. */
-  private record Place(ReplicaHost host, long offset) {
-    boolean covers(Place other) {
+  /** A position in a log from which to read, starting at {@code offset} (inclusive). */
+  private record Position(ReplicaHost host, long offset) {
+    boolean covers(Position other) {
       return host == other.host && offset <= other.offset;
     }
   }
@@ -81,33 +79,33 @@ public final class Scrubber {
     this.brokerRequests = brokerRequests;
     this.hosts = hosts;
     this.metrics = metrics;
-    this.everyMs = context.settings().scrubEveryMs();
-    this.earlyRound = ScrubTask.FIRST_AFTER_MS < everyMs;
-    this.nextRoundMs = context.clock().nowMs() + Math.min(ScrubTask.FIRST_AFTER_MS, everyMs);
+    this.intervalMs = context.settings().scrubIntervalMs();
+    this.earlyRound = ScrubTask.INITIAL_DELAY_MS < intervalMs;
+    this.nextRoundMs = context.clock().nowMs() + Math.min(ScrubTask.INITIAL_DELAY_MS, intervalMs);
   }
 
   /**
-   * Scrubs a log first, because damage was found at {@code offset}. Whoever found it may find it
-   * again before it is reached, which does not have the scrub begin anew.
+   * Prioritizes the scrub of a log because corruption was detected at {@code offset}. Repeated
+   * reports before the scrub reaches that offset do not restart it.
    */
-  public void lookAt(ReplicaHost damaged, long offset) {
-    // Who does not know the place names the log's start.
-    boolean isUnderWay =
+  public void prioritize(ReplicaHost damaged, long offset) {
+    // A caller that does not know the exact offset passes the log start offset.
+    boolean inProgress =
         current
-            .filter(now -> hurried && now.host() == damaged)
+            .filter(now -> currentIsUrgent && now.host() == damaged)
             .filter(now -> now.offset() <= offset || offset <= damaged.history().start())
             .isPresent();
-    if (!isUnderWay && urgent.stream().noneMatch(each -> each.host() == damaged)) {
-      urgent.add(new Place(damaged, offset));
+    if (!inProgress && urgent.stream().noneMatch(each -> each.host() == damaged)) {
+      urgent.add(new Position(damaged, offset));
     }
   }
 
   public void onTick(long nowMs) {
-    if (working || nowMs < nextMs || (everyMs <= 0 && urgent.isEmpty())) {
+    if (working || nowMs < nextMs || (intervalMs <= 0 && urgent.isEmpty())) {
       return;
     }
-    if (nowMs >= tryAgainMs) {
-      tryAgainMs = nowMs + Math.min(TRY_AGAIN_MS, Math.max(1, everyMs));
+    if (nowMs >= nextRetryMs) {
+      nextRetryMs = nowMs + Math.min(RETRY_MS, Math.max(1, intervalMs));
       findUnrepaired();
     }
     Unrepaired again = unrepaired.poll();
@@ -132,14 +130,14 @@ public final class Scrubber {
 
   private void beginSegment(long nowMs) {
     if (!urgent.isEmpty()) {
-      Place first = urgent.removeFirst();
+      Position first = urgent.removeFirst();
       current.filter(now -> !first.covers(now)).ifPresent(round::addFirst);
       current = Optional.of(first);
-      hurried = true;
-      moveRecoveryPoint(first.host()); // a reader may have found damage past it
+      currentIsUrgent = true;
+      moveRecoveryPoint(first.host()); // a reader may have detected corruption beyond it
     }
     while (current.isPresent() || nextLog(nowMs)) {
-      Place now = current.orElseThrow();
+      Position now = current.orElseThrow();
       if (now.offset() == 0) {
         moveRecoveryPoint(now.host());
       }
@@ -154,7 +152,10 @@ public final class Scrubber {
     }
   }
 
-  /** Otherwise the newest records of a log with little traffic would not be read for long. */
+  /**
+   * Advances the recovery point. Otherwise the newest records of a low-traffic log would not be
+   * scrubbed for a long time.
+   */
   private static void moveRecoveryPoint(ReplicaHost host) {
     if (host.isClosed()) {
       return;
@@ -166,31 +167,31 @@ public final class Scrubber {
     }
   }
 
-  /** Returns false if there is nothing to read now. */
+  /** Advances to the next log. Returns false if there is currently nothing to read. */
   private boolean nextLog(long nowMs) {
-    if (round.isEmpty() && nowMs >= nextRoundMs && everyMs > 0) {
+    if (round.isEmpty() && nowMs >= nextRoundMs && intervalMs > 0) {
       beginRound(nowMs);
     }
     current = Optional.ofNullable(round.poll());
-    hurried = false;
+    currentIsUrgent = false;
     return current.isPresent();
   }
 
   /**
-   * Each process begins with another log, so that all get their turn even if the node is restarted
-   * often.
+   * Starts a round. Each process starts with a different log, so that all logs are scrubbed even if
+   * the node restarts often.
    */
   private void beginRound(long nowMs) {
-    nextRoundMs = nowMs + everyMs;
+    nextRoundMs = nowMs + intervalMs;
     List<ReplicaHost> all = new ArrayList<>(hosts.get());
     if (earlyRound) {
       all.removeIf(ReplicaHost::beganEmpty);
       earlyRound = false;
     }
     Collections.rotate(all, context.settings().process().hashCode() % Math.max(1, all.size()));
-    all.forEach(each -> round.add(new Place(each, 0)));
+    all.forEach(each -> round.add(new Position(each, 0)));
     long bytes = all.stream().mapToLong(each -> each.log().sizeBytes()).sum();
-    bytesPerSecond = Math.max(LEAST_BYTES_PER_SECOND, bytes * 2_000 / everyMs);
+    bytesPerSecond = Math.max(MIN_BYTES_PER_SECOND, bytes * 2_000 / intervalMs);
   }
 
   private void read(ReplicaHost host, SegmentScrub from) {
@@ -209,28 +210,32 @@ public final class Scrubber {
               nextMs = context.clock().nowMs() + bytes * 1_000 / bytesPerSecond;
               if (from.isDone()) {
                 current =
-                    from.isLast() ? Optional.empty() : Optional.of(new Place(host, from.end()));
+                    from.isLast() ? Optional.empty() : Optional.of(new Position(host, from.end()));
                 segment = Optional.empty();
               }
               reading
                   .failure()
                   .ifPresent(why ->
                       LOG.warn(
-                          "partition {} is looked through later: {}", host.id(), why.getMessage()));
+                          "postponing the scrub of partition {}: {}", host.id(), why.getMessage()));
               reading.damage().ifPresent(damage -> onDamage(host, damage));
             });
   }
 
-  /** Damage above the high watermark is ignored; the next round finds it again. */
+  /**
+   * Handles detected corruption. Corruption above the high watermark is ignored; the next round
+   * detects it again.
+   */
   private void onDamage(ReplicaHost host, Damage damage) {
     if (host.isClosed()
         || damage.end() > host.partition().highWatermark()
-        || !host.log().repair().noteDamage(damage)) {
+        || !host.log().repair().recordDamage(damage)) {
       return;
     }
-    metrics.foundDamage();
+    metrics.countDamage();
     LOG.error(
-        "partition {} is damaged from offset {} to {}: {}; that is copied from another replica",
+        "partition {} is corrupt from offset {} to {}: {}; repairing the range from another"
+            + " replica",
         host.id(),
         damage.from(),
         damage.end(),
@@ -240,7 +245,7 @@ public final class Scrubber {
 
   private void repairDamage(ReplicaHost host, Damage damage, boolean again) {
     working = true;
-    new StretchRepair(
+    new RangeRepair(
             context,
             brokerRequests,
             host,
@@ -250,27 +255,25 @@ public final class Scrubber {
   }
 
   private void onRepaired(
-      ReplicaHost host, Damage damage, boolean again, StretchRepair.Outcome outcome) {
+      ReplicaHost host, Damage damage, boolean again, RangeRepair.Outcome outcome) {
     working = false;
     switch (outcome) {
       case MENDED -> {
-        metrics.mendedOne();
-        LOG.info(
-            "partition {} holds offsets {} to {} again", host.id(), damage.from(), damage.end());
+        metrics.countRepair();
+        LOG.info("partition {}: repaired offsets {} to {}", host.id(), damage.from(), damage.end());
         host.clients().commitWatchers().wakeAll();
       }
       case NOT_FOUND -> {
         if (!again) {
           LOG.warn(
-              "partition {}: no other replica has offsets {} to {} now; they are asked again every"
-                  + " {} s",
+              "partition {}: no other replica currently has offsets {} to {}; retrying every {} s",
               host.id(),
               damage.from(),
               damage.end(),
-              TRY_AGAIN_MS / 1_000);
+              RETRY_MS / 1_000);
         }
       }
-      case OVER -> {}
+      case CANCELED -> {}
     }
   }
 }

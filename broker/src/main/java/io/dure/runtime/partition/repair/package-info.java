@@ -1,4 +1,4 @@
-/** Background work on logs: compaction, scrubbing, and the repair of damaged ranges. */
+/** Background work on logs: compaction, scrubbing, and the repair of corrupt ranges. */
 @NullMarked
 package io.dure.runtime.partition.repair;
 

@@ -5,11 +5,14 @@ import java.util.ArrayList;
 import java.util.concurrent.Executor;
 
 /**
- * Fetches and other callers that wait until more of one partition is committed. Accessed only from
+ * The fetches and other callers waiting for further commits on one partition. Accessed only from
  * the partition's event loop.
  */
 public final class CommitWatchers {
-  /** Bound per partition. Beyond it the oldest is woken early, and its owner looks in vain once. */
+  /**
+   * The maximum number of watchers per partition. Beyond it the oldest watcher gets a spurious
+   * wakeup.
+   */
   private static final int MAX = 10_000;
 
   /** One waiting caller. It is woken at most once and then removed. */
@@ -20,8 +23,10 @@ public final class CommitWatchers {
     private final Runnable wake;
 
     /**
-     * @param stable whether it waits until the last stable offset is past {@code offset}, and not
-     *     the high watermark
+     * Creates a watcher.
+     *
+     * @param stable whether it waits for the last stable offset, rather than the high watermark, to
+     *     pass {@code offset}
      */
     public Entry(long offset, boolean stable, Executor caller, Runnable wake) {
       this.offset = offset;

@@ -16,25 +16,26 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * Sends records and messages of one replica to the other replicas. It limits the records that wait
- * in memory for a connection, because all partitions may lag at once. Accessed only from the
+ * Sends the records and messages of one replica to the other replicas. It limits the records queued
+ * in memory per connection, because all partitions may lag at the same time. Accessed only from the
  * partition's event loop.
  */
 final class FollowerSender {
   /**
-   * Bound of the records of all partitions that wait to be sent to one follower. It is below the
-   * bound of the connection, and lower on a small heap.
+   * The maximum bytes of records queued for one follower across all partitions. It is below the
+   * connection's limit, and is reduced on a small heap.
    */
-  private static final long BOUND_BYTES = 24L << 20;
+  private static final long MAX_QUEUED_BYTES = 24L << 20;
 
   /**
-   * The same bound for records that have to be read from the file, so that new records go first.
+   * The corresponding limit for records that must be read from the file, so that new records take
+   * priority.
    */
   private static final long CATCH_UP_BYTES = 6L << 20;
 
   /**
-   * The same bound for a learner that copies old records. This is not urgent, and must not delay
-   * the records that producers wait for.
+   * The corresponding limit for a learner that is replicating old records. This is not urgent and
+   * must not delay the records that producers are waiting for.
    */
   private static final long LEARNER_BYTES = 1L << 20;
 
@@ -67,15 +68,15 @@ final class FollowerSender {
   }
 
   /**
-   * Sends records to a follower. Returns the end (exclusive) of what was sent, or {@code
-   * wanted.from()} if nothing was: too much waits already, the follower is not prepared for purged
-   * records, the records were deleted, or they are damaged and have to be repaired first. The core
-   * then asks again, or has the follower reset its log.
+   * Sends records to a follower. Returns the end offset (exclusive) of the records sent, or {@code
+   * wanted.from()} if none were sent because too much is already queued, the follower is not
+   * prepared for purged records, the records were deleted, or they are corrupt and must be repaired
+   * first. The core then retries or has the follower reset its log.
    *
-   * @param upTo the end (exclusive) of the log as the core knows it
+   * @param upTo the log end offset (exclusive) as known to the core
    */
   long records(ReplicaEffect.SendRecords wanted, long upTo, PartitionImage image) {
-    if (wanted.from() < startOffset() || !context.sender().hasRoom(wanted.to(), boundBytes())) {
+    if (wanted.from() < startOffset() || !context.sender().hasRoom(wanted.to(), maxQueuedBytes())) {
       return wanted.from();
     }
     if (!preparedCopies.maySend(wanted)) {
@@ -102,8 +103,8 @@ final class FollowerSender {
   }
 
   /**
-   * Records for a learner. Empty if a throttle or a bound holds them back; the core asks again with
-   * the next tick.
+   * Reads records for a learner. Returns empty if a throttle or queue limit applies; the core
+   * retries on the next tick.
    */
   private Optional<BatchSpan> forLearner(NodeId to, long from, long upTo) {
     List<ReplicationThrottle.Limit> limits = services.copyLimits(id, to);
@@ -120,12 +121,12 @@ final class FollowerSender {
   }
 
   /**
-   * A follower that resets its log to a later start also needs the producers of the dropped
-   * records, or it would take their retries for new records. When the message cannot be sent now,
-   * the replica core sends it again.
+   * Sends a log reset. A follower that resets its log to a later start offset also needs the
+   * producer state of the dropped records, or it would treat retries as new records. If the message
+   * cannot be sent now, the replica core resends it.
    */
-  void restart(NodeId to, ReplicaMessage.ResetLog resetLog) {
-    if (resetLog.start() == startOffset() && context.sender().hasRoom(to, boundBytes())) {
+  void sendReset(NodeId to, ReplicaMessage.ResetLog resetLog) {
+    if (resetLog.start() == startOffset() && context.sender().hasRoom(to, maxQueuedBytes())) {
       message(
           to,
           new ReplicaMessage.ResetLog(
@@ -133,8 +134,8 @@ final class FollowerSender {
     }
   }
 
-  private long boundBytes() {
-    return Math.clamp(context.memory().budget().heapBytes() / 32, CATCH_UP_BYTES, BOUND_BYTES);
+  private long maxQueuedBytes() {
+    return Math.clamp(context.memory().budget().heapBytes() / 32, CATCH_UP_BYTES, MAX_QUEUED_BYTES);
   }
 
   private long startOffset() {

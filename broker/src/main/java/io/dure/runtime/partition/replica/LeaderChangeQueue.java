@@ -4,21 +4,24 @@ import io.dure.runtime.loop.ByteBudget;
 import java.util.ArrayDeque;
 
 /**
- * Holds the writes that arrive at one replica during an election: from the fence of an epoch until
- * the new leader is known, which takes some milliseconds when the election was planned. A client
- * that gets NOT_LEADER_OR_FOLLOWER without the new leader would wait 100 ms before it retries.
- * Accessed only from the partition's event loop.
+ * Queues the writes that arrive at a replica during an election, from the fencing of an epoch until
+ * the new leader is known. This takes a few milliseconds for a planned election, whereas a client
+ * that receives NOT_LEADER_OR_FOLLOWER without the new leader would back off for 100 ms. Accessed
+ * only from the partition's event loop.
  */
 public final class LeaderChangeQueue {
-  /** Writes are held for this long at most; a longer election has trouble finding a leader. */
-  static final long AT_MOST_MS = 500;
+  /**
+   * The maximum time for which writes are queued. A longer election is having trouble finding a
+   * leader.
+   */
+  static final long MAX_WAIT_MS = 500;
 
   private static final long NONE = Long.MIN_VALUE;
 
-  private record Held(int sizeBytes, Runnable write) {}
+  private record QueuedWrite(int sizeBytes, Runnable write) {}
 
   private final ByteBudget budget;
-  private final ArrayDeque<Held> held = new ArrayDeque<>(0);
+  private final ArrayDeque<QueuedWrite> queued = new ArrayDeque<>(0);
   private long sinceMs = NONE;
   private boolean deposed;
 
@@ -27,44 +30,45 @@ public final class LeaderChangeQueue {
   }
 
   /**
-   * An election begins. Another fence during the election does not extend the wait.
+   * Starts queuing for an election. Another fence during the election does not extend the wait.
    *
-   * @param led whether this replica led until now
+   * @param led whether this replica was the leader until now
    */
   void begin(long nowMs, boolean led) {
-    if (!isOn()) {
+    if (!isInProgress()) {
       sinceMs = nowMs;
       deposed = led;
     }
   }
 
-  boolean isOn() {
+  boolean isInProgress() {
     return sinceMs != NONE;
   }
 
   /**
-   * Whether an election is on and this replica led before it, and so holds all committed records.
+   * Returns true if an election is in progress and this replica was the previous leader, and
+   * therefore has all committed records.
    */
-  public boolean isOnForDeposed() {
-    return isOn() && deposed;
+  public boolean isInProgressForDeposedLeader() {
+    return isInProgress() && deposed;
   }
 
-  /** Whether no election is on, and no write is held. */
-  boolean isOver() {
-    return !isOn() && held.isEmpty();
+  /** Returns true if no election is in progress and no write is queued. */
+  boolean isIdle() {
+    return !isInProgress() && queued.isEmpty();
   }
 
-  boolean isTooLong(long nowMs) {
-    return isOn() && nowMs - sinceMs >= AT_MOST_MS;
+  boolean hasTimedOut(long nowMs) {
+    return isInProgress() && nowMs - sinceMs >= MAX_WAIT_MS;
   }
 
-  /** Holds {@code write}. Returns false, and does nothing, if the caller has to run it now. */
+  /** Queues {@code write}. Returns false without queuing if the caller must run it now. */
   boolean tryEnqueue(int sizeBytes, Runnable write) {
-    if (!isOn() || !budget.allows(sizeBytes)) {
+    if (!isInProgress() || !budget.allows(sizeBytes)) {
       return false;
     }
-    budget.take(sizeBytes);
-    held.add(new Held(sizeBytes, write));
+    budget.acquire(sizeBytes);
+    queued.add(new QueuedWrite(sizeBytes, write));
     return true;
   }
 
@@ -72,11 +76,11 @@ public final class LeaderChangeQueue {
     sinceMs = NONE;
   }
 
-  /** Runs the held writes in the order of their arrival, unless an election is on. */
+  /** Runs the queued writes in arrival order, unless an election is in progress. */
   void drain() {
-    while (!isOn() && !held.isEmpty()) {
-      Held next = held.remove();
-      budget.giveBack(next.sizeBytes());
+    while (!isInProgress() && !queued.isEmpty()) {
+      QueuedWrite next = queued.remove();
+      budget.release(next.sizeBytes());
       next.write().run();
     }
   }

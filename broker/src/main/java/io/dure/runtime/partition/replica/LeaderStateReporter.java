@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tells the controller which replicas are in sync with this leader, and that its epoch is open.
- * Messages may be lost, so each is repeated until the committed image has the change. Accessed only
- * from the partition's event loop.
+ * Reports this leader's ISR to the controller, and that its epoch is open. Messages may be lost, so
+ * each is resent until the committed image reflects the change. Accessed only from the partition's
+ * event loop.
  */
 final class LeaderStateReporter {
   private static final long REPEAT_MS = 250;
@@ -30,7 +30,7 @@ final class LeaderStateReporter {
     this.services = services;
   }
 
-  /** Sets the replicas that keep up with this leader's log. */
+  /** Sets the replicas that are keeping up with this leader's log. */
   void keepingUp(Set<NodeId> replicas) {
     keepingUp = replicas;
   }
@@ -41,12 +41,15 @@ final class LeaderStateReporter {
     unreachableSinceMs = Map.of();
   }
 
-  /** The replicas that keep up and are reachable. Deletions of records wait for them. */
+  /**
+   * Returns the replicas that are keeping up and reachable. Record deletions wait for these
+   * replicas.
+   */
   Set<NodeId> inSync() {
     return inSync;
   }
 
-  /** Sends what the image does not have yet. */
+  /** Reports the changes that the image does not reflect yet. */
   void report(PartitionImage image, int ledEpoch, boolean opened) {
     if (ledEpoch < 0) {
       return;
@@ -60,21 +63,21 @@ final class LeaderStateReporter {
     }
   }
 
-  /** Updates {@link #inSync}, and returns the set that the image should have. */
+  /** Updates {@link #inSync} and returns the ISR that the image should contain. */
   private Set<NodeId> reported(PartitionImage image) {
     List<NodeId> members = image.members();
     if (keepingUp.equals(image.inSync())) {
-      keepingUp = image.inSync(); // one set in memory instead of two
+      keepingUp = image.inSync(); // share one set instead of retaining two
     }
     inSync = keepingUp;
     Set<NodeId> reported = keepingUp;
     for (NodeId node : keepingUp) {
       // A former learner may be in the set until the core reports another change.
       boolean left = !members.contains(node);
-      if (left || isAway(node)) {
+      if (left || checkOffline(node)) {
         inSync = without(inSync, node);
-        // A dead broker is shown as missing anyway. Two metadata records per partition and restart
-        // would be a waste.
+        // A dead broker is already shown as out of sync. Two metadata records per partition and
+        // restart would be wasteful.
         if (left || services.metadata().image().isLive(node)) {
           reported = without(reported, node);
         }
@@ -90,10 +93,10 @@ final class LeaderStateReporter {
   }
 
   /**
-   * Whether a follower has been unreachable for a while. Where nothing is written, a follower that
-   * is cut off still seems to keep up.
+   * Returns true if a follower has been unreachable for some time, and updates the time since which
+   * it has been. Without writes, a partitioned follower still appears to be keeping up.
    */
-  private boolean isAway(NodeId node) {
+  private boolean checkOffline(NodeId node) {
     if (services.context().peerLiveness().reachable(node)) {
       if (unreachableSinceMs.containsKey(node)) {
         unreachableSinceMs.remove(node);
@@ -108,8 +111,8 @@ final class LeaderStateReporter {
     return nowMs - sinceMs >= services.replicaSettings().inSyncSettleMs();
   }
 
-  /** Whether the message has to be repeated now. */
-  boolean isDue(long nowMs) {
+  /** Returns true if the report must be resent now, and schedules the next resend. */
+  boolean pollResendDue(long nowMs) {
     if (nowMs < repeatMs) {
       return false;
     }

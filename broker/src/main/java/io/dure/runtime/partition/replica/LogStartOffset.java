@@ -18,20 +18,21 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The start offset of one partition's log, and how its replicas agree on it. Accessed only from the
- * partition's event loop.
+ * The log start offset of one partition, and the protocol by which its replicas agree on it.
+ * Accessed only from the partition's event loop.
  *
- * <p>The leader moves the start, because of the topic's retention or a DeleteRecords request. The
- * followers adopt it; none deletes records by its own clock. Every start lies at or below a high
- * watermark. So a replica may adopt the largest start that it received, from any replica, in any
- * order and repeatedly, as soon as it knows all records before it to be committed.
+ * <p>The leader advances the offset because of retention or a DeleteRecords request. Followers
+ * adopt it and never delete records based on their own clocks. A log start offset is never above a
+ * high watermark, so a replica may adopt the largest offset it has received, from any replica, in
+ * any order and repeatedly, once it knows that all earlier records are committed.
  *
- * <p>A DeleteRecords request is answered when the start is durable on all replicas in sync, which
- * are a commit quorum at least. So every election learns of it, and the appointment tells all
- * replicas: deleted records stay deleted when leaders and replicas change.
+ * <p>A DeleteRecords request completes when the offset is durable on all in-sync replicas, which
+ * form at least a commit quorum. Every election therefore learns the offset, and the leader
+ * appointment propagates it to all replicas, so deleted records stay deleted across leader and
+ * replica changes.
  */
 public final class LogStartOffset {
-  /** The replica whose log start this is. */
+  /** The replica that owns this log start offset. */
   interface Host {
     Set<NodeId> inSync();
 
@@ -40,27 +41,30 @@ public final class LogStartOffset {
     void onStartMoved(long batchStart);
   }
 
-  /** Period in which the start is sent again to followers that have not confirmed it. */
+  /** The interval at which the offset is resent to followers that have not confirmed it. */
   private static final long RESEND_MS = 500;
 
-  /** Bound of the DeleteRecords requests that wait at one partition. More are refused. */
+  /**
+   * The maximum number of pending DeleteRecords requests per partition. Further requests are
+   * rejected.
+   */
   private static final int MAX_WAITING = 1_000;
 
-  /** Wall time at which no record has exceeded its retention time. */
-  private static final long NOTHING_IS_OLD = Long.MIN_VALUE;
+  /** A wall clock time at which no record has exceeded its retention time. */
+  private static final long NOTHING_EXPIRED_MS = Long.MIN_VALUE;
 
   private final Host host;
   private final LoopContext context;
   private final GroupCommitLog groupCommitLog;
   private final PartitionState partition;
-  private long wanted;
+  private long targetOffset;
   private long nextCheckMs = Long.MIN_VALUE;
   private long lastSentMs = Long.MIN_VALUE / 2;
   private Map<NodeId, Long> durableStarts = Map.of();
   private long reportedDurable;
-  private List<Waiting> waiting = List.of();
+  private List<PendingDelete> waiting = List.of();
 
-  private record Waiting(
+  private record PendingDelete(
       long offset, long deadlineMs, Executor caller, Consumer<DeleteOutcome> done) {}
 
   LogStartOffset(
@@ -73,54 +77,59 @@ public final class LogStartOffset {
 
   // ---- retention ----
 
-  /** Applies changed settings with the next tick, not with the next regular check. */
+  /** Applies changed settings on the next tick instead of at the next regular check. */
   void settingsChanged() {
     nextCheckMs = Long.MIN_VALUE + 1;
   }
 
-  /** Whether the next tick looks for records that exceed the retention. */
+  /** Returns true if the next tick will check retention. */
   boolean isRetentionDue(long nowMs) {
     return nowMs >= nextCheckMs
         && partition.leads()
         && groupCommitLog.log().settings().retention().isLimited();
   }
 
-  /** Deletes records that exceed the retention; by age only while the wall clock is plausible. */
+  /**
+   * Deletes records that exceed the retention limits. Time-based retention applies only while the
+   * wall clock is plausible.
+   */
   void onTick(long nowMs) {
-    // The set of replicas in sync may have changed.
+    // The ISR may have changed.
     completeDeletes();
     expire(nowMs);
     if (!partition.leads()) {
       return;
     }
-    repeatToFollowers(nowMs);
+    resendToFollowers(nowMs);
     if (!partition.isOpened() || nowMs < nextCheckMs) {
       return;
     }
-    long everyMs = context.settings().retentionCheckMs();
+    long intervalMs = context.settings().retentionCheckMs();
     if (nextCheckMs == Long.MIN_VALUE) {
-      // Spreads the first checks after a start, so that partitions are not all checked at once.
+      // Stagger the first checks after startup, so that partitions are not all checked at the same
+      // time.
       nextCheckMs =
-          nowMs + Math.floorMod((partition.image().id().hashCode() * 0x9E3779B9) >>> 1, everyMs);
+          nowMs + Math.floorMod((partition.image().id().hashCode() * 0x9E3779B9) >>> 1, intervalMs);
       return;
     }
-    nextCheckMs = nowMs + everyMs;
+    nextCheckMs = nowMs + intervalMs;
     if (groupCommitLog.log().settings().retention().isLimited()) {
       long wallMs = context.clock().wallMs();
       boolean plausible = context.clock().wallIsPlausible();
       moveTo(
           groupCommitLog
               .log()
-              .keptFrom(partition.highWatermark(), plausible ? wallMs : NOTHING_IS_OLD));
+              .retentionStartOffset(
+                  partition.highWatermark(), plausible ? wallMs : NOTHING_EXPIRED_MS));
     }
   }
 
   // ---- DeleteRecords ----
 
   /**
-   * Deletes the records before {@code offset}, or all committed ones if it is -1. Answers when
-   * every replica in sync has durably done so. A newer leader may have committed more records, so
-   * this node confirms its leadership first if the result depends on the end of the log.
+   * Deletes the records below {@code offset}, or all committed records if it is -1. Completes when
+   * every in-sync replica has durably deleted them. A newer leader may have committed more records,
+   * so this node first confirms its leadership if the result depends on the log end.
    */
   public void delete(long offset, long deadlineMs, Executor caller, Consumer<DeleteOutcome> done) {
     if (offset != -1 && offset <= partition.highWatermark()) {
@@ -131,7 +140,7 @@ public final class LogStartOffset {
       if (confirmed) {
         deleteNow(offset, deadlineMs, caller, done);
       } else {
-        refuse(caller, done, WireError.NOT_LEADER_OR_FOLLOWER);
+        reject(caller, done, WireError.NOT_LEADER_OR_FOLLOWER);
       }
     });
   }
@@ -140,21 +149,21 @@ public final class LogStartOffset {
       long offset, long deadlineMs, Executor caller, Consumer<DeleteOutcome> done) {
     long to = offset == -1 ? partition.highWatermark() : offset;
     if (!partition.isOpened()) {
-      refuse(caller, done, WireError.NOT_LEADER_OR_FOLLOWER);
+      reject(caller, done, WireError.NOT_LEADER_OR_FOLLOWER);
     } else if (to < 0 || to > partition.highWatermark()) {
-      refuse(caller, done, WireError.OFFSET_OUT_OF_RANGE);
+      reject(caller, done, WireError.OFFSET_OUT_OF_RANGE);
     } else if (waiting.size() >= MAX_WAITING) {
-      refuse(caller, done, WireError.REQUEST_TIMED_OUT);
+      reject(caller, done, WireError.REQUEST_TIMED_OUT);
     } else {
       if (waiting.isEmpty()) {
         waiting = new ArrayList<>(1);
       }
-      waiting.add(new Waiting(to, deadlineMs, caller, done));
+      waiting.add(new PendingDelete(to, deadlineMs, caller, done));
       moveTo(to);
       if (groupCommitLog.log().durableStart() < to) {
         groupCommitLog.makeStartDurable();
       }
-      repeatToFollowers(context.clock().nowMs());
+      resendToFollowers(context.clock().nowMs());
       completeDeletes();
     }
   }
@@ -173,7 +182,8 @@ public final class LogStartOffset {
   }
 
   /**
-   * The smallest durable start of the replicas in sync; -1 if they are fewer than a commit quorum.
+   * Returns the smallest durable log start offset in the ISR, or -1 if the ISR is smaller than a
+   * commit quorum.
    */
   private long lowWatermark() {
     if (host.inSync().stream().filter(partition.image().replicas()::contains).count()
@@ -190,42 +200,42 @@ public final class LogStartOffset {
   }
 
   /**
-   * Fails requests that timed out. A request waits beyond its deadline until the start is durable
-   * on this node's disk: the deadline is for the other replicas.
+   * Fails requests that have timed out. The deadline applies only to the other replicas: a request
+   * always waits until the offset is durable on the local disk.
    */
   private void expire(long nowMs) {
     if (!waiting.isEmpty()) {
       long durable = groupCommitLog.log().durableStart();
       removeDeletes(each -> each.deadlineMs() <= nowMs && each.offset() <= durable)
-          .forEach(each -> refuse(each.caller(), each.done(), WireError.REQUEST_TIMED_OUT));
+          .forEach(each -> reject(each.caller(), each.done(), WireError.REQUEST_TIMED_OUT));
     }
   }
 
-  private List<Waiting> removeDeletes(Predicate<Waiting> which) {
-    List<Waiting> out = waiting.stream().filter(which).toList();
+  private List<PendingDelete> removeDeletes(Predicate<PendingDelete> which) {
+    List<PendingDelete> out = waiting.stream().filter(which).toList();
     if (!out.isEmpty()) {
       waiting.removeAll(out);
     }
     return out;
   }
 
-  private void refuse(Executor caller, Consumer<DeleteOutcome> done, WireError error) {
-    Loop.reply(caller, done, new DeleteOutcome.Refused(error, groupCommitLog.log().startOffset()));
+  private void reject(Executor caller, Consumer<DeleteOutcome> done, WireError error) {
+    Loop.reply(caller, done, new DeleteOutcome.Rejected(error, groupCommitLog.log().startOffset()));
   }
 
-  // ---- agreement of the replicas ----
+  // ---- propagation between replicas ----
 
   /**
-   * Moves the start to {@code offset} as soon as this replica knows the records before it to be
-   * committed.
+   * Advances the log start offset to {@code offset} once this replica knows that the earlier
+   * records are committed.
    */
   private void moveTo(long offset) {
-    wanted = Math.max(wanted, offset);
+    targetOffset = Math.max(targetOffset, offset);
     onCommitted();
   }
 
   void onCommitted() {
-    long to = Math.min(wanted, partition.highWatermark());
+    long to = Math.min(targetOffset, partition.highWatermark());
     if (to > groupCommitLog.log().startOffset()) {
       groupCommitLog.moveStart(to);
       host.onStartMoved(groupCommitLog.log().history().start());
@@ -233,7 +243,7 @@ public final class LogStartOffset {
     }
   }
 
-  public void onTold(NodeId from, PeerMessage.LogStart message) {
+  public void onLogStartReceived(NodeId from, PeerMessage.LogStart message) {
     moveTo(message.start());
     if (partition.leads()) {
       if (message.epoch() == partition.adoptedEpoch()) {
@@ -252,16 +262,17 @@ public final class LogStartOffset {
   }
 
   /**
-   * A new epoch begins, whose appointment names the start {@code deletedBefore}. A later start that
-   * was wanted and not reached is dropped: no client was told of it, and if the partition had to go
-   * on without the replicas that held its last records, its offsets may be used again.
+   * Handles a new epoch whose appointment specifies the log start offset {@code deletedBefore}. A
+   * higher target that was never reached is discarded: it was not reported to any client, and its
+   * offsets may be reused if the partition had to continue without the replicas that had its last
+   * records.
    */
   void onEpoch(long deletedBefore) {
-    wanted = deletedBefore;
+    targetOffset = deletedBefore;
     onCommitted();
   }
 
-  /** A flush has ended, so the start may be durable now. */
+  /** Handles a completed flush, which may have made the log start offset durable. */
   void onFlushed() {
     if (groupCommitLog.log().durableStart() == reportedDurable) {
       return;
@@ -274,8 +285,8 @@ public final class LogStartOffset {
   }
 
   /**
-   * Reports the log start only once this log matches the leader's. After an unclean election an old
-   * start may lie above new records, and the leader would delete them.
+   * Reports the log start offset, but only once this log matches the leader's. After an unclean
+   * election an old offset may be above new records, and the leader would delete them.
    */
   private void report(NodeId leader) {
     if (!partition.isCopying()) {
@@ -297,7 +308,9 @@ public final class LogStartOffset {
                 groupCommitLog.log().durableStart()));
   }
 
-  /** Messages on the previous connection may be lost, so the start is sent again. */
+  /**
+   * Resends the log start offset, because messages on the previous connection may have been lost.
+   */
   void onPeerConnected(NodeId peer) {
     if (partition.leads() && groupCommitLog.log().startOffset() > 0) {
       send(peer);
@@ -305,8 +318,8 @@ public final class LogStartOffset {
   }
 
   /**
-   * A follower begins to copy. It may have lost its log since it confirmed the start, and a copy
-   * begins with a whole batch. So it has to confirm the start again.
+   * Requires a follower that starts replicating to confirm the log start offset again. It may have
+   * lost its log since it last confirmed, and replication begins at a batch boundary.
    */
   void onFollowerBegan(NodeId follower) {
     if (durableStarts.containsKey(follower)) {
@@ -325,10 +338,10 @@ public final class LogStartOffset {
   void onResigned() {
     durableStarts = Map.of();
     removeDeletes(_ -> true)
-        .forEach(each -> refuse(each.caller(), each.done(), WireError.NOT_LEADER_OR_FOLLOWER));
+        .forEach(each -> reject(each.caller(), each.done(), WireError.NOT_LEADER_OR_FOLLOWER));
   }
 
-  private void repeatToFollowers(long nowMs) {
+  private void resendToFollowers(long nowMs) {
     if (groupCommitLog.log().startOffset() > 0 && nowMs - lastSentMs >= RESEND_MS) {
       sendToFollowers(each ->
           durableStarts.getOrDefault(each, 0L) < groupCommitLog.log().startOffset()

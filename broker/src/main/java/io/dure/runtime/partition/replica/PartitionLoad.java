@@ -1,86 +1,88 @@
 package io.dure.runtime.partition.replica;
 
 /**
- * Size and write rate of one replica, and what the controller knows of them. Followers measure
- * their rate, too, so that the next leader knows it at once. Accessed only from the partition's
- * event loop.
+ * The size and write rate of one replica, and the values last reported to the controller. Followers
+ * also measure their rate, so that a new leader has it immediately. Accessed only from the
+ * partition's event loop.
  */
 public final class PartitionLoad {
-  /** Period over which the write rate is averaged, about. */
-  private static final long AVERAGED_MS = 60_000;
+  /** The approximate window over which the write rate is averaged. */
+  private static final long WINDOW_MS = 60_000;
 
-  /** Share of a round for which a replica has to be measured before its rate counts. */
-  private static final double SEEN_ENOUGH = 1.0 / 3;
+  /** The fraction of a round for which a replica must be measured before its rate is valid. */
+  private static final double MIN_MEASURED_FRACTION = 1.0 / 3;
 
-  /** A smaller change, in percent, is not reported. */
-  private static final int NEWS_PER_CENT = 10;
+  /** The minimum relative change that is reported, in percent. */
+  private static final int MIN_CHANGE_PERCENT = 10;
 
-  /** A smaller change of the size is not reported. */
-  static final long NEWS_BYTES = 4L << 20;
+  /** The minimum size change that is reported. */
+  static final long MIN_CHANGE_BYTES = 4L << 20;
 
-  private static final long NEWS_BYTES_PER_SECOND = 64L << 10;
+  private static final long MIN_CHANGE_BYTES_PER_SECOND = 64L << 10;
 
   private static final long NEVER = -1;
 
-  private long taken;
-  private long lookedMs = NEVER;
-  private long seenMs;
+  private long writtenBytes;
+  private long lastMeasuredMs = NEVER;
+  private long measuredMs;
   private double bytesPerSecond;
-  private long toldBytes = NEVER;
-  private long toldBytesPerSecond;
+  private long reportedBytes = NEVER;
+  private long reportedBytesPerSecond;
 
   /** Counts bytes written to the log, as leader or follower. */
-  public void took(int bytes) {
-    taken += bytes;
+  public void recordWrite(int bytes) {
+    writtenBytes += bytes;
   }
 
   /**
    * Updates the average with the bytes written since the last call.
    *
-   * @param learning whether this replica is a learner: what it copies says nothing about the rate
-   *     of producers
+   * @param learning whether this replica is a learner, whose replication rate does not reflect the
+   *     produce rate
    */
   public void measure(long nowMs, boolean learning) {
-    if (lookedMs == NEVER || learning) {
-      seenMs = 0;
+    if (lastMeasuredMs == NEVER || learning) {
+      measuredMs = 0;
       bytesPerSecond = 0;
-    } else if (nowMs > lookedMs) {
-      long passedMs = nowMs - lookedMs;
-      // The plain mean at first: an average that starts at 0 would be too low for a minute.
-      seenMs = Math.min(seenMs + passedMs, AVERAGED_MS);
-      double share = Math.min(1, (double) passedMs / seenMs);
-      bytesPerSecond += share * (1000.0 * taken / passedMs - bytesPerSecond);
+    } else if (nowMs > lastMeasuredMs) {
+      long passedMs = nowMs - lastMeasuredMs;
+      // Use the simple mean at first, because a moving average that starts at 0 would be too low
+      // for a minute.
+      measuredMs = Math.min(measuredMs + passedMs, WINDOW_MS);
+      double share = Math.min(1, (double) passedMs / measuredMs);
+      bytesPerSecond += share * (1000.0 * writtenBytes / passedMs - bytesPerSecond);
     }
-    lookedMs = nowMs;
-    taken = 0;
+    lastMeasuredMs = nowMs;
+    writtenBytes = 0;
   }
 
   /**
-   * Whether the rate was measured for long enough.
+   * Returns true if the rate has been measured for long enough.
    *
-   * @param roundMs time between two measurements of the same replica
+   * @param roundMs the time between two measurements of the same replica
    */
   public boolean isKnown(long roundMs) {
-    return seenMs >= roundMs * SEEN_ENOUGH;
+    return measuredMs >= roundMs * MIN_MEASURED_FRACTION;
   }
 
   public long bytesPerSecond() {
     return Math.round(bytesPerSecond);
   }
 
-  public boolean isNews(long bytes) {
-    return toldBytes == NEVER
-        || isNews(bytes, toldBytes, NEWS_BYTES)
-        || isNews(bytesPerSecond(), toldBytesPerSecond, NEWS_BYTES_PER_SECOND);
+  public boolean hasChangedSignificantly(long bytes) {
+    return reportedBytes == NEVER
+        || hasChangedSignificantly(bytes, reportedBytes, MIN_CHANGE_BYTES)
+        || hasChangedSignificantly(
+            bytesPerSecond(), reportedBytesPerSecond, MIN_CHANGE_BYTES_PER_SECOND);
   }
 
-  private static boolean isNews(long now, long told, long least) {
-    long change = Math.abs(now - told);
-    return change > least && change > told / 100 * NEWS_PER_CENT;
+  private static boolean hasChangedSignificantly(long now, long reported, long minChange) {
+    long change = Math.abs(now - reported);
+    return change > minChange && change > reported / 100 * MIN_CHANGE_PERCENT;
   }
 
   public void onReported(long bytes) {
-    toldBytes = bytes;
-    toldBytesPerSecond = bytesPerSecond();
+    reportedBytes = bytes;
+    reportedBytesPerSecond = bytesPerSecond();
   }
 }

@@ -13,16 +13,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * State of one partition on this node: its committed metadata, whether this node leads it, and its
- * high watermark. Tells who leads, and whether enough replicas are reachable to commit. Accessed
- * only from the partition's event loop.
+ * The state of one partition on this node: its committed metadata, whether this node is the leader,
+ * and its high watermark. Also determines the current leader and whether enough replicas are
+ * reachable to commit. Accessed only from the partition's event loop.
  */
-public final class PartitionState implements PendingClientRequests.Site {
+public final class PartitionState implements PendingClientRequests.PartitionView {
   private static final int NOT_LEADING = -1;
 
   /**
-   * Whether the topic is internal. Its records are accepted while the disk has any space, because
-   * coordinators keep their state in them.
+   * Whether the topic is internal. Its records are accepted as long as the disk has any free space,
+   * because they hold coordinator state.
    */
   private final boolean internal;
 
@@ -41,7 +41,7 @@ public final class PartitionState implements PendingClientRequests.Site {
     this.highWatermark = replica.history().start();
   }
 
-  /** The partition in the newest committed metadata image that this replica was given. */
+  /** Returns the partition from the latest committed image applied to this replica. */
   public PartitionImage image() {
     return image;
   }
@@ -61,12 +61,12 @@ public final class PartitionState implements PendingClientRequests.Site {
     return ledEpoch != NOT_LEADING;
   }
 
-  /** The epoch that this node leads; -1 if it does not lead. */
+  /** Returns the epoch that this node leads, or -1 if it is not the leader. */
   public int ledEpoch() {
     return ledEpoch;
   }
 
-  /** Whether this node leads and a commit quorum has joined its epoch. */
+  /** Returns true if this node is the leader and a commit quorum has joined its epoch. */
   public boolean isOpened() {
     return opened;
   }
@@ -84,7 +84,7 @@ public final class PartitionState implements PendingClientRequests.Site {
     opened = false;
   }
 
-  /** The end (exclusive) of the records that this replica knows to be committed. */
+  /** Returns the end offset (exclusive) of the records that this replica knows to be committed. */
   public long highWatermark() {
     return highWatermark;
   }
@@ -93,27 +93,33 @@ public final class PartitionState implements PendingClientRequests.Site {
     highWatermark = newHighWatermark;
   }
 
-  // ---- who leads ----
+  // ---- current leader ----
 
-  /** The newest epoch that this replica has adopted; the image may not have it yet. */
+  /** Returns the latest epoch that this replica has adopted, which may not be in the image yet. */
   public int adoptedEpoch() {
     return replica.epoch();
   }
 
-  /** The leader of {@link #adoptedEpoch}, which may be this node; empty until it is known. */
+  /**
+   * Returns the leader of {@link #adoptedEpoch}, which may be this node, or empty until it is
+   * known.
+   */
   Optional<NodeId> adoptedLeader() {
     return replica.leader();
   }
 
-  /** Whether this replica's log matches that of {@link #adoptedLeader} and is copied from there. */
+  /**
+   * Returns true if this replica's log matches that of {@link #adoptedLeader} and is replicating
+   * from it.
+   */
   public boolean isCopying() {
     return replica.role() instanceof Role.Copying;
   }
 
   /**
-   * The leader, if it is another node; empty if none is known, or if the image names this node and
-   * it does not lead yet, or no longer. The first message of a new leader may arrive before the
-   * image that names it.
+   * Returns the leader if it is another node. Empty if no leader is known, or if the image lists
+   * this node although it is not yet or no longer the leader. The first message from a new leader
+   * may arrive before the image that lists it.
    */
   public Optional<Leadership> leadershipElsewhere() {
     NodeId self = context.settings().self();
@@ -129,24 +135,24 @@ public final class PartitionState implements PendingClientRequests.Site {
         .map(leader -> new Leadership(leader, image.epoch()));
   }
 
-  /** This node as leader of the epoch that it leads. */
+  /** Returns this node and its leader epoch. */
   public Leadership leadership() {
     return new Leadership(context.settings().self(), ledEpoch);
   }
 
-  /** Whether the leader that the image names is reachable from this node. */
+  /** Returns true if the leader in the image is reachable from this node. */
   public boolean leaderReachable() {
     return image.leader().filter(leader -> context.peerLiveness().reachable(leader)).isPresent();
   }
 
   @Override
-  public AppendOutcome.Refused refused(WireError error, String reason) {
-    return new AppendOutcome.Refused(error, reason, leadershipElsewhere());
+  public AppendOutcome.Rejected rejected(WireError error, String reason) {
+    return new AppendOutcome.Rejected(error, reason, leadershipElsewhere());
   }
 
-  // ---- whether a commit quorum can take records ----
+  // ---- commit quorum availability ----
 
-  /** Replicas that must have flushed a record before it is committed; at least 1. */
+  /** Returns the number of replicas that must flush a record before it is committed, at least 1. */
   int commitQuorum() {
     return Math.max(1, image.commitQuorum());
   }
@@ -157,8 +163,8 @@ public final class PartitionState implements PendingClientRequests.Site {
   }
 
   /**
-   * Whether this leader and a commit quorum of reachable replicas have disk space for {@code
-   * bytes}.
+   * Returns true if this leader and a commit quorum of reachable replicas have disk space for
+   * {@code bytes}.
    */
   public boolean enoughDiskSpace(int bytes) {
     PeerLiveness peerLiveness = context.peerLiveness();

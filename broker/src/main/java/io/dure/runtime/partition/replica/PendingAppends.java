@@ -14,20 +14,20 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Appends of one partition that are in the leader's log and not committed yet, in the order of
- * their ends. {@link ByteBudget} bounds their bytes. Accessed only from the partition's event loop.
+ * The appends of one partition that are in the leader's log but not yet committed, ordered by end
+ * offset. A {@link ByteBudget} limits their size. Accessed only from the partition's event loop.
  */
 public final class PendingAppends {
   /**
-   * An append that began at {@code sinceNs}, and the answer it gets when everything below {@code
-   * end} (exclusive) is committed.
+   * An append that started at {@code sinceNs}, and the response to send once everything below
+   * {@code end} (exclusive) is committed.
    */
-  public record Waiting(
+  public record PendingAppend(
       long end,
       int sizeBytes,
       long sinceNs,
       long deadlineMs,
-      AppendOutcome answer,
+      AppendOutcome response,
       Executor caller,
       Consumer<AppendOutcome> done) {
     void complete(AppendOutcome outcome) {
@@ -38,13 +38,15 @@ public final class PendingAppends {
   private final ByteBudget budget;
   private final Latencies commits;
   private final Clock clock;
-  // A repeated batch may wait for an end before that of newer appends, so it has a queue of its
-  // own.
-  private final ArrayDeque<Waiting> appended = new ArrayDeque<>(0);
-  private final ArrayDeque<Waiting> repeated = new ArrayDeque<>(0);
+  // A duplicate batch may wait for a lower end offset than newer appends, so duplicates have a
+  // separate queue.
+  private final ArrayDeque<PendingAppend> appended = new ArrayDeque<>(0);
+  private final ArrayDeque<PendingAppend> duplicates = new ArrayDeque<>(0);
 
   /**
-   * @param commits records the time from {@code sinceNs} to the commit
+   * Creates an instance.
+   *
+   * @param commits records the latency from {@code sinceNs} to the commit
    */
   public PendingAppends(ByteBudget budget, Latencies commits, Clock clock) {
     this.budget = budget;
@@ -52,73 +54,73 @@ public final class PendingAppends {
     this.clock = clock;
   }
 
-  public void add(Waiting waiting) {
-    budget.take(waiting.sizeBytes());
+  public void add(PendingAppend waiting) {
+    budget.acquire(waiting.sizeBytes());
     appended.add(waiting);
   }
 
-  public void addRepeated(Waiting waiting) {
-    repeated.add(waiting);
+  public void addDuplicate(PendingAppend waiting) {
+    duplicates.add(waiting);
   }
 
   boolean isEmpty() {
-    return appended.isEmpty() && repeated.isEmpty();
+    return appended.isEmpty() && duplicates.isEmpty();
   }
 
   public void committed(long highWatermark) {
-    if (appended.isEmpty() && repeated.isEmpty()) {
+    if (appended.isEmpty() && duplicates.isEmpty()) {
       return;
     }
     long nowNs = clock.nowNs();
     while (!appended.isEmpty() && appended.peek().end() <= highWatermark) {
-      Waiting waiting = appended.remove();
+      PendingAppend waiting = appended.remove();
       commits.record(nowNs - waiting.sinceNs());
-      budget.giveBack(waiting.sizeBytes());
-      waiting.complete(waiting.answer());
+      budget.release(waiting.sizeBytes());
+      waiting.complete(waiting.response());
     }
-    if (!repeated.isEmpty()) {
-      for (int i = repeated.size(); i > 0; i--) {
-        Waiting waiting = repeated.remove();
+    if (!duplicates.isEmpty()) {
+      for (int i = duplicates.size(); i > 0; i--) {
+        PendingAppend waiting = duplicates.remove();
         if (waiting.end() <= highWatermark) {
-          waiting.complete(waiting.answer());
+          waiting.complete(waiting.response());
         } else {
-          repeated.add(waiting);
+          duplicates.add(waiting);
         }
       }
     }
   }
 
-  /** Answers the appends that timed out with {@code outcome}. */
+  /** Completes the appends that have timed out with {@code outcome}. */
   public void expire(long nowMs, AppendOutcome outcome) {
     expire(appended, nowMs, outcome);
-    expire(repeated, nowMs, outcome);
+    expire(duplicates, nowMs, outcome);
   }
 
-  private void expire(ArrayDeque<Waiting> queue, long nowMs, AppendOutcome outcome) {
-    var expired = new ArrayList<Waiting>(0);
+  private void expire(ArrayDeque<PendingAppend> queue, long nowMs, AppendOutcome outcome) {
+    var expired = new ArrayList<PendingAppend>(0);
     queue.removeIf(waiting -> waiting.deadlineMs() <= nowMs && expired.add(waiting));
-    giveUp(expired, Identity.same(queue, appended), _ -> outcome);
+    fail(expired, Identity.same(queue, appended), _ -> outcome);
   }
 
   /**
-   * Answers appends that have left their queue. They have to leave it first, because a callback may
-   * append at once.
+   * Fails appends that were removed from their queue. They must be removed first, because a
+   * callback may immediately append again.
    */
-  private void giveUp(
-      List<Waiting> all, boolean counted, Function<Waiting, AppendOutcome> outcome) {
+  private void fail(
+      List<PendingAppend> all, boolean counted, Function<PendingAppend, AppendOutcome> outcome) {
     if (counted) {
-      all.forEach(waiting -> budget.giveBack(waiting.sizeBytes()));
+      all.forEach(waiting -> budget.release(waiting.sizeBytes()));
     }
     all.forEach(waiting -> waiting.complete(outcome.apply(waiting)));
   }
 
-  /** Answers all appends, each with its {@code outcome}. */
-  public void refuseAll(Function<Waiting, AppendOutcome> outcome) {
-    List<Waiting> counted = List.copyOf(appended);
-    List<Waiting> others = List.copyOf(repeated);
+  /** Completes all appends, each with its {@code outcome}. */
+  public void rejectAll(Function<PendingAppend, AppendOutcome> outcome) {
+    List<PendingAppend> counted = List.copyOf(appended);
+    List<PendingAppend> others = List.copyOf(duplicates);
     appended.clear();
-    repeated.clear();
-    giveUp(counted, true, outcome);
-    giveUp(others, false, outcome);
+    duplicates.clear();
+    fail(counted, true, outcome);
+    fail(others, false, outcome);
   }
 }

@@ -7,32 +7,35 @@ import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.wire.WireError;
 
 /**
- * Client requests that wait at one replica: appends until their records are committed, fetches
- * until there are more records, and writes until an election has found a leader. Accessed only from
- * the partition's event loop.
+ * The client requests pending at one replica: appends waiting for their commit, fetches waiting for
+ * more records, and writes waiting for an election to complete. Accessed only from the partition's
+ * event loop.
  */
 public final class PendingClientRequests {
-  /** The state of the partition that decides what becomes of waiting requests. */
-  interface Site {
+  /** The partition state that determines the outcome of pending requests. */
+  interface PartitionView {
     boolean leads();
 
-    /** Whether a commit quorum of replicas is reachable. */
+    /** Returns true if a commit quorum of replicas is reachable. */
     boolean enoughReachable();
 
-    AppendOutcome.Refused refused(WireError error, String reason);
+    AppendOutcome.Rejected rejected(WireError error, String reason);
   }
 
-  private final Site site;
+  private final PartitionView partition;
   private final PendingAppends appends;
   private final CommitWatchers commitWatchers = new CommitWatchers();
   private final LeaderChangeQueue leaderChange;
 
   /**
-   * @param budget bounds the bytes that wait at all partitions of the event loop
-   * @param commits records the time from append to commit
+   * Creates an instance.
+   *
+   * @param budget limits the pending bytes across all partitions of the event loop
+   * @param commits records the append-to-commit latency
    */
-  PendingClientRequests(Site site, ByteBudget budget, Latencies commits, Clock clock) {
-    this.site = site;
+  PendingClientRequests(
+      PartitionView partition, ByteBudget budget, Latencies commits, Clock clock) {
+    this.partition = partition;
     this.appends = new PendingAppends(budget, commits, clock);
     this.leaderChange = new LeaderChangeQueue(budget);
   }
@@ -49,15 +52,15 @@ public final class PendingClientRequests {
     return leaderChange;
   }
 
-  /** Whether nothing waits, and no election is under way. */
+  /** Returns true if no request is pending and no election is in progress. */
   boolean isEmpty() {
-    return appends.isEmpty() && commitWatchers.isEmpty() && leaderChange.isOver();
+    return appends.isEmpty() && commitWatchers.isEmpty() && leaderChange.isIdle();
   }
 
   /**
-   * Runs a write now, or, while an election is under way, as soon as its leader is known.
+   * Runs a write immediately or, during an election, as soon as the leader is known.
    *
-   * @param sizeBytes what the write holds in memory meanwhile
+   * @param sizeBytes the memory that the write retains while queued
    */
   public void afterLeaderChange(int sizeBytes, Runnable write) {
     if (!leaderChange.tryEnqueue(sizeBytes, write)) {
@@ -65,71 +68,80 @@ public final class PendingClientRequests {
     }
   }
 
-  /** Fails appends that timed out, and all appends while too few replicas are reachable. */
+  /** Fails appends that have timed out, and all appends while too few replicas are reachable. */
   void expire(long nowMs) {
     if (appends.isEmpty()) {
       return;
     }
-    appends.expire(nowMs, site.refused(WireError.REQUEST_TIMED_OUT, "not committed in time"));
-    if (!appends.isEmpty() && !site.enoughReachable()) {
-      appends.refuseAll(_ ->
-          site.refused(
+    appends.expire(
+        nowMs,
+        partition.rejected(
+            WireError.REQUEST_TIMED_OUT, "timed out waiting for the batch to be committed"));
+    if (!appends.isEmpty() && !partition.enoughReachable()) {
+      appends.rejectAll(_ ->
+          partition.rejected(
               WireError.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-              "too few replicas are within reach to commit it"));
+              "too few replicas are reachable to commit the batch"));
     }
   }
 
-  /** Stops holding writes if the election takes too long. */
+  /** Stops queuing writes if the election takes too long. */
   void endLongLeaderChange(long nowMs) {
-    if (leaderChange.isTooLong(nowMs)) {
+    if (leaderChange.hasTimedOut(nowMs)) {
       endLeaderChange();
       leaderChange.drain();
     }
   }
 
   /**
-   * The leader is known, or no longer waited for. Appends that are in the log already go on waiting
-   * if this replica leads again. They fail if another replica leads, because it may truncate them.
+   * Ends the wait for a leader, because it is known or the wait has timed out. Appends already in
+   * the log keep waiting if this replica is the leader again. They fail if another replica is the
+   * leader, because it may truncate them.
    */
   void endLeaderChange() {
-    if (leaderChange.isOn()) {
+    if (leaderChange.isInProgress()) {
       leaderChange.end();
-      if (!site.leads()) {
-        refuseAppends();
+      if (!partition.leads()) {
+        rejectAppends();
       }
       commitWatchers.wakeAll();
     }
   }
 
   /**
-   * The high watermark is {@code upTo} now. Appends are answered only while this replica leads: a
-   * follower may hold other records at the same offsets.
+   * Handles the high watermark advancing to {@code upTo}. Appends are completed only while this
+   * replica is the leader, because a follower may have different records at the same offsets.
    */
   void committed(long upTo, long lastStable) {
-    if (site.leads()) {
+    if (partition.leads()) {
       appends.committed(upTo);
     }
     commitWatchers.committed(upTo, lastStable);
   }
 
   /**
-   * This replica does not lead any more. During an election its appends wait for the new leader.
+   * Handles the loss of leadership. During an election, appends keep waiting until the new leader
+   * is known.
    */
   void resigned() {
-    if (!leaderChange.isOn()) {
-      refuseAppends();
+    if (!leaderChange.isInProgress()) {
+      rejectAppends();
       commitWatchers.wakeAll();
     }
   }
 
-  /** The replica is closed for good: runs the held writes, which are refused, and wakes fetches. */
+  /**
+   * Handles the permanent closing of the replica: runs the queued writes, which are rejected, and
+   * wakes fetches.
+   */
   void close() {
     leaderChange.drain();
     commitWatchers.wakeAll();
   }
 
-  private void refuseAppends() {
-    appends.refuseAll(
-        _ -> site.refused(WireError.NOT_LEADER_OR_FOLLOWER, "resigned before it was committed"));
+  private void rejectAppends() {
+    appends.rejectAll(_ ->
+        partition.rejected(
+            WireError.NOT_LEADER_OR_FOLLOWER, "leadership changed before the batch was committed"));
   }
 }

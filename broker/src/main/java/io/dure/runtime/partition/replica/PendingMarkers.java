@@ -4,9 +4,9 @@ import io.dure.log.format.TxnMarker;
 import java.util.ArrayDeque;
 
 /**
- * Transaction markers that this leader appended and that are not committed yet, in the order of the
- * log. Their number is bounded by that of the pending appends. Accessed only from the partition's
- * event loop.
+ * The transaction markers that this leader has appended but not yet committed, in log order. Their
+ * number is bounded by the number of pending appends. Accessed only from the partition's event
+ * loop.
  */
 public final class PendingMarkers {
   private record Pending(long offset, TxnMarker marker) {}

@@ -17,7 +17,7 @@ import java.util.Map;
 final class PreparedCopies {
   private static final long TIMEOUT_MS = 5_000;
 
-  /** One request. A response counts only for the request that it belongs to. */
+  /** One request. A response applies only to its own request. */
   private static final class Attempt {
     private final long purgedEnd;
     private boolean confirmed;
@@ -39,8 +39,8 @@ final class PreparedCopies {
   }
 
   /**
-   * Whether the records may be sent now. Otherwise the follower is asked to prepare, and the
-   * replica core tries again with its next tick.
+   * Returns true if the records may be sent now. Otherwise requests the follower to prepare, and
+   * the replica core retries on its next tick.
    */
   boolean maySend(ReplicaEffect.SendRecords wanted) {
     long purgedEnd = log.purgeGuard().purgedEnd();
@@ -51,14 +51,17 @@ final class PreparedCopies {
     if (attempt != null && attempt.purgedEnd == purgedEnd) {
       return attempt.confirmed;
     }
-    // The follower might discard the only intact copy of the records that are damaged here.
+    // The follower might discard the only intact copy of records that are corrupt on this replica.
     if (log.repair().damages().isEmpty()) {
       request(wanted.to(), new PrepareCopy(id, wanted.epoch(), purgedEnd));
     }
     return false;
   }
 
-  /** The leader begins again with the follower, whose log may have changed since it confirmed. */
+  /**
+   * Invalidates a confirmation when the leader restarts replication to the follower, whose log may
+   * have changed since.
+   */
   void invalidate(NodeId follower) {
     attempts.remove(follower);
   }
@@ -75,8 +78,8 @@ final class PreparedCopies {
             context.clock().nowMs() + TIMEOUT_MS,
             context.loop(),
             response -> {
-              // A node of the previous release has no response. It cannot prepare, and must catch
-              // up.
+              // A node of the previous release sends an empty response. It cannot prepare, but must
+              // still catch up.
               attempt.confirmed = response.map(PrepareCopy.Response::ready).orElse(true);
               if (!attempt.confirmed) {
                 attempts.remove(follower, attempt);

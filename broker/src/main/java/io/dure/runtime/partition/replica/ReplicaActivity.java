@@ -4,25 +4,27 @@ import io.dure.base.DiskException;
 import io.dure.runtime.host.LoopContext;
 
 /**
- * Tells whether one replica is busy, so that it is ticked at the full rate, and releases the
- * resources of its log when it has been idle for long. Accessed only from the partition's event
- * loop.
+ * Tracks whether a replica is busy and must be ticked at the full rate, and releases the resources
+ * of its log after a long idle period. Accessed only from the partition's event loop.
  */
 public final class ReplicaActivity {
-  /** A replica is busy for so long after its last event. */
+  /** How long a replica is considered busy after its last event. */
   private static final long BUSY_MS = 2_000;
 
-  /** An idle replica has settled after this time: it has stored its end and reported its state. */
+  /**
+   * The time after which an idle replica has settled, that is, has stored its end offset and
+   * reported its state.
+   */
   private static final long SETTLE_MS = 3_000;
 
-  /** A replica that has settled is ticked at least this often. */
+  /** The maximum tick interval of a settled replica. */
   private static final long SETTLED_TICK_MS = 10_000;
 
   private final ReplicaHost host;
   private final LoopContext context;
   private long busyUntilMs;
   private boolean settled;
-  private boolean resting;
+  private boolean resourcesReleased;
   private long tickedMs;
 
   ReplicaActivity(ReplicaHost host, LoopContext context) {
@@ -30,12 +32,12 @@ public final class ReplicaActivity {
     this.context = context;
   }
 
-  /** Something happened to the replica. Returns whether the replica was not busy before. */
+  /** Records an event. Returns true if the replica was idle before. */
   boolean onEvent(long nowMs) {
     boolean wasIdle = nowMs >= busyUntilMs;
     busyUntilMs = nowMs + BUSY_MS;
     settled = false;
-    resting = false;
+    resourcesReleased = false;
     return wasIdle;
   }
 
@@ -55,27 +57,27 @@ public final class ReplicaActivity {
     return nowMs - tickedMs;
   }
 
-  /** Whether it is time for the next tick of this idle replica. */
+  /** Returns true if this idle replica is due for a tick. */
   public boolean isTickDue(long nowMs) {
     return !settled || sinceTickMs(nowMs) >= SETTLED_TICK_MS || host.start().isRetentionDue(nowMs);
   }
 
   /**
-   * If the replica has been idle for long, frees the disk space and memory that its log reserves
-   * for appends, and moves the recovery point to the end of the log. Returns whether it did so.
+   * Frees the disk space and memory that the log reserves for appends and advances the recovery
+   * point to the log end, if the replica has been idle long enough. Returns true if it did so.
    */
   public boolean releaseIdleResources(long nowMs) {
     boolean due =
         !host.isClosed()
-            && !resting
-            && nowMs >= busyUntilMs + context.settings().restMs()
+            && !resourcesReleased
+            && nowMs >= busyUntilMs + context.settings().idleMs()
             && !isBusy(nowMs)
             && host.groupCommitLog().isIdle();
     if (due) {
-      resting = true;
+      resourcesReleased = true;
       try {
         host.log().releaseIdleResources();
-        host.onResting();
+        host.onLongIdle();
       } catch (DiskException e) {
         host.diskFailed(e);
       }

@@ -10,32 +10,32 @@ import io.dure.runtime.host.MetadataView;
 import java.util.OptionalLong;
 
 /**
- * The {@link Assurance} that one replica gives with its fence responses. Accessed only from the
+ * The {@link Assurance} that a replica includes in its fence responses. Accessed only from the
  * partition's event loop.
  */
 public final class ReplicaAssurance {
   /**
-   * For so long after its broker has regained contact with the cluster, a replica may still lack
-   * what it missed. Afterwards its leader has had the time to report it as out of sync.
+   * How long a replica may still be catching up after its broker has reconnected to the cluster.
+   * After this time its leader has had the opportunity to report it as out of sync.
    */
   private static final long CATCH_UP_MS = 5_000;
 
   /** The verdict when the log was opened. */
   private final Verdict verdict;
 
-  /** The last epoch in which a leader has matched the replica in this process; -1 if none. */
+  /** The last epoch in which a leader matched the replica in this process, or -1 if none. */
   private int matchedEpoch = -1;
 
   private long matchedMs;
 
-  /** Whether the replica lost its leader, since that match, before it could catch up. */
+  /** Whether the replica has lost its leader since that match, before it could catch up. */
   private boolean stale;
 
   ReplicaAssurance(Verdict verdict) {
     this.verdict = verdict;
   }
 
-  /** To be called after each step of the replica. */
+  /** Updates the state. Must be called after each step of the replica. */
   void onStep(Replica replica, Clock clock) {
     if (replica.epoch() > matchedEpoch
         && replica.hasJoined()

@@ -14,9 +14,9 @@ import io.dure.runtime.peer.PeerMessage;
 import java.util.Optional;
 
 /**
- * Carries out the effects that the core of one replica returns: writes and truncates its log, sends
- * records to followers, and tells those concerned that records are committed or that the leadership
- * has changed. Accessed only from the partition's event loop.
+ * Executes the effects returned by the core of one replica: appends to and truncates its log, sends
+ * records to followers, and notifies listeners of commits and leadership changes. Accessed only
+ * from the partition's event loop.
  */
 final class ReplicaEffects {
   private final PartitionId id;
@@ -43,10 +43,10 @@ final class ReplicaEffects {
     this.groupCommitLog = host.groupCommitLog();
     this.partition = host.partition();
     this.leaderState = leaderState;
-    this.followers = new FollowerSender(id, context, services, groupCommitLog, host::lookForDamage);
+    this.followers = new FollowerSender(id, context, services, groupCommitLog, host::requestScrub);
   }
 
-  /** A fence request has arrived; the next answer to a fence goes to its sender. */
+  /** Records a fence request, whose sender receives the next fence response. */
   void onFenceRequest(FenceRequest request) {
     newestFence = Optional.of(request);
   }
@@ -60,12 +60,12 @@ final class ReplicaEffects {
       case ReplicaEffect.Reset e -> groupCommitLog.resetTo(e.start(), e.producers());
       case ReplicaEffect.Append e -> {
         groupCommitLog.append(e.records());
-        host.load().took(e.records().sizeBytes());
+        host.load().recordWrite(e.records().sizeBytes());
       }
       case ReplicaEffect.Persist e -> persist(e.state());
       case ReplicaEffect.Send e -> {
         if (e.message() instanceof ReplicaMessage.ResetLog resetLog) {
-          followers.restart(e.to(), resetLog);
+          followers.sendReset(e.to(), resetLog);
         } else {
           followers.message(e.to(), e.message());
         }
@@ -74,13 +74,13 @@ final class ReplicaEffects {
         long sentTo = followers.records(e, host.replica().history().end(), partition.image());
         host.onNext(new ReplicaEvent.Sent(e.to(), e.epoch(), sentTo));
       }
-      case ReplicaEffect.AnswerFence e ->
-          newestFence.ifPresent(request -> owner.onFenced(request, answer(e)));
+      case ReplicaEffect.RespondToFence e ->
+          newestFence.ifPresent(request -> owner.onFenced(request, fenceResponse(e)));
       case ReplicaEffect.Committed e -> onCommitted(e.highWatermark());
-      case ReplicaEffect.Leads e -> {
+      case ReplicaEffect.BecameLeader e -> {
         partition.onLeads(e.epoch());
         owner.onLeads(host);
-        groupCommitLog.log().purgeGuard().onLeads();
+        groupCommitLog.log().purgeGuard().onBecomeLeader();
         host.start().onLeads();
       }
       case ReplicaEffect.Opened e -> {
@@ -107,7 +107,7 @@ final class ReplicaEffects {
     }
   }
 
-  private PeerMessage.FencedAt answer(ReplicaEffect.AnswerFence fenced) {
+  private PeerMessage.FencedAt fenceResponse(ReplicaEffect.RespondToFence fenced) {
     Assurance assurance =
         host.assurance()
             .onFenceResponse(id, host.replica(), services.metadata(), context.clock().nowMs());
@@ -126,8 +126,8 @@ final class ReplicaEffects {
       groupCommitLog.dropRecentRecords(Math.min(highWatermark, leadership.sentEnd()));
     }
     groupCommitLog.log().producers().committedTo(highWatermark);
-    // The coordinator on this partition hears of a marker before the node that sent the marker is
-    // answered, because that node may ask the coordinator at once.
+    // Notify the partition's coordinator of a marker before responding to the node that sent it,
+    // because that node may query the coordinator immediately.
     host.pendingMarkers()
         .committed(
             highWatermark, (marker, offset) -> owner.onMarkerCommitted(host, marker, offset));
@@ -135,7 +135,7 @@ final class ReplicaEffects {
     host.start().onCommitted();
   }
 
-  /** This replica does not lead {@code epoch} any more. */
+  /** Called when this replica no longer leads {@code epoch}. */
   void onResigned(int epoch) {
     partition.onResigned();
     leaderState.resigned();
@@ -146,7 +146,7 @@ final class ReplicaEffects {
     owner.onResigned(host, epoch);
   }
 
-  /** Tells the controller what the committed image does not say yet of this leader. */
+  /** Reports to the controller any leader state that the committed image does not reflect yet. */
   void reportToController() {
     leaderState.report(partition.image(), partition.ledEpoch(), partition.isOpened());
   }

@@ -25,7 +25,7 @@ import io.dure.runtime.host.CompletenessReporter;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.PeerMessage;
-import io.dure.runtime.storage.StrayFolders;
+import io.dure.runtime.storage.StrayDirectories;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -33,48 +33,53 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * One replica of one partition on this node: passes everything that happens to it as events to its
- * core, {@link Replica}. Accessed only from the partition's event loop.
+ * Hosts one replica of a partition on this node by passing all inputs as events to its core, {@link
+ * Replica}. Accessed only from the partition's event loop.
  *
- * <p>Events are handled in the order of their arrival, each with all its {@link ReplicaEffects}
- * before the next one. Response callbacks may call back into this host.
+ * <p>Events are handled in arrival order, and all {@link ReplicaEffects} of an event run before the
+ * next event. Response callbacks may reenter this host.
  */
 public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.Host {
-  /** The part of the event loop that holds its replicas. */
+  /** The component of the event loop that owns its replicas. */
   public interface Owner {
-    /** Something happened to a replica that was idle. */
+    /** Called when an idle replica receives an event. */
     void onBusy(ReplicaHost host);
 
     void onLeads(ReplicaHost host);
 
-    /** A commit quorum has joined the epoch that the replica leads. */
+    /** Called when a commit quorum has joined the epoch that the replica leads. */
     void onOpened(ReplicaHost host, int epoch);
 
     void onMarkerCommitted(ReplicaHost host, TxnMarker marker, long offset);
 
     void onResigned(ReplicaHost host, int epoch);
 
-    /** A fence is durable, and can be answered. */
+    /** Called when a fence is durable and its response can be sent. */
     void onFenced(FenceRequest request, PeerMessage.FencedAt response);
 
     void checkLeadership(ReplicaHost host, Consumer<Boolean> done);
 
-    void lookForDamage(ReplicaHost host, long offset);
+    void requestScrub(ReplicaHost host, long offset);
 
-    /** The disk failed under the replica, which has closed itself. */
+    /** Called when the replica has closed itself after a disk failure. */
     void onFailed(ReplicaHost host, DiskException why);
 
-    /** The replica has found damage that it cannot continue with, and closes itself. */
+    /**
+     * Called when the replica closes itself because of corruption that prevents it from continuing.
+     */
     void onDamaged(ReplicaHost host, DiskException why);
 
-    /** The leader lacks committed records of the replica, which closes itself. */
+    /**
+     * Called when the replica closes itself because the leader is missing records that the replica
+     * knows to be committed.
+     */
     void onCommittedRecordsLost(ReplicaHost host, String reason);
 
-    /** The replica has closed after one of the last two events, and may be opened again. */
+    /** Called when the replica has closed after corruption or lost records, and may be reopened. */
     void reopen(PartitionId partition);
   }
 
-  /** The sender of a fence. */
+  /** The sender of a fence request. */
   public record FenceRequest(NodeId controller, int controllerEpoch) {}
 
   private final PartitionId id;
@@ -92,7 +97,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   private final ReplicaAssurance assurance;
   private final PartitionLoad load = new PartitionLoad();
 
-  /** Absent while the replica is idle. */
+  /** Empty while the replica is idle. */
   private Optional<ReplicaWork> work = Optional.empty();
 
   private final boolean beganEmpty;
@@ -142,9 +147,9 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return work.get();
   }
 
-  /** To be called once, when other objects can find the host. */
+  /** Starts the replica. Must be called once, after the host is visible to other objects. */
   public void begin() {
-    groupCommitLog.flushWhatIsNot();
+    groupCommitLog.flushRecovered();
   }
 
   public PartitionId id() {
@@ -155,9 +160,9 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return topicName;
   }
 
-  /** The replica's folder within the data folder. */
-  public String folder() {
-    return groupCommitLog.folder();
+  /** Returns the replica's directory within the data directory. */
+  public String directory() {
+    return groupCommitLog.directory();
   }
 
   public PartitionLog log() {
@@ -180,7 +185,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return replica;
   }
 
-  /** Who leads the partition, and how much of it is committed. */
+  /** Returns the leadership and commit state of the partition. */
   public PartitionState partition() {
     return partition;
   }
@@ -189,17 +194,17 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return services;
   }
 
-  /** Markers that are in the log and not committed yet. */
+  /** Returns the markers that are in the log but not yet committed. */
   public PendingMarkers pendingMarkers() {
     return work().markers();
   }
 
-  /** The client requests that wait here. */
+  /** Returns the pending client requests. */
   public PendingClientRequests clients() {
     return work().clients();
   }
 
-  /** Whether an append waits to be committed. */
+  /** Returns true if an append is waiting to be committed. */
   boolean hasPendingAppends() {
     return work.isPresent() && !clients().appends().isEmpty();
   }
@@ -214,7 +219,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return leaderState.inSync();
   }
 
-  /** Whether the replica is busy or idle. */
+  /** Returns the busy or idle state of the replica. */
   public ReplicaActivity activity() {
     return activity;
   }
@@ -227,29 +232,32 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return load;
   }
 
-  /** Whether the log was empty when it was opened. */
+  /** Returns true if the log was empty when it was opened. */
   public boolean beganEmpty() {
     return beganEmpty;
   }
 
-  /** Whether this replica is a learner: it copies the log and does not count yet. */
+  /** Returns true if this replica is a learner, which replicates the log but does not vote yet. */
   public boolean isLearner() {
     return learners.contains(context.settings().self());
   }
 
-  /** Whether the replica is closed, or the disk has failed under it. */
+  /** Returns true if the replica is closed or its disk has failed. */
   public boolean isClosed() {
     return closed;
   }
 
-  /** Why this replica may hold less than it has acknowledged; empty if it is complete. */
+  /**
+   * Returns the reason why this replica may be missing acknowledged records, or empty if it is
+   * complete.
+   */
   public Optional<String> incomplete() {
     return replica.state().isIncomplete() ? Optional.of(completeness.reason()) : Optional.empty();
   }
 
   /**
-   * The end (exclusive) of what a reader of committed transactions may see. It lies before the
-   * first transaction that is open, or whose marker is not committed.
+   * Returns the last stable offset: the end (exclusive) of the records visible to READ_COMMITTED
+   * readers. It precedes the first transaction that is open or whose marker is not committed.
    */
   public long lastStable() {
     PartitionLog log = groupCommitLog.log();
@@ -257,25 +265,25 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   }
 
   /**
-   * Tells {@code done} whether this node leads the partition, and no other node led it in a later
-   * epoch when this method was called.
+   * Verifies that this node is the leader and that no other node led the partition in a later epoch
+   * at the time of the call, and passes the result to {@code done}.
    */
   @Override
   public void checkLeadership(Consumer<Boolean> done) {
     owner.checkLeadership(this, done);
   }
 
-  /** Has the log scrubbed from {@code offset} on, where damage was found. */
-  public void lookForDamage(long offset) {
-    owner.lookForDamage(this, offset);
+  /** Requests a scrub of the log starting at {@code offset}, where corruption was detected. */
+  public void requestScrub(long offset) {
+    owner.requestScrub(this, offset);
   }
 
   // ---- events ----
 
   /**
-   * Applies the partition of a newer committed image. An epoch without a leader is adopted, too:
-   * this may be a new replica on a node that had one before and has lost its promises, and a leader
-   * of an old epoch may still be running.
+   * Applies the partition from a newer committed image. A leaderless epoch is also adopted, because
+   * this may be a new replica on a node that has lost the promises of an earlier replica while a
+   * leader of an old epoch is still running.
    */
   public void onImage(PartitionImage newer) {
     partition.onImage(newer);
@@ -303,7 +311,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     }
   }
 
-  /** Applies the topic's settings, if they differ from those in force. */
+  /** Applies the topic's settings if they differ from the effective ones. */
   public void onSettings(LogSettings settings) {
     if (!settings.equals(groupCommitLog.log().settings())) {
       groupCommitLog.log().settings(settings);
@@ -321,7 +329,10 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     on(new ReplicaEvent.Fenced(epoch));
   }
 
-  /** Records for which the disk has no space are dropped; the leader sends them again. */
+  /**
+   * Handles a message from another replica. Records that do not fit on the disk are dropped, and
+   * the leader resends them.
+   */
   public void onMessage(NodeId from, ReplicaMessage message) {
     if (message instanceof ReplicaMessage.Append append
         && !partition.isInternal()
@@ -329,8 +340,8 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
       return;
     }
     if (closed
-        || setsAsideCommittedRecords(message)
-        || durability().holdsBack(message, replica.epoch(), () -> onMessage(from, message))) {
+        || setAsideIfCommittedRecordsLost(message)
+        || durability().deferIfEmptying(message, replica.epoch(), () -> onMessage(from, message))) {
       return;
     }
     boolean wasComplete = !replica.state().isIncomplete();
@@ -359,12 +370,12 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     }
   }
 
-  /** A batch was appended to the log as leader; {@code end} is its end (exclusive). */
+  /** Called when a batch was appended as leader; {@code end} is its end offset (exclusive). */
   public void onAppended(long end) {
     on(new ReplicaEvent.Appended(end));
   }
 
-  /** The log's first batch begins at {@code batchStart} now. */
+  /** Called when the first batch of the log now starts at {@code batchStart}. */
   @Override
   public void onStartMoved(long batchStart) {
     on(new ReplicaEvent.StartMoved(batchStart));
@@ -393,14 +404,14 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     fail(why);
   }
 
-  /** The log was idle for long, and is flushed. */
-  void onResting() {
+  /** Called when the log has been idle for a long time and is flushed. */
+  void onLongIdle() {
     durability().on(new DurabilityEvent.Idle());
     durability().storeEnd();
-    replica.rest(history());
+    replica.releaseMemory(history());
   }
 
-  /** The state is durable. */
+  /** Called when the state has become durable. */
   void onPersisted(ReplicaState state) {
     boolean before = replica.durable().isIncomplete();
     groupCommitLog.log().onEpochAdopted(state.epoch());
@@ -414,8 +425,8 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   }
 
   /**
-   * Called about every 50 ms while the host is busy, about every second while it is idle, and more
-   * seldom after some seconds of that.
+   * Called about every 50 ms while the host is busy, about every second while it is idle, and less
+   * often after it has been idle for several seconds.
    */
   public void onTick(long nowMs) {
     activity.onTick(nowMs);
@@ -439,10 +450,10 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
       groupCommitLog.dropRecentRecords();
     }
     work().stuckLeader().onTick(nowMs);
-    if (partition.leads() && leaderState.isDue(nowMs)) {
+    if (partition.leads() && leaderState.pollResendDue(nowMs)) {
       work().effects().reportToController();
     }
-    // A fence is answered when the state is durable, and the effects know to whom.
+    // A fence response is sent once the state is durable, and the effects hold its recipient.
     if (!busy && !stepping && replica.state().equals(replica.durable()) && work().isDone()) {
       work = Optional.empty();
     }
@@ -450,14 +461,18 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
 
   // ---- the replica core ----
 
-  /** Whether effects of an event are being carried out, so that an append has to wait. */
+  /**
+   * Returns true while the effects of an event are running, during which an append must be
+   * deferred.
+   */
   public boolean isStepping() {
     return stepping;
   }
 
   private void on(ReplicaEvent event) {
     if (closed) {
-      // Work on the disk that was under way when the replica closed. Its files may be gone.
+      // Completion of disk I/O that was in progress when the replica closed. Its files may have
+      // been deleted.
       return;
     }
     long nowMs = context.clock().nowMs();
@@ -503,31 +518,32 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     stepping = false;
   }
 
-  /** What {@code event} leads to comes before the events that wait. */
+  /** Queues {@code event} ahead of all other pending events. */
   void onNext(ReplicaEvent event) {
     work().events().addFirst(event);
   }
 
-  // ---- failures and the end ----
+  // ---- failures and closing ----
 
   /**
-   * The disk failed in work on this replica's files. If the files are damaged, they are scrubbed
-   * and repaired, and the work is done later; if the disk is full, the node stops.
+   * Handles a disk error on this replica's files. If the files are corrupt, they are scrubbed and
+   * repaired, and the operation is retried later. If the disk is full, the node stops.
    */
   public void diskFailed(DiskException why) {
-    if (why.passes()) {
+    if (why.isTransient()) {
       throw context.failed(id, why);
     }
     if (why.isCorrupt()) {
-      lookForDamage(history().start());
+      requestScrub(history().start());
       return;
     }
     fail(why);
   }
 
   /**
-   * The log could not be written or truncated. A full disk stops the node. A leader is not opened
-   * again in this process: it would lead its epoch a second time, maybe with other records.
+   * Handles a failure to write or truncate the log. A full disk stops the node. A leader is not
+   * reopened in this process, because it would lead its epoch a second time, possibly with
+   * different records.
    */
   public void writeFailed(DiskException why) {
     if (why.isFull()) {
@@ -541,9 +557,9 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   }
 
   /**
-   * Takes this replica out of use until the process is started again, because the disk failed under
-   * it. Its promises and acknowledgements were durable and remain true; what else its files hold is
-   * unknown.
+   * Takes this replica offline until the process restarts, because its disk has failed. Its
+   * promises and acknowledgments were durable and remain valid; the remaining contents of its files
+   * are unknown.
    */
   private void fail(DiskException why) {
     if (closed) {
@@ -559,8 +575,8 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   }
 
   /**
-   * The log cannot be truncated or read where it is damaged. Closes it, and has it opened again:
-   * recovery sets the damaged part aside, and the replica copies it from the leader.
+   * Closes and reopens a log that cannot be truncated or read because of corruption. Recovery sets
+   * the corrupt part aside, and the replica fetches it from the leader again.
    */
   private void recover(DiskException damage) {
     if (closed) {
@@ -574,11 +590,11 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   }
 
   /**
-   * Keeps the directory for the operator if the leader lacks committed records of this log. The
-   * replica is then opened again, empty and incomplete. A learner is exempt: that is how a replica
-   * returns after an unclean election.
+   * Sets the directory aside for the operator if the leader is missing committed records of this
+   * log. The replica is then reopened, empty and incomplete. Learners are exempt, because a replica
+   * rejoins as a learner after an unclean election.
    */
-  private boolean setsAsideCommittedRecords(ReplicaMessage message) {
+  private boolean setAsideIfCommittedRecordsLost(ReplicaMessage message) {
     Optional<String> violation =
         isLearner()
             ? Optional.empty()
@@ -587,7 +603,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
       owner.onCommittedRecordsLost(this, reason);
       close(() -> {
         long wallMs = context.clock().plausibleWallMs();
-        StrayFolders.trySetAside(context.disk(), folder(), wallMs, reason);
+        StrayDirectories.trySetAside(context.disk(), directory(), wallMs, reason);
         owner.reopen(id);
       });
     });
@@ -602,7 +618,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     clients().close();
   }
 
-  /** Closes the replica and its log, then runs {@code then}. Waiting requests are answered. */
+  /** Closes the replica and its log, then runs {@code then}. Pending requests are completed. */
   public void close(Runnable then) {
     closed = true;
     endLeadership();
@@ -610,13 +626,13 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     groupCommitLog.close(then);
   }
 
-  /** As {@link #close}, for a replica whose log is to be deleted. */
+  /** Like {@link #close}, for a replica whose log will be deleted. */
   public void discard(Runnable then) {
-    groupCommitLog.writeNoMore();
+    groupCommitLog.skipFlushOnClose();
     close(then);
   }
 
-  /** For people who look for a fault. */
+  /** Returns a description for troubleshooting. */
   @Override
   public String toString() {
     return "%s %s %s end %d flushed %d committed %d%s"

@@ -17,9 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What the replicas of one event loop share. It knows no replica. Accessed only from that loop. */
+/**
+ * The services shared by the replicas of one event loop. Holds no references to replicas. Accessed
+ * only from that loop.
+ */
 public final class ReplicaServices {
-  /** Period of the loop's ticks. */
+  /** The tick interval of the loop. */
   public static final long TICK_MS = 50;
 
   private final LoopContext context;
@@ -30,11 +33,16 @@ public final class ReplicaServices {
   private final ByteBudget waitingBytes;
   private final PartitionMetrics metrics = new PartitionMetrics();
 
-  /** When each node last acknowledged further records of a partition that this loop leads. */
+  /**
+   * The time at which each node last acknowledged new records of any partition that this loop
+   * leads.
+   */
   private final Map<NodeId, Long> progressMs = new HashMap<>();
 
   /**
-   * @param appliedImage the newest image that this loop has applied
+   * Creates an instance.
+   *
+   * @param appliedImage returns the latest image that this loop has applied
    */
   public ReplicaServices(
       LoopContext context,
@@ -62,7 +70,7 @@ public final class ReplicaServices {
     return metadata;
   }
 
-  /** Bounds the bytes of all appends that wait to be committed. */
+  /** Returns the budget for all appends waiting to be committed. */
   public ByteBudget waitingBytes() {
     return waitingBytes;
   }
@@ -79,7 +87,7 @@ public final class ReplicaServices {
     return brokerRequests;
   }
 
-  /** The limits on what a learner at {@code to} may copy from this node. */
+  /** Returns the throttles for a learner on {@code to} that replicates from this node. */
   List<ReplicationThrottle.Limit> copyLimits(PartitionId partition, NodeId to) {
     return ReplicationThrottle.limits(appliedImage.get(), context.settings().self(), partition, to);
   }
@@ -88,7 +96,9 @@ public final class ReplicaServices {
     progressMs.put(node, context.clock().nowMs());
   }
 
-  /** Whether the node has acknowledged further records of any partition since then. */
+  /**
+   * Returns true if the node has acknowledged new records of any partition since {@code sinceMs}.
+   */
   boolean hasProgressed(NodeId node, long sinceMs) {
     return progressMs.getOrDefault(node, Long.MIN_VALUE) >= sinceMs;
   }

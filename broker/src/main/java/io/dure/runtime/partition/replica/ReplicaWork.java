@@ -4,12 +4,12 @@ import io.dure.replication.ReplicaEvent;
 import java.util.ArrayDeque;
 
 /**
- * What one replica needs only while something happens to it. Its {@link ReplicaHost} drops this
- * when it {@link #isDone}, and makes it anew when it is next needed, so nobody else may keep one of
- * the queues. Accessed only from the partition's event loop.
+ * The state that a replica needs only while it is active. Its {@link ReplicaHost} discards this
+ * object when it {@link #isDone} and recreates it on demand, so other objects must not retain its
+ * queues. Accessed only from the partition's event loop.
  *
- * @param events wait for the replica's core
- * @param markers are in the log and not committed yet
+ * @param events the events queued for the replica's core
+ * @param markers the markers that are in the log but not yet committed
  */
 record ReplicaWork(
     ArrayDeque<ReplicaEvent> events,
@@ -30,8 +30,8 @@ record ReplicaWork(
         new StuckLeader(host.replica(), host.partition(), host.log(), services));
   }
 
-  /** Whether new parts would do the same as these. */
+  /** Returns true if this object is equivalent to a newly created one. */
   boolean isDone() {
-    return events.isEmpty() && clients.isEmpty() && markers.isEmpty() && !stuckLeader.isCounting();
+    return events.isEmpty() && clients.isEmpty() && markers.isEmpty() && !stuckLeader.isStalled();
   }
 }

@@ -7,21 +7,21 @@ import io.dure.replication.Role;
 import io.dure.runtime.peer.PeerMessage;
 
 /**
- * Detects that this leader has committed nothing for some seconds although it should, and asks the
- * controller for another leader until it can commit. The network between this node and its
- * followers may be broken while all of them reach the controller. Accessed only from the
- * partition's event loop.
+ * Detects that this leader has been unable to commit pending records for several seconds, and
+ * requests a new leader from the controller until it can commit again. The network between this
+ * node and its followers may be broken while all of them can still reach the controller. Accessed
+ * only from the partition's event loop.
  */
 final class StuckLeader {
-  private static final long AFTER_MS = 3_000;
+  private static final long TIMEOUT_MS = 3_000;
   private static final long REPEAT_MS = 1_000;
 
-  /** So much longer it waits for followers that are busy with other partitions. */
+  /** The additional timeout for followers that are busy with other partitions. */
   private static final long BUSY_FOLLOWERS_MS = 30_000;
 
   /**
-   * A longer time between two ticks means that this process was paused. It says nothing about the
-   * followers.
+   * A longer gap between two ticks means that this process was paused, which implies nothing about
+   * the followers.
    */
   private static final long PAUSE_MS = 2_500;
 
@@ -32,12 +32,15 @@ final class StuckLeader {
   private int epoch = -1;
   private long acknowledged;
 
-  /** Whether all was well at the last tick, which is long ago if the replica was idle. */
+  /**
+   * Whether the leader was making progress at the last tick, which may be long ago if the replica
+   * was idle.
+   */
   private boolean committed;
 
   private long tickMs;
   private long reportAtMs;
-  private long patientUntilMs;
+  private long busyFollowersDeadlineMs;
 
   StuckLeader(
       Replica replica, PartitionState partition, PartitionLog log, ReplicaServices services) {
@@ -55,8 +58,8 @@ final class StuckLeader {
     boolean commits =
         partition.enoughReachable() && (acknowledgedNow != acknowledged || !awaitsCommit());
     if (commits || committed || partition.ledEpoch() != epoch || nowMs - tickMs > PAUSE_MS) {
-      reportAtMs = nowMs + AFTER_MS;
-      patientUntilMs = reportAtMs + BUSY_FOLLOWERS_MS;
+      reportAtMs = nowMs + TIMEOUT_MS;
+      busyFollowersDeadlineMs = reportAtMs + BUSY_FOLLOWERS_MS;
     } else if (nowMs >= reportAtMs && enoughLive() && !waitsForBusyFollowers(nowMs)) {
       reportAtMs = nowMs + REPEAT_MS;
       services.toController(new PeerMessage.CannotLead(partition.image().id(), epoch));
@@ -67,31 +70,35 @@ final class StuckLeader {
     tickMs = nowMs;
   }
 
-  /** Whether this replica leads, and could not commit at the last tick. */
-  boolean isCounting() {
+  /** Returns true if this replica is the leader and could not commit at the last tick. */
+  boolean isStalled() {
     return replica.leads() && !committed;
   }
 
-  /** Grows with each acknowledgement of a follower; 0 unless this replica leads. */
+  /**
+   * Returns a counter that increases with each follower acknowledgment, or 0 if this replica is not
+   * the leader.
+   */
   long acknowledged() {
     return replica.role() instanceof Role.Leading(var leadership) ? leadership.acknowledged() : 0;
   }
 
   /**
-   * Whether enough followers acknowledge records of other partitions. The network works then, and
-   * elections would only add to their work.
+   * Returns true if enough followers are acknowledging records of other partitions. In that case
+   * the network is working, and elections would only add to their load.
    */
   private boolean waitsForBusyFollowers(long nowMs) {
     long working =
         partition.image().replicas().stream()
-            .filter(node -> services.hasProgressed(node, nowMs - AFTER_MS))
+            .filter(node -> services.hasProgressed(node, nowMs - TIMEOUT_MS))
             .count();
-    return nowMs < patientUntilMs && working + 1 >= partition.commitQuorum();
+    return nowMs < busyFollowersDeadlineMs && working + 1 >= partition.commitQuorum();
   }
 
   /**
-   * Whether records wait to be committed. An epoch that opens slowly does no harm before the first
-   * write. After it, records of the epoch are in the log, also while no producer waits for them.
+   * Returns true if records are waiting to be committed. An epoch that opens slowly is harmless
+   * before the first write. After that write, the log contains records of the epoch even if no
+   * producer is waiting for them.
    */
   private boolean awaitsCommit() {
     return partition.isOpened()
@@ -99,7 +106,7 @@ final class StuckLeader {
         : log.history().lastEpoch() == partition.ledEpoch();
   }
 
-  /** Whether enough replicas are alive. Otherwise no other leader could commit either. */
+  /** Returns true if enough replicas are alive. Otherwise no other leader could commit either. */
   private boolean enoughLive() {
     ClusterImage image = services.metadata().image();
     return partition.image().replicas().stream().filter(image::isLive).count()

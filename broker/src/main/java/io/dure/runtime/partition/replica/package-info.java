@@ -1,4 +1,4 @@
-/** One replica on its event loop: its state, its waiting requests, and the effects of its core. */
+/** One replica on its event loop: its state, its pending requests, and the effects of its core. */
 @NullMarked
 package io.dure.runtime.partition.replica;
 

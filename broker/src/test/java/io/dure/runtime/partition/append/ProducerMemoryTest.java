@@ -23,7 +23,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** The broker-wide bound on producer state, with tables on one event loop. */
+/** Tests the broker-wide limit on producer state, with all tables on one event loop. */
 class ProducerMemoryTest {
   private static final int ENTRIES = 1_600;
   private static final long WALL_MS = 1_700_000_000_000L;
@@ -69,7 +69,7 @@ class ProducerMemoryTest {
     table.apply(batch, 0);
   }
 
-  /** Opens a log whose snapshot has this many producers. */
+  /** Opens a log whose snapshot has the given number of producers. */
   private PackedProducers open(int producers, long timestampMs) {
     var table = new ProducerTable();
     IntStream.range(0, producers).forEach(id -> apply(table, batch(id, 0, timestampMs)));
@@ -89,7 +89,7 @@ class ProducerMemoryTest {
     return admitted;
   }
 
-  private void pass(long ms) {
+  private void advanceTime(long ms) {
     for (long end = nowMs + ms; nowMs < end; ) {
       nowMs += 50;
       memory.onTick(nowMs);
@@ -113,7 +113,7 @@ class ProducerMemoryTest {
           admittedMs.put(id, nowMs);
         }
       }
-      pass(1_000);
+      advanceTime(1_000);
       admittedMs.values().removeIf(ms -> ms + ProducerMemory.RETRY_WINDOW_MS < nowMs);
       assertThat(admittedMs.keySet().stream().allMatch(flooded.table()::contains)).isTrue();
       assertThat(usedEntries()).isLessThanOrEqualTo(ENTRIES);
@@ -131,7 +131,7 @@ class ProducerMemoryTest {
 
     assertThat(produce(table, 5_000, 0)).isFalse();
     assertThat(produce(table, 5_001, 40)).isFalse();
-    pass(3_000);
+    advanceTime(3_000);
 
     assertThat(produce(table, 5_000, 1)).isFalse();
     assertThat(produce(table, 5_001, 41)).isFalse();
@@ -163,7 +163,7 @@ class ProducerMemoryTest {
             .buffer());
     IntStream.range(0, 5_000).forEach(id -> apply(large.table(), batch(id, 0, WALL_MS)));
 
-    pass(50);
+    advanceTime(50);
 
     assertThat(usedEntries()).isLessThanOrEqualTo(ENTRIES);
     assertThat(small.entries()).isEqualTo(50);
@@ -175,11 +175,11 @@ class ProducerMemoryTest {
   void packedTablesAreCountedEvictedAndReleased() {
     PackedProducers idle = open(700, WALL_MS);
     idle.pack();
-    pass(ProducerMemory.RETRY_WINDOW_MS);
+    advanceTime(ProducerMemory.RETRY_WINDOW_MS);
     PackedProducers active = open(700, WALL_MS);
     assertThat(usedEntries()).isEqualTo(1_400);
 
-    pass(2_000);
+    advanceTime(2_000);
 
     assertThat(active.entries()).isEqualTo(700);
     assertThat(usedEntries()).isEqualTo(700L + idle.entries()).isBetween(1_100L, 1_200L);

@@ -20,8 +20,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * An epoch is changed on purpose while clients are at work. None of them is sent away without being
- * told where to go, as each would then wait for longer than all of the change takes.
+ * Tests planned epoch changes under client load. No request is rejected without the new leader's
+ * ID, because the client would then back off for longer than the whole change takes.
  */
 class LeaderChangeQueueTest {
   private static final int CHANGES = 6;
@@ -48,14 +48,18 @@ class LeaderChangeQueueTest {
     return client.leader(partition).orElseThrow();
   }
 
-  /** Wants the replicas in this order, and writes and reads at {@code at} until they are so. */
+  /**
+   * Reassigns the partition to {@code wanted}, and writes and reads at {@code at} until the
+   * reassignment completes.
+   */
   private void change(List<NodeId> wanted, NodeId at) {
-    var answer = new Pending<Optional<CommandResult>>();
-    var wish = new Command.Reassignment("t", 0, Optional.of(wanted));
+    var response = new Pending<Optional<CommandResult>>();
+    var reassignment = new Command.Reassignment("t", 0, Optional.of(wanted));
     client
         .controller()
-        .command(new Command.AlterReassignments(List.of(wish), true), Runnable::run, answer);
-    for (int ms = 0; ms < 8_000 && !(answer.isThere() && isDone(wanted)); ms++) {
+        .command(
+            new Command.AlterReassignments(List.of(reassignment), true), Runnable::run, response);
+    for (int ms = 0; ms < 8_000 && !(response.isDone() && isDone(wanted)); ms++) {
       if (ms % 5 == 0) {
         sent.add(client.send(at, partition, "v" + sent.size()));
       }
@@ -72,7 +76,7 @@ class LeaderChangeQueueTest {
   }
 
   private Pending<ReadOutcome> readAtEnd(NodeId at) {
-    var answer = new Pending<ReadOutcome>();
+    var response = new Pending<ReadOutcome>();
     cluster
         .node(at)
         .partitions()
@@ -80,12 +84,12 @@ class LeaderChangeQueueTest {
             partition,
             new Partitions.ReadRequest(1, 1 << 20, -1, -1, Partitions.Isolation.READ_UNCOMMITTED),
             Runnable::run,
-            answer);
-    return answer;
+            response);
+    return response;
   }
 
   @Test
-  void whoeverWritesToALeaderThatLeadsAgainIsNeverRefused() {
+  void writesToReelectedLeaderAreNeverRejected() {
     topic();
     for (int i = 0; i < CHANGES; i++) {
       NodeId leader = leader();
@@ -104,32 +108,32 @@ class LeaderChangeQueueTest {
   }
 
   @Test
-  void whoReadsWithTheEpochOfBeforeIsToldTheNewOne() {
+  void fetchWithStaleEpochReturnsCurrentLeader() {
     topic();
     NodeId leader = leader();
     List<NodeId> wanted = new ArrayList<>(replicas());
     wanted.add(wanted.remove(1));
     change(wanted, leader);
 
-    var answer = new Pending<ReadOutcome>();
+    var response = new Pending<ReadOutcome>();
     var request =
         new Partitions.ReadRequest(1, 1 << 20, 0, -1, Partitions.Isolation.READ_UNCOMMITTED);
-    cluster.node(leader).partitions().read(partition, request, Runnable::run, answer);
-    client.until(answer);
+    cluster.node(leader).partitions().read(partition, request, Runnable::run, response);
+    client.awaitResponse(response);
 
-    assertThat(answer.get())
+    assertThat(response.get())
         .isInstanceOfSatisfying(
-            ReadOutcome.Refused.class,
-            refused -> {
-              assertThat(refused.error()).isEqualTo(WireError.FENCED_LEADER_EPOCH);
-              assertThat(refused.where()).contains(new Partitions.Leadership(leader, 1));
+            ReadOutcome.Rejected.class,
+            rejected -> {
+              assertThat(rejected.error()).isEqualTo(WireError.FENCED_LEADER_EPOCH);
+              assertThat(rejected.where()).contains(new Partitions.Leadership(leader, 1));
             });
   }
 
   @Test
-  void whoeverWritesToALeaderThatIsReplacedIsToldByWhom() {
+  void writeToReplacedLeaderReturnsNewLeader() {
     topic();
-    int refused = 0;
+    int rejected = 0;
     for (int i = 0; i < CHANGES; i++) {
       sent.clear();
       List<NodeId> wanted = new ArrayList<>(replicas());
@@ -137,36 +141,36 @@ class LeaderChangeQueueTest {
       change(wanted, leader());
 
       for (Pending<AppendOutcome> each : sent) {
-        if (each.get() instanceof AppendOutcome.Refused refusal) {
-          refused++;
-          assertThat(refusal.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER);
-          assertThat(refusal.where())
+        if (each.get() instanceof AppendOutcome.Rejected rejection) {
+          rejected++;
+          assertThat(rejection.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER);
+          assertThat(rejection.where())
               .hasValueSatisfying(there -> assertThat(there.leader()).isEqualTo(wanted.getFirst()));
         }
       }
     }
-    assertThat(refused).as("the change was under way when somebody wrote").isPositive();
+    assertThat(rejected).as("some writes arrived during the leader change").isPositive();
   }
 
   @Test
-  void nobodyIsHeldForLongAndAllComeBackInOrder() {
+  void queuedWritesAreBoundedAndRetriedInOrder() {
     var waitingForLeader = new LeaderChangeQueue(new ByteBudget(100));
-    List<String> asked = new ArrayList<>();
-    assertThat(waitingForLeader.tryEnqueue(10, () -> asked.add("too early"))).isFalse();
+    List<String> retried = new ArrayList<>();
+    assertThat(waitingForLeader.tryEnqueue(10, () -> retried.add("too early"))).isFalse();
 
     waitingForLeader.begin(1_000, true);
-    assertThat(waitingForLeader.tryEnqueue(60, () -> asked.add("first"))).isTrue();
+    assertThat(waitingForLeader.tryEnqueue(60, () -> retried.add("first"))).isTrue();
     waitingForLeader.begin(1_300, false);
-    assertThat(waitingForLeader.tryEnqueue(40, () -> asked.add("second"))).isTrue();
-    assertThat(waitingForLeader.tryEnqueue(1, () -> asked.add("one too much"))).isFalse();
+    assertThat(waitingForLeader.tryEnqueue(40, () -> retried.add("second"))).isTrue();
+    assertThat(waitingForLeader.tryEnqueue(1, () -> retried.add("one too much"))).isFalse();
     waitingForLeader.drain();
-    assertThat(asked).isEmpty();
+    assertThat(retried).isEmpty();
 
-    assertThat(waitingForLeader.isTooLong(1_499)).isFalse();
-    assertThat(waitingForLeader.isTooLong(1_500)).isTrue();
+    assertThat(waitingForLeader.hasTimedOut(1_499)).isFalse();
+    assertThat(waitingForLeader.hasTimedOut(1_500)).isTrue();
     waitingForLeader.end();
     waitingForLeader.drain();
-    assertThat(asked).containsExactly("first", "second");
-    assertThat(waitingForLeader.tryEnqueue(1, () -> asked.add("too late"))).isFalse();
+    assertThat(retried).containsExactly("first", "second");
+    assertThat(waitingForLeader.tryEnqueue(1, () -> retried.add("too late"))).isFalse();
   }
 }

@@ -14,81 +14,83 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What people see of who is in sync with a partition that has just been made. */
+/** Tests the ISR that users see for a newly created partition. */
 class LeaderStateReporterTest {
   private final SimCluster cluster = new SimCluster(7, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
 
-  private void eachImageShows(PartitionId partition, int inSync) {
+  private void assertIsrSizeInEveryImage(PartitionId partition, int inSync) {
     for (SimNode node : cluster.alive()) {
       assertThat(node.node().image().partition(partition).map(PartitionImage::inSync))
           .hasValueSatisfying(there -> assertThat(there).hasSize(inSync));
     }
   }
 
-  /** Followers join one by one; that is no trouble anybody should hear of. */
+  /** Followers join one at a time, which is normal and must not be reported as a smaller ISR. */
   @Test
-  void aNewPartitionIsNeverSeenWithFewer() {
+  void newPartitionAlwaysReportsFullIsr() {
     client.awaitServing();
     for (int i = 0; i < 20; i++) {
       var partition = new PartitionId(client.createTopic("t" + i, 1, 3), 0);
       cluster.runUntil(
-          "all know it",
+          "all brokers see the partition",
           1_000,
           () ->
               cluster.alive().stream()
                   .allMatch(node -> node.node().image().partition(partition).isPresent()));
       for (int ms = 0; ms < 500; ms++) {
-        eachImageShows(partition, 3);
+        assertIsrSizeInEveryImage(partition, 3);
         cluster.runForMs(1);
       }
     }
   }
 
   @Test
-  void whoDoesNotComeIsToldOfAfterAll() {
+  void frozenFollowerIsReportedOutOfSync() {
     client.awaitServing();
     Node controller = client.controller();
-    SimNode away =
+    SimNode offline =
         cluster.alive().stream()
             .filter(node -> node.node() != controller)
             .findFirst()
             .orElseThrow();
-    away.freeze();
+    offline.freeze();
     var partition = new PartitionId(client.createTopic("t", 1, 3), 0);
 
     cluster.runUntil(
-        "it is told of",
+        "the follower is reported out of sync",
         10_000,
         () ->
             controller
                 .image()
                 .partition(partition)
-                .filter(there -> !there.inSync().contains(away.id()))
+                .filter(there -> !there.inSync().contains(offline.id()))
                 .isPresent());
   }
 
   @Test
-  void whoCannotBeReachedIsToldOfThoughNothingIsWritten() {
+  void unreachableFollowerIsReportedOutOfSyncWithoutWrites() {
     client.awaitServing();
     NodeId controller = controllerId();
     PartitionId partition = partitionNotLedBy(controller);
     client.produceUntilCommitted(partition, "v");
     cluster.runForMs(5_000);
     NodeId leader = client.leader(partition).orElseThrow();
-    NodeId away =
+    NodeId offline =
         cluster.voters().stream()
             .filter(node -> !node.equals(leader) && !node.equals(controller))
             .findFirst()
             .orElseThrow();
 
-    cluster.cut(leader, away);
+    cluster.disconnect(leader, offline);
     cluster.runForMs(500);
-    eachImageShows(partition, 3);
-    cluster.runUntil("it is told of", 5_000, () -> !inSync(partition).contains(away));
+    assertIsrSizeInEveryImage(partition, 3);
+    cluster.runUntil(
+        "the follower is reported out of sync", 5_000, () -> !inSync(partition).contains(offline));
 
-    cluster.mendAll();
-    cluster.runUntil("it is back", 5_000, () -> inSync(partition).contains(away));
+    cluster.reconnectAll();
+    cluster.runUntil(
+        "the follower rejoins the ISR", 5_000, () -> inSync(partition).contains(offline));
   }
 
   private PartitionId partitionNotLedBy(NodeId node) {

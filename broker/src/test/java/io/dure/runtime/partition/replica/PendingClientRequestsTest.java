@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Writers whose records lie in the log of a leader that is deposed. */
+/** Tests pending appends whose records are in the log of a deposed leader. */
 class PendingClientRequestsTest {
   private boolean leads = true;
-  private final List<AppendOutcome> answers = new ArrayList<>();
+  private final List<AppendOutcome> responses = new ArrayList<>();
   private final PendingClientRequests clients =
       new PendingClientRequests(
-          new PendingClientRequests.Site() {
+          new PendingClientRequests.PartitionView() {
             @Override
             public boolean leads() {
               return leads;
@@ -30,8 +30,8 @@ class PendingClientRequestsTest {
             }
 
             @Override
-            public AppendOutcome.Refused refused(WireError error, String reason) {
-              return new AppendOutcome.Refused(error, reason, Optional.empty());
+            public AppendOutcome.Rejected rejected(WireError error, String reason) {
+              return new AppendOutcome.Rejected(error, reason, Optional.empty());
             }
           },
           new ByteBudget(1_000),
@@ -55,8 +55,8 @@ class PendingClientRequestsTest {
     clients
         .appends()
         .add(
-            new PendingAppends.Waiting(
-                end, 10, 0, 1_000_000, committed, Runnable::run, answers::add));
+            new PendingAppends.PendingAppend(
+                end, 10, 0, 1_000_000, committed, Runnable::run, responses::add));
   }
 
   private void deposed() {
@@ -66,21 +66,21 @@ class PendingClientRequestsTest {
   }
 
   @Test
-  void theyAreAnsweredByTheNextEpochIfItHasTheSameLeader() {
+  void pendingAppendsCompleteInNextEpochOfSameLeader() {
     waitUntilCommitted(5);
     deposed();
-    assertThat(answers).isEmpty();
+    assertThat(responses).isEmpty();
 
     leads = true;
     clients.endLeaderChange();
-    assertThat(answers).isEmpty();
+    assertThat(responses).isEmpty();
     clients.committed(5, 5);
 
-    assertThat(answers).containsExactly(new AppendOutcome.Committed(4, -1, 0));
+    assertThat(responses).containsExactly(new AppendOutcome.Committed(4, -1, 0));
   }
 
   @Test
-  void theQueuesAreNotEmptyWhileAnAppendWaitsOrAnElectionIsOn() {
+  void queuesAreNotEmptyDuringPendingAppendOrElection() {
     waitUntilCommitted(5);
     assertThat(clients.isEmpty()).isFalse();
     clients.committed(5, 5);
@@ -93,50 +93,50 @@ class PendingClientRequestsTest {
   }
 
   @Test
-  void theyAreRefusedAsSoonAsAnotherLeads() {
+  void pendingAppendsFailWhenAnotherLeaderIsElected() {
     waitUntilCommitted(5);
     deposed();
     clients.endLeaderChange();
 
-    assertThat(answers)
+    assertThat(responses)
         .singleElement()
         .isInstanceOfSatisfying(
-            AppendOutcome.Refused.class,
-            refused -> assertThat(refused.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER));
+            AppendOutcome.Rejected.class,
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER));
     leads = true;
     clients.committed(9, 9);
-    assertThat(answers).hasSize(1);
+    assertThat(responses).hasSize(1);
   }
 
-  /** What another leader commits at that offset may be something else. */
+  /** Another leader may commit different records at the same offset. */
   @Test
-  void nobodyIsAnsweredByWhatAFollowerHears() {
+  void followerHighWatermarkDoesNotCompletePendingAppends() {
     waitUntilCommitted(5);
     deposed();
 
     clients.committed(9, 9);
 
-    assertThat(answers).isEmpty();
+    assertThat(responses).isEmpty();
   }
 
   @Test
-  void theyAreRefusedAtOnceWhereTheLeaderIsKnown() {
+  void pendingAppendsFailImmediatelyWhenNewLeaderIsKnown() {
     waitUntilCommitted(5);
     leads = false;
     clients.resigned();
 
-    assertThat(answers).hasSize(1);
+    assertThat(responses).hasSize(1);
   }
 
   @Test
-  void theyAreRefusedWhenNobodyLeadsForTooLong() {
+  void pendingAppendsFailWhenElectionTimesOut() {
     waitUntilCommitted(5);
     deposed();
-    clients.endLongLeaderChange(LeaderChangeQueue.AT_MOST_MS - 1);
-    assertThat(answers).isEmpty();
+    clients.endLongLeaderChange(LeaderChangeQueue.MAX_WAIT_MS - 1);
+    assertThat(responses).isEmpty();
 
-    clients.endLongLeaderChange(LeaderChangeQueue.AT_MOST_MS);
+    clients.endLongLeaderChange(LeaderChangeQueue.MAX_WAIT_MS);
 
-    assertThat(answers).hasSize(1);
+    assertThat(responses).hasSize(1);
   }
 }

@@ -2,10 +2,10 @@ package io.dure.acceptance.chain;
 
 import io.dure.acceptance.Await;
 import io.dure.acceptance.Brokers;
+import io.dure.acceptance.Checks;
 import io.dure.acceptance.Child;
 import io.dure.acceptance.Clients;
-import io.dure.acceptance.Findings;
-import io.dure.acceptance.Stage;
+import io.dure.acceptance.ScenarioContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,34 +19,34 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * A load whose result is known: numbered inputs, which processes of {@link Processor} take to
- * another topic in transactions. Each must be there exactly once.
+ * A verifiable workload: numbered input records, which {@link Processor} processes copy to another
+ * topic in transactions. Each must appear there exactly once.
  */
 public final class ExactlyOnceLoad {
   private static final int PARTITIONS = 6;
-  private static final int PER_TURN = 10;
-  private static final long TURN_MS = 20;
+  private static final int BATCH_SIZE = 10;
+  private static final long BATCH_PAUSE_MS = 20;
 
-  private final Stage stage;
-  private final Findings findings;
+  private final ScenarioContext context;
+  private final Checks checks;
   private final Brokers brokers;
   private final AtomicInteger acknowledged = new AtomicInteger();
-  private final List<String> refusals = new CopyOnWriteArrayList<>();
-  private final List<String> said = new CopyOnWriteArrayList<>();
+  private final List<String> rejections = new CopyOnWriteArrayList<>();
+  private final List<String> output = new CopyOnWriteArrayList<>();
   private final Thread feed;
   private volatile boolean stopped;
   private volatile int inputs;
 
-  /** Creates the topics and starts to send up to {@code maxInputs} records, 500 a second. */
-  public ExactlyOnceLoad(Stage stage, Brokers brokers, int maxInputs) throws Exception {
-    this.stage = stage;
-    this.findings = stage.findings();
+  /** Creates the topics and starts sending up to {@code maxInputs} records, 500 per second. */
+  public ExactlyOnceLoad(ScenarioContext context, Brokers brokers, int maxInputs) throws Exception {
+    this.context = context;
+    this.checks = context.checks();
     this.brokers = brokers;
     try (Admin admin = Clients.admin(brokers.bootstrap())) {
       Clients.create(admin, PARTITIONS, Processor.IN, Processor.OUT);
     }
     KafkaProducer<String, String> producer =
-        stage.own(Clients.producer(brokers.bootstrap(), Map.of()));
+        context.register(Clients.producer(brokers.bootstrap(), Map.of()));
     this.feed = new Thread(() -> feed(producer, maxInputs), "feed");
     feed.setDaemon(true);
     feed.start();
@@ -60,13 +60,13 @@ public final class ExactlyOnceLoad {
             if (e == null) {
               acknowledged.incrementAndGet();
             } else {
-              refusals.add(e.toString());
+              rejections.add(e.toString());
             }
           });
       inputs = i + 1;
-      if (i % PER_TURN == 0) {
+      if (i % BATCH_SIZE == 0) {
         try {
-          Thread.sleep(TURN_MS);
+          Thread.sleep(BATCH_PAUSE_MS);
         } catch (InterruptedException e) {
           return;
         }
@@ -76,73 +76,74 @@ public final class ExactlyOnceLoad {
   }
 
   /**
-   * Starts a process that takes inputs.
+   * Starts a processor.
    *
-   * @param protocol of its group: classic or consumer
+   * @param protocol the group protocol: classic or consumer
    */
   public Child processor(String name, String transactionalId, String protocol) throws Exception {
-    return stage.own(
+    return context.register(
         Child.start(
-            stage.folder(),
+            context.directory(),
             name,
-            line -> said.add(name + ": " + line),
+            line -> output.add(name + ": " + line),
             Processor.class,
             List.of(brokers.bootstrap(), transactionalId, protocol)));
   }
 
   /** Waits until the process has committed its first transaction. */
-  public void awaitRuns(String name, Duration atMost) throws Exception {
+  public void awaitFirstCommit(String name, Duration timeout) throws Exception {
     String line = name + ": runs";
-    long tookMs = Await.until(line, atMost, () -> said.contains(line), () -> "said: " + said);
-    findings.progress("%s (waited %d ms)", line, tookMs);
+    long tookMs =
+        Await.until(line, timeout, () -> output.contains(line), () -> "output: " + output);
+    checks.progress("%s (waited %d ms)", line, tookMs);
   }
 
-  /** What the processes said, each line with its process's name before it. */
-  public List<String> said() {
-    return List.copyOf(said);
+  /** Returns the output of all processors, each line prefixed with the process name. */
+  public List<String> output() {
+    return List.copyOf(output);
   }
 
   public boolean isSending() {
     return feed.isAlive();
   }
 
-  /** Sends no further inputs, and returns the number that were sent. */
+  /** Stops sending, and returns the number of inputs sent. */
   public int stopSending() throws InterruptedException {
     stopped = true;
     feed.join();
     return inputs;
   }
 
-  /** Waits until all is there, and claims that each input is, once. */
-  public void check(Duration atMost) throws Exception {
+  /** Waits for all outputs, and checks that each input appears exactly once. */
+  public void check(Duration timeout) throws Exception {
     feed.join();
     Await.until(
         "all inputs are acknowledged",
-        atMost,
+        timeout,
         () -> acknowledged.get() >= inputs,
-        () -> acknowledged + " are, " + refusals);
-    findings.claim(refusals.isEmpty(), "no input was refused", refusals.toString());
-    awaitOutputs(atMost);
-    compare(atMost);
+        () -> acknowledged + " acknowledged, errors: " + rejections);
+    checks.check(rejections.isEmpty(), "no input was rejected", rejections.toString());
+    awaitOutputs(timeout);
+    compare(timeout);
   }
 
-  private void awaitOutputs(Duration atMost) throws Exception {
+  private void awaitOutputs(Duration timeout) throws Exception {
     var seen = new AtomicInteger();
     try (KafkaConsumer<String, String> consumer = Clients.consumer(brokers.bootstrap(), Map.of())) {
       consumer.assign(Clients.partitions(Processor.OUT, PARTITIONS));
       Await.until(
-          "all outputs are there",
-          atMost,
+          "all outputs are consumed",
+          timeout,
           () -> seen.addAndGet(consumer.poll(Duration.ofMillis(200)).count()) >= inputs,
-          () -> seen + " are");
+          () -> seen + " consumed");
     }
   }
 
-  private void compare(Duration atMost) throws Exception {
+  private void compare(Duration timeout) throws Exception {
     Map<String, Integer> times = new HashMap<>();
     for (ConsumerRecord<String, String> record :
         Clients.readAll(
-            brokers.bootstrap(), Clients.partitions(Processor.OUT, PARTITIONS), atMost)) {
+            brokers.bootstrap(), Clients.partitions(Processor.OUT, PARTITIONS), timeout)) {
       times.merge(record.value(), 1, Integer::sum);
     }
     var wrong = new HashMap<String, Integer>();
@@ -152,9 +153,9 @@ public final class ExactlyOnceLoad {
         wrong.put("v" + i, seen);
       }
     }
-    findings.claim(
+    checks.check(
         wrong.isEmpty() && times.size() == inputs,
         "each of %,d inputs is seen downstream once".formatted(inputs),
-        times.size() + " different ones are there; not once: " + wrong);
+        times.size() + " distinct outputs; missing or duplicated: " + wrong);
   }
 }

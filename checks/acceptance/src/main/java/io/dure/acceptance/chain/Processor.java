@@ -15,16 +15,16 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * One link of the chain, a process: {@code Processor BOOTSTRAP TRANSACTIONAL_ID PROTOCOL}. Reads,
- * transforms, writes, and commits what it read in the same transaction. It prints {@code runs}
- * after its first transaction, and {@code ended …} when it was told that another took its place.
+ * A process that consumes, transforms, produces and commits its offsets in one transaction: {@code
+ * Processor BOOTSTRAP TRANSACTIONAL_ID PROTOCOL}. It prints {@code runs} after its first
+ * transaction, and {@code ended …} when it is fenced.
  */
 public final class Processor {
   static final String IN = "in";
   static final String OUT = "out";
   static final String GROUP = "chain";
 
-  /** Long enough that who is frozen or killed mostly is in the middle of a transaction. */
+  /** Long enough that a frozen or killed process is usually in the middle of a transaction. */
   private static final long WORK_MS = 20;
 
   private static final int BATCH = 50;
@@ -46,7 +46,7 @@ public final class Processor {
       consumer.subscribe(List.of(IN));
       work(consumer, producer);
     } catch (KafkaException e) {
-      say("ended " + e);
+      print("ended " + e);
     }
     System.exit(0);
   }
@@ -62,22 +62,22 @@ public final class Processor {
       }
       producer.beginTransaction();
       try {
-        pass(records, consumer, producer);
+        process(records, consumer, producer);
         producer.commitTransaction();
       } catch (KafkaException e) {
-        say("again " + e);
-        producer.abortTransaction(); // where that is not possible, another took this one's place
+        print("again " + e);
+        producer.abortTransaction(); // fails if this producer has been fenced
         rewind(consumer);
         continue;
       }
       if (!said) {
-        say("runs");
+        print("runs");
         said = true;
       }
     }
   }
 
-  private static void pass(
+  private static void process(
       ConsumerRecords<String, String> records,
       KafkaConsumer<String, String> consumer,
       KafkaProducer<String, String> producer)
@@ -93,7 +93,7 @@ public final class Processor {
     producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
   }
 
-  /** Back to what is committed. */
+  /** Seeks to the committed offsets. */
   private static void rewind(KafkaConsumer<String, String> consumer) {
     Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(consumer.assignment());
     committed.forEach((partition, offset) -> {
@@ -105,7 +105,7 @@ public final class Processor {
     });
   }
 
-  private static void say(String line) {
+  private static void print(String line) {
     System.out.println(line.replace('\n', ' '));
     System.out.flush();
   }

@@ -7,12 +7,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Files that grow while Connect reads them: a few lines every moment, each of them once, on a
- * thread of its own.
- */
+/** Source files to which a background thread appends unique lines while Connect reads them. */
 final class SourceFiles implements AutoCloseable {
-  private static final int LINES_A_TURN = 5;
+  private static final int LINES_PER_APPEND = 5;
   private static final int PAUSE_MS = 50;
 
   private final List<Path> files;
@@ -20,10 +17,10 @@ final class SourceFiles implements AutoCloseable {
   private final Thread thread = new Thread(this::run, "source files");
   private volatile boolean closed;
 
-  SourceFiles(Path folder, int count) throws IOException {
+  SourceFiles(Path directory, int count) throws IOException {
     var all = new ArrayList<Path>();
     for (int i = 0; i < count; i++) {
-      all.add(Files.createFile(folder.resolve("source-" + i + ".txt")));
+      all.add(Files.createFile(directory.resolve("source-" + i + ".txt")));
     }
     files = List.copyOf(all);
     thread.start();
@@ -34,12 +31,12 @@ final class SourceFiles implements AutoCloseable {
     while (!closed) {
       for (int file = 0; file < files.size(); file++) {
         var lines = new ArrayList<String>();
-        for (int i = 0; i < LINES_A_TURN; i++) {
+        for (int i = 0; i < LINES_PER_APPEND; i++) {
           lines.add("file " + file + " line " + (line + i));
         }
         append(file, lines);
       }
-      line += LINES_A_TURN;
+      line += LINES_PER_APPEND;
       pause();
     }
   }
@@ -48,7 +45,7 @@ final class SourceFiles implements AutoCloseable {
     try {
       Files.write(files.get(file), lines, StandardOpenOption.APPEND);
     } catch (IOException e) {
-      throw new IllegalStateException("the look's own file", e);
+      throw new IllegalStateException("failed to append to a source file", e);
     }
     synchronized (written) {
       written.addAll(lines);
@@ -67,7 +64,7 @@ final class SourceFiles implements AutoCloseable {
     return files.get(number);
   }
 
-  /** Every line so far. */
+  /** Returns all lines written so far. */
   List<String> written() {
     synchronized (written) {
       return List.copyOf(written);

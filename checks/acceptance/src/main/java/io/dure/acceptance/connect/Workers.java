@@ -3,7 +3,7 @@ package io.dure.acceptance.connect;
 import io.dure.acceptance.Await;
 import io.dure.acceptance.Brokers;
 import io.dure.acceptance.Child;
-import io.dure.acceptance.Stage;
+import io.dure.acceptance.ScenarioContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,44 +11,44 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.connect.cli.ConnectDistributed;
 
-/** Workers 1 and 2 of one Connect cluster, with exactly-once sources. Used by one thread. */
+/** Workers 1 and 2 of one Connect cluster, with exactly-once sources. Not thread-safe. */
 final class Workers {
   static final int COUNT = 2;
   static final List<String> TOPICS =
       List.of("connect-configs", "connect-offsets", "connect-status");
 
-  /** A worker's partitions of work stay reserved for it so long after its death. */
+  /** How long the tasks of a dead worker stay reserved for it. */
   private static final int REBALANCE_DELAY_MS = 3_000;
 
-  private static final Duration SERVES_WITHIN = Duration.ofSeconds(90);
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(90);
 
-  private final Stage stage;
+  private final ScenarioContext context;
   private final Brokers brokers;
-  private final Rest rest;
+  private final RestClient rest;
   private final Child[] workers = new Child[COUNT];
 
-  Workers(Stage stage, Brokers brokers, Rest rest) {
-    this.stage = stage;
+  Workers(ScenarioContext context, Brokers brokers, RestClient rest) {
+    this.context = context;
     this.brokers = brokers;
     this.rest = rest;
   }
 
   int port(int worker) {
-    return stage.port(10 + worker);
+    return context.port(10 + worker);
   }
 
-  /** As the workers name each other. */
+  /** Returns the worker's ID in the Connect cluster. */
   String id(int worker) {
     return "127.0.0.1:" + port(worker);
   }
 
   void start(int worker) throws IOException {
-    Path settings = stage.folder().resolve("worker-" + worker + ".properties");
+    Path settings = context.directory().resolve("worker-" + worker + ".properties");
     Files.writeString(settings, settings(worker));
     workers[worker - 1] =
-        stage.own(
+        context.register(
             Child.start(
-                stage.folder(),
+                context.directory(),
                 "worker-" + worker,
                 _ -> {},
                 ConnectDistributed.class,
@@ -78,13 +78,13 @@ final class Workers {
         "");
   }
 
-  /** Returns how long it took, in milliseconds. */
-  long awaitServes(int worker) throws Exception {
+  /** Waits until the worker is ready, and returns the elapsed time in milliseconds. */
+  long awaitReady(int worker) throws Exception {
     return Await.until(
-        "worker " + worker + " serves",
-        SERVES_WITHIN,
+        "worker " + worker + " is ready",
+        STARTUP_TIMEOUT,
         () -> rest.get(port(worker), "/connectors").isArray(),
-        () -> workers[worker - 1].lastWords());
+        () -> workers[worker - 1].errorTail());
   }
 
   void kill(int worker) throws InterruptedException {

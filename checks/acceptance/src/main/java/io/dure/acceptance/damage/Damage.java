@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** What may happen to the data folder of a broker that does not run; each tells what it did. */
+/** The types of damage to the data directory of a stopped broker. */
 enum Damage {
   FLIP {
     @Override
-    String to(NodeFolder node, Path older, RandomGenerator random) throws IOException {
-      Path file = one(node.files(), random);
+    String to(NodeDirectory node, Path older, RandomGenerator random) throws IOException {
+      Path file = pick(node.files(), random);
       byte[] bytes = Files.readAllBytes(file);
       int used = used(bytes);
       int bits = 1 + random.nextInt(3);
@@ -26,11 +26,11 @@ enum Damage {
   },
   OVERWRITE {
     @Override
-    String to(NodeFolder node, Path older, RandomGenerator random) throws IOException {
-      Path file = one(node.files(), random);
+    String to(NodeDirectory node, Path older, RandomGenerator random) throws IOException {
+      Path file = pick(node.files(), random);
       byte[] bytes = Files.readAllBytes(file);
       int from = random.nextInt(used(bytes) + 1);
-      int to = Math.min(bytes.length, from + 1 + random.nextInt(MOST_OVERWRITTEN));
+      int to = Math.min(bytes.length, from + 1 + random.nextInt(MAX_OVERWRITTEN));
       if (random.nextBoolean()) {
         Arrays.fill(bytes, from, to, (byte) 0);
       } else {
@@ -44,8 +44,8 @@ enum Damage {
   },
   CUT {
     @Override
-    String to(NodeFolder node, Path older, RandomGenerator random) throws IOException {
-      Path file = one(node.files(), random);
+    String to(NodeDirectory node, Path older, RandomGenerator random) throws IOException {
+      Path file = pick(node.files(), random);
       byte[] bytes = Files.readAllBytes(file);
       int left = random.nextInt(used(bytes) + 1);
       Files.write(file, Arrays.copyOf(bytes, left));
@@ -54,64 +54,66 @@ enum Damage {
   },
   FILE {
     @Override
-    String to(NodeFolder node, Path older, RandomGenerator random) throws IOException {
-      Path file = one(node.files(), random);
+    String to(NodeDirectory node, Path older, RandomGenerator random) throws IOException {
+      Path file = pick(node.files(), random);
       Files.delete(file);
       return node.path().relativize(file).toString();
     }
   },
   FOLDER {
     @Override
-    String to(NodeFolder node, Path older, RandomGenerator random) throws IOException {
-      Path partition = one(node.partitions(), random);
-      NodeFolder.delete(partition);
+    String to(NodeDirectory node, Path older, RandomGenerator random) throws IOException {
+      Path partition = pick(node.partitions(), random);
+      NodeDirectory.delete(partition);
       return partition.getFileName().toString();
     }
   },
   EVERYTHING {
     @Override
-    String to(NodeFolder node, Path older, RandomGenerator random) throws IOException {
-      NodeFolder.delete(node.path());
-      return "the whole folder";
+    String to(NodeDirectory node, Path older, RandomGenerator random) throws IOException {
+      NodeDirectory.delete(node.path());
+      return "the whole data directory";
     }
   },
   OLDER_NODE {
     @Override
-    String to(NodeFolder node, Path older, RandomGenerator random) throws IOException {
-      NodeFolder.delete(node.path());
-      NodeFolder.copy(older, node.path());
-      return "the whole folder";
+    String to(NodeDirectory node, Path older, RandomGenerator random) throws IOException {
+      NodeDirectory.delete(node.path());
+      NodeDirectory.copy(older, node.path());
+      return "the whole data directory";
     }
   },
   OLDER_PARTITION {
     @Override
-    String to(NodeFolder node, Path older, RandomGenerator random) throws IOException {
-      Path partition = one(new NodeFolder(older).partitions(), random);
+    String to(NodeDirectory node, Path older, RandomGenerator random) throws IOException {
+      Path partition = pick(new NodeDirectory(older).partitions(), random);
       Path now = node.path().resolve(partition.getFileName());
-      NodeFolder.delete(now);
-      NodeFolder.copy(partition, now);
+      NodeDirectory.delete(now);
+      NodeDirectory.copy(partition, now);
       return partition.getFileName().toString();
     }
   };
 
-  private static final int MOST_OVERWRITTEN = 8 << 10;
+  private static final int MAX_OVERWRITTEN = 8 << 10;
 
   /**
-   * @param older a copy of the folder from an earlier round
-   * @param random decides where
+   * Applies the damage and returns a description of it.
+   *
+   * @param older a copy of the data directory from an earlier round
+   * @param random selects the location
    */
-  abstract String to(NodeFolder node, Path older, RandomGenerator random) throws IOException;
+  abstract String to(NodeDirectory node, Path older, RandomGenerator random) throws IOException;
 
-  /** As typed on the command line. */
+  /** Returns the name used on the command line. */
   String option() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static Path one(List<Path> paths, RandomGenerator random) {
+  private static Path pick(List<Path> paths, RandomGenerator random) {
     return paths.get(random.nextInt(paths.size()));
   }
 
-  /** Without the zeros at the end, with which files are filled ahead. */
+  /** Returns the length without trailing zeros, which come from preallocation. */
   private static int used(byte[] bytes) {
     int used = bytes.length;
     while (used > 0 && bytes[used - 1] == 0) {

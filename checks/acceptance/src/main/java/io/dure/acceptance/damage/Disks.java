@@ -8,60 +8,64 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** The brokers' data folders, and a copy of each from an earlier round. Used by one thread. */
+/** The brokers' data directories, and a copy of each from an earlier round. Not thread-safe. */
 final class Disks {
-  /** A copy is made in one of so many rounds that damage the folder. */
-  private static final int KEEPS_A_COPY = 4;
+  /** On average, one in this many rounds that damage a directory also takes a new copy of it. */
+  private static final int COPY_ONE_IN = 4;
 
-  /** So many of the last records may not have been promised yet when a broker is killed. */
-  private static final int UNPROMISED = 20;
+  /** The number of trailing records that a killed broker may not have acknowledged yet. */
+  private static final int MAX_UNACKNOWLEDGED = 20;
 
   /**
-   * @param what happened to which file or folder
-   * @param lost how many records each partition lacks that the broker had promised to keep; without
-   *     those that lack none
+   * The effect of one damage.
+   *
+   * @param what the damage and the affected file or directory
+   * @param lost the number of acknowledged records that each partition lost; omits partitions that
+   *     lost none
    */
-  record Harm(String what, Map<String, Long> lost) {}
+  record DamageResult(String what, Map<String, Long> lost) {}
 
   private final Brokers brokers;
   private final Path copies;
 
   /**
-   * @param copies a folder for them
+   * Creates the instance.
+   *
+   * @param copies the directory for the copies
    */
   Disks(Brokers brokers, Path copies) {
     this.brokers = brokers;
     this.copies = copies;
   }
 
-  /** The broker must not run. */
-  Harm damage(int node, Damage damage, RandomGenerator random) throws IOException {
-    var folder = new NodeFolder(brokers.data(node));
-    Map<String, Long> before = folder.records();
+  /** Damages the broker's data directory. The broker must be stopped. */
+  DamageResult damage(int node, Damage damage, RandomGenerator random) throws IOException {
+    var directory = new NodeDirectory(brokers.data(node));
+    Map<String, Long> before = directory.records();
     Path older = copies.resolve("older-" + node);
     Path next = copies.resolve("older-" + node + ".next");
     if (!Files.exists(older)) {
-      NodeFolder.copy(folder.path(), older);
+      NodeDirectory.copy(directory.path(), older);
     }
-    boolean keepsCopy = random.nextInt(KEEPS_A_COPY) == 0;
+    boolean keepsCopy = random.nextInt(COPY_ONE_IN) == 0;
     if (keepsCopy) {
-      NodeFolder.copy(folder.path(), next);
+      NodeDirectory.copy(directory.path(), next);
     }
-    String what = damage.to(folder, older, random);
+    String what = damage.to(directory, older, random);
     if (keepsCopy) {
-      NodeFolder.delete(older);
+      NodeDirectory.delete(older);
       Files.move(next, older);
     }
-    return new Harm(damage.option() + ": " + what, lost(before, folder));
+    return new DamageResult(damage.option() + ": " + what, lost(before, directory));
   }
 
-  private static Map<String, Long> lost(Map<String, Long> before, NodeFolder folder)
+  private static Map<String, Long> lost(Map<String, Long> before, NodeDirectory directory)
       throws IOException {
-    Map<String, Long> now = Files.exists(folder.path()) ? folder.records() : Map.of();
+    Map<String, Long> now = Files.exists(directory.path()) ? directory.records() : Map.of();
     var lost = new LinkedHashMap<String, Long>();
     before.forEach((partition, records) -> {
       long fewer = records - now.getOrDefault(partition, 0L);
-      if (fewer > UNPROMISED) {
+      if (fewer > MAX_UNACKNOWLEDGED) {
         lost.put(partition, fewer);
       }
     });

@@ -11,19 +11,22 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Whether all brokers run and all replicas are complete, as clients and the doctor see it. */
+/**
+ * Checks that all brokers are running and all replicas are in sync, according to the admin client
+ * and {@code dure doctor}.
+ */
 final class Health implements AutoCloseable {
-  private static final Duration MENDED_WITHIN = Duration.ofSeconds(60);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
-  /** A broker that ends is started again after so long, as service managers do. */
-  private static final long START_AGAIN_MS = 300;
+  /** The delay before a broker that exited is restarted, as a service manager would do. */
+  private static final long RESTART_DELAY_MS = 300;
 
   private final Brokers brokers;
   private final Admin admin;
-  private String amiss = "";
+  private String problem = "";
 
-  /** The last words of a broker that ended by itself since the last question. */
-  private String ended = "";
+  /** The last log line of a broker that exited during the current wait. */
+  private String lastExit = "";
 
   Health(Brokers brokers) {
     this.brokers = brokers;
@@ -44,44 +47,48 @@ final class Health implements AutoCloseable {
     return admin;
   }
 
-  /** Helps with nothing but starting brokers that end; returns how many milliseconds it took. */
+  /**
+   * Waits until the cluster is healthy, intervening only to restart brokers that exit. Returns the
+   * elapsed time in milliseconds.
+   */
   long await() throws Exception {
-    ended = "";
-    return Await.until("all is complete again", MENDED_WITHIN, this::isWhole, () -> amiss + ended);
+    lastExit = "";
+    return Await.until(
+        "the cluster is healthy", RECOVERY_TIMEOUT, this::checkHealth, () -> problem + lastExit);
   }
 
-  private boolean isWhole() throws Exception {
+  private boolean checkHealth() throws Exception {
     for (int node = 1; node <= brokers.count(); node++) {
       if (!brokers.isAlive(node)) {
-        ended = "\nbroker %d ended: %s".formatted(node, lastWords(node));
-        Thread.sleep(START_AGAIN_MS);
+        lastExit = "\nbroker %d exited: %s".formatted(node, lastLogLine(node));
+        Thread.sleep(RESTART_DELAY_MS);
         brokers.start(node);
         return false;
       }
       if (!brokers.isReady(node)) {
-        amiss = "broker %d does not serve yet".formatted(node);
+        problem = "broker %d is not ready yet".formatted(node);
         return false;
       }
     }
     int there = admin.describeCluster().nodes().get().size();
     if (there < brokers.count()) {
-      amiss = "%d brokers are there".formatted(there);
+      problem = "%d brokers are online".formatted(there);
       return false;
     }
-    long behind = Brokers.behind(admin);
+    long behind = Brokers.countUnhealthyPartitions(admin);
     if (behind > 0) {
-      amiss = "%d partitions lack a leader or a replica".formatted(behind);
+      problem = "%d partitions are offline or under-replicated".formatted(behind);
       return false;
     }
-    return isWellForTheDoctor();
+    return runDoctor();
   }
 
-  private String lastWords(int node) throws IOException {
+  private String lastLogLine(int node) throws IOException {
     List<String> lines = Files.readAllLines(brokers.log(node));
     return lines.isEmpty() ? "" : lines.getLast();
   }
 
-  private boolean isWellForTheDoctor() throws IOException, InterruptedException {
+  private boolean runDoctor() throws IOException, InterruptedException {
     Process doctor =
         new ProcessBuilder(
                 System.getenv("DURE_HOME") + "/dure",
@@ -94,12 +101,12 @@ final class Health implements AutoCloseable {
                 "5000")
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
-    String said = new String(doctor.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(doctor.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (!doctor.waitFor(10, TimeUnit.SECONDS)) {
       doctor.destroyForcibly();
-      said = "nothing";
+      output = "nothing";
     }
-    amiss = "the doctor says " + said;
+    problem = "dure doctor reported " + output;
     return doctor.waitFor() == 0;
   }
 

@@ -11,29 +11,31 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A consumer that reads what is committed in every series, from its beginning on and as it comes,
- * and checks each record. That a partition ends before what was read is an error, too.
+ * A consumer that continuously reads the committed records of every series from the beginning and
+ * validates each one. Truncation below a consumed offset is also an error.
  */
 final class Reader implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final String bootstrap;
   private final Map<TopicPartition, Series> series;
-  private final List<String> complaints;
+  private final List<String> errors;
   private final Thread thread;
   private volatile boolean ended;
 
   /**
-   * @param complaints gets what must not be read
+   * Starts the consumer.
+   *
+   * @param errors collects the errors found
    */
-  Reader(String bootstrap, List<Series> series, List<String> complaints) {
+  Reader(String bootstrap, List<Series> series, List<String> errors) {
     this.bootstrap = bootstrap;
     this.series =
         series.stream()
             .collect(
                 Collectors.toMap(
                     it -> new TopicPartition(it.topic(), it.partition()), Function.identity()));
-    this.complaints = complaints;
+    this.errors = errors;
     this.thread = Thread.ofPlatform().daemon().name("reader").start(this::read);
   }
 
@@ -48,12 +50,12 @@ final class Reader implements AutoCloseable {
           series
               .get(new TopicPartition(record.topic(), record.partition()))
               .read(record.value())
-              .ifPresent(wrong -> complaints.add(wrong + ", at offset " + record.offset()));
+              .ifPresent(wrong -> errors.add(wrong + ", at offset " + record.offset()));
         }
       }
     } catch (RuntimeException e) {
       String because = e.getCause() == null ? "" : "; " + e.getCause();
-      complaints.add("the consumer gives up: " + e + because);
+      errors.add("the consumer failed: " + e + because);
     }
   }
 

@@ -2,10 +2,10 @@ package io.dure.acceptance.damage;
 
 import io.dure.acceptance.Await;
 import io.dure.acceptance.Brokers;
-import io.dure.acceptance.Findings;
-import io.dure.acceptance.Repetition;
-import io.dure.acceptance.Stage;
-import io.dure.acceptance.damage.Relays.Link;
+import io.dure.acceptance.Checks;
+import io.dure.acceptance.RandomOptions;
+import io.dure.acceptance.ScenarioContext;
+import io.dure.acceptance.damage.Proxies.Link;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,20 +27,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** Damages one broker after the other, and waits each time until all is complete again. */
+/** Damages one broker at a time, and waits for the cluster to recover after each round. */
 final class Rounds {
   private static final int BROKERS = 3;
 
-  /** The relays' ports, from the stage's first one on. */
-  private static final int TOLD = 20;
+  /** The offset of the proxies' ports in the scenario's port range. */
+  private static final int PROXY_PORT_OFFSET = 20;
 
   private static final String LINKS = "links";
-  private static final Duration READ_WITHIN = Duration.ofSeconds(30);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
-  /** After so many rounds everything is read from the beginning again. */
+  /** The number of rounds after which all records are reread from the beginning. */
   private static final int READ_AGAIN_EVERY = 25;
 
-  // One of so many rounds …
+  // Each of these happens on average once in the given number of rounds.
   private static final int CUTS_LINKS = 5;
   private static final int RESTARTS_ANOTHER = 5;
   private static final int STOPS_ALL = 6;
@@ -50,62 +50,63 @@ final class Rounds {
   private static final int LONGEST_BEHIND_MS = 1_500;
   private static final int LONGEST_BETWEEN_STARTS_MS = 3_000;
   private static final int LONGEST_START_MS = 1_000;
-  private static final Duration SCRUBBED_WITHIN = Duration.ofSeconds(30);
+  private static final Duration SCRUB_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * Only the controller remembers how far the others had copied the newest records of its log: with
-   * another controller nobody misses them, and they are copied again like any others.
+   * Only the controller knows how far the other brokers had replicated the latest metadata records.
+   * After a controller change their loss goes unnoticed, and they are simply replicated again.
    */
   private static final String METADATA = "__cluster_metadata-0";
 
-  /** A line in a broker's log that says that something is amiss. */
+  /** Matches a warning or an error in a broker's log. */
   private static final Pattern REPORT = Pattern.compile("^\\S+ (WARN|ERROR) .*", Pattern.MULTILINE);
 
-  private final Stage stage;
-  private final Findings findings;
+  private final ScenarioContext context;
+  private final Checks checks;
   private final int rounds;
   private final long seed;
   private final List<Damage> damages;
   private final boolean cutsLinks;
-  private final Relays relays;
+  private final Proxies proxies;
   private final Brokers brokers;
   private final Disks disks;
   private final Health health;
-  private final List<String> complaints = new CopyOnWriteArrayList<>();
+  private final List<String> errors = new CopyOnWriteArrayList<>();
   private final List<String> unreported = new ArrayList<>();
-  private final Silence silence = new Silence();
-  private final Tally tally = new Tally();
+  private final AckGaps ackGaps = new AckGaps();
+  private final RoundStats tally = new RoundStats();
   private final List<Series> plain = series("single", 3);
   private final List<Series> paired = series("paired", 2);
   private final List<Series> all = Stream.concat(plain.stream(), paired.stream()).toList();
   private Reader reader;
 
-  /** In the round that is under way. */
-  private String happened = "the start";
+  /** The description of the current round. */
+  private String roundDescription = "the start";
 
-  Rounds(Stage stage) throws Exception {
-    this.stage = stage;
-    this.findings = stage.findings();
-    Repetition asked = stage.repetition();
-    this.rounds = asked.rounds();
-    this.seed = asked.seed();
+  Rounds(ScenarioContext context) throws Exception {
+    this.context = context;
+    this.checks = context.checks();
+    RandomOptions options = context.randomOptions();
+    this.rounds = options.rounds();
+    this.seed = options.seed();
     List<String> known =
         Stream.concat(Stream.of(LINKS), Arrays.stream(Damage.values()).map(Damage::option))
             .toList();
-    if (!known.containsAll(asked.only())) {
-      throw new IllegalArgumentException("kinds of damage are " + String.join(", ", known));
+    if (!known.containsAll(options.only())) {
+      throw new IllegalArgumentException("valid damage types are " + String.join(", ", known));
     }
-    List<String> only = asked.only().isEmpty() ? known : asked.only();
+    List<String> only = options.only().isEmpty() ? known : options.only();
     this.cutsLinks = only.contains(LINKS);
     this.damages = Arrays.stream(Damage.values()).filter(it -> only.contains(it.option())).toList();
-    this.relays = stage.own(new Relays(BROKERS, stage.port(TOLD), stage.port(0)));
+    this.proxies =
+        context.register(new Proxies(BROKERS, context.port(PROXY_PORT_OFFSET), context.port(0)));
     this.brokers =
-        stage.brokersToldAs(
-            stage.port(TOLD),
+        context.brokersAdvertisedAt(
+            context.port(PROXY_PORT_OFFSET),
             "transaction.state.log.num.partitions=2",
             "metadata.snapshot.max.records=500");
-    this.disks = new Disks(brokers, stage.folder());
-    this.health = stage.own(new Health(brokers));
+    this.disks = new Disks(brokers, context.directory());
+    this.health = context.register(new Health(brokers));
   }
 
   private static List<Series> series(String topic, int partitions) {
@@ -113,7 +114,7 @@ final class Rounds {
   }
 
   void all() throws Exception {
-    findings.progress("%d rounds of seed %d", rounds, seed);
+    checks.progress("%d rounds with seed %d", rounds, seed);
     health
         .admin()
         .createTopics(
@@ -122,35 +123,36 @@ final class Rounds {
                 new NewTopic("paired", paired.size(), (short) BROKERS)))
         .all()
         .get();
-    reader = stage.own(new Reader(brokers.bootstrap(), all, complaints));
+    reader = context.register(new Reader(brokers.bootstrap(), all, errors));
     int round = 0;
-    try (var writers = new Writers(brokers.bootstrap(), plain, paired, silence, complaints)) {
+    try (var writers = new Writers(brokers.bootstrap(), plain, paired, ackGaps, errors)) {
       awaitRead();
       health.await();
       for (round = 1; round <= rounds; round++) {
-        // A source of its own: what happens in it does not depend on the rounds before.
-        one(round, new SplittableRandom(seed * 1_000_003 + round));
+        // Use a separate generator, so that a round does not depend on the earlier ones.
+        runRound(round, new SplittableRandom(seed * 1_000_003 + round));
         awaitRead();
         if (round % READ_AGAIN_EVERY == 0) {
           readAgain();
         }
       }
-      silence.suspend();
+      ackGaps.suspend();
     } catch (IllegalStateException | TimeoutException e) {
-      findings.claim(
+      checks.check(
           false,
-          "all is well after round %d of seed %d".formatted(round, seed),
-          e.getMessage() + "\nafter " + happened);
+          "the cluster is healthy after round %d with seed %d".formatted(round, seed),
+          e.getMessage() + "\nafter " + roundDescription);
       return;
     } finally {
-      findings.progress("no acknowledgement for %s%n%s", silence.longest(), tally.table());
+      checks.progress(
+          "longest time without an acknowledgement: %s%n%s", ackGaps.longest(), tally.table());
     }
     readAgain();
-    claim();
+    checkResults();
   }
 
-  private void one(int round, RandomGenerator random) throws Exception {
-    silence.begin(round);
+  private void runRound(int round, RandomGenerator random) throws Exception {
+    ackGaps.begin(round);
     if (damages.isEmpty() || cutsLinks && random.nextInt(CUTS_LINKS) == 0) {
       cutLinks(round, random);
     } else {
@@ -168,77 +170,82 @@ final class Rounds {
     int forMs = SHORTEST_CUT_MS + random.nextInt(LONGEST_CUT_MS - SHORTEST_CUT_MS);
     boolean silently = random.nextBoolean();
     if (silently) {
-      relays.silence(links);
+      proxies.stall(links);
     } else {
-      relays.refuse(links);
+      proxies.reject(links);
     }
-    happened = "%s %s for %d ms".formatted(links, silently ? "silent" : "refused", forMs);
+    roundDescription = "%s %s for %d ms".formatted(links, silently ? "stalled" : "refused", forMs);
     Thread.sleep(forMs);
-    relays.mend();
+    proxies.heal();
     long tookMs = health.await();
     tally.add(LINKS, false, false, tookMs);
-    findings.progress("round %d: %s; whole after %d ms", round, happened, tookMs);
+    checks.progress("round %d: %s; recovered after %d ms", round, roundDescription, tookMs);
   }
 
   private void damage(int round, Damage damage, RandomGenerator random) throws Exception {
     int node = 1 + random.nextInt(BROKERS);
     boolean stopsAll = random.nextInt(STOPS_ALL) == 0;
-    List<Integer> away = new ArrayList<>(List.of(node));
+    List<Integer> offline = new ArrayList<>(List.of(node));
     if (stopsAll) {
-      silence.suspend();
+      ackGaps.suspend();
       int behind = other(node, random);
-      end(behind, random);
-      Thread.sleep(random.nextInt(LONGEST_BEHIND_MS)); // the other two go on without it
-      away.add(behind);
-      away.add(1 + 2 + 3 - node - behind); // the third
-      end(away.getLast(), random);
+      stopOrKill(behind, random);
+      Thread.sleep(random.nextInt(LONGEST_BEHIND_MS)); // the other two continue without it
+      offline.add(behind);
+      offline.add(1 + 2 + 3 - node - behind); // the third broker
+      stopOrKill(offline.getLast(), random);
     }
-    end(node, random);
-    Disks.Harm harm = disks.damage(node, damage, random);
+    stopOrKill(node, random);
+    Disks.DamageResult result = disks.damage(node, damage, random);
     long logged = Files.size(brokers.log(node));
 
-    Collections.shuffle(away, Random.from(random));
-    happened = "broker %d, %s, which cost %s".formatted(node, harm.what(), harm.lost());
+    Collections.shuffle(offline, Random.from(random));
+    roundDescription =
+        "broker %d, %s, lost records: %s".formatted(node, result.what(), result.lost());
     if (stopsAll) {
-      happened += "; all were stopped, and started in the order " + away;
+      roundDescription += "; all brokers were stopped, then started in the order " + offline;
     }
-    for (int each : away) {
+    for (int each : offline) {
       brokers.start(each);
       Thread.sleep(stopsAll ? random.nextInt(LONGEST_BETWEEN_STARTS_MS) : 0);
     }
     boolean restartsAnother = !stopsAll && random.nextInt(RESTARTS_ANOTHER) == 0;
     if (restartsAnother) {
-      silence.suspend();
+      ackGaps.suspend();
       int another = other(node, random);
       Thread.sleep(random.nextInt(LONGEST_START_MS));
-      end(another, random);
+      stopOrKill(another, random);
       brokers.start(another);
-      happened += "; broker %d was restarted meanwhile".formatted(another);
+      roundDescription += "; broker %d was restarted during recovery".formatted(another);
     }
     long tookMs = health.await();
     boolean reported =
-        isReported(node, logged, harm.lost().isEmpty() ? Duration.ZERO : SCRUBBED_WITHIN);
-    tally.add(damage.option(), !harm.lost().isEmpty(), reported, tookMs);
-    findings.progress("round %d: %s; whole after %d ms", round, happened, tookMs);
-    if (!harm.lost().isEmpty()
+        isReported(node, logged, result.lost().isEmpty() ? Duration.ZERO : SCRUB_TIMEOUT);
+    tally.add(damage.option(), !result.lost().isEmpty(), reported, tookMs);
+    checks.progress("round %d: %s; recovered after %d ms", round, roundDescription, tookMs);
+    if (!result.lost().isEmpty()
         && !reported
-        && !(restartsAnother && harm.lost().keySet().equals(Set.of(METADATA)))) {
-      unreported.add("round %d: %s".formatted(round, happened));
+        && !(restartsAnother && result.lost().keySet().equals(Set.of(METADATA)))) {
+      unreported.add("round %d: %s".formatted(round, roundDescription));
     }
   }
 
-  /** Damage in old records costs no start anything; the broker finds it when it scrubs its logs. */
-  private boolean isReported(int node, long from, Duration atMost) throws InterruptedException {
+  /**
+   * Waits for the broker to log the damage. Damage in old records is found by the scrubber, not at
+   * startup.
+   */
+  private boolean isReported(int node, long from, Duration timeout) throws InterruptedException {
     try {
-      Await.until("a report", atMost, () -> REPORT.matcher(logSince(node, from)).find());
+      Await.until(
+          "the damage is logged", timeout, () -> REPORT.matcher(logSince(node, from)).find());
       return true;
     } catch (TimeoutException e) {
       return false;
     }
   }
 
-  /** As a person or a crash would. */
-  private void end(int node, RandomGenerator random) throws InterruptedException {
+  /** Stops the broker cleanly or kills it, at random. */
+  private void stopOrKill(int node, RandomGenerator random) throws InterruptedException {
     if (random.nextBoolean()) {
       brokers.kill(node);
     } else {
@@ -255,49 +262,49 @@ final class Rounds {
     return new String(log, (int) from, log.length - (int) from, StandardCharsets.UTF_8);
   }
 
-  /** Waits until all that is acknowledged by now has been read. */
+  /** Waits until all records acknowledged so far have been consumed. */
   private void awaitRead() throws Exception {
     var due = new LinkedHashMap<Series, BitSet>();
     all.forEach(series -> due.put(series, series.missing()));
     Await.until(
         "all acknowledged records are read",
-        READ_WITHIN,
+        READ_TIMEOUT,
         () -> {
           due.forEach(Series::removeRead);
           due.values().removeIf(BitSet::isEmpty);
-          return due.isEmpty() || !complaints.isEmpty();
+          return due.isEmpty() || !errors.isEmpty();
         },
-        () -> "missing are " + due);
-    if (!complaints.isEmpty()) {
-      throw new IllegalStateException(String.join("\n", complaints));
+        () -> "missing: " + due);
+    if (!errors.isEmpty()) {
+      throw new IllegalStateException(String.join("\n", errors));
     }
   }
 
   private void readAgain() throws Exception {
     reader.close();
-    all.forEach(Series::forgetReading);
-    reader = stage.own(new Reader(brokers.bootstrap(), all, complaints));
+    all.forEach(Series::resetReadState);
+    reader = context.register(new Reader(brokers.bootstrap(), all, errors));
     awaitRead();
   }
 
-  private void claim() {
+  private void checkResults() {
     int acknowledged = all.stream().mapToInt(Series::acknowledgedCount).sum();
-    findings.claim(
-        all.stream().allMatch(series -> series.missing().isEmpty()) && complaints.isEmpty(),
+    checks.check(
+        all.stream().allMatch(series -> series.missing().isEmpty()) && errors.isEmpty(),
         "each of %,d acknowledged records is read once, as it was written".formatted(acknowledged),
-        String.join("\n", complaints));
+        String.join("\n", errors));
     List<Integer> halves =
         IntStream.range(0, paired.getFirst().count())
             .filter(it -> paired.stream().map(series -> series.wasRead(it)).distinct().count() > 1)
             .boxed()
             .toList();
-    findings.claim(halves.isEmpty(), "transactions are read as a whole", halves.toString());
-    findings.claim(
+    checks.check(halves.isEmpty(), "transactions are atomic", halves.toString());
+    checks.check(
         unreported.isEmpty(),
-        "a broker whose disk lost records says so in its log",
+        "a broker logs the loss of records from its disk",
         String.join("\n", unreported));
-    findings.summary(
-        "%d rounds of seed %d, %,d records; longest without an acknowledgement: %s",
-        rounds, seed, acknowledged, silence.longest());
+    checks.summary(
+        "%d rounds with seed %d, %,d records; longest time without an acknowledgement: %s",
+        rounds, seed, acknowledged, ackGaps.longest());
   }
 }

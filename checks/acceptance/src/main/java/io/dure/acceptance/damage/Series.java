@@ -4,16 +4,16 @@ import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * The records written to one partition: each holds the next number, and bytes that follow from it.
- * Knows which were acknowledged, refused and read. Any thread.
+ * The records written to one partition. Each contains a sequence number and padding derived from
+ * it. Tracks which records were acknowledged, aborted and consumed. Thread-safe.
  */
 final class Series {
-  private static final int MOST_FILLING = 100;
+  private static final int MAX_PADDING = 100;
 
   private final String topic;
   private final int partition;
   private final BitSet acknowledged = new BitSet();
-  private final BitSet refused = new BitSet();
+  private final BitSet aborted = new BitSet();
   private final BitSet read = new BitSet();
   private int next;
   private int lastRead = -1;
@@ -43,53 +43,54 @@ final class Series {
         + ":"
         + number
         + ":"
-        + Character.toString(letter).repeat(Math.floorMod(number * 31, MOST_FILLING));
+        + Character.toString(letter).repeat(Math.floorMod(number * 31, MAX_PADDING));
   }
 
   synchronized void acknowledge(int number) {
     acknowledged.set(number);
   }
 
-  /** Its transaction was aborted, so nobody may read it. */
-  synchronized void refuse(int number) {
-    refused.set(number);
+  /** Marks a record as aborted, so that consuming it is an error. */
+  synchronized void abort(int number) {
+    aborted.set(number);
   }
 
-  /** Notes a record that was read, the next of its partition; returns what is wrong with it. */
+  /** Validates the next consumed record of the partition, and returns the error, if any. */
   synchronized Optional<String> read(String value) {
     int number;
     try {
       number = Integer.parseInt(value.split(":", 3)[1]);
     } catch (ArrayIndexOutOfBoundsException | NumberFormatException e) {
-      return Optional.of("%s holds a record that nobody wrote: %s".formatted(this, value));
+      return Optional.of("%s contains a record that was never produced: %s".formatted(this, value));
     }
     if (number < 0 || !value.equals(value(number))) {
       return Optional.of("%s: wrong bytes in record %d: %s".formatted(this, number, value));
     }
     if (number <= lastRead) {
-      return Optional.of("%s: record %d comes after %d".formatted(this, number, lastRead));
+      return Optional.of(
+          "%s: record %d is out of order after %d".formatted(this, number, lastRead));
     }
     lastRead = number;
     read.set(number);
-    return refused.get(number)
-        ? Optional.of("%s: record %d was aborted and is read".formatted(this, number))
+    return aborted.get(number)
+        ? Optional.of("%s: aborted record %d was consumed".formatted(this, number))
         : Optional.empty();
   }
 
-  /** To read it from its beginning once more. */
-  synchronized void forgetReading() {
+  /** Resets the read state, so that the partition can be reread from the beginning. */
+  synchronized void resetReadState() {
     read.clear();
     lastRead = -1;
   }
 
-  /** What was acknowledged and not read. */
+  /** Returns the records that were acknowledged but not consumed. */
   synchronized BitSet missing() {
     BitSet missing = (BitSet) acknowledged.clone();
     missing.andNot(read);
     return missing;
   }
 
-  /** Removes from {@code numbers} what was read. */
+  /** Removes the consumed records from {@code numbers}. */
   synchronized void removeRead(BitSet numbers) {
     numbers.andNot(read);
   }

@@ -10,39 +10,41 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Two producers that write at a steady pace until they are closed: an idempotent one to some
- * partitions, and one that writes to others in transactions, the same number to each of them.
+ * Two producers that write at a steady rate until closed: an idempotent one, and a transactional
+ * one that writes the same number to each of its partitions.
  */
 final class Writers implements AutoCloseable {
   private static final long PAUSE_MS = 20;
   private static final long TRANSACTION_PAUSE_MS = 50;
   private static final long CLOSE_WITHIN_S = 90;
 
-  private static final Map<String, Object> PATIENT =
+  private static final Map<String, Object> LONG_TIMEOUTS =
       Map.of("delivery.timeout.ms", 600_000, "max.block.ms", 60_000, "enable.metrics.push", false);
 
   private final String bootstrap;
   private final List<Series> plain;
   private final List<Series> paired;
-  private final Silence silence;
-  private final List<String> complaints;
+  private final AckGaps ackGaps;
+  private final List<String> errors;
   private final List<Thread> threads;
   private volatile boolean ended;
 
   /**
-   * @param complaints gets what must not happen
+   * Starts the producers.
+   *
+   * @param errors collects the errors found
    */
   Writers(
       String bootstrap,
       List<Series> plain,
       List<Series> paired,
-      Silence silence,
-      List<String> complaints) {
+      AckGaps ackGaps,
+      List<String> errors) {
     this.bootstrap = bootstrap;
     this.plain = plain;
     this.paired = paired;
-    this.silence = silence;
-    this.complaints = complaints;
+    this.ackGaps = ackGaps;
+    this.errors = errors;
     this.threads =
         List.of(
             Thread.ofPlatform().daemon().name("writer").start(this::write),
@@ -50,7 +52,7 @@ final class Writers implements AutoCloseable {
   }
 
   private void write() {
-    try (KafkaProducer<String, String> producer = Clients.producer(bootstrap, PATIENT)) {
+    try (KafkaProducer<String, String> producer = Clients.producer(bootstrap, LONG_TIMEOUTS)) {
       while (!ended) {
         for (Series series : plain) {
           send(producer, series);
@@ -61,7 +63,7 @@ final class Writers implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      complaints.add("the producer gives up: " + e);
+      errors.add("the producer failed: " + e);
     }
   }
 
@@ -72,9 +74,9 @@ final class Writers implements AutoCloseable {
         (_, error) -> {
           if (error == null) {
             series.acknowledge(number);
-            silence.acknowledged(series);
+            ackGaps.acknowledged(series);
           } else {
-            complaints.add("record %d of %s is refused: %s".formatted(number, series, error));
+            errors.add("record %d of %s was rejected: %s".formatted(number, series, error));
           }
         });
   }
@@ -90,7 +92,7 @@ final class Writers implements AutoCloseable {
       } catch (InterruptedException e) {
         return;
       } catch (KafkaException e) {
-        // What it had begun is aborted when the next one comes.
+        // The next producer instance aborts the open transaction.
       }
     }
   }
@@ -115,7 +117,7 @@ final class Writers implements AutoCloseable {
     } catch (KafkaException e) {
       producer.abortTransaction();
       for (int i = 0; i < paired.size(); i++) {
-        paired.get(i).refuse(numbers.get(i));
+        paired.get(i).abort(numbers.get(i));
       }
       return;
     }
@@ -124,19 +126,22 @@ final class Writers implements AutoCloseable {
     }
   }
 
-  /** Whose time was over may be committed all the same, so nothing but asking again is right. */
+  /**
+   * Commits, and retries on timeout. A commit that timed out may still have succeeded, so retrying
+   * is the only safe action.
+   */
   private void commit(KafkaProducer<String, String> producer) {
     while (true) {
       try {
         producer.commitTransaction();
         return;
       } catch (TimeoutException e) {
-        // Again.
+        // Retry.
       }
     }
   }
 
-  /** Returns when everything that was sent is answered. */
+  /** Stops the producers and waits until all sends have completed. */
   @Override
   public void close() throws InterruptedException {
     ended = true;

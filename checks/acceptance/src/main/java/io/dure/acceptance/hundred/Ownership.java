@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Who says to own what, from the lines of all processes, in the order of the machine's clock. */
+/**
+ * Tracks partition ownership from the output of all processes, ordered by the machine's monotonic
+ * clock.
+ */
 final class Ownership {
   private record Change(long atNs, boolean taken, String member, List<Integer> partitions) {}
 
@@ -15,8 +18,8 @@ final class Ownership {
   private final Map<String, Long> goneSinceNs = new HashMap<>();
   private final Map<String, Long> joinedNs = new HashMap<>();
 
-  /** Any thread. */
-  synchronized void hear(String line) {
+  /** Processes one line of output. Thread-safe. */
+  synchronized void onLine(String line) {
     String[] words = line.split(" ");
     if (words[0].equals("+") || words[0].equals("-")) {
       List<Integer> partitions =
@@ -27,22 +30,22 @@ final class Ownership {
     }
   }
 
-  /** What it owned is nobody's from now on. */
-  synchronized void died(String member) {
+  /** Marks a member as dead, which releases its partitions. */
+  synchronized void markDead(String member) {
     goneSinceNs.put(member, System.nanoTime());
   }
 
-  /** When the group gave a member its first answer; 0 before. */
+  /** Returns the time of the member's first assignment, or 0 if it has not joined. */
   synchronized long joinedNs(String member) {
     return joinedNs.getOrDefault(member, 0L);
   }
 
-  /** When the last change was. */
+  /** Returns the time of the last ownership change. */
   synchronized long lastChangeNs() {
     return changes.stream().mapToLong(Change::atNs).max().orElse(0);
   }
 
-  /** Partition to member. */
+  /** Returns the owner of each partition. */
   synchronized Map<Integer, String> owners() {
     var owners = new HashMap<Integer, String>();
     replay(owners);
@@ -50,7 +53,7 @@ final class Ownership {
     return owners;
   }
 
-  /** A partition that two members called theirs at one time, if there was one. */
+  /** Returns the first partition that two members owned at the same time, if any. */
   synchronized Optional<String> conflict() {
     return replay(new HashMap<>());
   }
@@ -66,7 +69,7 @@ final class Ownership {
         }
         boolean free = owner == null || goneSinceNs.getOrDefault(owner, Long.MAX_VALUE) <= c.atNs;
         if (!free && conflict.isEmpty()) {
-          conflict = Optional.of(partition + " is " + owner + "'s and " + c.member + "'s");
+          conflict = Optional.of(partition + " is owned by both " + owner + " and " + c.member);
         }
         owners.put(partition, c.member);
       }
@@ -74,8 +77,11 @@ final class Ownership {
     return conflict;
   }
 
-  /** Whether every partition has an owner, and the members have equally many, to one. */
-  boolean isEven(int partitions, int members) {
+  /**
+   * Returns whether every partition has an owner and the members' partition counts differ by at
+   * most one.
+   */
+  boolean isBalanced(int partitions, int members) {
     var counts = new HashMap<String, Integer>();
     owners().values().forEach(m -> counts.merge(m, 1, Integer::sum));
     int sum = counts.values().stream().mapToInt(Integer::intValue).sum();

@@ -14,10 +14,10 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A process with some members of the group: {@code Readers BOOTSTRAP FIRST COUNT}. It prints {@code
- * + NANOS MEMBER PARTITIONS} and {@code - …} for what a member takes and gives up, by the machine's
- * monotonic clock. It reads {@code reset}, after which the longest pauses are measured anew, and
- * {@code report}, upon which it prints {@code gap MEMBER MILLIS} of each.
+ * A process that runs several group members: {@code Readers BOOTSTRAP FIRST COUNT}. It prints
+ * {@code + NANOS MEMBER PARTITIONS} for assigned and {@code - …} for revoked partitions, using the
+ * machine's monotonic clock. The input line {@code reset} resets the longest pauses, and {@code
+ * report} prints {@code gap MEMBER MILLIS} for each member.
  */
 public final class Readers {
   static final String TOPIC = "wide";
@@ -45,7 +45,7 @@ public final class Readers {
     }
   }
 
-  private static synchronized void say(String line) {
+  private static synchronized void print(String line) {
     System.out.println(line);
     System.out.flush();
   }
@@ -55,7 +55,7 @@ public final class Readers {
     private final String name;
     private final AtomicLong lastNs = new AtomicLong(System.nanoTime());
     private final AtomicLong longestNs = new AtomicLong();
-    private boolean joined; // of the consumer's own thread
+    private boolean joined; // accessed only by the consumer's thread
 
     Reader(String bootstrap, String name) {
       this.bootstrap = bootstrap;
@@ -98,14 +98,14 @@ public final class Readers {
 
     void report() {
       long sinceNs = System.nanoTime() - lastNs.get();
-      say("gap " + name + " " + Math.max(sinceNs, longestNs.get()) / 1_000_000);
+      print("gap " + name + " " + Math.max(sinceNs, longestNs.get()) / 1_000_000);
     }
 
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> taken) {
       if (!joined) {
         joined = true;
-        say("joined " + System.nanoTime() + " " + name);
+        print("joined " + System.nanoTime() + " " + name);
       }
       change("+", taken);
     }
@@ -121,7 +121,7 @@ public final class Readers {
             partitions.stream()
                 .map(p -> Integer.toString(p.partition()))
                 .collect(Collectors.joining(","));
-        say(sign + " " + System.nanoTime() + " " + name + " " + all);
+        print(sign + " " + System.nanoTime() + " " + name + " " + all);
       }
     }
   }

@@ -5,9 +5,9 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** A record for every partition twice a second, spread over it, on a thread of its own. */
+/** Produces two records per second to every partition, evenly spaced, on a background thread. */
 final class Ticker implements AutoCloseable {
-  private static final int TURNS_A_PERIOD = 25;
+  private static final int STEPS_PER_PERIOD = 25;
   private static final int PAUSE_MS = 20;
 
   private final KafkaProducer<String, String> producer;
@@ -22,8 +22,8 @@ final class Ticker implements AutoCloseable {
   }
 
   private void run() {
-    for (int turn = 0; !closed; turn = (turn + 1) % TURNS_A_PERIOD) {
-      for (int p = turn; p < partitions; p += TURNS_A_PERIOD) {
+    for (int turn = 0; !closed; turn = (turn + 1) % STEPS_PER_PERIOD) {
+      for (int p = turn; p < partitions; p += STEPS_PER_PERIOD) {
         producer.send(new ProducerRecord<>(Readers.TOPIC, p, null, "tick"));
       }
       try {

@@ -8,15 +8,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Sends the inputs at a steady pace, on a thread of its own; counts what is acknowledged. */
+/** Sends the inputs at a steady rate on a background thread, and counts the acknowledgements. */
 final class Feed implements AutoCloseable {
-  private static final int TICKS_A_SECOND = 50;
+  private static final int TICKS_PER_SECOND = 50;
 
   private final List<Inputs.Input> inputs;
   private final int perSecond;
   private final KafkaProducer<String, String> producer;
   private final AtomicInteger acknowledged = new AtomicInteger();
-  private final AtomicReference<String> refusal = new AtomicReference<>("");
+  private final AtomicReference<String> firstError = new AtomicReference<>("");
   private final Thread thread = new Thread(this::run, "feed");
 
   Feed(String bootstrap, List<Inputs.Input> inputs, int perSecond) {
@@ -40,12 +40,12 @@ final class Feed implements AutoCloseable {
               if (e == null) {
                 acknowledged.incrementAndGet();
               } else {
-                refusal.compareAndSet("", e.toString());
+                firstError.compareAndSet("", e.toString());
               }
             });
       }
       try {
-        Thread.sleep(1_000 / TICKS_A_SECOND);
+        Thread.sleep(1_000 / TICKS_PER_SECOND);
       } catch (InterruptedException e) {
         return;
       }
@@ -56,9 +56,9 @@ final class Feed implements AutoCloseable {
     return acknowledged.get();
   }
 
-  /** Why a record was not taken; empty when all were. */
-  String refusal() {
-    return refusal.get();
+  /** Returns the first send error, or an empty string if there was none. */
+  String firstError() {
+    return firstError.get();
   }
 
   @Override

@@ -9,15 +9,15 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * What the application is fed, from one seed, and what must come of it, computed without Streams: a
- * plain count of words, and a comparison of every order with every payment of its key.
+ * The application's input, generated from a seed, and the expected output, computed without
+ * Streams: a word count, and a join of every order with every payment of the same key.
  */
 final class Inputs {
   /** One record to be sent. */
   record Input(String topic, String key, String value, long timestampMs) {}
 
   private static final int WORDS = 300;
-  private static final int WORDS_A_LINE = 3;
+  private static final int WORDS_PER_LINE = 3;
   private static final int KEYS = 3_000;
   private static final long STEP_MS = 10;
 
@@ -30,9 +30,11 @@ final class Inputs {
   }
 
   /**
-   * @param lines as many orders as lines, and for each order a payment within twice the window
+   * Generates the input.
+   *
+   * @param lines the number of lines and of orders; each order has a payment at most two windows
    *     before or after it
-   * @param firstMs timestamp of the first record
+   * @param firstMs the timestamp of the first record
    */
   static Inputs of(long seed, int lines, long firstMs) {
     var random = new Random(seed);
@@ -41,7 +43,7 @@ final class Inputs {
     for (int i = 0; i < lines; i++) {
       long atMs = firstMs + 2 * windowMs + i * STEP_MS;
       var words = new ArrayList<String>();
-      for (int w = 0; w < WORDS_A_LINE; w++) {
+      for (int w = 0; w < WORDS_PER_LINE; w++) {
         words.add("w" + random.nextInt(1 + random.nextInt(WORDS)));
       }
       all.add(new Input(Topology.LINES, "line" + i, String.join(" ", words), atMs));
@@ -89,12 +91,12 @@ final class Inputs {
     return all;
   }
 
-  /** How often each word comes. */
+  /** Returns the expected count of each word. */
   Map<String, Integer> counts() {
     return counts;
   }
 
-  /** Each pair within the window, once. */
+  /** Returns the expected pairs of an order and a payment within the window. */
   Map<String, Integer> pairs() {
     return pairs;
   }

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a reader of committed records sees of the application's results. */
+/** The application's output, as seen by a read_committed consumer. */
 final class Outputs {
   private final Map<String, List<Integer>> counts = new TreeMap<>();
   private final Map<String, Integer> pairs = new TreeMap<>();
 
-  /** All from the beginning to the present end. */
+  /** Reads the output topics from the beginning to their current end. */
   static Outputs read(String bootstrap) throws Exception {
     var partitions = new ArrayList<TopicPartition>();
     Topology.OUTPUTS.forEach(t -> partitions.addAll(Clients.partitions(t, Topology.PARTITIONS)));
@@ -34,9 +34,9 @@ final class Outputs {
   }
 
   /**
-   * Words whose counts are not 1, 2, … n, the whole way again for each round.
+   * Returns the words whose counts are not 1, 2, … n, repeated once per round.
    *
-   * @param rounds how often the application was to count all of the input from nothing
+   * @param rounds the number of times that the application processed the whole input from scratch
    */
   List<String> wrongCounts(Map<String, Integer> expected, int rounds) {
     var wrong = new ArrayList<String>();
@@ -61,12 +61,12 @@ final class Outputs {
     while (at < Math.min(right.size(), seen.size()) && right.get(at).equals(seen.get(at))) {
       at++;
     }
-    return " has %d counts, not %d; from the %dth on %s"
+    return " has %d counts instead of %d; from position %d: %s"
         .formatted(
             seen.size(), right.size(), at + 1, seen.subList(at, Math.min(seen.size(), at + 8)));
   }
 
-  /** Pairs that are there too often, too seldom, or should not be. */
+  /** Returns the pairs that are duplicated, missing or unexpected. */
   List<String> wrongPairs(Map<String, Integer> expected, int rounds) {
     var wrong = new ArrayList<String>();
     expected.forEach((pair, n) -> {

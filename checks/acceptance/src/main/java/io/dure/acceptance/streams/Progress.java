@@ -9,7 +9,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
-/** Follows the results as they appear, through all that happens to the brokers. */
+/** Counts the output records as they appear, across broker failures. */
 final class Progress implements AutoCloseable {
   private final KafkaConsumer<String, String> consumer;
   private final AtomicInteger counts = new AtomicInteger();
@@ -51,6 +51,6 @@ final class Progress implements AutoCloseable {
 
   @Override
   public String toString() {
-    return counts + " counts and " + pairs + " pairs are seen";
+    return counts + " counts and " + pairs + " pairs consumed";
   }
 }

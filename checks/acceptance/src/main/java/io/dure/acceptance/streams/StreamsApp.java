@@ -9,8 +9,9 @@ import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 
 /**
- * One instance of the application, a process: {@code StreamsApp BOOTSTRAP FOLDER}. It prints each
- * state it comes into, {@code died …} when a thread gave up, and {@code left} after an orderly end.
+ * One instance of the application, run as a process: {@code StreamsApp BOOTSTRAP DIRECTORY}. It
+ * prints each state transition, {@code died …} when a thread fails, and {@code left} after a clean
+ * shutdown.
  */
 public final class StreamsApp {
   static final String ID = "accepted";
@@ -21,9 +22,9 @@ public final class StreamsApp {
 
   public static void main(String[] args) {
     var streams = new KafkaStreams(Topology.build(), settings(args[0], Path.of(args[1])));
-    streams.setStateListener((now, _) -> say("state " + now));
+    streams.setStateListener((now, _) -> print("state " + now));
     streams.setUncaughtExceptionHandler(e -> {
-      say("died " + e.toString().replace('\n', ' '));
+      print("died " + e.toString().replace('\n', ' '));
       e.printStackTrace();
       return StreamThreadExceptionResponse.REPLACE_THREAD;
     });
@@ -35,27 +36,27 @@ public final class StreamsApp {
                       CloseOptions.timeout(CLOSE_WITHIN)
                           .withGroupMembershipOperation(
                               CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
-              say(closed ? "left" : "could not leave");
+              print(closed ? "left" : "could not leave");
             }));
     streams.start();
   }
 
-  private static Properties settings(String bootstrap, Path folder) {
+  private static Properties settings(String bootstrap, Path directory) {
     var settings = new Properties();
     settings.put(StreamsConfig.APPLICATION_ID_CONFIG, ID);
     settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
-    settings.put(StreamsConfig.STATE_DIR_CONFIG, folder.toString());
+    settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.toString());
     settings.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
     settings.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, 2);
     settings.put(StreamsConfig.REPLICATION_FACTOR_CONFIG, 3);
-    // Every count is told, not only the last one before a commit: a count told twice is seen.
+    // Disable caching so that every count is emitted, which makes duplicates detectable.
     settings.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 0);
     settings.put(StreamsConfig.consumerPrefix("session.timeout.ms"), 10_000);
     settings.put(StreamsConfig.consumerPrefix("auto.offset.reset"), "earliest");
     return settings;
   }
 
-  private static synchronized void say(String line) {
+  private static synchronized void print(String line) {
     System.out.println(line);
     System.out.flush();
   }

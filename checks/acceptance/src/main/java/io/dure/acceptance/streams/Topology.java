@@ -13,9 +13,8 @@ import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.kstream.StreamJoined;
 
 /**
- * Two programs in one: words of lines are counted, every count told (through a topic that deals the
- * words out anew, and a store with its change log), and orders meet payments of the same key within
- * a window.
+ * Two topologies in one: a word count that emits every update (using a repartition topic and a
+ * store with a changelog), and a windowed join of orders and payments.
  */
 final class Topology {
   static final String LINES = "lines";

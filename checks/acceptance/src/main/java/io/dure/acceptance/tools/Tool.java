@@ -37,8 +37,8 @@ import org.apache.kafka.tools.reassign.ReassignPartitionsCommand;
 import org.apache.kafka.tools.streams.StreamsGroupCommand;
 
 /**
- * Kafka's command line tools by the names of their scripts, run in this process: a JVM for each
- * would take longer than what it does.
+ * Kafka's command-line tools, by script name. They run in this process, because starting a JVM
+ * would take longer than most commands.
  */
 enum Tool {
   TOPICS("kafka-topics", TopicCommand::main),
@@ -65,26 +65,26 @@ enum Tool {
   CLUSTER("kafka-cluster", ClusterTool::main),
   DUMP_LOG("kafka-dump-log", DumpLogSegments::main);
 
-  /** A program's entry. */
+  /** A tool's main method. */
   interface Program {
     void main(String[] args) throws Exception;
   }
 
-  /** Instead of the end of this process. */
-  private static final class Ended extends Error {
+  /** Thrown instead of exiting this process. */
+  private static final class ExitError extends Error {
     private static final long serialVersionUID = 1;
 
-    /** The first status of the run. */
-    private static final AtomicInteger first = new AtomicInteger(NOT_ENDED);
+    /** The first exit status of the run. */
+    private static final AtomicInteger first = new AtomicInteger(NOT_EXITED);
 
-    Ended(int status) {
+    ExitError(int status) {
       super("status " + status, null, false, false);
-      first.compareAndSet(NOT_ENDED, status);
+      first.compareAndSet(NOT_EXITED, status);
     }
   }
 
-  private static final int AT_MOST_S = 60;
-  private static final int NOT_ENDED = -1;
+  private static final int TIMEOUT_S = 60;
+  private static final int NOT_EXITED = -1;
 
   private final String script;
   private final Program program;
@@ -98,7 +98,10 @@ enum Tool {
     return script;
   }
 
-  /** It counts what it read in all of its process, and stops at that: here, as if it began anew. */
+  /**
+   * Runs the console consumer after resetting its static message count, which determines when it
+   * stops.
+   */
   private static void consoleConsumer(String[] args) throws Exception {
     Field count = ConsoleConsumer.class.getDeclaredField("messageCount");
     count.setAccessible(true);
@@ -107,28 +110,28 @@ enum Tool {
   }
 
   /**
-   * Runs it to its end; one at a time.
+   * Runs the tool to completion. Only one tool can run at a time.
    *
-   * @param input what it reads
-   * @return what it printed, complaints included, and its exit status; -1 when it had to be left
+   * @param input the standard input
+   * @return the standard output and error, and the exit status, which is -1 on timeout
    */
-  Said run(List<String> args, String input) throws InterruptedException {
+  Result run(List<String> args, String input) throws InterruptedException {
     var printed = new ByteArrayOutputStream();
     var stream = new PrintStream(printed, true, StandardCharsets.UTF_8);
     InputStream in = System.in;
     PrintStream out = System.out;
     PrintStream err = System.err;
     Exit.setExitProcedure((status, _) -> {
-      throw new Ended(status);
+      throw new ExitError(status);
     });
-    var lastWords = new ArrayList<Runnable>();
-    Exit.setShutdownHookAdder((_, hook) -> lastWords.add(hook));
+    var shutdownHooks = new ArrayList<Runnable>();
+    Exit.setShutdownHookAdder((_, hook) -> shutdownHooks.add(hook));
     System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
     System.setOut(stream);
     System.setErr(stream);
     int status;
     try {
-      status = status(args.toArray(String[]::new), stream, lastWords);
+      status = status(args.toArray(String[]::new), stream, shutdownHooks);
     } finally {
       stream.flush();
       System.setIn(in);
@@ -138,19 +141,19 @@ enum Tool {
       Exit.resetShutdownHookAdder();
     }
     String command = script + " " + String.join(" ", args);
-    return new Said(command, status, printed.toString(StandardCharsets.UTF_8));
+    return new Result(command, status, printed.toString(StandardCharsets.UTF_8));
   }
 
-  private int status(String[] args, PrintStream stream, List<Runnable> lastWords)
+  private int status(String[] args, PrintStream stream, List<Runnable> shutdownHooks)
       throws InterruptedException {
     var ended = new CompletableFuture<Integer>();
-    var thread = new Thread(() -> ended.complete(runHere(args, stream, lastWords)), script);
+    var thread = new Thread(() -> ended.complete(runHere(args, stream, shutdownHooks)), script);
     thread.setDaemon(true);
     thread.start();
     try {
-      return ended.get(AT_MOST_S, TimeUnit.SECONDS);
+      return ended.get(TIMEOUT_S, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      stream.println("no end after " + AT_MOST_S + " s");
+      stream.println("timed out after " + TIMEOUT_S + " s");
       thread.interrupt();
       return -1;
     } catch (java.util.concurrent.ExecutionException e) {
@@ -158,20 +161,20 @@ enum Tool {
     }
   }
 
-  /** Its first word on its status counts: some programs catch all, and then end once more. */
-  private int runHere(String[] args, PrintStream stream, List<Runnable> lastWords) {
+  /** Returns the first exit status, because some tools catch the error and exit again. */
+  private int runHere(String[] args, PrintStream stream, List<Runnable> shutdownHooks) {
     try {
       program.main(args);
-    } catch (Ended e) {
-      // Said already.
+    } catch (ExitError e) {
+      // The status has already been recorded.
     } catch (Throwable e) {
       e.printStackTrace(stream);
-      Ended.first.compareAndSet(NOT_ENDED, 1);
+      ExitError.first.compareAndSet(NOT_EXITED, 1);
     }
-    List.copyOf(lastWords).forEach(Runnable::run);
-    return Math.max(0, Ended.first.getAndSet(NOT_ENDED));
+    List.copyOf(shutdownHooks).forEach(Runnable::run);
+    return Math.max(0, ExitError.first.getAndSet(NOT_EXITED));
   }
 
-  /** What came of one run. */
-  record Said(String command, int status, String output) {}
+  /** The result of one run. */
+  record Result(String command, int status, String output) {}
 }

@@ -4,13 +4,13 @@ import io.dure.log.format.BatchBuilder;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Record batches as producers send them. */
+/** Builds record batches like those that producers send. */
 final class Batches {
   private static final int RECORD_BYTES = 100;
 
   private Batches() {}
 
-  /** A batch of records of 100 bytes, with about so many bytes in all. */
+  /** Returns a batch of 100-byte records with approximately the given total size. */
   static ByteBuffer of(int bytes) {
     var builder = new BatchBuilder();
     for (int i = 0; i < Math.max(1, bytes / RECORD_BYTES); i++) {

@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Appends to six files and waits until the disk has them: by a flush of each, or by one more write
- * of all to a file of written blocks, as the journal does it.
+ * Compares two ways to make appends to six files durable: an fsync of each file, and one additional
+ * write of all data to a preallocated file, as the journal does.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -37,14 +37,14 @@ public class DurableAppend {
   private static final int BLOCK_BYTES = 4096;
   private static final long JOURNAL_BYTES = 32L << 20;
 
-  /** The files begin anew after so many bytes each. */
-  private static final long MOST_BYTES = 64L << 20;
+  /** The size at which the files are truncated. */
+  private static final long MAX_BYTES = 64L << 20;
 
   @Param({"16384", "131072"})
   int eachBytes;
 
   private final List<DiskFile> logs = new ArrayList<>();
-  private Path folder;
+  private Path directory;
   private FileDisk disk;
   private ExecutorService flushers;
   private DiskFile journal;
@@ -54,8 +54,8 @@ public class DurableAppend {
 
   @Setup(Level.Trial)
   public void open() throws IOException {
-    folder = Files.createTempDirectory("dure-micro-");
-    disk = FileDisk.open(folder);
+    directory = Files.createTempDirectory("dure-micro-");
+    disk = FileDisk.open(directory);
     flushers = Executors.newFixedThreadPool(FILES);
     for (int i = 0; i < FILES; i++) {
       logs.add(disk.open("log-" + i));
@@ -70,7 +70,7 @@ public class DurableAppend {
   }
 
   private void append() {
-    if (end >= MOST_BYTES) {
+    if (end >= MAX_BYTES) {
       logs.forEach(log -> log.resize(0));
       end = 0;
     }
@@ -103,7 +103,7 @@ public class DurableAppend {
     logs.forEach(DiskFile::close);
     journal.close();
     disk.close();
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

@@ -21,17 +21,17 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A leader appends one batch to its log, without a flush. */
+/** Measures appending one batch to a leader's log, without a flush. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class LogAppend {
-  private static final long MOST_BYTES = 512L << 20;
+  private static final long MAX_BYTES = 512L << 20;
 
   @Param({"100", "16384", "131072"})
   int batchBytes;
 
-  private Path folder;
+  private Path directory;
   private FileDisk disk;
   private PartitionLog log;
   private ByteBuffer batch;
@@ -40,8 +40,8 @@ public class LogAppend {
 
   @Setup(Level.Trial)
   public void open() throws IOException {
-    folder = Files.createTempDirectory("dure-micro-");
-    disk = FileDisk.open(folder);
+    directory = Files.createTempDirectory("dure-micro-");
+    disk = FileDisk.open(directory);
     batch = Batches.of(batchBytes);
     next();
   }
@@ -54,7 +54,7 @@ public class LogAppend {
   @Benchmark
   public Object append() {
     written += batchBytes;
-    if (written > MOST_BYTES) {
+    if (written > MAX_BYTES) {
       log.resetTo(0);
       written = 0;
     }
@@ -63,9 +63,9 @@ public class LogAppend {
 
   @TearDown(Level.Trial)
   public void delete() throws IOException {
-    log.closeAsItIs();
+    log.closeWithoutFlush();
     disk.close();
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

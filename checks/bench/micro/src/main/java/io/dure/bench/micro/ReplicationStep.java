@@ -21,7 +21,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** All steps by which a leader with two followers commits one batch. */
+/** Measures the steps by which a leader with two followers commits one batch. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -35,19 +35,20 @@ public class ReplicationStep {
 
   @Setup(Level.Trial)
   public void lead() {
-    var life = new Incarnation(1);
+    var incarnation = new Incarnation(1);
     leader =
         new Replica(
             SELF,
-            life,
+            incarnation,
             ReplicaState.INITIAL,
-            Replica.UNNAMED,
+            Replica.NO_PUBLISHED_EPOCH,
             EpochHistory.EMPTY,
             0,
             ReplicaSettings.DEFAULT);
     List<NodeId> replicas = List.of(SELF, FOLLOWERS.get(0), FOLLOWERS.get(1));
     leader.step(
-        new ReplicaEvent.Appointed(new Appointment(EPOCH, SELF, life, replicas, List.of(), 2)));
+        new ReplicaEvent.Appointed(
+            new Appointment(EPOCH, SELF, incarnation, replicas, List.of(), 2)));
     leader.step(new ReplicaEvent.Persisted(new ReplicaState(EPOCH, EPOCH)));
     acknowledged();
   }
@@ -70,7 +71,8 @@ public class ReplicationStep {
 
   private void acknowledged() {
     for (NodeId follower : FOLLOWERS) {
-      leader.step(new ReplicaEvent.Received(follower, new ReplicaMessage.Acked(EPOCH, true, end)));
+      leader.step(
+          new ReplicaEvent.Received(follower, new ReplicaMessage.FollowerAck(EPOCH, true, end)));
     }
   }
 }

@@ -1,0 +1,141 @@
+package io.dure.cli.client;
+
+import io.dure.base.PrintableText;
+import io.dure.cli.terminal.CommandException;
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.PatternType;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * Parses and formats the parts of an ACL in command line syntax: {@code billing}, {@code
+ * describe-configs}, {@code topic orders*}.
+ */
+public final class AclSyntax {
+  /** The prefix of a user principal. */
+  public static final String USER_TYPE = "User:";
+
+  private static final String ALL = ResourcePattern.ANY_NAME;
+
+  private AclSyntax() {}
+
+  /**
+   * Returns the principal for a user name. A name that already has a type prefix is returned
+   * unchanged.
+   */
+  public static String principal(String user) {
+    return hasType(user) ? user : USER_TYPE + user;
+  }
+
+  public static boolean hasType(String user) {
+    return user.matches("[A-Z][A-Za-z]*:.+");
+  }
+
+  public static String user(String principal) {
+    if (principal.equals(Acl.EVERYONE)) {
+      return "all users";
+    }
+    return principal.startsWith(USER_TYPE) ? principal.substring(USER_TYPE.length()) : principal;
+  }
+
+  public static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static String words(List<? extends Enum<?>> constants) {
+    return constants.stream().map(AclSyntax::word).collect(Collectors.joining(", "));
+  }
+
+  /** Parses an operation. Fails if the operation is not valid for the resource type. */
+  public static AclOperation operation(String word, ResourceType type) {
+    if (name(word).equals(AclOperation.ALL.name())) {
+      return AclOperation.ALL;
+    }
+    return type.operations().stream()
+        .filter(each -> each.name().equals(name(word)))
+        .findFirst()
+        .orElseThrow(() ->
+            new CommandException(
+                "invalid operation '%s' for resource type %s; valid operations: %s, all"
+                    .formatted(word, word(type), words(type.operations()))));
+  }
+
+  public static ResourceType type(String word) {
+    return Arrays.stream(ResourceType.values())
+        .filter(each -> each.name().equals(name(word)))
+        .findFirst()
+        .orElseThrow(() ->
+            new CommandException(
+                "invalid resource type '%s'; valid types: %s"
+                    .formatted(word, words(List.of(ResourceType.values())))));
+  }
+
+  private static String name(String word) {
+    return word.toUpperCase(Locale.ROOT).replace('-', '_');
+  }
+
+  /** Parses a resource name. A trailing {@code *} makes it a prefixed pattern. */
+  public static ResourcePattern pattern(ResourceType type, String name) {
+    if (type == ResourceType.CLUSTER) {
+      return ResourcePattern.literal(type, ResourceType.CLUSTER_NAME);
+    }
+    if (name.equals(ALL)) {
+      return ResourcePattern.literal(type, ALL);
+    }
+    boolean isPrefix = name.endsWith(ALL);
+    String baseName = isPrefix ? name.substring(0, name.length() - ALL.length()) : name;
+    if (baseName.isEmpty()) {
+      throw new CommandException("a " + word(type) + " name is required; use '*' to match all");
+    }
+    if (type == ResourceType.TOPIC && !baseName.matches("[a-zA-Z0-9._-]+")) {
+      throw new CommandException(
+          ("invalid topic name: %s%nSeparate multiple topics with spaces. A trailing * matches"
+                  + " all topics with that prefix.")
+              .formatted(name));
+    }
+    return isPrefix
+        ? ResourcePattern.prefixed(type, baseName)
+        : ResourcePattern.literal(type, baseName);
+  }
+
+  /** Returns whether the pattern matches exactly one resource. */
+  public static boolean matchesSingleResource(ResourcePattern pattern) {
+    return pattern.patternType() == PatternType.LITERAL && !pattern.name().equals(ALL);
+  }
+
+  public static String resource(ResourcePattern pattern) {
+    if (pattern.type() == ResourceType.CLUSTER) {
+      return "the cluster";
+    }
+    String type = word(pattern.type());
+    return switch (pattern.patternType()) {
+      case LITERAL ->
+          matchesSingleResource(pattern) ? type + " " + pattern.name() : "every " + type;
+      case PREFIXED -> type + " " + pattern.name() + ALL;
+    };
+  }
+
+  /** Formats an ACL as a one-line sentence, such as {@code billing may read topic orders}. */
+  public static String describe(Acl rule) {
+    String deed = word(rule.operation());
+    return PrintableText.escape(
+        user(rule.principal())
+            + switch (rule.permission()) {
+              case ALLOW ->
+                  " may "
+                      + (rule.operation() == AclOperation.ALL ? "perform any operation on" : deed);
+              case DENY ->
+                  rule.operation() == AclOperation.ALL
+                      ? " may not perform any operation on"
+                      : " may not " + deed;
+            }
+            + " "
+            + resource(rule.resource())
+            + (rule.host().equals(Acl.ANY_HOST) ? "" : " from " + rule.host()));
+  }
+}

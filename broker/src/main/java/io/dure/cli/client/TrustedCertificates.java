@@ -1,0 +1,51 @@
+package io.dure.cli.client;
+
+import io.dure.cli.terminal.CommandException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Exports the CA certificates that a client trusts as PEM, regardless of the trust store type. */
+public final class TrustedCertificates {
+  private static final int LINE_LENGTH = 64;
+
+  private TrustedCertificates() {}
+
+  /**
+   * @param client the Kafka client settings
+   * @return empty if no trust store is configured, in which case the client uses the system trust
+   *     store
+   */
+  public static Optional<String> pem(Map<String, String> client) {
+    return ClientSockets.withCertificates(
+        client, (factory, _) -> Optional.ofNullable(factory.truststore()).map(store -> pem(store)));
+  }
+
+  private static String pem(KeyStore store) {
+    try {
+      List<String> certificates = new ArrayList<>();
+      for (String alias : Collections.list(store.aliases())) {
+        Certificate certificate = store.getCertificate(alias);
+        if (store.isCertificateEntry(alias) && certificate != null) {
+          certificates.add(pem(certificate.getEncoded()));
+        }
+      }
+      return String.join("", certificates);
+    } catch (GeneralSecurityException e) {
+      throw new CommandException(
+          "cannot read the trust store specified in --command-config: " + e.getMessage());
+    }
+  }
+
+  private static String pem(byte[] certificate) {
+    return "-----BEGIN CERTIFICATE-----\n"
+        + Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(certificate)
+        + "\n-----END CERTIFICATE-----\n";
+  }
+}

@@ -1,0 +1,46 @@
+package io.dure.cli.security;
+
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.AclSet;
+import io.dure.security.Authorizer;
+import io.dure.security.Decision;
+import io.dure.security.ResourcePattern;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * An authorization query, evaluated against the brokers' ACLs with the same logic that the brokers
+ * use.
+ *
+ * @param host the client address, or {@link Acl#ANY_HOST} for an address that no ACL mentions. For
+ *     a network, only ACLs that cover the whole network apply.
+ */
+record AclQuery(String principal, String host, AclOperation operation, ResourcePattern resource) {
+
+  /**
+   * Returns the query that corresponds to an ACL. A prefixed pattern is treated as a resource whose
+   * name is the prefix.
+   */
+  static AclQuery of(Acl rule) {
+    return new AclQuery(rule.principal(), rule.host(), rule.operation(), rule.resource());
+  }
+
+  AclQuery from(String address) {
+    return new AclQuery(principal, address, operation, resource);
+  }
+
+  /**
+   * Evaluates the query. Unknown settings are treated as unset: there are no super users, and
+   * access is denied by default.
+   */
+  Decision decide(List<Acl> rules, AuthorizerSettings settings) {
+    AclSet acls = AclSet.EMPTY;
+    for (Acl rule : rules) {
+      acls = acls.with(rule);
+    }
+    return new Authorizer(settings.superUsers().orElse(Set.of()), settings.isOpen().orElse(false))
+        .permissionsOf(principal, host, acls)
+        .decide(operation, resource.type(), resource.name());
+  }
+}

@@ -1,0 +1,39 @@
+package io.dure.console.api;
+
+import io.dure.console.http.Page;
+import io.dure.console.http.Query;
+import io.dure.console.http.Response;
+import io.dure.console.login.ConsoleUser;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Provides a separate {@link Api} for each user, limited to what that user may see. Instances are
+ * cached because they retain computed results. Thread-safe.
+ */
+public final class UserApis implements Page {
+  private static final int MAX_USERS = 100;
+
+  private final Function<ConsoleUser, Api> factory;
+  private final Map<ConsoleUser, Api> apis =
+      new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<ConsoleUser, Api> eldest) {
+          return size() > MAX_USERS;
+        }
+      };
+
+  public UserApis(Function<ConsoleUser, Api> factory) {
+    this.factory = factory;
+  }
+
+  @Override
+  public Response answer(Query query) throws java.io.IOException {
+    return of(query.visitor()).answer(query);
+  }
+
+  private synchronized Api of(ConsoleUser visitor) {
+    return apis.computeIfAbsent(visitor, factory);
+  }
+}

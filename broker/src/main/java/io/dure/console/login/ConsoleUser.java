@@ -1,0 +1,20 @@
+package io.dure.console.login;
+
+/**
+ * The user who sent a request to the console.
+ *
+ * @param principal the principal in Kafka's notation; empty if the console requires no login
+ * @param host the client's IP address
+ * @param hasSession whether the user has a browser session and can log out
+ */
+public record ConsoleUser(String principal, String host, boolean hasSession) {
+  /** The user of a console that requires no login. */
+  public static final ConsoleUser ANONYMOUS = new ConsoleUser("", "", false);
+
+  static final String USER_TYPE = "User:";
+
+  /** Returns the principal's name without Kafka's type prefix. */
+  public String name() {
+    return principal.startsWith(USER_TYPE) ? principal.substring(USER_TYPE.length()) : principal;
+  }
+}

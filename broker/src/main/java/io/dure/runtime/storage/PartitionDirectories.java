@@ -1,0 +1,230 @@
+package io.dure.runtime.storage;
+
+import io.dure.base.Disk;
+import io.dure.base.DiskException;
+import io.dure.base.DiskFile;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Utilities for partition directories, which are named as in Kafka ({@code <topic>-<index>}) and
+ * contain a {@code partition.metadata} file with the topic ID. Stateless.
+ */
+public final class PartitionDirectories {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionDirectories.class);
+
+  /** The directory of the metadata log. */
+  public static final String METADATA = "__cluster_metadata-0";
+
+  private static final String MARK = "partition.metadata";
+
+  /**
+   * The suffix of directories that are pending deletion. Partition directory names end with a
+   * number.
+   */
+  private static final String RETIRED = ".gone";
+
+  private PartitionDirectories() {}
+
+  public static String name(String topic, int index) {
+    return topic + "-" + index;
+  }
+
+  /** A directory whose {@code partition.metadata} identifies the partition. */
+  public record PartitionDirectory(String directory, PartitionId id) {}
+
+  /**
+   * Returns the directories of all partitions except the {@code known} ones. Directories without a
+   * readable {@code partition.metadata} are omitted.
+   */
+  public static List<PartitionDirectory> listExcept(Set<String> known, Disk disk) {
+    var found = new ArrayList<PartitionDirectory>();
+    for (String directory : disk.list("")) {
+      int dash = directory.lastIndexOf('-');
+      String index = directory.substring(dash + 1);
+      if (!known.contains(directory)
+          && dash > 0
+          && !index.isEmpty()
+          && index.length() < 10
+          && index.chars().allMatch(Character::isDigit)) {
+        readableMark(disk, directory)
+            .ifPresent(topic ->
+                found.add(
+                    new PartitionDirectory(
+                        directory, new PartitionId(topic, Integer.parseInt(index)))));
+      }
+    }
+    return found;
+  }
+
+  private static Optional<TopicId> readableMark(Disk disk, String directory) {
+    try {
+      return readMark(disk, directory);
+    } catch (DiskException e) {
+      return Optional.empty(); // opening the partition will report the failure
+    }
+  }
+
+  /**
+   * Deletes the leftovers of a deleted topic with the same name from the directory, or sets them
+   * aside if they contain records, and returns the ID of that topic. A directory without a readable
+   * {@code partition.metadata} is attributed to the partition if the partition is known to have had
+   * records.
+   */
+  public static Optional<TopicId> clearForTopic(
+      Disk disk, String directory, TopicId topic, boolean heldRecords, long wallMs) {
+    if (!disk.exists(directory)) {
+      return Optional.empty();
+    }
+    Optional<TopicId> existing = readMark(disk, directory);
+    if (existing.equals(Optional.of(topic))) {
+      return Optional.empty();
+    }
+    if (existing.isEmpty() && heldRecords) {
+      return Optional.empty(); // mark() rewrites the file
+    }
+    if (holdsRecords(disk, directory)) {
+      StrayDirectories.setAside(
+          disk, directory, wallMs, "its partition.metadata does not contain the topic ID " + topic);
+    } else {
+      disk.delete(directory);
+      disk.flushDirectory("");
+    }
+    return existing;
+  }
+
+  private static boolean holdsRecords(Disk disk, String directory) {
+    for (String name : disk.list(directory)) {
+      if (name.endsWith(".log")) {
+        try (DiskFile segment = disk.open(directory + "/" + name)) {
+          if (segment.size() > 0) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns the name of a partition's directory between {@link #renameForDeletion} and {@link
+   * #deleteRetired}.
+   *
+   * @param number unique among the directories of one partition that this process deletes
+   */
+  public static String retiredName(PartitionId partition, long number) {
+    return partition.topic().value() + "." + partition.index() + "." + number + RETIRED;
+  }
+
+  /**
+   * Renames a directory for deletion if it belongs to the topic. Deleting files individually under
+   * the old name could leave a recovery point without its records after a power loss, and thus a
+   * corrupt partition.
+   */
+  public static void renameForDeletion(Disk disk, String directory, TopicId topic, String retired) {
+    if (readMark(disk, directory).filter(topic::equals).isPresent()) {
+      disk.rename(directory, retired);
+    }
+  }
+
+  /** Makes the rename durable and deletes the renamed directory. */
+  public static void deleteRetired(Disk disk, String retired) {
+    if (disk.exists(retired)) {
+      disk.flushDirectory("");
+      disk.delete(retired);
+    }
+  }
+
+  /** Deletes the renamed directories left by an earlier process. */
+  public static void deleteAllRetired(Disk disk) {
+    List<String> retired =
+        disk.list("").stream().filter(directory -> directory.endsWith(RETIRED)).toList();
+    if (!retired.isEmpty()) {
+      disk.flushDirectory(""); // that process may have exited before the rename was durable
+      retired.forEach(disk::delete);
+    }
+  }
+
+  static Optional<TopicId> readMark(Disk disk, String directory) {
+    String name = directory + "/" + MARK;
+    if (!disk.exists(name)) {
+      return Optional.empty();
+    }
+    return text(disk, name)
+        .lines()
+        .filter(line -> line.startsWith("topic_id:"))
+        .map(line -> line.substring("topic_id:".length()).trim())
+        .findFirst()
+        .flatMap(PartitionDirectories::parse);
+  }
+
+  private static String text(Disk disk, String name) {
+    try (DiskFile file = disk.open(name)) {
+      ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), 1024));
+      file.read(0, bytes);
+      return new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private static Optional<TopicId> parse(String base64) {
+    try {
+      ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(base64));
+      return bytes.remaining() == 16
+          ? Optional.of(new TopicId(new UUID(bytes.getLong(), bytes.getLong())))
+          : Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Writes the topic ID to {@code partition.metadata}, unless the file already has exactly the
+   * expected content. A file with the correct topic ID may be corrupt elsewhere.
+   */
+  public static void mark(Disk disk, String directory, TopicId topic) {
+    String name = directory + "/" + MARK;
+    ByteBuffer id = ByteBuffer.allocate(16);
+    id.putLong(topic.value().getMostSignificantBits());
+    id.putLong(topic.value().getLeastSignificantBits());
+    String text =
+        "version: 0\ntopic_id: "
+            + Base64.getUrlEncoder().withoutPadding().encodeToString(id.array());
+    if (disk.exists(name)) {
+      if (text(disk, name).equals(text)) {
+        return;
+      }
+      disk.delete(name);
+    }
+    if (holdsRecords(disk, directory)) {
+      LOG.warn("{} is missing or corrupt; rewriting it", name);
+    }
+    try (DiskFile file = disk.open(name)) {
+      file.write(0, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+    }
+  }
+
+  /**
+   * Makes the content of {@code partition.metadata} durable; its directory entry becomes durable
+   * when the directory is flushed. This call blocks. The content is rewritten because a flush in an
+   * earlier process may have failed, in which case the page cache considers it clean and another
+   * flush would succeed without writing it.
+   */
+  public static void makeMarkDurable(Disk disk, String directory) {
+    try (DiskFile file = disk.open(directory + "/" + MARK)) {
+      ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+      file.read(0, bytes);
+      file.write(0, bytes.flip());
+      file.flush();
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.dure.runtime.storage;
+
+import io.dure.base.Disk;
+import io.dure.base.DiskException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles partition directories that are not in the metadata or have no readable {@code
+ * partition.metadata}. They are renamed and retained for a few days, because the metadata may be
+ * incomplete. Stateless; callable from any thread.
+ */
+public final class StrayDirectories {
+  private static final Logger LOG = LoggerFactory.getLogger(StrayDirectories.class);
+  private static final String SUFFIX = ".stray";
+
+  /** The retention time, which is long enough for an operator to notice after a weekend. */
+  static final long RETENTION_MS = 3 * 86_400_000L;
+
+  private StrayDirectories() {}
+
+  /** Renames a directory. The new name contains its expiration time. */
+  public static void setAside(Disk disk, String directory, long wallMs, String why) {
+    String name = directory + "." + (wallMs + RETENTION_MS) + SUFFIX;
+    while (disk.exists(name)) {
+      name = "again." + name;
+    }
+    disk.rename(directory, name);
+    disk.flushDirectory("");
+    LOG.warn(
+        "moved {} to {}, where it is retained for {} hours: {}",
+        directory,
+        name,
+        RETENTION_MS / 3_600_000,
+        why);
+  }
+
+  static List<String> list(Disk disk) {
+    return disk.list("").stream().filter(name -> name.endsWith(SUFFIX)).toList();
+  }
+
+  /** Deletes the expired directories, or all of them if the disk is nearly full. */
+  public static void expire(Disk disk, long wallMs, boolean all) {
+    for (String name : list(disk)) {
+      if (all || untilMs(name) < wallMs) {
+        LOG.warn(
+            "deleting {}: {}",
+            name,
+            all ? "the disk is nearly full" : "its retention time has expired");
+        disk.delete(name);
+      }
+    }
+  }
+
+  private static long untilMs(String name) {
+    String[] parts = name.split("\\.");
+    try {
+      return Long.parseLong(parts[parts.length - 2]);
+    } catch (NumberFormatException | ArrayIndexOutOfBoundsException notOurs) {
+      return Long.MAX_VALUE;
+    }
+  }
+
+  /**
+   * Like {@link #setAside}, but only logs a failure, because a stray directory must not prevent a
+   * node from starting.
+   */
+  public static void trySetAside(Disk disk, String directory, long wallMs, String why) {
+    try {
+      setAside(disk, directory, wallMs, why);
+    } catch (DiskException e) {
+      LOG.error("failed to set aside {}: {}", directory, e.getMessage());
+    }
+  }
+}

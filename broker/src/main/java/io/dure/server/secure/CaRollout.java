@@ -1,0 +1,196 @@
+package io.dure.server.secure;
+
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.NodeId;
+import io.dure.broker.NodeClient;
+import io.dure.broker.request.AdminRejection;
+import io.dure.broker.request.CertificateAuthorities;
+import io.dure.metadata.ClusterImage;
+import io.dure.pki.TrustedCas;
+import io.dure.rpc.AdminRequest;
+import io.dure.rpc.PeerRequest;
+import io.dure.rpc.PeerRequest.Authorities.Rejected;
+import io.dure.rpc.PeerRequest.Authorities.Response;
+import io.dure.rpc.PeerRequest.Authorities.Trusted;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Coordinates a CA change across all nodes of a secure cluster. Any node can be the coordinator. It
+ * also sends the private keys to the other nodes, just as a joining node receives them. Every node
+ * must take part in each step, so that no two nodes are ever more than one step apart.
+ */
+public final class CaRollout implements CertificateAuthorities {
+  private static final long QUERY_TIMEOUT_MS = 3_000;
+
+  /**
+   * The timeout for a step, which writes files and loads certificates. It is shorter than the
+   * command's timeout.
+   */
+  private static final long APPLY_TIMEOUT_MS = 4_500;
+
+  /**
+   * The times at which a drop request is sent, relative to the first attempt. A drop closes the
+   * inter-node connections that were opened with the CA's certificates, so a request or its
+   * response may be lost.
+   */
+  private static final List<Long> DROP_ATTEMPTS_MS = List.of(0L, 1_000L, 2_500L);
+
+  private static final List<Long> ONCE = List.of(0L);
+
+  private final NodeClient client;
+  private final Supplier<ClusterImage> image;
+  private final LongSupplier wallMs;
+
+  public CaRollout(NodeClient client, Supplier<ClusterImage> image, LongSupplier wallMs) {
+    this.client = client;
+    this.image = image;
+    this.wallMs = wallMs;
+  }
+
+  /**
+   * The responses of the nodes.
+   *
+   * @param missing the reason for each node that did not return its CAs
+   */
+  private record Responses(
+      SortedMap<Integer, TrustedCas> nodes, SortedMap<Integer, String> missing) {}
+
+  @Override
+  public synchronized AdminRequest.Authorities execute(Step step, String name)
+      throws AdminRejection {
+    try {
+      Responses responses = requestAll(Optional.empty(), ONCE, QUERY_TIMEOUT_MS);
+      if (step == Step.SHOW) {
+        return describe(responses);
+      }
+      if (!responses.missing().isEmpty()) {
+        throw new AdminRejection("nothing was changed: " + reasons(responses));
+      }
+      TrustedCas next =
+          switch (step) {
+            case ADD -> CaRotation.add(responses.nodes(), Instant.ofEpochMilli(wallMs.getAsLong()));
+            case USE -> CaRotation.use(responses.nodes(), name);
+            case DROP, SHOW -> CaRotation.drop(responses.nodes(), name);
+          };
+      Responses after =
+          requestAll(
+              Optional.of(next.keyPem() + next.certificatePem()),
+              step == Step.DROP ? DROP_ATTEMPTS_MS : ONCE,
+              APPLY_TIMEOUT_MS);
+      if (!after.missing().isEmpty()) {
+        throw new AdminRejection(
+            "this step did not complete on all brokers, so run it again: " + reasons(after));
+      }
+      return describe(after);
+    } catch (CaRotation.Rejected e) {
+      throw new AdminRejection(String.valueOf(e.getMessage()));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot create a CA", e);
+    }
+  }
+
+  /**
+   * Sends the request to all nodes in parallel.
+   *
+   * @param authorities the CAs to install, as PEM text; empty to change nothing
+   * @param attemptsMs the times at which the request is sent to a node that has not responded yet
+   */
+  private Responses requestAll(
+      Optional<String> authorities, List<Long> attemptsMs, long timeoutMs) {
+    var request = new PeerRequest.Authorities(authorities);
+    var answers = new ConcurrentHashMap<NodeId, Optional<Response>>();
+    List<Thread> threads =
+        image.get().brokers().stream()
+            .map(broker ->
+                Thread.ofVirtual()
+                    .start(() ->
+                        answers.put(
+                            broker.node(),
+                            requestWithRetries(broker.node(), request, attemptsMs, timeoutMs))))
+            .toList();
+    for (Thread each : threads) {
+      try {
+        each.join();
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(
+            "interrupted while waiting for responses from the brokers", e);
+      }
+    }
+    var responses = new Responses(new TreeMap<>(), new TreeMap<>());
+    answers.forEach((node, requestWithRetries) -> {
+      switch (requestWithRetries.orElse(new Rejected(""))) {
+        case Rejected(String reason) -> responses.missing().put(node.value(), reason);
+        case Trusted(String pem) -> {
+          try {
+            responses.nodes().put(node.value(), TrustedCas.read(pem));
+          } catch (GeneralSecurityException e) {
+            responses.missing().put(node.value(), "its CAs cannot be parsed");
+          }
+        }
+      }
+    });
+    return responses;
+  }
+
+  private Optional<Response> requestWithRetries(
+      NodeId node, PeerRequest.Authorities request, List<Long> attemptsMs, long timeoutMs) {
+    var first = new CompletableFuture<Optional<Response>>();
+    for (long atMs : attemptsMs) {
+      // Earlier attempts remain pending, because the node may just be slow.
+      CompletableFuture.delayedExecutor(atMs, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+          .execute(() -> {
+            if (!first.isDone()) {
+              Optional<Response> response = client.request(node, request, timeoutMs - atMs);
+              if (response.isPresent() || atMs == attemptsMs.getLast()) {
+                first.complete(response);
+              }
+            }
+          });
+    }
+    return first.completeOnTimeout(Optional.empty(), timeoutMs, TimeUnit.MILLISECONDS).join();
+  }
+
+  private static String reasons(Responses responses) {
+    return responses.missing().entrySet().stream()
+        .map(node ->
+            node.getValue().isEmpty()
+                ? ("broker %d did not respond or runs an earlier release; start it, or remove it"
+                        + " from the cluster with "
+                        + DURE
+                        + " broker decommission %d")
+                    .formatted(node.getKey(), node.getKey())
+                : "broker %d reported an error: %s".formatted(node.getKey(), node.getValue()))
+        .collect(Collectors.joining("; "));
+  }
+
+  private static AdminRequest.Authorities describe(Responses responses)
+      throws GeneralSecurityException {
+    var names = new TreeMap<Integer, List<String>>();
+    responses
+        .nodes()
+        .forEach(
+            (node, has) -> names.put(node, has.trusted().stream().map(Object::toString).toList()));
+    responses.missing().keySet().forEach(node -> names.put(node, List.of()));
+    var certificates = new StringBuilder();
+    for (var each :
+        responses.nodes().values().stream()
+            .flatMap(has -> has.trusted().stream())
+            .distinct()
+            .toList()) {
+      certificates.append(each.certificatePem());
+    }
+    return new AdminRequest.Authorities(names, certificates.toString());
+  }
+}
