@@ -98,7 +98,7 @@ final class Series {
         .build();
   }
 
-  /** Adds a counter with the labels {@code quota} and {@code client}. */
+  /** Adds a counter with the labels "quota" and "client". */
   void throttled(String name, String help, List<NodeView.Throttled> clients) {
     var counter = CounterSnapshot.builder().name(name).help(help);
     for (NodeView.Throttled each : clients) {
