@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the intentional differences in src/test/resources/exchanges/rights/on-purpose.txt. Each request
  * family uses a separate broker. Differences are also written to target/exchanges.
  */
+@Tag("soak")
 class AuthorizationCompatibilityIT {
   @TempDir private Path directory;
 

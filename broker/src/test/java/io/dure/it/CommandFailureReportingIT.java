@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that commands report partial success and failure correctly. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("soak")
 class CommandFailureReportingIT {
   @SuppressWarnings("NullAway.Init")
   private ClusterFork cluster;
@@ -137,7 +138,6 @@ class CommandFailureReportingIT {
   }
 
   @Test
-  @Tag("soak")
   void statusReportsOfflineBrokerThatHostsOnlyInternalTopics(@TempDir Path directory)
       throws Exception {
     try (ClusterFork three = ClusterFork.start(3, directory)) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that {@code dure doctor} reports each problem of a broken setup, with a remedy. */
+@Tag("soak")
 class DoctorIT {
   @TempDir Path directory;
 
@@ -165,7 +166,6 @@ class DoctorIT {
   }
 
   @Test
-  @Tag("soak")
   void offlineBrokerLostQuorumAndFrozenBrokerAreReported() throws Exception {
     try (ClusterFork cluster = ClusterFork.start(3, directory)) {
       await()

@@ -30,6 +30,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a cluster whose clients and brokers authenticate with SASL, configured with Kafka's
  * settings.
  */
+@Tag("soak")
 class SaslAuthenticationIT {
   private static final String KAFKA = "org.apache.kafka.common.security.";
   private static final String PLAIN = KAFKA + "plain.PlainLoginModule required ";

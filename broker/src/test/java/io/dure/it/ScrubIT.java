@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * repaired. A restart would not verify these records.
  */
 @Timeout(120)
+@Tag("soak")
 class ScrubIT {
   private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(30);
   private static final int RECORDS = 200;
