@@ -147,6 +147,15 @@ export function store(key, value) {
 
 export {stored};
 
+/** Adds the texts of one module. Keys are global, so a key that is already defined is an error. */
+export function addWords(words) {
+  for (const [code, texts] of Object.entries(words)) {
+    const duplicate = Object.keys(texts).find((key) => key in LANGUAGES[code]);
+    if (duplicate) throw new Error('duplicate text key: ' + duplicate);
+    Object.assign(LANGUAGES[code], texts);
+  }
+}
+
 export function currentLanguage() {
   return language;
 }
