@@ -77,6 +77,7 @@ class ArchitectureTest {
           "broker",
           List.of(
               "request",
+              "audit",
               "quota",
               "forward",
               "admin",

@@ -4,6 +4,7 @@ import io.dure.base.Rng;
 import io.dure.broker.admin.AdminApi;
 import io.dure.broker.admin.ClusterReports;
 import io.dure.broker.admin.EarlierAdminRequests;
+import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.config.AlterConfigsApi;
 import io.dure.broker.config.DescribeConfigsHandler;
 import io.dure.broker.config.IncrementalAlterConfigsHandler;
@@ -121,10 +122,13 @@ public record ApiHandlers(
     var reports =
         new ClusterReports(cluster, partitions, broker.status(), broker.home(), broker.blocking());
     var admin = new AdminApi(reports, broker.joinTokens(), broker.authorities(), broker.blocking());
+    var audit = new AuditTrail(broker.audit(), broker.blocking(), cluster::nowMs);
     Dispatcher.Builder table = Dispatcher.builder(broker.blocking()).admin(admin);
     // Records
     table
-        .on(ApiKeys.PRODUCE, new ProduceHandler(cluster, partitions, settings, verifier))
+        .on(
+            ApiKeys.PRODUCE,
+            new ProduceHandler(cluster, partitions, settings, verifier, reports.producers()))
         .on(ApiKeys.FETCH, new FetchHandler(cluster, partitions, settings, broker.memory(), rng))
         .on(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(cluster, partitions))
         .on(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(cluster, partitions))
@@ -235,7 +239,7 @@ public record ApiHandlers(
         .on(ApiKeys.EXPIRE_DELEGATION_TOKEN, DelegationTokenApis::expire)
         .on(ApiKeys.DESCRIBE_DELEGATION_TOKEN, DelegationTokenApis::describe);
     return new ApiHandlers(
-        table.build(cluster, authorization, quotas),
+        table.wrap(audit::around).build(cluster, authorization, quotas),
         reports,
         telemetry,
         authorization,

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -292,6 +293,14 @@ public final class Dispatcher implements RequestSink {
                 }
               });
       return on(api, offloaded);
+    }
+
+    /** Replaces each handler that has been added with one that wraps it. */
+    Builder wrap(
+        BiFunction<ApiKeys, Handler<ApiMessage, ApiMessage>, Handler<ApiMessage, ApiMessage>>
+            wrapper) {
+      handlers.replaceAll(wrapper);
+      return this;
     }
 
     /** Adds ApiVersions, which advertises all APIs in the table, and builds the dispatcher. */

@@ -1,6 +1,8 @@
 package io.dure.broker;
 
+import io.dure.base.Actor;
 import io.dure.base.NodeId;
+import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.rpc.PeerRequest;
@@ -30,8 +32,13 @@ public final class NodeClient {
   private static final long GRACE_MS = 1_000;
 
   private final Cluster cluster;
+  private final AuditTrail audit;
 
-  public NodeClient(Cluster cluster) {
+  /**
+   * @param audit records the changes that the requests make, for the current {@link Actor}
+   */
+  public NodeClient(Cluster cluster, AuditTrail audit) {
+    this.audit = audit;
     this.cluster = cluster;
   }
 
@@ -43,8 +50,11 @@ public final class NodeClient {
   public <R extends ApiMessage> Optional<R> send(
       NodeId node, ApiKeys api, int version, ApiMessage body, long timeoutMs) {
     ByteBuffer request = ForwardedRequestCodec.request(api, (short) version, CLIENT_ID, body);
-    return request(node, new PeerRequest.Kafka(request), timeoutMs)
-        .map(it -> (R) ForwardedRequestCodec.response(api, (short) version, it.body()));
+    Optional<R> response =
+        request(node, new PeerRequest.Kafka(request), timeoutMs)
+            .map(it -> (R) ForwardedRequestCodec.response(api, (short) version, it.body()));
+    response.ifPresent(it -> audit.record(Actor.current(), body, it));
+    return response;
   }
 
   /** Sends a typed request. See {@link #send}. */

@@ -43,6 +43,18 @@ public sealed interface AdminRequest<R> extends TypedRequest<R> {
     public record Response(Map<Partition, ReplicaReport> replicas) {}
   }
 
+  /** Requests the clients that have written to a topic through the node. */
+  @Id(130)
+  record ListTopicProducers(NodeId node, String topic)
+      implements NodeRequest<ListTopicProducers.Response> {
+    public static final int MAX_PRODUCERS = 1_000;
+
+    /**
+     * @param truncated whether only the {@value #MAX_PRODUCERS} busiest producers are listed
+     */
+    public record Response(List<TopicProducer> producers, boolean truncated) {}
+  }
+
   /** Requests the state of the controller's balancer. */
   @Id(103)
   record DescribeBalance() implements AdminRequest<BalanceReport> {}

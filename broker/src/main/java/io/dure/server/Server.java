@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
 import io.dure.broker.NodeCluster;
+import io.dure.broker.audit.AuditTrail;
 import io.dure.config.ConfigException;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
@@ -329,7 +330,8 @@ final class Server {
   private void startNode(Node fresh) {
     Loop home = threads.first();
     NodeCluster cluster = NodeCluster.of(identity.node(), fresh, clock, rng, addresses);
-    var nodes = new NodeClient(cluster);
+    var audit = new AuditFile(disk, clock);
+    var nodes = new NodeClient(cluster, new AuditTrail(audit, Runnable::run, clock::nowMs));
     client = Optional.of(nodes);
     security.connect(cluster);
     var status =
@@ -350,7 +352,7 @@ final class Server {
                 clock,
                 rng,
                 home,
-                new AuditFile(disk, clock),
+                audit,
                 status,
                 security.joinTokens(),
                 new ListenerStores(listeners.secured(), console::refreshCertificates),

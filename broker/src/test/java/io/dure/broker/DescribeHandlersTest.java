@@ -20,6 +20,7 @@ import io.dure.broker.security.Authorization;
 import io.dure.broker.topic.DescribeClusterHandler;
 import io.dure.broker.topic.DescribeTopicPartitionsHandler;
 import io.dure.metadata.MetadataRecord;
+import io.dure.runtime.host.ProducerActivity;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -334,7 +335,8 @@ class DescribeHandlersTest {
                     cluster,
                     new FakePartitions(),
                     BrokerSettings.DEFAULT,
-                    TransactionVerifier.closed()))
+                    TransactionVerifier.closed(),
+                    new ProducerActivity()))
             .build(
                 cluster,
                 new Authorization(Optional.empty(), cluster, new AccessLog(cluster::wallMs)),

@@ -12,6 +12,7 @@ import io.dure.broker.request.Ids;
 import io.dure.broker.request.InternalTopics;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.MetadataRecord;
+import io.dure.runtime.host.ProducerActivity;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProduceHandlerTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakePartitions partitions = new FakePartitions();
+  private final ProducerActivity activity = new ProducerActivity();
   private TopicId topic = TopicId.ZERO;
 
   @BeforeEach
@@ -50,7 +52,8 @@ class ProduceHandlerTest {
   private FakeReply<ProduceResponseData> start(
       ProduceRequestData request, int version, RequestContext context) {
     var reply = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, version);
-    new ProduceHandler(cluster, partitions, BrokerSettings.DEFAULT, TransactionVerifier.closed())
+    new ProduceHandler(
+            cluster, partitions, BrokerSettings.DEFAULT, TransactionVerifier.closed(), activity)
         .handle(request, context, reply);
     cluster.loop.turn();
     return reply;
@@ -87,6 +90,17 @@ class ProduceHandlerTest {
     assertThat(response.baseOffset()).isEqualTo(7);
     assertThat(response.logAppendTimeMs()).isEqualTo(-1);
     assertThat(response.logStartOffset()).isZero();
+  }
+
+  @Test
+  void onlyCommittedBatchesCountForTheirProducer() {
+    send(produce(13, 1, batch()), 13);
+    assertThat(activity.of(topic, cluster.nowMs(), 0)).isEmpty();
+
+    send(produce(13, 0, batch()), 13);
+    assertThat(activity.of(topic, cluster.nowMs(), 0))
+        .map(it -> it.clientId() + " " + it.host() + " " + it.records())
+        .containsExactly("test 127.0.0.1 1");
   }
 
   @ParameterizedTest

@@ -18,6 +18,7 @@ import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteTopicsApi;
 import io.dure.broker.topic.TopicCreation;
+import io.dure.runtime.host.ProducerActivity;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -71,7 +72,11 @@ class QuotaHandlersTest {
   void producerOverQuotaIsThrottled() {
     var handler =
         new ProduceHandler(
-            cluster, partitions, BrokerSettings.DEFAULT, TransactionVerifier.closed());
+            cluster,
+            partitions,
+            BrokerSettings.DEFAULT,
+            TransactionVerifier.closed(),
+            new ProducerActivity());
     cluster.limit(QuotaKind.PRODUCE, 10);
 
     ProduceResponseData first =

@@ -10,6 +10,7 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.log.producer.VerificationGuard;
+import io.dure.runtime.host.ProducerActivity;
 import io.dure.runtime.loop.Loop;
 import io.dure.txn.NamedPartition;
 import io.dure.wire.WireError;
@@ -110,7 +111,8 @@ class TransactionalProduceTest {
 
   private FakeReply<ProduceResponseData> start(ProduceRequestData request, int version) {
     var reply = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, version);
-    new ProduceHandler(cluster, partitions, BrokerSettings.DEFAULT, verifier)
+    new ProduceHandler(
+            cluster, partitions, BrokerSettings.DEFAULT, verifier, new ProducerActivity())
         .handle(request, cluster.request(version), reply);
     cluster.loop.turn();
     return reply;
@@ -256,7 +258,9 @@ class TransactionalProduceTest {
   @Test
   void laterBatchDoesNotOvertakeBatchUnderVerification() {
     verifier.immediateResult = Optional.empty();
-    var handler = new ProduceHandler(cluster, partitions, BrokerSettings.DEFAULT, verifier);
+    var handler =
+        new ProduceHandler(
+            cluster, partitions, BrokerSettings.DEFAULT, verifier, new ProducerActivity());
     var first = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, 12);
     var second = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, 12);
     handler.handle(produce(12, in(0, batch(9))), cluster.request(12), first);

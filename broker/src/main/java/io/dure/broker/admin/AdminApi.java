@@ -17,12 +17,14 @@ import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.rpc.AdminRequest.DropAuthority;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
+import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.AdminRequest.ListUnflushedTopics;
 import io.dure.rpc.AdminRequest.NodeRequest;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.rpc.AdminRequest.UseAuthority;
 import io.dure.rpc.RequestCodec;
 import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import io.dure.wire.AdminFrame;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -81,6 +83,7 @@ public final class AdminApi {
     on(DescribeNode.class, Permission.DESCRIBE, this::forward);
     on(ListUnflushedTopics.class, Permission.DESCRIBE, this::forward);
     on(DescribeReplicas.class, Permission.DESCRIBE, this::forward);
+    on(ListTopicProducers.class, Permission.DESCRIBE, this::producers);
     on(
         DescribeBalance.class,
         Permission.DESCRIBE,
@@ -128,6 +131,15 @@ public final class AdminApi {
       NodeRequest<R> request, RequestContext context, Consumer<R> done, Consumer<Denial> rejected) {
     String timeoutMessage = "Broker " + request.node().value() + " did not respond.";
     reports.request(request, context, orTimeout(timeoutMessage, done, rejected));
+  }
+
+  private void producers(
+      ListTopicProducers request,
+      RequestContext context,
+      Consumer<ListTopicProducers.Response> done,
+      Consumer<Denial> rejected) {
+    Denial.of(context.access(), AclOperation.DESCRIBE, ResourceType.TOPIC, request.topic())
+        .ifPresentOrElse(rejected, () -> forward(request, context, done, rejected));
   }
 
   private static <R> Consumer<Optional<R>> orTimeout(

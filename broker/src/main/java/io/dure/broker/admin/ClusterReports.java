@@ -10,6 +10,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
+import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.AdminRequest.ListUnflushedTopics;
 import io.dure.rpc.AdminRequest.NodeRequest;
 import io.dure.rpc.BalanceReport;
@@ -17,10 +18,13 @@ import io.dure.rpc.NodeStatus;
 import io.dure.rpc.PeerRequest.Relay;
 import io.dure.rpc.ReplicaReport;
 import io.dure.rpc.RequestCodec;
+import io.dure.rpc.TopicProducer;
 import io.dure.rpc.TypedRequest;
+import io.dure.runtime.host.ProducerActivity;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.peer.RequestHandlers;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -36,6 +40,7 @@ public final class ClusterReports {
   private final Supplier<NodeStatus> status;
   private final Executor home;
   private final Executor blocking;
+  private final ProducerActivity producers = new ProducerActivity();
   private final RequestHandlers local = new RequestHandlers();
 
   /**
@@ -66,6 +71,10 @@ public final class ClusterReports {
     handlers.register(
         DescribeReplicas.class,
         (request, respond) -> home.execute(() -> describe(request, respond)));
+    handlers.register(
+        ListTopicProducers.class,
+        (request, respond) ->
+            blocking.execute(() -> respond.accept(Optional.of(producersOf(request.topic())))));
     handlers.register(DescribeBalance.class, (_, respond) -> balance(home, respond));
     handlers.register(Relay.class, (relay, respond) -> relay(relay.request(), respond));
   }
@@ -130,6 +139,22 @@ public final class ClusterReports {
   void balance(Executor caller, Consumer<Optional<BalanceReport>> done) {
     long deadlineMs = cluster.nowMs() + ControllerForwarder.MIN_WAIT_MS;
     cluster.requests().requestController(new DescribeBalance(), deadlineMs, caller, done);
+  }
+
+  /** Returns the table in which the produce path counts the clients' writes. */
+  public ProducerActivity producers() {
+    return producers;
+  }
+
+  private ListTopicProducers.Response producersOf(String name) {
+    List<TopicProducer> all =
+        cluster
+            .image()
+            .topic(name)
+            .map(topic -> producers.of(topic.id(), cluster.nowMs(), cluster.wallMs()))
+            .orElse(List.of());
+    int max = ListTopicProducers.MAX_PRODUCERS;
+    return new ListTopicProducers.Response(all.stream().limit(max).toList(), all.size() > max);
   }
 
   private ListUnflushedTopics.Response unflushedTopics() {

@@ -122,10 +122,16 @@ final class PendingProduce {
   final class Slot {
     private final TopicProduceData topic;
     private final PartitionProduceResponse into;
+    private Runnable onCommit = () -> {};
 
     private Slot(TopicProduceData topic, PartitionProduceResponse into) {
       this.topic = topic;
       this.into = into;
+    }
+
+    /** Sets the action to run if the batch is committed. */
+    void onCommit(Runnable action) {
+      onCommit = action;
     }
 
     void outcome(AppendOutcome outcome) {
@@ -134,6 +140,7 @@ final class PendingProduce {
           into.setBaseOffset(c.baseOffset())
               .setLogAppendTimeMs(c.appendTimeMs())
               .setLogStartOffset(c.logStart());
+          onCommit.run();
           finishOne();
         }
         case AppendOutcome.Rejected r -> rejected(r.error(), r.reason(), r.where());

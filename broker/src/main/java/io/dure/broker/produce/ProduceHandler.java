@@ -9,8 +9,10 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
+import io.dure.log.format.BatchFormat;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.runtime.host.ProducerActivity;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.security.AclOperation;
@@ -46,6 +48,7 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
   private final Partitions partitions;
   private final BrokerSettings settings;
   private final TransactionVerifier verifier;
+  private final ProducerActivity activity;
 
   /** The transactional produce queues of each event loop, accessed only by that loop. */
   private final Map<Loop, TransactionalProduceQueues> transactionalQueues =
@@ -58,11 +61,13 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
       Cluster cluster,
       Partitions partitions,
       BrokerSettings settings,
-      TransactionVerifier verifier) {
+      TransactionVerifier verifier,
+      ProducerActivity activity) {
     this.cluster = cluster;
     this.partitions = partitions;
     this.settings = settings;
     this.verifier = verifier;
+    this.activity = activity;
   }
 
   @Override
@@ -190,6 +195,11 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
       return;
     }
     batches = validated.batch();
+    int records = BatchFormat.count(batches, batches.position());
+    int bytes = batches.remaining();
+    var client =
+        new ProducerActivity.Client(context.clientId(), context.principal(), context.clientHost());
+    slot.onCommit(() -> activity.count(topic.id(), client, records, bytes, cluster.nowMs()));
     var partition = new PartitionId(topic.id(), data.index());
     if (BatchValidator.isTransactional(batches)) {
       transactional.add(partition, new NamedPartition(topic.name(), data.index()), batches, slot);

@@ -83,13 +83,7 @@ public final class ElectLeadersHandler
       ElectLeadersRequestData request,
       RequestContext context,
       Reply<ElectLeadersResponseData> reply) {
-    String client =
-        "%s, %s at %s:%d"
-            .formatted(
-                context.principal(),
-                context.clientId(),
-                context.clientHost(),
-                context.clientPort());
+    String client = context.actor();
     try {
       audit.write(client, "requested unclean elections for " + requestedPartitions(request));
     } catch (DiskException e) {

@@ -1,14 +1,18 @@
 package io.dure.broker.request;
 
-/**
- * A durable log of requests that may lose records, and of the clients that sent them. Thread-safe;
- * may block.
- */
+import java.util.List;
+
+/** A durable log of changes, and of the clients that requested them. Thread-safe; may block. */
 public interface Audit {
   /**
-   * Writes a line, which is durable when this method returns.
+   * Writes one line for each message. The lines are durable when this method returns.
    *
    * @param client the client's principal, client ID and address
    */
-  void write(String client, String message);
+  void writeAll(String client, List<String> messages);
+
+  /** Writes one line; see {@link #writeAll}. */
+  default void write(String client, String message) {
+    writeAll(client, List.of(message));
+  }
 }

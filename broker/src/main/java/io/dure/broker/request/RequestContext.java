@@ -57,6 +57,11 @@ public record RequestContext(
         home);
   }
 
+  /** Returns the client as the audit log names it. */
+  public String actor() {
+    return "%s, %s at %s:%d".formatted(principal, clientId, clientHost, clientPort);
+  }
+
   public boolean isFromNode() {
     return clientHost.isEmpty();
   }

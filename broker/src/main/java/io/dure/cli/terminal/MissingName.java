@@ -37,7 +37,7 @@ public record MissingName(String kind, String name, Optional<String> similar) {
     }
   }
 
-  private String description() {
+  public String description() {
     return "%s %s does not exist.%s"
         .formatted(kind, name, similar.map(other -> " Did you mean " + other + "?").orElse(""));
   }

@@ -1,5 +1,6 @@
 package io.dure.console.api;
 
+import io.dure.base.Actor;
 import io.dure.console.http.Page;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -30,7 +31,12 @@ public final class UserApis implements Page {
 
   @Override
   public Response answer(Query query) throws java.io.IOException {
-    return of(query.visitor()).answer(query);
+    ConsoleUser user = query.visitor();
+    String actor =
+        user.principal().isEmpty()
+            ? "console without login"
+            : "%s, console at %s".formatted(user.principal(), user.host());
+    return ScopedValue.where(Actor.CURRENT, actor).call(() -> of(user).answer(query));
   }
 
   private synchronized Api of(ConsoleUser visitor) {

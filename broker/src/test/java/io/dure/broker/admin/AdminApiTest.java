@@ -20,6 +20,7 @@ import io.dure.rpc.ReplicaReport;
 import io.dure.rpc.RequestCodec;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import io.dure.wire.AdminFrame;
 import io.dure.wire.Request;
 import io.dure.wire.WireError;
@@ -42,6 +43,7 @@ class AdminApiTest {
           new AdminRequest.ListUnflushedTopics(SELF),
           new DescribeReplicas(SELF, List.of()),
           new AdminRequest.DescribeBalance(),
+          new AdminRequest.ListTopicProducers(SELF, "my-topic"),
           new AdminRequest.DescribeAuthorities());
 
   private static final List<AdminRequest<?>> PRIVILEGED =
@@ -101,6 +103,13 @@ class AdminApiTest {
   @Test
   void describeOnClusterAllowsOnlyReading() {
     cluster.access = FakeAccess.of(ResourcePermission.onCluster(AclOperation.DESCRIBE));
+    assertAllReturn(
+        List.of(new AdminRequest.ListTopicProducers(SELF, "my-topic")),
+        WireError.TOPIC_AUTHORIZATION_FAILED);
+    cluster.access =
+        FakeAccess.of(
+            ResourcePermission.onCluster(AclOperation.DESCRIBE),
+            new ResourcePermission(AclOperation.DESCRIBE, ResourceType.TOPIC, "my-topic"));
 
     assertAllReturn(READING, WireError.NONE);
     assertAllReturn(PRIVILEGED, WireError.CLUSTER_AUTHORIZATION_FAILED);

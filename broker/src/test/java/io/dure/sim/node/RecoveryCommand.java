@@ -65,7 +65,9 @@ final class RecoveryCommand {
     this.broker = broker;
     this.elections =
         new ElectLeadersHandler(
-            cluster, (who, what) -> audit.accept(who + " " + what), Runnable::run);
+            cluster,
+            (client, changes) -> changes.forEach(it -> audit.accept(client + " " + it)),
+            Runnable::run);
     this.reports =
         new ClusterReports(
             cluster,

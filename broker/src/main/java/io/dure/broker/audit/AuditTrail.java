@@ -1,0 +1,133 @@
+package io.dure.broker.audit;
+
+import io.dure.base.DiskException;
+import io.dure.broker.request.Audit;
+import io.dure.broker.request.Handler;
+import io.dure.broker.request.Reply;
+import io.dure.broker.request.RequestContext;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the changes that clients make to the audit log of the broker that received the request.
+ * The entry is durable before the client receives the response. Thread-safe.
+ */
+public final class AuditTrail {
+  private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
+
+  /**
+   * A consumer that assigns its own partitions commits with the same request as an offset reset. A
+   * commit within this time of the previous one on the same connection is not recorded.
+   */
+  private static final long REPEATED_COMMIT_MS = 60_000;
+
+  private static final int MAX_COMMITTERS = 20_000;
+
+  private record Committer(String host, int port, int groupHash) {}
+
+  private final Map<Committer, Long> lastCommitMs = new ConcurrentHashMap<>();
+  private final Audit audit;
+  private final Executor blocking;
+  private final LongSupplier nowMs;
+
+  /**
+   * @param blocking runs the writes to the audit log
+   * @param nowMs a monotonic clock
+   */
+  public AuditTrail(Audit audit, Executor blocking, LongSupplier nowMs) {
+    this.audit = audit;
+    this.blocking = blocking;
+    this.nowMs = nowMs;
+  }
+
+  /** Returns a handler that also records the changes that clients make through the API. */
+  public Handler<ApiMessage, ApiMessage> around(
+      ApiKeys api, Handler<ApiMessage, ApiMessage> handler) {
+    if (!Changes.isAudited(api)) {
+      return handler;
+    }
+    // A request from another node is recorded by its sender, which knows the user.
+    return (request, context, reply) ->
+        handler.handle(
+            request,
+            context,
+            context.isFromNode() || isConsumerCommit(request, context)
+                ? reply
+                : new RecordingReply(request, context, reply));
+  }
+
+  /** Records the changes of a request that this node has sent for {@code actor}. Blocks. */
+  public void record(String actor, ApiMessage request, ApiMessage response) {
+    write(actor, Changes.of(request, response));
+  }
+
+  /**
+   * Writes entries. The changes have already taken effect, so a failure is only logged; a full disk
+   * must not prevent the deletion of a topic. Blocks.
+   */
+  public void write(String actor, List<String> changes) {
+    try {
+      audit.writeAll(actor, changes);
+    } catch (DiskException e) {
+      LOG.error("failed to write to the audit log: {}", e.getMessage());
+    }
+  }
+
+  private boolean isConsumerCommit(ApiMessage request, RequestContext context) {
+    return request instanceof OffsetCommitRequestData commit
+        && (commit.generationIdOrMemberEpoch() >= 0 || recordCommit(commit, context));
+  }
+
+  /** Records a commit without membership, and returns whether it repeats a recent one. */
+  private boolean recordCommit(OffsetCommitRequestData commit, RequestContext context) {
+    var committer =
+        new Committer(context.clientHost(), context.clientPort(), commit.groupId().hashCode());
+    long now = nowMs.getAsLong();
+    if (lastCommitMs.size() >= MAX_COMMITTERS) {
+      lastCommitMs.clear(); // each consumer is then recorded once more
+    }
+    Long previous = lastCommitMs.put(committer, now);
+    return previous != null && now - previous < REPEATED_COMMIT_MS;
+  }
+
+  private final class RecordingReply implements Reply<ApiMessage> {
+    private final ApiMessage request;
+    private final RequestContext context;
+    private final Reply<ApiMessage> reply;
+
+    RecordingReply(ApiMessage request, RequestContext context, Reply<ApiMessage> reply) {
+      this.request = request;
+      this.context = context;
+      this.reply = reply;
+    }
+
+    @Override
+    public void send(ApiMessage response) {
+      blocking.execute(() -> {
+        try {
+          record(context.actor(), request, response);
+        } finally {
+          reply.send(response);
+        }
+      });
+    }
+
+    @Override
+    public void completeWithoutResponse() {
+      reply.completeWithoutResponse();
+    }
+
+    @Override
+    public void closeConnection(String reason) {
+      reply.closeConnection(reason);
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.dure.cli.cluster;
+
+import static io.dure.base.Json.object;
+
+import io.dure.base.NodeId;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.terminal.Bytes;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.MissingName;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.rpc.AdminRequest.ListTopicProducers;
+import io.dure.rpc.TopicProducer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code dure topic producers}: lists the clients that write to a topic, from all brokers. */
+@Command(
+    name = "producers",
+    mixinStandardHelpOptions = true,
+    description = "List the clients that write to a topic, with their rates.")
+public final class TopicProducersCommand implements Callable<Integer> {
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "NAME", description = "The topic.")
+  String topic = "";
+
+  @Override
+  public Integer call() throws Exception {
+    List<TopicProducer> reports = new ArrayList<>();
+    List<Integer> missing = new ArrayList<>();
+    boolean truncated = false;
+    List<Integer> brokers = brokers();
+    for (int broker : brokers) {
+      try {
+        var response = cluster.dureAdmin().call(new ListTopicProducers(NodeId.of(broker), topic));
+        reports.addAll(response.producers());
+        truncated |= response.truncated();
+      } catch (TimeoutException | UnsupportedVersionException e) {
+        missing.add(broker);
+      }
+    }
+    if (missing.size() == brokers.size()) {
+      throw new CommandException(
+          "no broker reported its producers; Apache Kafka and earlier releases of Dure do not"
+              + " track them");
+    }
+    print(TopicProducer.merge(reports), missing, truncated);
+    return 0;
+  }
+
+  private List<Integer> brokers() throws ExecutionException, InterruptedException {
+    try (Admin admin = cluster.admin()) {
+      Set<String> topics =
+          admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+      if (!topics.contains(topic)) {
+        throw new CommandException(MissingName.among("topic", topic, topics).description());
+      }
+      return admin.describeCluster().nodes().get().stream().map(Node::id).sorted().toList();
+    }
+  }
+
+  private void print(List<TopicProducer> producers, List<Integer> missing, boolean truncated) {
+    if (cluster.json() || producers.isEmpty()) {
+      cluster.print(
+          object(
+              "topic", topic,
+              "producers", producers.stream().map(TopicProducersCommand::json).toList(),
+              "missingBrokers", missing,
+              "truncated", truncated),
+          "No client has written to " + topic + " since the brokers started.");
+    } else {
+      TerminalOutput.standard()
+          .table(
+              List.of(
+                  "CLIENT ID", "USER", "ADDRESS", "RECORDS", "RECORDS/S", "BYTES/S", "LAST WRITE"),
+              producers.stream().map(TopicProducersCommand::cells).toList());
+    }
+    for (int broker : missing) {
+      TerminalOutput.standardError().line("broker " + broker + " did not report its producers");
+    }
+    if (truncated) {
+      TerminalOutput.standardError().line("only the busiest producers are shown");
+    }
+  }
+
+  private static Object json(TopicProducer producer) {
+    return object(
+        "clientId", producer.clientId(),
+        "principal", producer.principal(),
+        "host", producer.host(),
+        "records", producer.records(),
+        "recordsPerSecond", producer.recordsPerSecond(),
+        "bytesPerSecond", producer.bytesPerSecond(),
+        "lastWrite", Instant.ofEpochMilli(producer.lastWriteMs()).toString());
+  }
+
+  private static List<Cell> cells(TopicProducer producer) {
+    boolean console = producer.host().isEmpty();
+    return List.of(
+        new Cell(console ? "(console)" : producer.clientId(), Style.NAME),
+        Cell.of(console ? "-" : producer.principal().replaceFirst("^User:", "")),
+        Cell.of(console ? "-" : producer.host()),
+        Cell.of(producer.records()),
+        Cell.of(String.format(Locale.ROOT, "%.1f", producer.recordsPerSecond())),
+        Cell.of(Bytes.text(producer.bytesPerSecond())),
+        Cell.of(Instant.ofEpochMilli(producer.lastWriteMs()).truncatedTo(ChronoUnit.SECONDS)));
+  }
+}

@@ -1,0 +1,115 @@
+package io.dure.broker.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.DiskException;
+import io.dure.broker.FakeCluster;
+import io.dure.broker.request.FakeReply;
+import io.dure.broker.request.RequestContext;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Test;
+
+class AuditTrailTest {
+  private final FakeCluster cluster = new FakeCluster();
+  private final List<String> log = new ArrayList<>();
+  private long nowMs;
+  private AuditTrail trail =
+      new AuditTrail((_, changes) -> log.addAll(changes), Runnable::run, () -> nowMs);
+
+  private FakeReply<ApiMessage> exchange(
+      RequestContext context, ApiMessage request, ApiMessage response) {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    var reply = new FakeReply<ApiMessage>(api, context.version());
+    trail.around(api, (_, _, inner) -> inner.send(response)).handle(request, context, reply);
+    return reply;
+  }
+
+  private FakeReply<ApiMessage> deleteGroup(RequestContext context, String id, WireError error) {
+    var response = new DeleteGroupsResponseData();
+    response.results().add(new DeletableGroupResult().setGroupId(id).setErrorCode(error.code()));
+    return exchange(context, new DeleteGroupsRequestData(), response);
+  }
+
+  private void commit(int generation, long offset) {
+    var partition = new OffsetCommitRequestPartition().setCommittedOffset(offset);
+    var request =
+        new OffsetCommitRequestData().setGroupId("g").setGenerationIdOrMemberEpoch(generation);
+    request
+        .topics()
+        .add(new OffsetCommitRequestTopic().setName("t").setPartitions(List.of(partition)));
+    var response = new OffsetCommitResponseData();
+    response
+        .topics()
+        .add(
+            new OffsetCommitResponseTopic()
+                .setName("t")
+                .setPartitions(List.of(new OffsetCommitResponsePartition())));
+    exchange(cluster.request(2), request, response);
+  }
+
+  @Test
+  void rejectedChangeIsOmittedAndTimedOutChangeIsMarked() {
+    deleteGroup(cluster.request(2), "a", WireError.NONE);
+    deleteGroup(cluster.request(2), "b", WireError.NON_EMPTY_GROUP);
+    deleteGroup(cluster.request(2), "c", WireError.REQUEST_TIMED_OUT);
+    deleteGroup(RequestContext.ofNode((short) 2, cluster.loop), "d", WireError.NONE);
+
+    assertThat(log)
+        .containsExactly("deleted group a", "deleted group c (timed out; the outcome is unknown)");
+  }
+
+  @Test
+  void regularCommitsOfConsumersAreNotRecorded() {
+    commit(3, 1);
+    for (int i = 0; i < 100; i++) {
+      commit(-1, 10 + i);
+      nowMs += 5_000;
+    }
+    nowMs += 60_000;
+    commit(-1, 0);
+
+    assertThat(log)
+        .containsExactly(
+            "set the offsets of group g for topic t to {0=10}",
+            "set the offsets of group g for topic t to {0=0}");
+  }
+
+  @Test
+  void responseWaitsForAuditEntry() {
+    List<Runnable> writes = new ArrayList<>();
+    trail = new AuditTrail((_, changes) -> log.addAll(changes), writes::add, () -> nowMs);
+
+    FakeReply<ApiMessage> reply = deleteGroup(cluster.request(2), "a", WireError.NONE);
+    assertThat(reply.isOpen()).isTrue();
+
+    writes.forEach(Runnable::run);
+    assertThat(reply.isOpen()).isFalse();
+    assertThat(log).hasSize(1);
+  }
+
+  @Test
+  void failedWriteStillResponds() {
+    trail =
+        new AuditTrail(
+            (_, _) -> {
+              throw new DiskException("no space left on device");
+            },
+            Runnable::run,
+            () -> nowMs);
+
+    assertThat(deleteGroup(cluster.request(2), "a", WireError.NONE).get()).isNotNull();
+  }
+}

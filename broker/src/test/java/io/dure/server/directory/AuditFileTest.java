@@ -1,0 +1,52 @@
+package io.dure.server.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.DiskFile;
+import io.dure.runtime.loop.SystemClock;
+import io.dure.sim.SimDisk;
+import io.dure.sim.SimRng;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import org.junit.jupiter.api.Test;
+
+class AuditFileTest {
+  private final SimDisk disk = new SimDisk(new SimRng(1));
+
+  private String read(String name) {
+    try (DiskFile file = disk.open(name)) {
+      ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+      file.read(0, bytes);
+      return new String(bytes.array(), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Test
+  void oldestFileIsDroppedAfterFourRotations() {
+    var audit = new AuditFile(disk, new SystemClock(), 1);
+    for (int i = 1; i <= 6; i++) {
+      audit.write("ann", "change " + i);
+    }
+
+    assertThat(disk.list(""))
+        .containsExactlyInAnyOrder("audit.log.1", "audit.log.2", "audit.log.3", "audit.log.4");
+    assertThat(read("audit.log.1")).endsWith("ann: change 6\n");
+    assertThat(read("audit.log.4")).endsWith("ann: change 3\n");
+  }
+
+  @Test
+  void clientIdCannotForgeLineOrDisplaceAddress() {
+    new AuditFile(disk, new SystemClock())
+        .write("ann, x\n" + "x".repeat(30_000) + " at h:1", "did");
+
+    assertThat(read("audit.log")).hasLineCount(1).hasSizeLessThan(400).endsWith(" at h:1: did\n");
+  }
+
+  @Test
+  void linesOfOneRequestAreLimited() {
+    new AuditFile(disk, new SystemClock()).writeAll("ann", Collections.nCopies(1_500, "did"));
+
+    assertThat(read("audit.log")).hasLineCount(1_001).endsWith("ann: made 500 more changes\n");
+  }
+}
