@@ -6,9 +6,12 @@ script=$0
 [ ! -L "$script" ] || script=$(readlink -f -- "$script")
 home=$(CDPATH='' cd -P -- "${script%/*}/.." && pwd)
 
-# The JVM decodes arguments and file names according to the locale, which is unset in containers and cron jobs.
+# The JVM decodes arguments and file names according to the locale. In containers and cron jobs the locale is often
+# unset or not installed, so non-ASCII characters would be lost. A locale with another character set is left
+# unchanged. locale prints a warning if any category is not installed, and the JVM then ignores all of them.
 case "${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" in
   '' | C | POSIX) export LC_ALL=C.UTF-8 ;;
+  *[Uu][Tt][Ff]*) [ "$(locale charmap 2>&1)" = UTF-8 ] || export LC_ALL=C.UTF-8 ;;
 esac
 
 colour=

@@ -1,4 +1,4 @@
-# Builds the distribution: the application, a Java runtime, startup caches, the man page and shell completion.
+# Builds the distribution: the application, a Java runtime, startup caches, the manual and shell completion.
 # Sourced by packaging/build.
 
 # The modules that jdeps reports for Dure and its libraries, plus those for logback and legacy character sets.
@@ -21,6 +21,7 @@ version() {
 # Sets the names of this machine's architecture as used in archives, in Debian and images, and in native library
 # paths.
 processor() {
+  [[ "$OSTYPE" == linux* ]] || die 'this package can be built only on Linux; use ./dure in the checkout, or ./dev package portable'
   case "$(uname -m)" in
     x86_64) ARCH=x64 DEB_ARCH=amd64 NATIVE='amd64|x86_64' ;;
     aarch64) ARCH=arm64 DEB_ARCH=arm64 NATIVE='aarch64' ;;
@@ -47,6 +48,7 @@ make_program() {
   done
   unzip_notice "$to/licences/kafka-clients.NOTICE"
   cp "$ROOT/LICENSE" "$ROOT"/packaging/licences/*.txt "$to/licences/"
+  copy_manual "$to/share/doc"
   launcher > "$to/bin/dure"
   chmod 755 "$to/bin/dure"
   find "$to" -exec touch -h -d "$BUILD_TIMESTAMP" {} +
@@ -58,6 +60,13 @@ make_program() {
   "$to/bin/dure" completion > "$to/share/dure.bash"
   manual_page "$to/bin/dure" > "$to/share/dure.1"
   find "$to" -exec touch -h -d "$BUILD_TIMESTAMP" {} +
+}
+
+# copy_manual DIRECTORY: copies the manual with the layout of the checkout, so that its links work.
+copy_manual() {
+  mkdir -p "$1"
+  cp -R "$ROOT"/*.md "$ROOT/LICENSE" "$ROOT/docs" "$1/"
+  ln -s ../../licences "$1/licences"
 }
 
 # Succeeds if the license list includes the library with the given file name.
@@ -106,6 +115,7 @@ manual_page() {
     "$dure" "$command" --help | roff
   done
   printf '.SH FILES\n.TP\n.I /etc/dure/dure.properties\nThe service configuration, if Dure was installed from the Debian package.\n'
+  printf '.TP\n.I /usr/share/doc/dure/docs\nThe manual. In the archive it is in share/doc/docs.\n'
 }
 
 roff() {

@@ -1,5 +1,5 @@
 # Functions shared by ./dure and ./dev for finding a JDK and rebuilding after changes. Source this file; do not run
-# it.
+# it. It must also work with the bash 3.2 and the BSD tools of macOS; scripts/check-portability tests this.
 
 readonly MIN_JAVA=25
 
@@ -27,6 +27,17 @@ java_major() {
   return 1
 }
 
+# Prints the physical path of a file, like GNU readlink -f.
+real_path() {
+  local path="$1" link
+  while [[ -L "$path" ]]; do
+    link="$(readlink "$path")"
+    [[ "$link" == /* ]] || link="$(dirname "$path")/$link"
+    path="$link"
+  done
+  printf '%s/%s\n' "$(CDPATH='' cd -P -- "$(dirname "$path")" && pwd)" "${path##*/}"
+}
+
 # Sets JDK to the first suitable candidate: DURE_JAVA_HOME, JAVA_HOME, the JDK that built Dure (the startup caches
 # work with no other), java on the PATH, then the usual installation directories.
 find_jdk() {
@@ -48,11 +59,12 @@ find_jdk() {
   fi
   path_java="$(command -v java || true)"
   if [[ -n "$path_java" ]]; then
-    path_java="$(readlink -f "$path_java")"
+    path_java="$(real_path "$path_java")"
     path_java="${path_java%/bin/java}"
   fi
   for candidate in "${JAVA_HOME:-}" "$path_java" /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* \
-    "$HOME"/.sdkman/candidates/java/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    "$HOME"/.sdkman/candidates/java/* {"$HOME",}/Library/Java/JavaVirtualMachines/*/Contents/Home \
+    {/opt/homebrew,/usr/local}/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
     [[ -n "$candidate" ]] || continue
     java_major "$candidate" || continue
     if ((JAVA_MAJOR >= MIN_JAVA)) && [[ -z "${1:-}" || -x "$candidate/bin/javac" ]]; then
@@ -68,9 +80,10 @@ $seen}Install one (for example Temurin $MIN_JAVA, https://adoptium.net) or set D
 
 # The JVM decodes arguments and file names according to the locale. In containers and cron jobs the locale is often
 # unset or not installed, so non-ASCII characters would be lost. A locale with another character set is left
-# unchanged.
+# unchanged. On macOS the JVM always uses UTF-8, and older versions have no C.UTF-8.
 read_utf8() {
   local letter='안'
+  [[ "$OSTYPE" != darwin* ]] || return 0
   ((${#letter} != 1)) || return 0
   case "${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" in
     '' | C | POSIX | *[Uu][Tt][Ff]*) export LC_ALL=C.UTF-8 ;;
@@ -96,7 +109,7 @@ maven_broker() {
 
 # is_current FILE MODULE [PATH…]: whether FILE is newer than the module's main sources, its poms and the PATHs.
 is_current() {
-  [[ -f "$1" && -z "$(find "$ROOT/$2/src/main" "$ROOT/$2/pom.xml" "$ROOT/pom.xml" "${@:3}" -newer "$1" -print -quit)" ]]
+  [[ -f "$1" && -z "$(find "$ROOT/$2/src/main" "$ROOT/$2/pom.xml" "$ROOT/pom.xml" "${@:3}" -newer "$1" -print)" ]]
 }
 
 # build_module MODULE JAR [PATH…]: packages a module and the modules that it depends on, unless target/JAR is current.
@@ -119,14 +132,36 @@ readonly BROKER_FLAGS=("${COMMON_FLAGS[@]}" -Xss512k -XX:FreqInlineSize=100 -XX:
   -XX:+ExitOnOutOfMemoryError -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -Djdk.reflect.useNativeAccessorOnly=true)
 # A command takes about 250 ms, a tenth of which would be spent faulting in small pages. It is also too short to
 # benefit from compiling the methods that were hot in the training run.
-readonly COMMAND_FLAGS=("${COMMON_FLAGS[@]}" -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages
+COMMAND_FLAGS=("${COMMON_FLAGS[@]}" -XX:TieredStopAtLevel=1
   -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining --add-opens=java.management/java.lang.management=ALL-UNNAMED)
+# On other systems the JVM rejects this flag and does not start.
+[[ "$OSTYPE" != linux* ]] || COMMAND_FLAGS+=(-XX:+UseTransparentHugePages)
+readonly COMMAND_FLAGS
 readonly BROKER_MAIN=io.dure.server.Main
 readonly COMMAND_MAIN=io.dure.cli.Main
 readonly RECOVER_MAIN=io.dure.server.RecoverMain
 
 app_is_current() {
   is_current "$ROOT/target/app/dure.jar" broker
+}
+
+# Waits for other builds, and holds the lock until the calling subshell exits. Without flock, the lock is a symbolic
+# link to the PID of its owner, so that the lock of a killed build can be recognized.
+lock_build() {
+  local lock="$ROOT/target/.build.owner" owner
+  if command -v flock > /dev/null; then
+    flock 9
+    return
+  fi
+  until ln -s "$$" "$lock" 2> /dev/null; do
+    if owner="$(readlink "$lock")"; then
+      kill -0 "$owner" 2> /dev/null || [[ "$(readlink "$lock")" != "$owner" ]] || rm -f "$lock"
+    elif [[ ! -w "$ROOT/target" ]]; then
+      die "cannot write to $ROOT/target"
+    fi
+    sleep 0.2
+  done
+  trap 'rm -f "$ROOT/target/.build.owner"' EXIT
 }
 
 # Builds target/app if the sources are newer. If several processes start concurrently, one builds and the others
@@ -137,14 +172,12 @@ build_app() {
   find_maven
   mkdir -p "$ROOT/target"
   (
-    if command -v flock > /dev/null; then
-      flock 9
-      app_is_current && exit 0
-    fi
+    lock_build
+    app_is_current && exit 0
     started=$SECONDS
     printf 'building Dure (this takes a few seconds, or a few minutes if dependencies must be downloaded)\n' >&2
     : > "$ROOT/target/build.log"
-    report_progress "$ROOT/target/build.log" "$started" "$BASHPID" &
+    report_progress "$ROOT/target/build.log" "$started" "${BASHPID:-$$}" &
     reporter=$!
     if ! is_current "$ROOT/broker/target/dure.jar" broker \
       && ! maven_broker -Dquick -Dmaven.test.skip=true package > "$ROOT/target/build.log" 2>&1; then
@@ -185,7 +218,7 @@ report_progress() {
     step='step 1 of 3, compiling'
     ! grep -q -- '--- .*jar.*:jar ' "$log" || step='step 2 of 3, packaging'
     ! grep -q '^TRAINING' "$log" || step='step 3 of 3, training the startup caches'
-    fetched="$(grep -c '^\(\[INFO\] \)\?Downloaded from' "$log" || true)"
+    fetched="$(grep -Ec '^(\[INFO\] )?Downloaded from' "$log" || true)"
     ((fetched == 0)) || [[ "$step" != *compiling && "$step" != *packaging ]] \
       || step+="; $fetched of about $LIBRARY_FILES files downloaded"
     if [[ -t 2 ]]; then
@@ -259,8 +292,8 @@ warn_of_missing_caches() {
 
 # Prints the address in a broker's ready line. Fails if the broker exits or is not ready in time.
 await_ready() {
-  local address
-  for _ in $(seq $((TRAINING_READY_S * 10))); do
+  local address tries
+  for ((tries = TRAINING_READY_S * 10; tries > 0; tries--)); do
     address="$(sed -n 's/^ready .*listen=\([^ ]*\).*/\1/p' "$2")"
     if [[ -n "$address" ]]; then
       printf '%s' "$address"

@@ -1,10 +1,14 @@
 package io.dure.pki;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +22,7 @@ public record AdminFiles(String bootstrap, String password, String caCertificate
   public static final String DIRECTORY = "client";
   public static final String PROPERTIES = "admin.properties";
   public static final String ADMIN = "admin";
+  private static final Pattern JAAS_PASSWORD = Pattern.compile(" password=\"(.*)\";$");
 
   /** Writes the files, replacing existing ones. */
   public void write(Path data) throws IOException {
@@ -31,11 +36,28 @@ public record AdminFiles(String bootstrap, String password, String caCertificate
             ADMIN,
             password,
             Optional.of(caCertificate),
+            true,
             true);
     PrivateFiles.createDirectory(directory);
     PrivateFiles.write(certificate, caCertificate);
     PrivateFiles.write(directory.resolve("admin.env"), login.environment(certificate));
+    PrivateFiles.write(
+        directory.resolve(ADMIN + KcatConfig.SUFFIX), KcatConfig.of(login, certificate));
     PrivateFiles.write(directory.resolve(PROPERTIES), login.properties());
+  }
+
+  /** Returns the password in a data directory's client files, or empty if it cannot be read. */
+  public static Optional<String> password(Path data) {
+    var settings = new Properties();
+    try (InputStream in = Files.newInputStream(data.resolve(DIRECTORY).resolve(PROPERTIES))) {
+      settings.load(in);
+    } catch (IOException | IllegalArgumentException unreadable) {
+      return Optional.empty();
+    }
+    Matcher quoted = JAAS_PASSWORD.matcher(settings.getProperty("sasl.jaas.config", ""));
+    return quoted.find()
+        ? Optional.of(quoted.group(1).replaceAll("\\\\(.)", "$1"))
+        : Optional.empty();
   }
 
   /**

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
  * @param mechanism a SCRAM mechanism
  * @param trusted the trusted certificates, as PEM text; empty to use the JVM's default trust store
  * @param checksHost whether the broker's certificate must match the host name
+ * @param supportsPlain whether the listener also supports the PLAIN mechanism
  */
 public record ClientLogin(
     String bootstrap,
@@ -23,7 +24,20 @@ public record ClientLogin(
     String user,
     String password,
     Optional<String> trusted,
-    boolean checksHost) {
+    boolean checksHost,
+    boolean supportsPlain) {
+  /** Creates the login for a listener that supports only SCRAM. */
+  public ClientLogin(
+      String bootstrap,
+      String protocol,
+      String mechanism,
+      String user,
+      String password,
+      Optional<String> trusted,
+      boolean checksHost) {
+    this(bootstrap, protocol, mechanism, user, password, trusted, checksHost, false);
+  }
+
   public boolean isTls() {
     return protocol.endsWith("SSL");
   }

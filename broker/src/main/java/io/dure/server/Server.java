@@ -33,6 +33,7 @@ import io.dure.server.bootstrap.OnlyVoterCheck;
 import io.dure.server.config.Config;
 import io.dure.server.directory.AuditFile;
 import io.dure.server.directory.DivergedMarker;
+import io.dure.server.directory.LocalClusterData;
 import io.dure.server.directory.MetaProperties;
 import io.dure.server.listener.ConnectionLimit;
 import io.dure.server.listener.ListenerAddresses;
@@ -129,7 +130,9 @@ final class Server {
     this.announce = announce;
     memory = new MemoryAccounts(HeapBudget.of(config, Runtime.getRuntime().maxMemory()));
     initialResources = new InitialResources(config);
-    disk = FileDisk.open(Path.of(config.get(NodeKeys.LOG_DIRS)));
+    Path data = Path.of(config.get(NodeKeys.LOG_DIRS));
+    LocalClusterData.warning(data).ifPresent(log::warn);
+    disk = FileDisk.open(data);
     DivergedMarker.rejectIfPresent(disk, disk.root().toString());
     security = ServerSecurity.open(config, disk, clock);
     listeners = new ServerListeners(config, new NodeUsers(() -> node), clock);

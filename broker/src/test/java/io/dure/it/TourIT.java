@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Each {@code sh} block contains one command, and a {@code text} block directly after it is the
  * command's output. Every line of that block except "..." must appear in the real output, apart
- * from the values that differ between runs. The page's ports are replaced with free ones.
+ * from the values that differ between runs. The page's ports are replaced with free ones. A block
+ * with only a comment that starts with "Enter" stands for that key in the terminal of {@code up}.
  */
 class TourIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -82,7 +83,10 @@ class TourIT {
 
     for (Step step : steps) {
       String command = withPids(withPorts(step.command()));
-      if (SERVER.matcher(command).matches()) {
+      if (command.startsWith("# Enter")) {
+        pressEnter(servers.getFirst());
+        eventually(() -> assertOutput(step, Files.readString(servers.getFirst().output())));
+      } else if (SERVER.matcher(command).matches()) {
         Server server = start(command);
         eventually(() -> assertOutput(step, Files.readString(server.output())));
       } else if (READ_ONLY.matcher(command).matches()) {
@@ -138,7 +142,7 @@ class TourIT {
         export DURE_LAUNCHER="$PWD/dure"
         case "$1" in
           start) exec %1$s "${@:2}" --console 127.0.0.1:0 ;;
-          up) exec %2$s "$@" --port %3$d ;;
+          up) exec %2$s "$@" --port %3$d --console 0 ;;
           *) exec %2$s "$@" -b 127.0.0.1:%3$d --timeout 60000 ;;
         esac
         """
@@ -169,6 +173,12 @@ class TourIT {
             .matcher(Files.readString(servers.getFirst().output()));
     assertThat(printed.find()).as("up prints the process ID for: %s", command).isTrue();
     return placeholder.replaceFirst(printed.group(1));
+  }
+
+  private static void pressEnter(Server up) throws IOException {
+    eventually(() -> assertThat(Files.readString(up.output())).contains("to restart it"));
+    up.process().getOutputStream().write('\n');
+    up.process().getOutputStream().flush();
   }
 
   private Server start(String command) throws IOException {

@@ -47,6 +47,16 @@ class AdminFilesTest {
   }
 
   @Test
+  void passwordIsReadBackUnchanged() throws Exception {
+    String password = "a\"; password=\"b\\c 안";
+    assertThat(AdminFiles.password(data)).isEmpty();
+
+    new AdminFiles("10.0.0.1:9092", password, "PEM").write(data);
+
+    assertThat(AdminFiles.password(data)).contains(password);
+  }
+
+  @Test
   void filesTrustBothCasDuringRotation() throws Exception {
     ClusterCa first = ClusterCa.create(Instant.now());
     var both = new TrustedCas(first, Optional.of(ClusterCa.create(Instant.now())));

@@ -131,7 +131,7 @@ class SecurityDirectoryTest {
         .hasSize(5)
         .allMatch(each -> each.endsWith("------"));
     assertThat(permissions(data.resolve("client")))
-        .hasSize(4)
+        .hasSize(5)
         .allMatch(each -> each.endsWith("------"));
   }
 

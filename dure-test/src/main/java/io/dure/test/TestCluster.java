@@ -172,7 +172,7 @@ public final class TestCluster implements AutoCloseable {
     }
     clock = directory.resolve("clock");
     setClock(Duration.ZERO);
-    Path launcher = InstalledProgram.launcher();
+    List<String> program = InstalledProgram.startCommand();
     List<Integer> ports = new ArrayList<>(FreePorts.next(plan.brokers()));
     for (int i = 0; i < Math.min(ports.size(), plan.ports().size()); i++) {
       if (plan.ports().get(i) != 0) {
@@ -188,7 +188,7 @@ public final class TestCluster implements AutoCloseable {
     // Also clean up if the test run is aborted, because the broker processes would keep running.
     Runtime.getRuntime().addShutdownHook(new Thread(this::end));
     try {
-      launch(launcher, plan, ports, addresses);
+      launch(program, plan, ports, addresses);
       brokers.forEach(TestBroker::awaitReady);
       plan.topics().forEach(this::createTopic);
     } catch (RuntimeException e) {
@@ -207,12 +207,12 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private void launch(
-      Path launcher, Builder.Plan plan, List<Integer> ports, List<String> addresses) {
+      List<String> program, Builder.Plan plan, List<Integer> ports, List<String> addresses) {
     for (int id = 1; id <= plan.brokers(); id++) {
       String address = addresses.get(id - 1);
       String listen = "127.0.0.1:" + ports.get(id - 1);
       BrokerCommand command =
-          BrokerCommand.of(launcher, listen, directory.resolve("broker-" + id))
+          BrokerCommand.of(program, listen, directory.resolve("broker-" + id))
               .withNodeId(id)
               .withAdvertisedAddress(address)
               .withFounders(addresses)

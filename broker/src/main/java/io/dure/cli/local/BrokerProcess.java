@@ -5,11 +5,14 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.pki.PrivateFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -21,58 +24,66 @@ import java.util.stream.Collectors;
  * its shell with the JVM, so signals reach the broker. Not thread-safe.
  */
 public final class BrokerProcess {
-  private final int node;
+  private static final int LOG_TAIL_LINES = 15;
+  private static final int MAX_LOG_BYTES = 1 << 18;
+
+  private final Plan plan;
   private final List<String> command;
   private final Path log;
-  private final Process process;
-  private final CompletableFuture<String> ready = new CompletableFuture<>();
 
-  private BrokerProcess(int node, List<String> command, Path log, Process process) {
-    this.node = node;
-    this.command = command;
+  /** The size of the log file before this process started. */
+  private final long logStart;
+
+  private final Process process;
+
+  /** The line that the broker prints when it is ready, or empty if it exits first. */
+  private final CompletableFuture<Optional<String>> ready = new CompletableFuture<>();
+
+  private BrokerProcess(Plan plan, List<String> command, Path log) throws IOException {
+    this.plan = plan;
+    this.command = List.copyOf(command);
     this.log = log;
-    this.process = process;
+    this.logStart = log.toFile().length();
+    this.process =
+        new ProcessBuilder(command)
+            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            .start();
   }
 
   /**
    * The startup options of a broker.
    *
+   * @param options further options of {@code dure start}
    * @param console the console address as HOST:PORT, or {@code off}
    */
-  public record Plan(int node, String listen, Path data, List<String> membership, String console) {
+  public record Plan(int node, String listen, Path data, List<String> options, String console) {
     public Plan {
-      membership = List.copyOf(membership);
+      options = List.copyOf(options);
     }
   }
 
   /**
    * Starts the process without waiting for it. Its log is appended to {@code log}.
    *
-   * @param launcher the {@code ./dure} script
+   * @param program see {@link BrokerProgram}
    */
-  static BrokerProcess start(Path launcher, Plan plan, Path log) {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                launcher.toString(),
-                "start",
-                "--node",
-                String.valueOf(plan.node()),
-                "--listen",
-                plan.listen(),
-                "--data",
-                plan.data().toAbsolutePath().toString(),
-                "--console",
-                plan.console()));
-    command.addAll(plan.membership());
+  static BrokerProcess start(List<String> program, Plan plan, Path log) {
+    List<String> command = new ArrayList<>(program);
+    command.addAll(
+        List.of(
+            "--node",
+            String.valueOf(plan.node()),
+            "--listen",
+            plan.listen(),
+            "--data",
+            plan.data().toAbsolutePath().toString(),
+            "--console",
+            plan.console()));
+    command.addAll(plan.options());
     try {
       PrivateFiles.createDirectory(plan.data());
-      Process process =
-          new ProcessBuilder(command)
-              .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-              .start();
-      process.getOutputStream().close();
-      var broker = new BrokerProcess(plan.node(), List.copyOf(command), log, process);
+      var broker = new BrokerProcess(plan, command, log);
+      broker.process.getOutputStream().close();
       Thread.ofVirtual().name("broker-" + plan.node() + "-output").start(broker::watchOutput);
       return broker;
     } catch (IOException e) {
@@ -81,61 +92,77 @@ public final class BrokerProcess {
     }
   }
 
-  /** Returns the path of the script that runs this command. */
-  static Path launcher() {
-    String script = System.getenv("DURE_LAUNCHER");
-    if (script == null) {
-      throw new CommandException(
-          "this command must be run with the dure script, not with java -jar, because it"
-              + " starts brokers");
-    }
-    return Path.of(script);
-  }
-
   private void watchOutput() {
     try (BufferedReader lines = process.inputReader()) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.startsWith("ready ")) {
-          ready.complete(line);
+          ready.complete(Optional.of(line));
         }
       }
     } catch (IOException closed) {
       // The process has exited, which is reported below.
     }
-    ready.completeExceptionally(
-        new CommandException("broker " + node + " exited before it was ready" + logTail()));
+    ready.complete(Optional.empty());
   }
 
-  private String logTail() {
-    try {
-      List<String> lines = Files.readAllLines(log);
-      List<String> last = lines.subList(Math.max(0, lines.size() - 15), lines.size());
-      return "; its log ("
-          + log
-          + ") ends with:"
-          + System.lineSeparator()
-          + String.join(System.lineSeparator(), last);
-    } catch (IOException e) {
-      return "; see " + log;
+  /** Returns the end of this process's log, without the lines of earlier processes. */
+  List<String> logLines() {
+    try (InputStream in = Files.newInputStream(log)) {
+      in.skipNBytes(Math.max(logStart, Files.size(log) - MAX_LOG_BYTES));
+      return new String(in.readNBytes(MAX_LOG_BYTES), StandardCharsets.UTF_8).lines().toList();
+    } catch (IOException unreadable) {
+      return List.of();
     }
+  }
+
+  /** Returns a message with the problem and the last lines of the log. */
+  String describe(String problem) {
+    List<String> lines = logLines();
+    List<String> last = lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size());
+    return last.isEmpty()
+        ? "broker %d %s; see %s".formatted(node(), problem, log)
+        : "broker %d %s; its log (%s) ends with:%n%s"
+            .formatted(node(), problem, log, String.join(System.lineSeparator(), last));
+  }
+
+  CommandException failure(String problem) {
+    return new CommandException(describe(problem));
   }
 
   /** Waits until the broker reports that it is ready. */
   public void awaitReady(long timeoutMs) throws InterruptedException {
+    awaitReadyOrExit(timeoutMs);
+    boolean timedOut = !ready.isDone();
+    requireNotFailed();
+    if (timedOut) {
+      throw failure("was not ready within " + timeoutMs + " ms");
+    }
+  }
+
+  /** Waits until the broker is ready or has exited, or the timeout expires. */
+  void awaitReadyOrExit(long timeoutMs) throws InterruptedException {
     try {
       ready.get(timeoutMs, TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      Throwable ended = e.getCause() == null ? e : e.getCause();
-      throw new CommandException(String.valueOf(ended.getMessage()));
-    } catch (TimeoutException e) {
-      throw new CommandException(
-          "broker " + node + " was not ready within " + timeoutMs + " ms" + logTail());
+    } catch (ExecutionException | TimeoutException notYet) {
+      // The caller checks the state.
     }
+  }
+
+  /** Throws if the broker exited before it was ready. */
+  void requireNotFailed() {
+    if (ready.isDone() && !wasReady()) {
+      throw failure("exited before it was ready");
+    }
+  }
+
+  /** Returns whether the broker has reported that it is ready, even if it has since exited. */
+  boolean wasReady() {
+    return ready.getNow(Optional.empty()).isPresent();
   }
 
   /** Returns the console address of a ready broker, or {@code off} if the console is disabled. */
   public String console() {
-    return ready.join().replaceFirst(".*console=(\\S+).*", "$1");
+    return ready.join().orElseThrow().replaceFirst(".*console=(\\S+).*", "$1");
   }
 
   /** Returns the broker's command line, shell-quoted and independent of the working directory. */
@@ -144,7 +171,15 @@ public final class BrokerProcess {
   }
 
   public int node() {
-    return node;
+    return plan.node();
+  }
+
+  Plan plan() {
+    return plan;
+  }
+
+  Path log() {
+    return log;
   }
 
   public long pid() {
@@ -187,13 +222,14 @@ public final class BrokerProcess {
 
   private void signal(String name) throws InterruptedException {
     try {
+      // Every shell has a kill command, but not every system has the program.
       int status =
-          new ProcessBuilder("kill", "-" + name, String.valueOf(pid()))
+          new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + pid())
               .inheritIO()
               .start()
               .waitFor();
       if (status != 0) {
-        throw new CommandException("could not send SIG" + name + " to broker " + node);
+        throw new CommandException("could not send SIG" + name + " to broker " + node());
       }
     } catch (IOException e) {
       throw new UncheckedIOException("could not run kill", e);

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /**
  * The broker processes that a command has started, by node ID. No process can be started after
@@ -14,16 +13,16 @@ import java.util.function.Supplier;
  * hook may call {@link #beginShutdown} at any time.
  */
 public final class BrokerProcesses {
-  private final Supplier<Path> launcher;
+  private final List<String> program;
   private final Map<Integer, BrokerProcess> started = new TreeMap<>();
   private boolean shuttingDown;
 
   public BrokerProcesses() {
-    this(BrokerProcess::launcher);
+    this(BrokerProgram.of(System.getenv()));
   }
 
-  BrokerProcesses(Supplier<Path> launcher) {
-    this.launcher = launcher;
+  BrokerProcesses(List<String> program) {
+    this.program = List.copyOf(program);
   }
 
   /**
@@ -35,9 +34,14 @@ public final class BrokerProcesses {
       throw new CommandException(
           "broker " + plan.node() + " was not started because the command is shutting down");
     }
-    BrokerProcess broker = BrokerProcess.start(launcher.get(), plan, log);
+    BrokerProcess broker = BrokerProcess.start(program, plan, log);
     started.put(plan.node(), broker);
     return broker;
+  }
+
+  /** Starts a broker that has exited again, with the same options. */
+  BrokerProcess restart(BrokerProcess exited) {
+    return start(exited.plan(), exited.log());
   }
 
   public synchronized Optional<BrokerProcess> get(int node) {

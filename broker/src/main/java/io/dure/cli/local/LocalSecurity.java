@@ -53,10 +53,21 @@ record LocalSecurity(Path first) {
     }
   }
 
-  String advice() {
-    return ("security is enabled; connect as admin with %s ("
-            + DURE
-            + " uses this file automatically when run from this directory)")
-        .formatted(first.resolve(AdminFiles.DIRECTORY).resolve(AdminFiles.PROPERTIES));
+  /**
+   * Returns the instructions for connecting, once the first broker is ready.
+   *
+   * @param isTerminal whether the output is a terminal; the password is printed only there, so that
+   *     it does not end up in a file
+   */
+  List<String> advice(boolean isTerminal) {
+    String connect =
+        ("security is enabled; connect as admin with %s ("
+                + DURE
+                + " uses this file automatically when run from this directory)")
+            .formatted(first.resolve(AdminFiles.DIRECTORY).resolve(AdminFiles.PROPERTIES));
+    Optional<String> password = isTerminal ? AdminFiles.password(first) : Optional.empty();
+    return password
+        .map(text -> List.of(connect, "user admin  password " + text))
+        .orElse(List.of(connect));
   }
 }

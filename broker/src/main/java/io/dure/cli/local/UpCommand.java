@@ -1,21 +1,21 @@
 package io.dure.cli.local;
 
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.io.Console;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -25,17 +25,16 @@ import picocli.CommandLine.Option;
 @Command(
     name = "up",
     mixinStandardHelpOptions = true,
-    description = "Start a local cluster for development.")
+    description = "Start a local cluster for development.",
+    footer = {"", "If a broker exits, press Enter to restart it."})
 public final class UpCommand implements Callable<Integer> {
-  /**
-   * The first console port. If a port in the range is in use, the next range with one free port per
-   * broker is chosen.
-   */
-  private static final int CONSOLE_PORT = 9080;
-
-  private static final long READY_TIMEOUT_MS = 30_000;
   private static final long STOP_TIMEOUT_MS = 10_000;
   private static final long POLL_INTERVAL_MS = 250;
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?:127\\.[\\d.]+|localhost|\\[[0:]+1]):\\d+");
+
+  /** The start of a broker's warning about settings, which the user would not see in its log. */
+  private static final String IGNORED_SETTINGS = "ignoring settings that have no effect";
 
   @Option(
       names = "--nodes",
@@ -54,6 +53,14 @@ public final class UpCommand implements Callable<Integer> {
   int port = 9092;
 
   @Option(
+      names = "--console",
+      paramLabel = "ADDRESS",
+      description =
+          "Address of the first broker's console as PORT or HOST:PORT, or off; the others use"
+              + " consecutive ports (default: the first free ports from 9080).")
+  Optional<String> console = Optional.empty();
+
+  @Option(
       names = "--data",
       paramLabel = "DIR",
       defaultValue = "dure-data/local",
@@ -66,23 +73,28 @@ public final class UpCommand implements Callable<Integer> {
           "Enable TLS, authentication, and ACLs. The cluster remains secure on later starts.")
   boolean secure = false;
 
+  @Mixin UpSettings settings = new UpSettings();
+
   private final BrokerProcesses processes = new BrokerProcesses();
+  private final TerminalOutput out = TerminalOutput.standard();
+  private final TerminalOutput errors = TerminalOutput.standardError();
 
   @Override
   public Integer call() throws Exception {
-    if (nodes < 1 || nodes > 9) {
-      throw new CommandException("--nodes must be between 1 and 9, but got " + nodes);
+    if (nodes < 1 || nodes > LocalData.MAX_NODES) {
+      throw new CommandException(
+          "--nodes must be between 1 and " + LocalData.MAX_NODES + ", but got " + nodes);
     }
-    List<String> addresses =
-        IntStream.range(0, nodes).mapToObj(i -> "127.0.0.1:" + (port + i)).toList();
-    for (int i = 0; i < nodes; i++) {
-      requireFree(port + i);
-    }
-    TerminalOutput terminalOutput = TerminalOutput.standard();
+    var local = new LocalData(data);
+    List<BrokerProcess.Plan> plans = plans(local);
+    local.check(nodes).ifPresent(this::warn);
     Runtime.getRuntime().addShutdownHook(new Thread(this::stopAll));
     Files.createDirectories(data);
     try {
-      watch(start(addresses, terminalOutput), terminalOutput);
+      BrokerSupervisor supervisor = start(plans, local);
+      while (supervisor.poll()) {
+        Thread.sleep(POLL_INTERVAL_MS);
+      }
     } catch (CommandException e) {
       if (!processes.isShuttingDown()) {
         throw e;
@@ -91,87 +103,74 @@ public final class UpCommand implements Callable<Integer> {
     return 1;
   }
 
-  /** Starts the brokers and returns them once all are ready. */
-  private List<BrokerProcess> start(List<String> addresses, TerminalOutput terminalOutput)
+  private List<BrokerProcess.Plan> plans(LocalData local) {
+    var options = new ArrayList<>(settings.arguments());
+    var ports = new LocalPorts(port, nodes);
+    List<String> addresses = ports.brokers();
+    List<String> consoles = ports.consoles(console);
+    if (nodes > 1) {
+      options.add("--cluster");
+      options.add(
+          IntStream.range(0, nodes)
+              .mapToObj(i -> (i + 1) + "@" + addresses.get(i))
+              .collect(Collectors.joining(",")));
+    }
+    return IntStream.range(0, nodes)
+        .mapToObj(i ->
+            new BrokerProcess.Plan(
+                i + 1, addresses.get(i), local.directory(i + 1), options, consoles.get(i)))
+        .toList();
+  }
+
+  /** Starts the brokers and returns once all are ready. */
+  private BrokerSupervisor start(List<BrokerProcess.Plan> plans, LocalData local)
       throws InterruptedException {
-    var brokers = new ArrayList<BrokerProcess>();
     long startedNs = System.nanoTime();
-    List<Path> directories =
-        IntStream.rangeClosed(1, nodes).mapToObj(node -> data.resolve("node-" + node)).toList();
-    Optional<LocalSecurity> security = LocalSecurity.of(directories, secure);
-    // Assign the ports here. Brokers that start concurrently would claim them in a different order
-    // each time.
-    int consolePort =
-        firstOfFreePorts(
-            CONSOLE_PORT, nodes, each -> (each < port || each >= port + nodes) && isFree(each));
-    for (int i = 0; i < nodes; i++) {
-      List<String> membership =
-          nodes == 1
-              ? List.of()
-              : List.of("--cluster", String.join(",", initialBrokers(addresses)));
-      var plan =
-          new BrokerProcess.Plan(
-              i + 1,
-              addresses.get(i),
-              directories.get(i),
-              membership,
-              "127.0.0.1:" + (consolePort + i));
-      brokers.add(processes.start(plan, data.resolve("node-" + (i + 1) + ".log")));
-    }
+    Optional<LocalSecurity> security =
+        LocalSecurity.of(plans.stream().map(BrokerProcess.Plan::data).toList(), secure);
+    List<BrokerProcess> brokers =
+        plans.stream().map(plan -> processes.start(plan, local.log(plan.node()))).toList();
+    var supervisor =
+        new BrokerSupervisor(
+            processes,
+            brokers,
+            EnterKey.ofStandardInput(),
+            new BrokerSupervisor.Output(
+                text -> out.lines(out.style(Style.BAD, text)), out::line, errors::line));
+    supervisor.awaitStartup(() -> System.nanoTime() / 1_000_000);
+    printSummary(brokers, (System.nanoTime() - startedNs) / 1_000_000, security.isPresent());
+    security.ifPresent(each -> each.advice(isOutputTerminal()).forEach(out::line));
+    return supervisor;
+  }
+
+  private void printSummary(List<BrokerProcess> brokers, long tookMs, boolean isSecure) {
+    BrokerProcess first = brokers.getFirst();
+    first.logLines().stream()
+        .filter(line -> line.contains(IGNORED_SETTINGS))
+        .forEach(line -> warn(line.substring(line.indexOf(IGNORED_SETTINGS))));
     for (BrokerProcess broker : brokers) {
-      broker.awaitReady(READY_TIMEOUT_MS);
-      terminalOutput.line(
-          "broker "
-              + broker.node()
-              + "  "
-              + addresses.get(broker.node() - 1)
-              + "  pid "
-              + broker.pid());
+      out.line("broker " + broker.node() + "  " + broker.plan().listen() + "  pid " + broker.pid());
     }
-    terminalOutput.line(
-        terminalOutput.style(Style.GOOD, "serving")
-            + " after "
-            + (System.nanoTime() - startedNs) / 1_000_000
-            + " ms; data and logs in "
-            + data
-            + "; press Ctrl-C to stop");
-    terminalOutput.line("bootstrap.servers=" + String.join(",", addresses));
-    terminalOutput.line("console http://" + brokers.getFirst().console());
-    security.ifPresent(each -> terminalOutput.line(each.advice()));
-    return brokers;
+    out.line(
+        "%s after %d ms; data and logs in %s; press Ctrl-C to stop"
+            .formatted(out.style(Style.GOOD, "serving"), tookMs, data));
+    out.line(
+        "bootstrap.servers="
+            + brokers.stream().map(each -> each.plan().listen()).collect(Collectors.joining(",")));
+    if (!first.console().equals(LocalPorts.NO_CONSOLE)) {
+      boolean isHttps = isSecure && !LOOPBACK.matcher(first.console()).matches();
+      out.line("console " + (isHttps ? "https://" : "http://") + first.console());
+    }
   }
 
-  private static List<String> initialBrokers(List<String> addresses) {
-    return IntStream.range(0, addresses.size())
-        .mapToObj(i -> (i + 1) + "@" + addresses.get(i))
-        .collect(Collectors.toList());
+  /** Without the launcher, only the JDK's console shows whether the output is a terminal. */
+  private static boolean isOutputTerminal() {
+    return StandardStreams.isOutputTerminal()
+        || Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
-  /** Waits until every broker has exited, and reports brokers that exit unexpectedly. */
-  private void watch(List<BrokerProcess> brokers, TerminalOutput terminalOutput)
-      throws InterruptedException {
-    var running = new ArrayList<>(brokers);
-    while (!running.isEmpty()) {
-      Thread.sleep(POLL_INTERVAL_MS);
-      running.removeIf(broker -> {
-        if (broker.alive()) {
-          return false;
-        }
-        if (processes.isShuttingDown()) {
-          return true;
-        }
-        terminalOutput.lines(
-            terminalOutput.style(
-                    Style.BAD,
-                    "broker " + broker.node() + " exited with status " + broker.exitStatus())
-                + "; see "
-                + data.resolve("node-" + broker.node() + ".log")
-                + System.lineSeparator()
-                + "  to restart it, run in another terminal: "
-                + broker.command());
-        return true;
-      });
-    }
+  private void warn(String text) {
+    errors.line("warning: " + text);
   }
 
   private void stopAll() {
@@ -185,37 +184,6 @@ public final class UpCommand implements Callable<Integer> {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  /**
-   * Returns the first of {@code count} consecutive free ports, starting the search at {@code from}.
-   */
-  static int firstOfFreePorts(int from, int count, IntPredicate free) {
-    int first = from;
-    for (int port = from; port < first + count; port++) {
-      if (!free.test(port)) {
-        first = port + 1;
-      }
-    }
-    return first;
-  }
-
-  private static void requireFree(int port) {
-    if (port < 1 || port > 65_535 || !isFree(port)) {
-      throw new CommandException(
-          "port "
-              + port
-              + " is not available; choose a different first port with --port, or stop the"
-              + " process that uses it");
-    }
-  }
-
-  private static boolean isFree(int port) {
-    try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return true;
-    } catch (IOException taken) {
-      return false;
     }
   }
 }

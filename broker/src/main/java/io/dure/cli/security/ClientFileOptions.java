@@ -56,11 +56,18 @@ final class ClientFileOptions {
     Path properties = files.properties();
     Path environment = files.environment();
     String file = ShellWord.quote(properties.toString());
-    lines.add("client files (readable only by you): " + properties + ", " + environment);
+    lines.add(
+        "client files (readable only by you): "
+            + properties
+            + ", "
+            + environment
+            + ", "
+            + files.kcat());
     lines.add(("  " + DURE + " %s --command-config %s").formatted(example, file));
     lines.add(
         "  kafka-topics.sh --list --bootstrap-server %s --command-config %s"
             .formatted(ShellWord.quote(login.bootstrap()), file));
+    lines.add("  kcat -F %s -L".formatted(ShellWord.quote(files.kcat().toString())));
     lines.add(
         "  set -a; . %s; set +a    # for programs that read KAFKA_BOOTSTRAP_SERVERS, KAFKA_SASL_USERNAME, …"
             .formatted(
@@ -80,6 +87,8 @@ final class ClientFileOptions {
         files.isEnabled() ? Optional.of(files.properties()) : Optional.empty(),
         "environment",
         files.isEnabled() ? Optional.of(files.environment()) : Optional.empty(),
+        "kcat",
+        files.isEnabled() ? Optional.of(files.kcat()) : Optional.empty(),
         "password",
         !files.isEnabled() && isGenerated ? Optional.of(login.password()) : Optional.empty());
   }

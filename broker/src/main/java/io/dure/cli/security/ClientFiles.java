@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.pki.ClientLogin;
+import io.dure.pki.KcatConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +19,9 @@ import java.util.Set;
 
 /**
  * The files that applications use to connect as a user: {@code NAME.properties} for Kafka's clients
- * and tools, {@code NAME.env} for applications that are configured through the environment, and
- * {@code NAME-ca.pem} with the CA certificates for those applications. The files are readable only
- * by their owner.
+ * and tools, {@code NAME.env} for applications that are configured through the environment, {@code
+ * NAME.kcat} for kcat, and {@code NAME-ca.pem} with the CA certificates for those applications. The
+ * files are readable only by their owner.
  */
 final class ClientFiles implements AutoCloseable {
   private static final Set<PosixFilePermission> OWNER_ONLY =
@@ -30,6 +31,7 @@ final class ClientFiles implements AutoCloseable {
   private final List<Path> prepared = new ArrayList<>();
   private final Path properties;
   private final Path environment;
+  private final Path kcat;
   private final Path caCertificates;
 
   /**
@@ -40,6 +42,7 @@ final class ClientFiles implements AutoCloseable {
     String name = user.replaceAll("[^\\w.@-]", "_").replaceFirst("^\\.", "_");
     properties = directory.resolve(name + ".properties");
     environment = directory.resolve(name + ".env");
+    kcat = directory.resolve(name + KcatConfig.SUFFIX);
     caCertificates = directory.resolve(name + "-ca.pem");
   }
 
@@ -55,6 +58,10 @@ final class ClientFiles implements AutoCloseable {
     return environment;
   }
 
+  Path kcat() {
+    return kcat;
+  }
+
   /** Returns whether the given file is the properties file that this object writes. */
   boolean isPropertiesFile(Path file) {
     return isEnabled
@@ -63,7 +70,7 @@ final class ClientFiles implements AutoCloseable {
 
   /** Fails if any of the files already exists, because it may belong to another user. */
   void requireAbsent() {
-    for (Path file : List.of(properties, environment, caCertificates)) {
+    for (Path file : List.of(properties, environment, kcat, caCertificates)) {
       if (isEnabled && Files.exists(file)) {
         throw new CommandException(
             ("%s already exists%nMove it, or choose a different directory for the client files"
@@ -82,6 +89,7 @@ final class ClientFiles implements AutoCloseable {
       Files.createDirectories(properties.toAbsolutePath().resolveSibling(""));
       write(properties, login.properties());
       write(environment, login.environment(caCertificates));
+      write(kcat, KcatConfig.of(login, caCertificates));
       if (login.trusted().isPresent()) {
         write(caCertificates, login.trusted().get());
       }

@@ -31,7 +31,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
  * @param bootstrap its address on each broker, in {@code bootstrap.servers} format
  * @param protocol SASL_SSL or SASL_PLAINTEXT
  */
-record SaslListener(String bootstrap, String protocol, String mechanism) {
+record SaslListener(String bootstrap, String protocol, String mechanism, boolean supportsPlain) {
   private static final List<String> SCRAM = List.of("SCRAM-SHA-512", "SCRAM-SHA-256");
   private static final List<String> PROTOCOLS =
       List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
@@ -52,7 +52,8 @@ record SaslListener(String bootstrap, String protocol, String mechanism) {
         user,
         password,
         protocol.endsWith("SSL") ? TrustedCertificates.pem(own) : Optional.empty(),
-        !own.getOrDefault("ssl.endpoint.identification.algorithm", "https").isBlank());
+        !own.getOrDefault("ssl.endpoint.identification.algorithm", "https").isBlank(),
+        supportsPlain);
   }
 
   static SaslListener find(ClusterOptions cluster, Admin admin)
@@ -101,7 +102,8 @@ record SaslListener(String bootstrap, String protocol, String mechanism) {
                             + " cluster authenticate with SCRAM. Add SCRAM-SHA-512 to"
                             + " sasl.enabled.mechanisms on the brokers.")
                         .formatted(bootstrap, String.join(", ", mechanisms))));
-    return new SaslListener(bootstrap, isTls ? "SASL_SSL" : "SASL_PLAINTEXT", mechanism);
+    return new SaslListener(
+        bootstrap, isTls ? "SASL_SSL" : "SASL_PLAINTEXT", mechanism, mechanisms.contains("PLAIN"));
   }
 
   /**

@@ -227,7 +227,7 @@ public final class ConfigChanges {
         return Optional.of(
             "Cannot update these configs dynamically: ["
                 + config.getKey()
-                + "]; set it in the broker's static configuration and restart the broker");
+                + "]; restart the broker with -c KEY=VALUE or a --config file (dure start or dure up)");
       }
       Optional<String> rejectionReason = key.get().rejection(config.getValue());
       if (rejectionReason.isPresent()) {

@@ -56,14 +56,16 @@ public final class FileDisk implements Disk, AutoCloseable {
   private static final int DEFAULT_BLOCK_BYTES = 4_096;
 
   private final Path root;
+  private final FileNames fileNames;
   private final FileChannel lockChannel;
   private final FileLock lock;
   private final ReservedFileDescriptors reservedDescriptors;
   private final String bootId = readBootId();
   private volatile int blockBytes;
 
-  private FileDisk(Path root, FileChannel lockChannel, FileLock lock) {
+  private FileDisk(Path root, FileChannel lockChannel, FileLock lock) throws IOException {
     this.root = root;
+    this.fileNames = FileNames.of(root, LOCK_NAME);
     this.reservedDescriptors = new ReservedFileDescriptors(root);
     this.lockChannel = lockChannel;
     this.lock = lock;
@@ -268,8 +270,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     try (DirectoryStream<Path> children = withDescriptor(() -> Files.newDirectoryStream(path))) {
       for (Path child : children) {
         String name = child.getFileName().toString();
-        if (!(path.equals(root) && name.equals(LOCK_NAME))) {
-          names.add(name);
+        if (!path.equals(root) || !(name.equals(LOCK_NAME) || name.equals(FileNames.MARKER))) {
+          names.add(fileNames.fromStored(name));
         }
       }
     } catch (NoSuchFileException | NotDirectoryException none) {
@@ -382,7 +384,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   private Path resolve(String name) {
     try {
-      Path path = root.resolve(name).normalize();
+      Path path = root.resolve(fileNames.toStored(name)).normalize();
       if (path.startsWith(root)
           && !Path.of(name).isAbsolute()
           && !path.equals(root.resolve(LOCK_NAME))) {

@@ -1,6 +1,8 @@
 package io.dure.server.listener;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,13 +31,21 @@ public final class ConnectionLimit {
     this.openFiles = openFiles;
   }
 
-  /** Creates an instance with the limit of this process, if the system has {@code /proc}. */
+  /** Creates an instance with the limit of this process. */
   public static ConnectionLimit ofThisProcess() {
     try {
       return new ConnectionLimit(openFiles(Files.readAllLines(Path.of("/proc/self/limits"))));
     } catch (IOException e) {
-      return new ConnectionLimit(OptionalLong.empty());
+      return new ConnectionLimit(openFilesFromJvm());
     }
+  }
+
+  /** Returns the limit on a system without {@code /proc}. This is slower: it loads many classes. */
+  static OptionalLong openFilesFromJvm() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            && unix.getMaxFileDescriptorCount() > 0
+        ? OptionalLong.of(unix.getMaxFileDescriptorCount())
+        : OptionalLong.empty();
   }
 
   /**

@@ -284,7 +284,7 @@ public final class NodeSecurity {
     } else {
       lines.add("  join token      " + DURE + " token --data " + data);
     }
-    lines.add("  client files    " + files + ": admin.properties, admin.env, ca.pem");
+    lines.add("  client files    " + files + ": admin.properties, admin.env, admin.kcat, ca.pem");
     return lines;
   }
 }

@@ -22,7 +22,7 @@ class BrokerProcessesTest {
     Path launcher = directory.resolve("dure");
     Files.writeString(launcher, "#!/bin/sh\n" + script + "\n");
     Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-    return new BrokerProcesses(() -> launcher);
+    return new BrokerProcesses(List.of(launcher.toString()));
   }
 
   private BrokerProcess start(BrokerProcesses processes, int node) {
@@ -41,6 +41,16 @@ class BrokerProcessesTest {
         .hasMessageStartingWith("broker 1 exited before it was ready; its log (")
         .hasMessageEndingWith("the disk is full")
         .hasMessageNotContaining("CommandException");
+  }
+
+  @Test
+  void logTailOmitsEarlierRuns() throws Exception {
+    Files.writeString(directory.resolve("node-1.log"), "an earlier run\n");
+    BrokerProcess broker = start(processes("echo this run >&2"), 1);
+
+    assertThatThrownBy(() -> broker.awaitReady(60_000))
+        .hasMessageEndingWith("this run")
+        .hasMessageNotContaining("an earlier run");
   }
 
   @Test

@@ -116,7 +116,7 @@ class ClientFilesTest {
 
     try (var written = Files.list(directory.resolve("new/folder"))) {
       assertThat(written.toList())
-          .hasSize(3)
+          .hasSize(4)
           .allSatisfy(file ->
               assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                   .isEqualTo("rw-------"));
@@ -134,7 +134,8 @@ class ClientFilesTest {
 
     assertThat(Files.readString(files.properties())).contains("first");
     try (var left = Files.list(directory)) {
-      assertThat(left.toList()).containsExactlyInAnyOrder(files.properties(), files.environment());
+      assertThat(left.toList())
+          .containsExactlyInAnyOrder(files.properties(), files.environment(), files.kcat());
     }
     assertThatThrownBy(files::requireAbsent)
         .hasMessageContaining("billing.properties already exists");

@@ -2,9 +2,14 @@ package io.dure.server.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Verifies that the connection limit reserves file descriptors for segments. */
 class ConnectionLimitTest {
@@ -21,6 +26,13 @@ class ConnectionLimitTest {
   @Test
   void connectionsAreNotCappedWithoutOpenFileLimit() {
     assertThat(new ConnectionLimit(OptionalLong.empty()).limitFor(10_000)).isEqualTo(10_000);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void jvmReportsSameLimitAsProc() throws IOException {
+    assertThat(ConnectionLimit.openFilesFromJvm())
+        .isEqualTo(ConnectionLimit.openFiles(Files.readAllLines(Path.of("/proc/self/limits"))));
   }
 
   @Test

@@ -1,0 +1,35 @@
+package io.dure.cli.local;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The command that starts a broker. The options of {@code dure start} are appended to it. */
+final class BrokerProgram {
+  private static final List<String> JVM_FLAGS =
+      List.of(
+          "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "--enable-native-access=ALL-UNNAMED");
+
+  private BrokerProgram() {}
+
+  /**
+   * Returns the launcher script that started this process. Without one, as under {@code java -jar},
+   * returns a command with the JDK and the class path of this process.
+   */
+  static List<String> of(Map<String, String> environment) {
+    String launcher = environment.get("DURE_LAUNCHER");
+    if (launcher != null) {
+      return List.of(launcher, "start");
+    }
+    var command = new ArrayList<String>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(JVM_FLAGS);
+    Stream.of(environment.getOrDefault("DURE_JVM_OPTS", "").split("\\s+", -1))
+        .filter(option -> !option.isEmpty())
+        .forEach(command::add);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.dure.server.Main"));
+    return command;
+  }
+}
