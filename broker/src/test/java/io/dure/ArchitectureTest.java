@@ -59,7 +59,17 @@ class ArchitectureTest {
       Map.of(
           "cli",
           List.of(
-              "terminal", "client", "local", "cluster", "records", "security", "config", "demo"),
+              "terminal",
+              "client",
+              "profile",
+              "local",
+              "cluster",
+              "topic",
+              "group",
+              "records",
+              "security",
+              "config",
+              "demo"),
           "runtime.partition",
           List.of("api", "replica", "append", "read", "repair"),
           "console",

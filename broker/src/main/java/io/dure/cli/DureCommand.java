@@ -9,19 +9,20 @@ import io.dure.cli.cluster.StatusCommand;
 import io.dure.cli.config.ConfigCommand;
 import io.dure.cli.config.QuotaCommand;
 import io.dure.cli.demo.DemoCommand;
+import io.dure.cli.group.GroupCommand;
 import io.dure.cli.local.RecoverMetadataCommand;
 import io.dure.cli.local.StartCommand;
 import io.dure.cli.local.UpCommand;
+import io.dure.cli.profile.ProfileCommand;
 import io.dure.cli.records.ConsumeCommand;
-import io.dure.cli.records.GroupCommand;
 import io.dure.cli.records.ProduceCommand;
-import io.dure.cli.records.TopicCommand;
 import io.dure.cli.security.AclCommand;
 import io.dure.cli.security.CaCommand;
 import io.dure.cli.security.TokenCommand;
 import io.dure.cli.security.UserCommand;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.topic.TopicCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -57,9 +58,11 @@ public final class DureCommand {
     COMMANDS.put("quota", QuotaCommand.class);
     COMMANDS.put("broker", BrokerCommand.class);
     COMMANDS.put("config", ConfigCommand.class);
+    COMMANDS.put("profile", ProfileCommand.class);
     COMMANDS.put("recover-metadata", RecoverMetadataCommand.class);
     COMMANDS.put("exercise", WarmUpCommand.class);
     COMMANDS.put("completion", CompletionCommand.class);
+    COMMANDS.put("version", VersionCommand.class);
     COMMANDS.put("help", CommandLine.HelpCommand.class);
   }
 

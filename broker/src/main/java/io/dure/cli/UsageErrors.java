@@ -1,5 +1,7 @@
 package io.dure.cli;
 
+import static io.dure.base.ProgramName.DURE;
+
 import io.dure.base.PrintableText;
 import io.dure.base.SimilarName;
 import java.io.PrintWriter;
@@ -25,8 +27,13 @@ final class UsageErrors {
           "remove",
           "reset",
           "revoke",
+          "truncate",
           "unset",
           "--all",
+          "--purge",
+          "--replace",
+          "--undo",
+          "--yes",
           "--yes-lose-data");
 
   /** The minimum length of an argument that is treated as an abbreviation. */
@@ -44,8 +51,24 @@ final class UsageErrors {
             ? unmatched.getUnmatched().stream().findFirst().flatMap(word -> suggest(word, command))
             : Optional.empty();
     correction.ifPresentOrElse(
-        word -> errors.println("Did you mean: " + word + "?"), () -> command.usage(errors));
+        word -> errors.println("Did you mean: " + word + "?"),
+        () -> printHelpHint(command, errors));
     return CommandLine.ExitCode.USAGE;
+  }
+
+  private static void printHelpHint(CommandLine command, PrintWriter errors) {
+    List<String> commands = visibleSubcommands(command).toList();
+    if (!commands.isEmpty()) {
+      errors.println("Commands: " + String.join(", ", commands));
+    }
+    String words = command.getCommandSpec().qualifiedName().replaceFirst("^dure", "");
+    errors.println("For usage, run " + DURE + words + " --help");
+  }
+
+  private static Stream<String> visibleSubcommands(CommandLine command) {
+    return command.getSubcommands().values().stream()
+        .filter(each -> !each.getCommandSpec().usageMessage().hidden())
+        .map(CommandLine::getCommandName);
   }
 
   /** Returns the parser's message without argument indexes or Java type names. */
@@ -71,11 +94,7 @@ final class UsageErrors {
               .flatMap(option -> Stream.of(option.names()))
               .filter(name -> name.startsWith("--")));
     }
-    return closest(
-            word,
-            command.getSubcommands().values().stream()
-                .filter(each -> !each.getCommandSpec().usageMessage().hidden())
-                .map(CommandLine::getCommandName))
+    return closest(word, visibleSubcommands(command))
         .map(name -> command.getCommandName() + " " + name);
   }
 

@@ -54,9 +54,9 @@ class CommandLineTest {
   }
 
   @Test
-  void addressWithoutPortIsRejected() {
-    assertThat(run("topic", "list", "-b", "somewhere")).isEqualTo(1);
-    assertThat(errors.toString()).contains("-b expects HOST:PORT, but got somewhere");
+  void addressWithInvalidPortIsRejected() {
+    assertThat(run("topic", "list", "-b", "somewhere:port")).isEqualTo(1);
+    assertThat(errors.toString()).contains("-b expects HOST:PORT, but got somewhere:port");
   }
 
   @Test

@@ -24,6 +24,8 @@ class UsageErrorsTest {
         "topic alter",
         "topic clear",
         "topic delte",
+        "topic trunc",
+        "topic truncate t --ye",
         "group rest",
         "broker rem",
         "broker recover --yes"
@@ -31,7 +33,7 @@ class UsageErrorsTest {
   void destructiveCommandsAndOptionsAreNotSuggested(String line) {
     assertThat(errorsOf(line.split(" ", -1)))
         .doesNotContain("Did you mean", "Possible solutions")
-        .contains("Usage:");
+        .contains("For usage, run ./dure ", " --help");
   }
 
   @Test
@@ -40,6 +42,19 @@ class UsageErrorsTest {
     assertThat(errorsOf("group", "desc")).contains("Did you mean: group describe?");
     assertThat(errorsOf("topics")).contains("Did you mean: dure topic?");
     assertThat(errorsOf("consume", "t", "--gruop=a")).contains("Did you mean: --group?");
+  }
+
+  @Test
+  void unknownOptionIsReportedWithoutTheFullUsage() {
+    assertThat(errorsOf("topic", "list", "--nonsense").lines())
+        .containsExactly("Unknown option: '--nonsense'", "For usage, run ./dure topic list --help");
+  }
+
+  @Test
+  void resetRequiresEitherAPositionOrUndo() {
+    assertThat(errorsOf("group", "reset", "g")).contains("'--to=POSITION' or '--undo'");
+    assertThat(errorsOf("group", "reset", "g", "--undo", "--to", "latest"))
+        .contains("cannot be combined");
   }
 
   @Test

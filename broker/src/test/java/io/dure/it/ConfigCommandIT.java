@@ -41,7 +41,8 @@ class ConfigCommandIT {
         .contains("client-metrics settings")
         .containsPattern("cleanup.policy +delete +dynamic +\\S+")
         .containsPattern("listeners +\\S* +read-only +The addresses on which this broker listens")
-        .containsPattern("interval.ms +300000 +dynamic +The interval at which clients push");
+        .containsPattern(
+            "interval.ms +300000 \\(5m\\) +dynamic +The interval at which clients push");
     assertThat(dure("config", "list", "group", "-o", "json").out())
         .startsWith("{\"group\":[{\"key\":\"consumer.assignment.interval.ms\",\"default\":\"");
   }
@@ -59,7 +60,7 @@ class ConfigCommandIT {
     assertThat(set.out().strip())
         .isEqualTo("set for topic orders: retention.ms=60000 cleanup.policy=compact,delete");
     assertThat(dure("config", "describe", "topic", "orders", "--set-only").out())
-        .containsPattern("retention.ms +60000 +this topic +604800000")
+        .containsPattern("retention.ms +60000 \\(1m\\) +this topic +604800000 \\(7d\\)")
         .containsPattern("cleanup.policy +compact,delete +this topic +delete");
 
     assertThat(
@@ -73,15 +74,15 @@ class ConfigCommandIT {
   @Test
   void brokerGroupAndSubscriptionSettingsCanBeOverridden() throws Exception {
     assertThat(dure("config", "set", "broker", "all", "log.retention.ms=7000").errors()).isEmpty();
-    assertThat(dure("config", "set", "broker", "1", "log.retention.ms=8000").errors()).isEmpty();
+    assertThat(dure("config", "set", "broker", "1", "log.retention.ms=8s").errors()).isEmpty();
     assertThat(dure("config", "set", "group", "g", "consumer.session.timeout.ms=50000").errors())
         .isEmpty();
     assertThat(dure("config", "set", "client-metrics", "m", "metrics=a.,b.").errors()).isEmpty();
 
     assertThat(dure("config", "describe", "broker", "1", "--set-only").out())
-        .containsPattern("log.retention.ms +8000 +this broker +7000");
+        .containsPattern("log.retention.ms +8000 \\(8s\\) +this broker +7000");
     assertThat(dure("config", "describe", "broker", "all").out())
-        .containsPattern("log.retention.ms +7000 +all brokers");
+        .containsPattern("log.retention.ms +7000 \\(7s\\) +all brokers");
     assertThat(dure("config", "describe", "group", "g", "-o", "json").out())
         .contains("\"value\":\"50000\",\"source\":\"DYNAMIC_GROUP_CONFIG\"");
     assertThat(dure("config", "describe", "client-metrics", "m").out())

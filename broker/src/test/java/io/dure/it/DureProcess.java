@@ -42,8 +42,9 @@ final class DureProcess {
     List<String> command = new ArrayList<>(Launcher.command());
     command.addAll(List.of(args));
     command.addAll(List.of("-b", bootstrap));
-    Process process =
-        new ProcessBuilder(command).directory(directory.toAbsolutePath().toFile()).start();
+    var builder = new ProcessBuilder(command).directory(directory.toAbsolutePath().toFile());
+    builder.environment().put("XDG_STATE_HOME", Path.of("target").toAbsolutePath().toString());
+    Process process = builder.start();
     try (var in = process.getOutputStream()) {
       in.write(input.getBytes(StandardCharsets.UTF_8));
     } catch (IOException closedEarly) {

@@ -56,6 +56,7 @@ class TourIT {
               "(?<=console[ =])\\S+",
               "(?<=^cluster )\\S+ controller \\d",
               ", controller$",
+              "(?<=\\d) \\d+ B [\\d.]+$",
               "(?<=\\d)(?: -| [\\d.]+ K?B(?:/s)?){2}(?= live$)",
               "(?<= - )[12] [45](?= )"));
 

@@ -1,8 +1,10 @@
 package io.dure.cli.client;
 
 import io.dure.base.Json;
+import io.dure.base.ShellWord;
 import io.dure.cli.client.ConnectionProbe.Result;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Milliseconds;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.ConfigException;
 import io.dure.config.file.ClientSettings;
@@ -48,8 +50,8 @@ public final class ClusterOptions {
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:9092",
       description =
-          "Comma-separated list of brokers to connect to (default: from --command-config, or"
-              + " ${DEFAULT-VALUE}).")
+          "Comma-separated list of brokers to connect to (default: from --command-config, the"
+              + " profile, or DURE_BOOTSTRAP, otherwise ${DEFAULT-VALUE}).")
   public String bootstrap = "127.0.0.1:9092";
 
   @Option(
@@ -63,7 +65,9 @@ public final class ClusterOptions {
       names = "--timeout",
       paramLabel = "MS",
       defaultValue = "10000",
-      description = "Time to wait for the cluster, in milliseconds (default: ${DEFAULT-VALUE}).")
+      converter = Milliseconds.class,
+      description =
+          "Time to wait for the cluster, in milliseconds or with a unit such as 30s (default: ${DEFAULT-VALUE}).")
   public int timeoutMs = 10_000;
 
   @Spec(Spec.Target.MIXEE)
@@ -80,10 +84,15 @@ public final class ClusterOptions {
               + " for Kafka's tools.")
   public Optional<Path> commandConfig = Optional.empty();
 
-  /**
-   * The file given in {@link #commandConfig}, or otherwise the file that was detected
-   * automatically.
-   */
+  @Option(
+      names = "--profile",
+      paramLabel = "NAME",
+      description = "Profile to connect with (default: DURE_PROFILE, or the default profile).")
+  Optional<String> profile = Optional.empty();
+
+  private Optional<ClusterSelection> selection = Optional.empty();
+
+  /** The selected client file, or otherwise the file that was detected automatically. */
   private Optional<Path> clientFile = Optional.empty();
 
   private Optional<Map<String, String>> fromFile = Optional.empty();
@@ -98,18 +107,44 @@ public final class ClusterOptions {
    */
   public Map<String, String> connection() {
     if (fromFile.isEmpty()) {
-      clientFile = commandConfig.or(() -> LocalClientFile.find(bootstrap, !isGiven("--bootstrap")));
-      fromFile = Optional.of(clientFile.map(ClusterOptions::read).orElse(Map.of()));
-      adoptTimeout(fromFile.get());
-      String addresses = fromFile.get().getOrDefault(BOOTSTRAP_SERVERS, "").replace(" ", "");
-      if (!addresses.isEmpty() && !isGiven("--bootstrap")) {
-        bootstrap = addresses;
-      }
-      if (commandConfig.isEmpty() && !isGiven("--bootstrap")) {
+      ClusterSelection selected = selection();
+      Optional<String> given = selected.address().map(ClusterSelection::withPorts);
+      clientFile =
+          selected.file().or(() -> LocalClientFile.find(given.orElse(bootstrap), given.isEmpty()));
+      Map<String, String> settings = clientFile.map(this::read).orElse(Map.of());
+      fromFile = Optional.of(settings);
+      adoptTimeout(settings);
+      bootstrap =
+          given
+              .or(() -> Optional.ofNullable(settings.get(BOOTSTRAP_SERVERS)))
+              .filter(addresses -> given.isPresent() || !addresses.isEmpty())
+              .or(selected::fallbackAddress)
+              .map(ClusterSelection::withPorts)
+              .orElse(bootstrap);
+      if (selected.isEmpty()) {
         bootstrap = LocalBrokers.withFallback(bootstrap);
       }
     }
     return fromFile.get();
+  }
+
+  /** Returns the cluster that the options, the environment, or the default profile select. */
+  public ClusterSelection selection() {
+    if (selection.isEmpty()) {
+      Optional<String> address = isGiven("--bootstrap") ? Optional.of(bootstrap) : Optional.empty();
+      selection =
+          Optional.of(ClusterSelection.of(address, commandConfig, profile, System.getenv()));
+    }
+    return selection.get();
+  }
+
+  /** Returns the given options that select the cluster, each followed by a space, for a hint. */
+  public String selectionOptions() {
+    return (isGiven("--bootstrap") ? "-b " + ShellWord.quote(bootstrap()) + " " : "")
+        + commandConfig
+            .map(it -> "--command-config " + ShellWord.quote(it.toString()) + " ")
+            .orElse("")
+        + profile.map(it -> "--profile " + it + " ").orElse("");
   }
 
   /** Returns the file with the connection settings, if any. */
@@ -138,11 +173,16 @@ public final class ClusterOptions {
     return Optional.of(isQuoted ? name.group(2).replaceAll("\\\\(.)", "$1") : name.group(3));
   }
 
-  private static Map<String, String> read(Path file) {
+  private Map<String, String> read(Path file) {
     try {
       return ClientSettings.read(file.toString(), System.getenv());
     } catch (ConfigException e) {
-      throw new CommandException("cannot read --command-config " + file + ": " + e.getMessage());
+      throw new CommandException(
+          "cannot read %s %s: %s"
+              .formatted(
+                  selection().profile().isPresent() ? "profile" : "--command-config",
+                  file,
+                  e.getMessage()));
     }
   }
 
@@ -303,6 +343,12 @@ public final class ClusterOptions {
         "no broker is reachable at "
             + bootstrap()
             + System.lineSeparator()
-            + LocalBrokers.advice(bootstrap()));
+            + selection()
+                .profile()
+                .map(name ->
+                    "This is the address of profile "
+                        + name
+                        + ". Select another cluster with -b or --profile.")
+                .orElseGet(() -> LocalBrokers.advice(bootstrap())));
   }
 }

@@ -25,6 +25,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** A snapshot of the brokers and partitions of a cluster, as reported by the Admin client. */
@@ -56,6 +57,10 @@ public record ClusterView(
       List<Integer> inSync,
       List<Integer> adding,
       List<Integer> removing) {
+    public TopicPartition topicPartition() {
+      return new TopicPartition(topic, index);
+    }
+
     public boolean isReassigning() {
       return !adding.isEmpty() || !removing.isEmpty();
     }
@@ -91,7 +96,8 @@ public record ClusterView(
         admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
     Collection<String> names =
         admin.listTopics(new ListTopicsOptions().listInternal(withInternal)).names().get();
-    List<Partition> partitions = partitions(admin, names);
+    List<Partition> partitions =
+        names.isEmpty() ? List.of() : partitions(admin, names, moving(admin));
     Map<Integer, Broker> brokers = new TreeMap<>();
     for (Partition partition : partitions) {
       partition
@@ -114,10 +120,12 @@ public record ClusterView(
   /** Returns the partitions of the given topics, sorted by topic and partition number. */
   public static List<Partition> partitions(Admin admin, Collection<String> topics)
       throws ExecutionException, InterruptedException {
-    if (topics.isEmpty()) {
-      return List.of();
-    }
-    Map<TopicPartition, PartitionReassignment> moving = moving(admin);
+    return topics.isEmpty() ? List.of() : partitions(admin, topics, movingIfAuthorized(admin));
+  }
+
+  private static List<Partition> partitions(
+      Admin admin, Collection<String> topics, Map<TopicPartition, PartitionReassignment> moving)
+      throws ExecutionException, InterruptedException {
     var partitions = new ArrayList<Partition>();
     for (TopicDescription topic : admin.describeTopics(topics).allTopicNames().get().values()) {
       topic
@@ -137,6 +145,19 @@ public record ClusterView(
     }
     partitions.sort(Comparator.comparing(Partition::topic).thenComparing(Partition::index));
     return List.copyOf(partitions);
+  }
+
+  /** Listing reassignments requires a cluster permission, which describing a topic does not. */
+  private static Map<TopicPartition, PartitionReassignment> movingIfAuthorized(Admin admin)
+      throws ExecutionException, InterruptedException {
+    try {
+      return moving(admin);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof ClusterAuthorizationException) {
+        return Map.of();
+      }
+      throw e;
+    }
   }
 
   /**

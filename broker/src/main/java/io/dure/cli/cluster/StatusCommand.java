@@ -44,6 +44,9 @@ public final class StatusCommand implements Callable<Integer> {
    */
   private static final int LINKS_MS = 3_000;
 
+  /** The timeout for the settings that list drained and decommissioned brokers. */
+  private static final int SETTINGS_MS = 2_000;
+
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
   @Option(names = "--internal", description = "Include internal topics.")
@@ -68,13 +71,21 @@ public final class StatusCommand implements Callable<Integer> {
               NodeReports.each(
                   new NodeReports(cluster.dureAdmin(), LINKS_MS).statuses(live),
                   NodeStatus::unheard));
+      BrokerModes modes = BrokerModes.read(admin, SETTINGS_MS);
       if (cluster.json()) {
         Map<String, Object> json = view.asMap(shown);
         json.put("brokenLinks", links.stream().map(StatusCommand::asMap).toList());
+        json.put("drained", modes.drained());
+        json.put("decommissioned", modes.decommissioned());
         TerminalOutput.standard().line(Json.write(json));
       } else {
         print(
-            view, shown, BrokerDisks.read(admin, live, DISKS_MS), links, TerminalOutput.standard());
+            view,
+            shown,
+            BrokerDisks.read(admin, live, DISKS_MS),
+            modes,
+            links,
+            TerminalOutput.standard());
       }
       return view.withoutLeader().isEmpty() && view.controller().isPresent() ? 0 : 1;
     } finally {
@@ -95,6 +106,7 @@ public final class StatusCommand implements Callable<Integer> {
       ClusterView view,
       Set<String> shown,
       BrokerDisks disks,
+      BrokerModes modes,
       List<BrokenLink> links,
       TerminalOutput terminalOutput) {
     terminalOutput.line(
@@ -102,11 +114,21 @@ public final class StatusCommand implements Callable<Integer> {
             + "  controller "
             + view.controller().map(String::valueOf).orElse("none")
             + "  connected to "
-            + cluster.bootstrap());
+            + cluster.bootstrap()
+            + cluster.selection().profile().map(name -> " (profile " + name + ")").orElse(""));
     terminalOutput.blank();
     terminalOutput.table(
         List.of("BROKER", "ADDRESS", "RACK", "LEADERS", "REPLICAS", "STATE"),
-        brokerRows(view, disks));
+        brokerRows(view, disks, modes));
+    long hidden = view.topics().stream().filter(p -> !shown.contains(p.topic())).count();
+    if (hidden > 0) {
+      terminalOutput.line(
+          terminalOutput.style(
+              Style.DIM,
+              "the counts include "
+                  + Plural.count(hidden, "partition")
+                  + " of internal topics, which --internal lists"));
+    }
     terminalOutput.blank();
     if (shown.isEmpty()) {
       terminalOutput.line("no topics; create one with " + DURE + " topic create NAME");
@@ -135,7 +157,8 @@ public final class StatusCommand implements Callable<Integer> {
             .formatted(link.from(), link.to(), seconds);
   }
 
-  private static List<List<Cell>> brokerRows(ClusterView view, BrokerDisks disks) {
+  private static List<List<Cell>> brokerRows(
+      ClusterView view, BrokerDisks disks, BrokerModes modes) {
     var rows = new ArrayList<List<Cell>>();
     for (ClusterView.Broker broker : view.brokers()) {
       boolean isController = view.controller().filter(id -> id == broker.id()).isPresent();
@@ -146,20 +169,23 @@ public final class StatusCommand implements Callable<Integer> {
               Cell.of(broker.rack().orElse("-")),
               Cell.of(view.leaderCount(broker.id())),
               Cell.of(view.replicaCount(broker.id())),
-              state(broker, isController, disks.problem(broker.id()))));
+              state(broker, isController, modes.of(broker.id()), disks.problem(broker.id()))));
     }
     return rows;
   }
 
   private static Cell state(
-      ClusterView.Broker broker, boolean isController, Optional<String> trouble) {
+      ClusterView.Broker broker,
+      boolean isController,
+      Optional<String> mode,
+      Optional<String> trouble) {
     if (!broker.live()) {
       return new Cell("offline", Style.BAD);
     }
-    String live = isController ? "live, controller" : "live";
+    String live = mode.orElse("live") + (isController ? ", controller" : "");
     return trouble
         .map(what -> new Cell(live + ", " + what, Style.BAD))
-        .orElseGet(() -> new Cell(live, Style.GOOD));
+        .orElseGet(() -> new Cell(live, mode.isPresent() ? Style.WARN : Style.GOOD));
   }
 
   private static List<List<Cell>> topicRows(ClusterView view, Set<String> shown) {

@@ -8,6 +8,7 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.SettingText;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
@@ -115,7 +116,7 @@ public final class ConfigCommand {
         rows.add(
             List.of(
                 new Cell(view.key(), Style.NAME),
-                Cell.of(defaultValue(view)),
+                Cell.of(SettingText.withUnit(view.key(), defaultValue(view))),
                 new Cell(view.isReadOnly() ? "read-only" : "dynamic", Style.DIM),
                 Cell.of(view.text())));
       }
@@ -158,9 +159,12 @@ public final class ConfigCommand {
           rows.add(
               List.of(
                   new Cell(view.key(), Style.NAME),
-                  new Cell(view.value(), view.isDefault() ? Style.PLAIN : Style.BOLD),
+                  new Cell(
+                      SettingText.withUnit(view.key(), view.value()),
+                      view.isDefault() ? Style.PLAIN : Style.BOLD),
                   new Cell(view.origin(), view.isDefault() ? Style.DIM : Style.PLAIN),
-                  new Cell(view.fallback().orElse(""), Style.DIM)));
+                  new Cell(
+                      SettingText.withUnit(view.key(), view.fallback().orElse("")), Style.DIM)));
         }
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
@@ -219,7 +223,8 @@ public final class ConfigCommand {
         index = "2..*",
         arity = "1..*",
         paramLabel = "KEY=VALUE",
-        description = "Settings to override.")
+        description =
+            "Settings to override. Durations and sizes accept units, as in retention.ms=7d.")
     List<String> settings = List.of();
 
     @Override
@@ -238,8 +243,9 @@ public final class ConfigCommand {
       if (equals < 1) {
         throw new CommandException("expected KEY=VALUE, but got " + setting);
       }
+      String key = setting.substring(0, equals);
       return new AlterConfigOp(
-          new ConfigEntry(setting.substring(0, equals), setting.substring(equals + 1)), OpType.SET);
+          new ConfigEntry(key, SettingText.parse(key, setting.substring(equals + 1))), OpType.SET);
     }
   }
 
@@ -302,13 +308,9 @@ public final class ConfigCommand {
     for (AlterConfigOp change : changes) {
       String key = change.configEntry().name();
       if (!known.contains(key)) {
+        List<String> similar = SettingText.similar(key, known);
         String suggestion =
-            known.stream()
-                .filter(each -> each.contains(key) || key.contains(each))
-                .limit(3)
-                .reduce((a, b) -> a + ", " + b)
-                .map(names -> " (did you mean " + names + "?)")
-                .orElse("");
+            similar.isEmpty() ? "" : " (did you mean " + String.join(", ", similar) + "?)";
         throw new CommandException(
             ("unknown %s setting %s%s; " + DURE + " config list %s lists all settings")
                 .formatted(target.kind().word(), key, suggestion, target.kind().word()));

@@ -1,9 +1,8 @@
 package io.dure.cli.config;
 
 import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
 
-import io.dure.cli.terminal.CommandException;
+import io.dure.cli.client.Topics;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +43,7 @@ record ConfigView(
           .toList();
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof UnknownTopicOrPartitionException) {
-        throw new CommandException(
-            "no such topic: " + target.name() + "; " + DURE + " topic list shows all topics");
+        throw Topics.missing(admin, List.of(target.name()));
       }
       throw failure;
     }

@@ -1,12 +1,10 @@
 package io.dure.cli.config;
 
+import io.dure.base.Units;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** A quota type, with its Kafka key and the command line format of its values. */
 enum QuotaKind {
@@ -15,9 +13,6 @@ enum QuotaKind {
   PARTITIONS("controller_mutation_rate", "create or delete %s partitions per second"),
   REQUEST_TIME("request_percentage", "use %s%% of an event loop"),
   CONNECTIONS("connection_creation_rate", "open %s connections per second");
-
-  private static final Pattern SIZE =
-      Pattern.compile("([0-9]+(?:\\.[0-9]+)?) ?([KMG]?)B?", Pattern.CASE_INSENSITIVE);
 
   private final String key;
   private final String sentence;
@@ -37,21 +32,17 @@ enum QuotaKind {
 
   /** Parses a value such as {@code 10MB} or {@code 2.5}. */
   double parse(String text) {
-    Matcher size = SIZE.matcher(text);
-    if (!size.matches() || (!isSize() && !text.matches("[0-9.]+"))) {
-      throw new CommandException(
-          "'%s' is not a valid %s"
-              .formatted(text, isSize() ? "size; use a value such as 500KB or 10MB" : "number"));
+    if (isSize()) {
+      try {
+        return (double) Units.parseBytes(text.replaceFirst("/s$", ""));
+      } catch (IllegalArgumentException e) {
+        throw new CommandException(String.valueOf(e.getMessage()));
+      }
     }
-    double number = Double.parseDouble(size.group(1));
-    long unit =
-        switch (size.group(2).toUpperCase(Locale.ROOT)) {
-          case "K" -> 1 << 10;
-          case "M" -> 1 << 20;
-          case "G" -> 1 << 30;
-          default -> 1;
-        };
-    return isSize() ? Math.round(number * unit) : number;
+    if (!text.matches("[0-9]+(\\.[0-9]+)?")) {
+      throw new CommandException("'%s' is not a valid number".formatted(text));
+    }
+    return Double.parseDouble(text);
   }
 
   /** Describes the limit, such as {@code produce 10 MB per second}. */

@@ -1,4 +1,4 @@
-/** The {@code topic}, {@code produce}, {@code consume}, and {@code group} commands. */
+/** The {@code produce} and {@code consume} commands. */
 @NullMarked
 package io.dure.cli.records;
 

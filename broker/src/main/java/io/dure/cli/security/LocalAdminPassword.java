@@ -39,10 +39,9 @@ record LocalAdminPassword(Path data) {
           "%s is not the data directory of a secure broker"
               .formatted(given.get().toAbsolutePath()));
     }
-    boolean connects = cluster.isGiven("--bootstrap") || cluster.isGiven("--command-config");
     return given
         .or(() ->
-            connects
+            !cluster.selection().isEmpty()
                 ? Optional.empty()
                 : LocalClientFile.DEFAULT_DATA_DIRECTORIES.stream()
                     .filter(each -> SecurityDirectory.in(each).exists())

@@ -82,8 +82,7 @@ public final class TokenCommand implements Callable<Integer> {
       throw new CommandException(
           "--uses must be between 1 and %d, but got %d".formatted(JoinToken.MAX_USES, uses.get()));
     }
-    boolean connects =
-        data.isEmpty() && (cluster.isGiven("--bootstrap") || cluster.isGiven("--command-config"));
+    boolean connects = data.isEmpty() && !cluster.selection().isEmpty();
     JoinToken token = connects ? requestFromBroker() : create(directory());
     cluster.print(
         object(

@@ -59,7 +59,7 @@ final class UserPasswordCommand implements Callable<Integer> {
       Optional<Path> own = cluster.clientFile().filter(_ -> isCurrentUser());
       // The client file that commands detect automatically must receive the new password.
       Path usual =
-          own.filter(_ -> cluster.commandConfig.isEmpty())
+          own.filter(_ -> cluster.selection().file().isEmpty())
               .flatMap(file -> Optional.ofNullable(file.getParent()))
               .orElse(Path.of(""));
       ClientFiles files = fileOptions.of(name, usual);

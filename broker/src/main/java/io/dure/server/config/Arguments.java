@@ -1,5 +1,6 @@
 package io.dure.server.config;
 
+import io.dure.base.Units;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.SecurityKeys;
@@ -170,6 +171,10 @@ public final class Arguments {
           "%s %s is invalid: unknown setting %s; did you mean %s?"
               .formatted(flag, pair, key, similar.get()));
     }
-    into.put(key, pair.substring(equals + 1));
+    try {
+      into.put(key, Units.parse(key, pair.substring(equals + 1)));
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("%s %s is invalid: %s".formatted(flag, pair, e.getMessage()));
+    }
   }
 }

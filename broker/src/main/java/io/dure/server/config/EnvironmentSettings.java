@@ -34,11 +34,13 @@ public final class EnvironmentSettings {
   private static final Set<String> NON_SETTINGS =
       Set.of(
           "DURE_AOT",
+          "DURE_BOOTSTRAP",
           "DURE_HOME",
           "DURE_JAVA_HOME",
           "DURE_JOIN_TOKEN",
           "DURE_JVM_OPTS",
           "DURE_LAUNCHER",
+          "DURE_PROFILE",
           ImageVariables.ROOT,
           READY_FILE,
           "KAFKA_DEBUG",

@@ -1,10 +1,12 @@
-package io.dure.cli.records;
+package io.dure.cli.group;
 
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.Json;
+import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.DeletionResult;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
@@ -106,7 +108,8 @@ public final class GroupCommand {
   @Command(
       name = "describe",
       mixinStandardHelpOptions = true,
-      description = "Show a group's committed offset, lag, and consumer for each partition.")
+      description =
+          "Show a group's committed offset, lag, time lag, and consumer for each partition.")
   static final class Describe implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -124,10 +127,12 @@ public final class GroupCommand {
         List<GroupView> groups = GroupView.read(admin, names);
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
-          terminalOutput.line(Json.write(groups.stream().map(GroupView::asMap).toList()));
+          terminalOutput.line(
+              Json.write(groups.stream().map(it -> it.asMap(TimeLags.read(cluster, it))).toList()));
           return 0;
         }
         for (GroupView group : groups) {
+          TimeLags timeLags = TimeLags.read(cluster, group);
           long unknown =
               group.partitionStates().stream().filter(share -> share.lag().isEmpty()).count();
           terminalOutput.line(
@@ -141,11 +146,16 @@ public final class GroupCommand {
                   + text(group.lag())
                   + (unknown == 0
                       ? ""
-                      : " (unknown for " + Plural.count(unknown, "partition") + ")"));
+                      : " (unknown for " + Plural.count(unknown, "partition") + ")")
+                  + timeLags
+                      .max(group)
+                      .map(ms -> "  time lag " + Units.formatDuration(ms))
+                      .orElse(""));
           if (!group.partitionStates().isEmpty()) {
             terminalOutput.table(
-                List.of("PARTITION", "COMMITTED", "END OFFSET", "LAG", "CLIENT ID", "HOST"),
-                rows(group));
+                List.of(
+                    "PARTITION", "COMMITTED", "END OFFSET", "LAG", "CLIENT ID", "HOST", "TIME LAG"),
+                rows(group, timeLags));
           }
           terminalOutput.blank();
         }
@@ -153,7 +163,7 @@ public final class GroupCommand {
       }
     }
 
-    private static List<List<Cell>> rows(GroupView group) {
+    private static List<List<Cell>> rows(GroupView group, TimeLags timeLags) {
       var rows = new ArrayList<List<Cell>>();
       for (GroupView.PartitionState share : group.partitionStates()) {
         OptionalLong lag = share.lag();
@@ -167,7 +177,8 @@ public final class GroupCommand {
                     .reader()
                     .map(r -> Cell.of(r.clientId()))
                     .orElse(new Cell("unassigned", Style.DIM)),
-                Cell.of(share.reader().map(GroupView.Member::hostWithoutSlash).orElse("-"))));
+                Cell.of(share.reader().map(GroupView.Member::hostWithoutSlash).orElse("-")),
+                Cell.of(timeLags.of(share.partition()).map(Units::formatDuration).orElse("-"))));
       }
       return rows;
     }

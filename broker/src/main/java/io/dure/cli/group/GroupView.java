@@ -1,8 +1,9 @@
-package io.dure.cli.records;
+package io.dure.cli.group;
 
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.base.SimilarName;
 import io.dure.cli.terminal.CommandException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -92,7 +93,7 @@ record GroupView(
     var groups = new ArrayList<ConsumerGroupDescription>();
     Set<TopicPartition> all = new HashSet<>();
     for (String name : names) {
-      ConsumerGroupDescription group = found(name, described);
+      ConsumerGroupDescription group = found(admin, name, described);
       groups.add(group);
       all.addAll(committed.getOrDefault(name, Map.of()).keySet());
       group.members().forEach(m -> all.addAll(m.assignment().topicPartitions()));
@@ -104,17 +105,29 @@ record GroupView(
   }
 
   private static ConsumerGroupDescription found(
-      String name, Map<String, KafkaFuture<ConsumerGroupDescription>> described)
+      Admin admin, String name, Map<String, KafkaFuture<ConsumerGroupDescription>> described)
       throws ExecutionException, InterruptedException {
     try {
       return Objects.requireNonNull(described.get(name)).get();
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof GroupIdNotFoundException) {
-        throw new CommandException(
-            "no such group: " + name + "; " + DURE + " group list shows all groups");
+        throw missing(admin, name);
       }
       throw failure;
     }
+  }
+
+  /** Returns the error for a group that does not exist, with a similar name if there is one. */
+  static CommandException missing(Admin admin, String name)
+      throws ExecutionException, InterruptedException {
+    return new CommandException(
+        "no such group: %s; %s group list shows all groups%s"
+            .formatted(
+                name,
+                DURE,
+                SimilarName.of(name, names(admin))
+                    .map(it -> "\nDid you mean " + it + "?")
+                    .orElse("")));
   }
 
   private static GroupView of(
@@ -178,7 +191,7 @@ record GroupView(
     return ends;
   }
 
-  Map<String, Object> asMap() {
+  Map<String, Object> asMap(TimeLags timeLags) {
     return object(
         "id",
         id,
@@ -191,10 +204,12 @@ record GroupView(
         "lag",
         boxed(lag()),
         "partitions",
-        partitionStates.stream().map(GroupView::partitionMap).toList());
+        partitionStates.stream().map(it -> partitionMap(it, timeLags)).toList(),
+        "timeLagMs",
+        timeLags.max(this));
   }
 
-  private static Map<String, Object> partitionMap(PartitionState share) {
+  private static Map<String, Object> partitionMap(PartitionState share, TimeLags timeLags) {
     return object(
         "topic",
         share.partition().topic(),
@@ -211,7 +226,9 @@ record GroupView(
         "client",
         share.reader().map(Member::clientId),
         "host",
-        share.reader().map(Member::host));
+        share.reader().map(Member::host),
+        "timeLagMs",
+        timeLags.of(share.partition()));
   }
 
   static Optional<Long> boxed(OptionalLong value) {

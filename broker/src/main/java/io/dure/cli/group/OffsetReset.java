@@ -1,50 +1,39 @@
-package io.dure.cli.records;
+package io.dure.cli.group;
 
 import static io.dure.base.Json.object;
 
-import io.dure.cli.terminal.CommandException;
+import io.dure.cli.client.Position;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A change to a group's offset in one partition. An offset outside the partition's range is
- * rejected.
+ * A change to a group's offset in one partition.
  *
  * @param start the log start offset
  * @param end the offset after the last record
  * @param previous the committed offset, if any
- * @param offset the new offset
+ * @param offset the new offset; empty if the committed offset is removed
  */
 record OffsetReset(
-    TopicPartition partition, long start, long end, Optional<Long> previous, long offset) {
+    TopicPartition partition,
+    long start,
+    long end,
+    Optional<Long> previous,
+    Optional<Long> offset) {
   static final List<String> COLUMNS =
       List.of("PARTITION", "OFFSET", "PREVIOUS", "SKIPPED", "REPEATED");
 
-  /**
-   * Offsets in this range, which covers the years 2001 to 2286, look like timestamps in
-   * milliseconds.
-   */
-  private static final long MIN_TIME_MS = 1_000_000_000_000L;
-
-  private static final long MAX_TIME_MS = 9_999_999_999_999L;
-
-  OffsetReset {
-    if (offset < start || offset > end) {
-      String hint =
-          offset >= MIN_TIME_MS && offset <= MAX_TIME_MS
-              ? "If this is a timestamp in milliseconds, use --to " + Instant.ofEpochMilli(offset)
-              : "Use --to %s, or select partitions with --partition."
-                  .formatted(offset < start ? "earliest" : "latest");
-      throw new CommandException(
-          ("offset %d is out of range for %s (start offset %d, end offset %d); no changes were"
-                  + " made%n%s")
-              .formatted(offset, partition, start, end, hint));
+  /** Returns the change to a position, which must be within the partition's range. */
+  static OffsetReset to(Position.Resolved to, Optional<Long> previous) {
+    if (to.offset() < to.start() || to.offset() > to.end()) {
+      throw to.outOfRange();
     }
+    return new OffsetReset(
+        to.partition(), to.start(), to.end(), previous, Optional.of(to.offset()));
   }
 
   /**
@@ -66,7 +55,8 @@ record OffsetReset(
    * Returns the distance from the previous offset, excluding records that retention has deleted.
    */
   private Optional<Long> distance() {
-    return previous.map(from -> offset - Math.clamp(from, start, end));
+    return previous.flatMap(
+        from -> offset.map(to -> Math.clamp(to, start, end) - Math.clamp(from, start, end)));
   }
 
   Map<String, Object> asMap() {
@@ -82,7 +72,7 @@ record OffsetReset(
   List<Cell> asRow() {
     return List.of(
         new Cell(partition.toString(), Style.NAME),
-        Cell.of(offset),
+        Cell.of(text(offset)),
         Cell.of(text(previous)),
         new Cell(text(skipped()), skipped().orElse(0L) > 0 ? Style.WARN : Style.PLAIN),
         Cell.of(text(repeated())));

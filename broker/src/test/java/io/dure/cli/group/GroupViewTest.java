@@ -1,4 +1,4 @@
-package io.dure.cli.records;
+package io.dure.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,7 @@
-package io.dure.cli.records;
+package io.dure.cli.client;
 
 import static io.dure.base.Json.object;
 
-import io.dure.cli.client.ClusterOptions;
-import io.dure.cli.client.FailureText;
-import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +16,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /** The result of deleting several resources, which may succeed for some and fail for others. */
-final class DeletionResult {
+public final class DeletionResult {
   private final List<String> deleted = new ArrayList<>();
   private final Map<String, List<String>> rejected = new LinkedHashMap<>();
 
@@ -31,7 +28,7 @@ final class DeletionResult {
    *     the failure's own message
    * @param access returns the permission required to delete a resource
    */
-  DeletionResult(
+  public DeletionResult(
       List<String> requested,
       Map<String, KafkaFuture<Void>> results,
       Function<Throwable, Optional<String>> known,
@@ -57,7 +54,7 @@ final class DeletionResult {
   }
 
   /** Prints the deleted resources, and throws with the reasons if any deletion failed. */
-  void report(ClusterOptions cluster) {
+  public void report(ClusterOptions cluster) {
     if (!deleted.isEmpty()) {
       cluster.print(object("deleted", deleted), "deleted " + String.join(", ", deleted));
     }

@@ -1,4 +1,4 @@
-package io.dure.cli.cluster;
+package io.dure.cli.topic;
 
 import static io.dure.base.Json.object;
 
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
     name = "producers",
     mixinStandardHelpOptions = true,
     description = "List the clients that write to a topic, with their rates.")
-public final class TopicProducersCommand implements Callable<Integer> {
+final class TopicProducersCommand implements Callable<Integer> {
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(paramLabel = "NAME", description = "The topic.")

@@ -1,9 +1,10 @@
-package io.dure.cli.records;
+package io.dure.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Json;
+import io.dure.cli.client.Position;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ class OffsetResetTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
   private static OffsetReset reset(long previous, long offset) {
-    return new OffsetReset(ORDERS, 10, 100, Optional.of(previous), offset);
+    return OffsetReset.to(new Position.Resolved(ORDERS, 10, 100, offset), Optional.of(previous));
   }
 
   @Test
@@ -45,7 +46,7 @@ class OffsetResetTest {
 
   @Test
   void countsAreUnknownWithoutAPreviousOffset() {
-    assertThat(Json.write(new OffsetReset(ORDERS, 0, 5, Optional.empty(), 5).asMap()))
+    assertThat(Json.write(new OffsetReset(ORDERS, 0, 5, Optional.empty(), Optional.of(5L)).asMap()))
         .endsWith("\"offset\":5,\"previous\":null,\"skipped\":null,\"repeated\":null}");
   }
 }

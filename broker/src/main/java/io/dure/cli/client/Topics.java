@@ -1,0 +1,80 @@
+package io.dure.cli.client;
+
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.SimilarName;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/** Looks up the topics and partitions that are named on the command line. */
+public final class Topics {
+  /** The error message for missing topics, with a placeholder for their names. */
+  public static final String NO_SUCH_TOPIC =
+      "no such topic: %s; " + DURE + " topic list shows all topics";
+
+  private Topics() {}
+
+  /** Returns the names of all topics that the user may describe, including internal ones. */
+  public static Set<String> names(Admin admin) throws ExecutionException, InterruptedException {
+    return admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+  }
+
+  /** Returns the description of a topic, and fails with a suggestion if it does not exist. */
+  public static TopicDescription describe(Admin admin, String name)
+      throws ExecutionException, InterruptedException {
+    try {
+      return Objects.requireNonNull(
+          admin.describeTopics(List.of(name)).allTopicNames().get().get(name));
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof UnknownTopicOrPartitionException) {
+        throw missing(admin, List.of(name));
+      }
+      throw failure;
+    }
+  }
+
+  /** Returns the error for those of the topics that do not exist, with similar names. */
+  public static CommandException missing(Admin admin, Collection<String> wanted)
+      throws ExecutionException, InterruptedException {
+    Set<String> known = names(admin);
+    List<String> missing = wanted.stream().filter(name -> !known.contains(name)).toList();
+    List<String> similar =
+        missing.stream().flatMap(name -> SimilarName.of(name, known).stream()).distinct().toList();
+    return new CommandException(
+        NO_SUCH_TOPIC.formatted(String.join(", ", missing))
+            + (similar.isEmpty() ? "" : "\nDid you mean " + String.join(", ", similar) + "?"));
+  }
+
+  /**
+   * Returns the given partitions of a topic in ascending order, and fails if any does not exist.
+   *
+   * @param indexes empty for all partitions
+   */
+  public static List<TopicPartition> partitions(TopicDescription topic, List<Integer> indexes) {
+    int count = topic.partitions().size();
+    List<Integer> unknown = indexes.stream().filter(p -> p < 0 || p >= count).distinct().toList();
+    if (!unknown.isEmpty()) {
+      throw new CommandException(
+          "topic %s has no %s; it has %s"
+              .formatted(
+                  topic.name(),
+                  Plural.list("partition", unknown),
+                  count == 1 ? "only partition 0" : "partitions 0 to " + (count - 1)));
+    }
+    return IntStream.range(0, count)
+        .filter(index -> indexes.isEmpty() || indexes.contains(index))
+        .mapToObj(index -> new TopicPartition(topic.name(), index))
+        .toList();
+  }
+}

@@ -1,0 +1,253 @@
+package io.dure.cli.group;
+
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.cli.client.FailureText;
+import io.dure.cli.client.Position;
+import io.dure.cli.client.Topics;
+import io.dure.cli.group.ResetHistory.Change;
+import io.dure.cli.group.ResetHistory.Reset;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.CommandWords;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsResult;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+
+/** Plans and commits changes to the offsets of one group, and records them for undo. */
+final class GroupOffsets {
+  /**
+   * @param changes what the history records, or restores in the case of an undo
+   */
+  record Plan(List<OffsetReset> resets, List<Change> changes) {}
+
+  private final Admin admin;
+  private final String group;
+  private final ResetHistory history;
+  private final Consumer<String> warnings;
+  private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
+
+  /** Reads the committed offsets. */
+  GroupOffsets(Admin admin, String group, ResetHistory history, Consumer<String> warnings)
+      throws ExecutionException, InterruptedException {
+    this.admin = admin;
+    this.group = group;
+    this.history = history;
+    this.warnings = warnings;
+    committed.putAll(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get());
+    committed.values().removeIf(Objects::isNull);
+  }
+
+  /** Returns the existing topics for which the group has committed offsets. */
+  List<String> topics() throws ExecutionException, InterruptedException {
+    Set<String> existing = Topics.names(admin);
+    return committed.keySet().stream()
+        .map(TopicPartition::topic)
+        .filter(existing::contains)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * @param indexes the partitions of each topic; empty for all
+   */
+  Plan planReset(List<String> topics, List<Integer> indexes, Position position)
+      throws ExecutionException, InterruptedException {
+    var plan = new Plan(new ArrayList<>(), new ArrayList<>());
+    for (String name : topics) {
+      TopicDescription topic = Topics.describe(admin, name);
+      for (Position.Resolved to : position.resolve(admin, Topics.partitions(topic, indexes))) {
+        Optional<OffsetAndMetadata> previous = committed(to.partition());
+        plan.resets().add(OffsetReset.to(to, previous.map(OffsetAndMetadata::offset)));
+        plan.changes().add(new Change(to.partition(), id(topic), previous, to.offset()));
+      }
+    }
+    return plan;
+  }
+
+  /** Commits a reset, and returns whether it can be undone. */
+  boolean reset(Plan plan) throws ExecutionException, InterruptedException, IOException {
+    Optional<Reset> earlier = readableHistory();
+    boolean isRecorded = earlier.filter(it -> isRepeatedBy(it, plan)).isPresent() || record(plan);
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    plan.changes().forEach(it -> offsets.put(it.partition(), new OffsetAndMetadata(it.offset())));
+    AlterConsumerGroupOffsetsResult result = admin.alterConsumerGroupOffsets(group, offsets);
+    // A reset that certainly changed nothing must not replace the one before it.
+    if (isRecorded && isRejected(result, offsets.keySet())) {
+      if (earlier.isPresent()) {
+        history.write(earlier.get());
+      } else {
+        history.delete();
+      }
+    }
+    await(result.all());
+    return isRecorded;
+  }
+
+  /** Returns whether the plan only repeats a reset, as a retry after a timeout does. */
+  private static boolean isRepeatedBy(Reset earlier, Plan plan) {
+    return plan.resets().stream().allMatch(it -> it.previous().equals(it.offset()))
+        && targets(earlier.changes()).equals(targets(plan.changes()));
+  }
+
+  private static Set<Change> targets(List<Change> changes) {
+    return changes.stream()
+        .map(it -> new Change(it.partition(), it.topicId(), Optional.empty(), it.offset()))
+        .collect(Collectors.toSet());
+  }
+
+  private Optional<Reset> readableHistory() {
+    try {
+      return history.read();
+    } catch (CommandException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /** A reset must remain possible without a writable home directory, as in a container. */
+  private boolean record(Plan plan) {
+    try {
+      history.write(new Reset(Instant.now().truncatedTo(ChronoUnit.SECONDS), plan.changes()));
+      return true;
+    } catch (IOException e) {
+      warnings.accept(
+          "this reset cannot be undone: %s; set XDG_STATE_HOME to a writable directory"
+              .formatted(FailureText.message(e)));
+    }
+    try {
+      history.delete();
+    } catch (IOException e) {
+      // An earlier reset may remain. Undo shows its time.
+    }
+    return false;
+  }
+
+  private static boolean isRejected(
+      AlterConsumerGroupOffsetsResult result, Set<TopicPartition> partitions)
+      throws InterruptedException {
+    for (TopicPartition partition : partitions) {
+      try {
+        result.partitionResult(partition).get();
+        return false;
+      } catch (ExecutionException e) {
+        if (!hasMembers(e) && !(e.getCause() instanceof AuthorizationException)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Returns the changes that undo a reset, except in topics that were deleted since. */
+  Plan planUndo(Reset reset) throws ExecutionException, InterruptedException {
+    var plan = new Plan(new ArrayList<>(), new ArrayList<>());
+    for (String name :
+        reset.changes().stream().map(it -> it.partition().topic()).distinct().toList()) {
+      Optional<String> topicId = currentId(name);
+      Map<TopicPartition, Change> changes = new HashMap<>();
+      var partitions = new ArrayList<TopicPartition>();
+      for (Change change : reset.changes()) {
+        if (change.partition().topic().equals(name)
+            && topicId.equals(Optional.of(change.topicId()))) {
+          changes.put(change.partition(), change);
+          partitions.add(change.partition());
+        }
+      }
+      if (partitions.isEmpty()) {
+        warnings.accept("topic " + name + " was deleted after the reset and is skipped");
+      }
+      for (Position.Resolved now : new Position.Latest().resolve(admin, partitions)) {
+        Change change = Objects.requireNonNull(changes.get(now.partition()));
+        Optional<Long> offset = change.previous().map(OffsetAndMetadata::offset);
+        if (offset.filter(it -> it < now.start() || it > now.end()).isPresent()) {
+          warnings.accept(
+              "offset %d is out of range for %s; consumers will apply auto.offset.reset"
+                  .formatted(offset.get(), now.partition()));
+        }
+        Optional<Long> current = committed(now.partition()).map(OffsetAndMetadata::offset);
+        plan.resets()
+            .add(new OffsetReset(now.partition(), now.start(), now.end(), current, offset));
+        plan.changes().add(change);
+      }
+    }
+    return plan;
+  }
+
+  private Optional<String> currentId(String topic) throws ExecutionException, InterruptedException {
+    try {
+      return Optional.of(id(Topics.describe(admin, topic)));
+    } catch (CommandException missing) {
+      return Optional.empty();
+    }
+  }
+
+  /** Commits an undo. The history is kept until it is complete, so that it can be retried. */
+  void undo(Plan plan) throws ExecutionException, InterruptedException, IOException {
+    Map<TopicPartition, OffsetAndMetadata> restored = new HashMap<>();
+    Set<TopicPartition> removed = new HashSet<>();
+    for (Change change : plan.changes()) {
+      if (change.previous().isPresent()) {
+        restored.put(change.partition(), change.previous().get());
+      } else if (committed.containsKey(change.partition())) {
+        removed.add(change.partition());
+      }
+    }
+    // Deleting comes first because it requires an additional permission.
+    if (!removed.isEmpty()) {
+      await(admin.deleteConsumerGroupOffsets(group, removed).all());
+    }
+    if (!restored.isEmpty()) {
+      await(admin.alterConsumerGroupOffsets(group, restored).all());
+    }
+    history.delete();
+  }
+
+  private Optional<OffsetAndMetadata> committed(TopicPartition partition) {
+    return Optional.ofNullable(committed.get(partition));
+  }
+
+  private static String id(TopicDescription topic) {
+    return topic.topicId().toString();
+  }
+
+  private void await(KafkaFuture<Void> change) throws ExecutionException, InterruptedException {
+    try {
+      change.get();
+    } catch (ExecutionException failure) {
+      if (hasMembers(failure)) {
+        throw new CommandException("offsets were not reset: " + activeMembers(group));
+      }
+      throw failure;
+    }
+  }
+
+  private static boolean hasMembers(ExecutionException failure) {
+    return failure.getCause() instanceof UnknownMemberIdException
+        || failure.getCause() instanceof GroupNotEmptyException;
+  }
+
+  static String activeMembers(String group) {
+    return "group %s has active members; stop its consumers first (%s group describe %s shows them)"
+        .formatted(group, DURE, CommandWords.last(group));
+  }
+}

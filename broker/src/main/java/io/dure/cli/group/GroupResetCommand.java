@@ -1,0 +1,232 @@
+package io.dure.cli.group;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.Json;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Position;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.UserFiles;
+import io.dure.cli.group.GroupOffsets.Plan;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.CommandWords;
+import io.dure.cli.terminal.MissingName;
+import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.StandardStreams;
+import io.dure.cli.terminal.TerminalOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code dure group reset}: resets the offsets of a group that has no active members. */
+@Command(
+    name = "reset",
+    mixinStandardHelpOptions = true,
+    description =
+        "Reset a group's offsets, or undo a reset. The group must have no active members.")
+final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known {
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "GROUP", description = "Consumer group ID.")
+  String group = "";
+
+  @Option(
+      names = "--topic",
+      paramLabel = "NAME",
+      split = ",",
+      description = "Topics to reset (default: those for which the group has committed offsets).")
+  List<String> topics = List.of();
+
+  @Option(
+      names = "--partition",
+      paramLabel = "N",
+      split = ",",
+      description = "Comma-separated partitions to reset (default: all).")
+  List<Integer> partitions = List.of();
+
+  @Option(
+      names = "--to",
+      paramLabel = "POSITION",
+      description =
+          "New position: earliest, latest, an offset, or a time (-1h, 2026-01-31,"
+              + " 2026-01-31T08:00:00Z).")
+  Optional<String> to = Optional.empty();
+
+  @Option(
+      names = "--undo",
+      description = "Return to the offsets before the last reset that you ran on this machine.")
+  boolean undo;
+
+  @Option(names = "--dry-run", description = "Show the old and new offsets without committing.")
+  boolean dryRun;
+
+  @Option(names = "--create", description = "Create the group if it does not exist.")
+  boolean create;
+
+  @Override
+  public RequiredAccess requiredAccess() {
+    var grants = new ArrayList<String>();
+    for (String topic : topics.isEmpty() ? List.of("TOPIC") : topics) {
+      grants.add(
+          RequiredAccess.grant("--read", topic) + " " + RequiredAccess.grant("--group", group));
+    }
+    if (undo) {
+      grants.add(RequiredAccess.grant("delete group", group));
+    }
+    return new RequiredAccess(cluster, grants);
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    checkOptions();
+    Optional<Position> position = to.map(Position::of);
+    try (Admin admin = cluster.majorityAdmin()) {
+      Optional<ConsumerGroupDescription> existing = describe(admin);
+      int members = existing.map(found -> found.members().size()).orElse(0);
+      if (members > 0 && !dryRun) {
+        throw new CommandException("offsets were not reset: " + GroupOffsets.activeMembers(group));
+      }
+      var history =
+          new ResetHistory(
+              UserFiles.stateDirectory(System.getenv()),
+              String.valueOf(admin.describeCluster().clusterId().get()),
+              group);
+      var offsets = new GroupOffsets(admin, group, history, GroupResetCommand::warn);
+      if (position.isPresent()) {
+        reset(admin, offsets, position.get(), existing.isPresent(), members);
+      } else {
+        undo(offsets, history, members);
+      }
+      if (members > 0) {
+        warn("the reset would be rejected: " + GroupOffsets.activeMembers(group));
+      }
+      return 0;
+    }
+  }
+
+  private void checkOptions() {
+    if (undo && (to.isPresent() || !topics.isEmpty() || !partitions.isEmpty() || create)) {
+      throw usageError("--undo cannot be combined with --to, --topic, --partition or --create");
+    }
+    if (!undo && to.isEmpty()) {
+      throw usageError("Missing required option: '--to=POSITION' or '--undo'");
+    }
+  }
+
+  private ParameterException usageError(String message) {
+    CommandSpec command = Objects.requireNonNull(cluster.command);
+    return new ParameterException(command.commandLine(), message);
+  }
+
+  private void reset(
+      Admin admin, GroupOffsets offsets, Position position, boolean exists, int members)
+      throws ExecutionException, InterruptedException, IOException {
+    if (topics.isEmpty() && !exists && !create) {
+      throw GroupView.missing(admin, group);
+    }
+    topics = topics.isEmpty() ? offsets.topics() : topics.stream().distinct().toList();
+    if (topics.isEmpty()) {
+      throw new CommandException(
+          "group " + group + " has no committed offsets; specify a topic with --topic");
+    }
+    if (topics.size() > 1 && (!partitions.isEmpty() || position instanceof Position.Exactly)) {
+      throw new CommandException(
+          "%s applies to a single topic; select one of the %s with --topic"
+              .formatted(
+                  partitions.isEmpty() ? "an offset" : "--partition",
+                  Plural.list("topic", topics)));
+    }
+    Plan plan = offsets.planReset(topics, partitions, position);
+    if (!exists && !create) {
+      confirmCreation(admin);
+    }
+    boolean canUndo = !dryRun && offsets.reset(plan);
+    show(plan, members, (dryRun ? "would reset" : "reset") + " the offsets of " + group);
+    if (canUndo && !cluster.json()) {
+      TerminalOutput.standard()
+          .line(
+              "To undo this reset: %s group reset --undo %s%s"
+                  .formatted(DURE, cluster.selectionOptions(), CommandWords.last(group)));
+    }
+  }
+
+  private void undo(GroupOffsets offsets, ResetHistory history, int members)
+      throws ExecutionException, InterruptedException, IOException {
+    ResetHistory.Reset last =
+        history
+            .read()
+            .orElseThrow(() ->
+                new CommandException(
+                    ("no reset of group %s to undo%nOnly the last %s group reset that you ran on this"
+                            + " machine can be undone, and only once.")
+                        .formatted(group, DURE)));
+    topics = last.changes().stream().map(it -> it.partition().topic()).distinct().toList();
+    Plan plan = offsets.planUndo(last);
+    if (plan.resets().isEmpty()) {
+      throw new CommandException("the reset cannot be undone because its topics were deleted");
+    }
+    if (!dryRun) {
+      offsets.undo(plan);
+    }
+    show(
+        plan,
+        members,
+        "%s the offsets that %s had before the reset at %s"
+            .formatted(dryRun ? "would restore" : "restored", group, last.time()));
+  }
+
+  private Optional<ConsumerGroupDescription> describe(Admin admin)
+      throws ExecutionException, InterruptedException {
+    try {
+      return Optional.ofNullable(
+          admin.describeConsumerGroups(List.of(group)).all().get().get(group));
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof GroupIdNotFoundException) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
+  }
+
+  private void confirmCreation(Admin admin)
+      throws ExecutionException, InterruptedException, IOException {
+    MissingName missing = MissingName.among("group", group, GroupView.names(admin));
+    if (!dryRun && StandardStreams.isInteractive()) {
+      missing.confirm();
+    } else {
+      missing.warn("The reset creates " + group + ". Add --create if that is intended.");
+    }
+  }
+
+  private static void warn(String warning) {
+    TerminalOutput.standardError().line("warning: " + warning);
+  }
+
+  private void show(Plan plan, int members, String heading) {
+    TerminalOutput output = TerminalOutput.standard();
+    if (cluster.json()) {
+      List<Map<String, Object>> maps = plan.resets().stream().map(OffsetReset::asMap).toList();
+      output.line(
+          Json.write(
+              object("group", group, "dryRun", dryRun, "partitions", maps, "members", members)));
+      return;
+    }
+    output.line(dryRun ? heading + " (dry run)" : heading);
+    output.table(OffsetReset.COLUMNS, plan.resets().stream().map(OffsetReset::asRow).toList());
+  }
+}

@@ -1,0 +1,68 @@
+package io.dure.cli.topic;
+
+import static io.dure.base.Json.object;
+
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.Topics;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dure topic add-partitions}: increases the partition count. It can be repeated safely. */
+@Command(
+    name = "add-partitions",
+    mixinStandardHelpOptions = true,
+    description = "Increase the number of partitions. This changes the partition of most keys.")
+final class AddPartitionsCommand implements Callable<Integer>, RequiredAccess.Known {
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "NAME", description = "Topic name.")
+  String name = "";
+
+  @Option(
+      names = "--to",
+      paramLabel = "N",
+      required = true,
+      description = "New total number of partitions.")
+  int total;
+
+  @Override
+  public RequiredAccess requiredAccess() {
+    return RequiredAccess.to(cluster, AclOperation.ALTER, ResourceType.TOPIC, List.of(name));
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    try (Admin admin = cluster.majorityAdmin()) {
+      int previous = Topics.describe(admin, name).partitions().size();
+      String current =
+          "topic %s already has %s".formatted(name, Plural.count(previous, "partition"));
+      if (total < previous) {
+        throw new CommandException(
+            current + "; --to is the new total, and partitions cannot be removed");
+      }
+      if (total > previous) {
+        admin.createPartitions(Map.of(name, NewPartitions.increaseTo(total))).all().get();
+      }
+      cluster.print(
+          object("name", name, "previous", previous, "partitionCount", total),
+          total == previous
+              ? current
+              : ("topic %s now has %d partitions (previously %d)\nExisting records are not moved,"
+                      + " so new records with the same key may go to a different partition.")
+                  .formatted(name, total, previous));
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.dure.cli.topic;
+
+import io.dure.cli.client.ClusterView;
+import io.dure.cli.client.OptionalDetails;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
+import org.apache.kafka.clients.admin.DescribeLogDirsResult;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The offsets, size and write rate of a partition. A value is empty if the partition has no leader,
+ * the leader did not respond, or the user is not authorized.
+ *
+ * @param start the log start offset
+ * @param end the offset after the last record
+ * @param bytes the size of the leader's replica
+ * @param recent the number of offsets from the first record with a timestamp in the rate window
+ */
+record PartitionStats(
+    Optional<Long> start, Optional<Long> end, Optional<Long> bytes, Optional<Long> recent) {
+  static final PartitionStats UNKNOWN =
+      new PartitionStats(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+  static final int RATE_WINDOW_S = 60;
+
+  /** Returns the number of offsets, which includes compacted records and transaction markers. */
+  Optional<Long> records() {
+    return start.flatMap(first -> end.map(last -> Math.max(0, last - first)));
+  }
+
+  /** Reads the statistics of the partitions that have a leader. */
+  static Map<TopicPartition, PartitionStats> read(
+      Admin admin, List<ClusterView.Partition> partitions, int timeoutMs)
+      throws InterruptedException {
+    Map<TopicPartition, Integer> leaders = new HashMap<>();
+    for (ClusterView.Partition each : partitions) {
+      each.leader().ifPresent(id -> leaders.put(each.topicPartition(), id));
+    }
+    Set<TopicPartition> led = leaders.keySet();
+    long windowStartMs = System.currentTimeMillis() - RATE_WINDOW_S * 1_000L;
+    ListOffsetsResult starts = offsets(admin, led, OffsetSpec.earliest(), timeoutMs);
+    ListOffsetsResult since =
+        offsets(admin, led, OffsetSpec.forTimestamp(windowStartMs), timeoutMs);
+    ListOffsetsResult ends = offsets(admin, led, OffsetSpec.latest(), timeoutMs);
+    Map<Integer, Map<TopicPartition, Long>> sizes =
+        sizes(admin, Set.copyOf(leaders.values()), timeoutMs);
+    Map<TopicPartition, PartitionStats> stats = new HashMap<>();
+    for (Map.Entry<TopicPartition, Integer> each : leaders.entrySet()) {
+      TopicPartition partition = each.getKey();
+      Optional<Long> end = offset(ends, partition);
+      stats.put(
+          partition,
+          new PartitionStats(
+              offset(starts, partition),
+              end,
+              Optional.ofNullable(sizes.getOrDefault(each.getValue(), Map.of()).get(partition)),
+              offset(since, partition)
+                  .flatMap(first -> end.map(last -> first < 0 ? 0 : Math.max(0, last - first)))));
+    }
+    return stats;
+  }
+
+  /** Returns the size of each replica by broker. Omits the brokers that do not report sizes. */
+  static Map<Integer, Map<TopicPartition, Long>> sizes(
+      Admin admin, Collection<Integer> brokers, int timeoutMs) throws InterruptedException {
+    DescribeLogDirsResult result =
+        admin.describeLogDirs(brokers, new DescribeLogDirsOptions().timeoutMs(timeoutMs));
+    Map<Integer, Map<TopicPartition, Long>> sizes = new HashMap<>();
+    for (var broker : result.descriptions().entrySet()) {
+      for (LogDirDescription directory :
+          OptionalDetails.await(broker.getValue()).orElse(Map.of()).values()) {
+        Map<TopicPartition, Long> ofBroker =
+            sizes.computeIfAbsent(broker.getKey(), _ -> new HashMap<>());
+        directory
+            .replicaInfos()
+            .forEach((partition, replica) -> ofBroker.merge(partition, replica.size(), Math::max));
+      }
+    }
+    return sizes;
+  }
+
+  private static ListOffsetsResult offsets(
+      Admin admin, Set<TopicPartition> partitions, OffsetSpec spec, int timeoutMs) {
+    return admin.listOffsets(
+        partitions.stream().collect(Collectors.toMap(p -> p, _ -> spec)),
+        new ListOffsetsOptions().timeoutMs(timeoutMs));
+  }
+
+  private static Optional<Long> offset(ListOffsetsResult result, TopicPartition partition)
+      throws InterruptedException {
+    return OptionalDetails.await(result.partitionResult(partition)).map(info -> info.offset());
+  }
+}

@@ -1,0 +1,184 @@
+package io.dure.cli.topic;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.Json;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.ClusterView;
+import io.dure.cli.client.FailureText;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.CommandWords;
+import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.SettingText;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dure topic create}: creates topics, and reports the result for each. */
+@Command(name = "create", mixinStandardHelpOptions = true, description = "Create topics.")
+final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Known {
+  private static final int RETRY_BACKOFF_MS = 50;
+
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "NAME", arity = "1..*", description = "Topics to create.")
+  List<String> names = List.of();
+
+  @Option(
+      names = {"-p", "--partitions"},
+      paramLabel = "N",
+      description = "Number of partitions (default: the cluster's num.partitions).")
+  Optional<Integer> partitions = Optional.empty();
+
+  @Option(
+      names = {"-r", "--replicas"},
+      paramLabel = "N",
+      description = "Replication factor (default: 3, or the number of brokers if there are fewer).")
+  Optional<Short> replicas = Optional.empty();
+
+  @Option(
+      names = "-c",
+      paramLabel = "KEY=VALUE",
+      description = "Topic setting, such as retention.ms=7d. May be repeated.")
+  Map<String, String> configs = new LinkedHashMap<>();
+
+  @Option(names = "--if-absent", description = "Do not fail if a topic already exists.")
+  boolean ifAbsent;
+
+  @Override
+  public RequiredAccess requiredAccess() {
+    return access(names);
+  }
+
+  private RequiredAccess access(List<String> topics) {
+    // The command also describes a topic after creating it.
+    return new RequiredAccess(
+        cluster,
+        topics.stream()
+            .flatMap(name ->
+                Stream.of(
+                    RequiredAccess.grant("create topic", name),
+                    RequiredAccess.grant("describe topic", name)))
+            .toList());
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    configs.replaceAll(SettingText::parse);
+    List<NewTopic> topics =
+        names.stream()
+            .distinct()
+            .map(name -> new NewTopic(name, partitions, replicas).configs(configs))
+            .toList();
+    try (Admin admin = cluster.majorityAdmin()) {
+      Map<String, KafkaFuture<Void>> results = admin.createTopics(topics).values();
+      var json = new ArrayList<Map<String, Object>>();
+      Set<String> errors = new LinkedHashSet<>();
+      for (NewTopic topic : topics) {
+        String name = topic.name();
+        try {
+          boolean created = isCreated(Objects.requireNonNull(results.get(name)));
+          List<ClusterView.Partition> made = awaitPartitions(admin, name);
+          json.add(
+              object(
+                  "name", name, "created", created, "partitions", ClusterView.partitionMaps(made)));
+          if (!cluster.json()) {
+            TerminalOutput.standard()
+                .line(
+                    "%s %s with %s and replication factor %d"
+                        .formatted(
+                            created ? "created" : "already exists:",
+                            name,
+                            Plural.count(made.size(), "partition"),
+                            made.getFirst().replicas().size()));
+          }
+        } catch (ExecutionException failure) {
+          errors.add(describe(name, failure));
+        }
+      }
+      if (cluster.json() && !json.isEmpty()) {
+        TerminalOutput.standard().line(Json.write(names.size() == 1 ? json.getFirst() : json));
+      }
+      if (!errors.isEmpty()) {
+        throw new CommandException(String.join(System.lineSeparator(), errors));
+      }
+      return 0;
+    }
+  }
+
+  private boolean isCreated(KafkaFuture<Void> result)
+      throws ExecutionException, InterruptedException {
+    try {
+      result.get();
+      return true;
+    } catch (ExecutionException failure) {
+      if (ifAbsent && failure.getCause() instanceof TopicExistsException) {
+        return false;
+      }
+      throw failure;
+    }
+  }
+
+  /** Apache Kafka confirms a creation before its brokers have learned of the topic. */
+  private List<ClusterView.Partition> awaitPartitions(Admin admin, String name)
+      throws ExecutionException, InterruptedException {
+    long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(cluster.timeoutMs);
+    while (true) {
+      try {
+        return ClusterView.partitions(admin, List.of(name));
+      } catch (ExecutionException failure) {
+        if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)
+            || System.nanoTime() - deadlineNs >= 0) {
+          throw failure;
+        }
+      }
+      Thread.sleep(RETRY_BACKOFF_MS);
+    }
+  }
+
+  private String describe(String name, ExecutionException failure) {
+    if (failure.getCause() instanceof TopicExistsException) {
+      return "topic %s already exists; see %s topic describe %s"
+          .formatted(name, DURE, CommandWords.last(name));
+    }
+    return (names.size() == 1 ? "" : name + ": ")
+        + FailureText.of(failure, () -> access(List.of(name)))
+        + (failure.getCause() instanceof InvalidConfigurationException ? suggestions() : "");
+  }
+
+  private String suggestions() {
+    List<String> known = Settings.of(Scope.TOPIC).stream().map(Setting::key).toList();
+    String similar =
+        configs.keySet().stream()
+            .filter(key -> !known.contains(key))
+            .flatMap(key -> SettingText.similar(key, known).stream())
+            .collect(Collectors.joining(", "));
+    return similar.isEmpty() ? "" : System.lineSeparator() + "Did you mean " + similar + "?";
+  }
+}

@@ -1,0 +1,172 @@
+package io.dure.cli.topic;
+
+import static io.dure.base.Json.object;
+
+import io.dure.base.Json;
+import io.dure.base.Units;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.ClusterView;
+import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.common.config.ConfigResource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code dure topic describe}: shows the partitions, overrides, and groups of topics. */
+@Command(
+    name = "describe",
+    mixinStandardHelpOptions = true,
+    description = "Show the replicas, offsets, size, write rate, settings, and groups of topics.")
+final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Known {
+  private static final List<String> COLUMNS =
+      List.of(
+          "PARTITION",
+          "LEADER",
+          "REPLICAS",
+          "OUT OF SYNC",
+          "REASSIGNING",
+          "START",
+          "END",
+          "SIZE",
+          "RECORDS/S");
+
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "NAME", arity = "1..*", description = "Topics to describe.")
+  List<String> names = List.of();
+
+  /** The overrides by topic. Omits the topics whose settings could not be read. */
+  private final Map<String, Map<String, String>> overrides = new HashMap<>();
+
+  @Override
+  public RequiredAccess requiredAccess() {
+    return RequiredAccess.to(cluster, AclOperation.DESCRIBE, ResourceType.TOPIC, names);
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Admin admin = cluster.admin();
+    try {
+      List<TopicView> topics = TopicView.read(cluster, admin, names.stream().distinct().toList());
+      readOverrides(admin);
+      TerminalOutput output = TerminalOutput.standard();
+      if (cluster.json()) {
+        output.line(Json.write(topics.stream().map(this::asMap).toList()));
+        return 0;
+      }
+      List<TopicView> sorted =
+          topics.stream().sorted(Comparator.comparing(TopicView::name)).toList();
+      var rows = new ArrayList<List<Cell>>();
+      sorted.forEach(
+          topic -> topic.partitions().forEach(p -> rows.add(asRow(p, topic.statsOf(p)))));
+      output.table(COLUMNS, rows);
+      sorted.forEach(topic -> printSummary(topic, output));
+      return 0;
+    } finally {
+      // Do not wait for requests to unresponsive brokers.
+      admin.close(Duration.ZERO);
+    }
+  }
+
+  private void readOverrides(Admin admin) throws InterruptedException {
+    var result =
+        admin.describeConfigs(
+            names.stream()
+                .distinct()
+                .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
+                .toList(),
+            new DescribeConfigsOptions().timeoutMs(OptionalDetails.timeoutMs(cluster)));
+    for (var each : result.values().entrySet()) {
+      OptionalDetails.await(each.getValue())
+          .ifPresent(config -> overrides.put(each.getKey().name(), overridesIn(config)));
+    }
+  }
+
+  private static Map<String, String> overridesIn(Config config) {
+    Map<String, String> values = new TreeMap<>();
+    for (ConfigEntry entry : config.entries()) {
+      if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+          && entry.value() != null) {
+        values.put(entry.name(), entry.value());
+      }
+    }
+    return values;
+  }
+
+  private Map<String, Object> asMap(TopicView topic) {
+    List<Map<String, Object>> partitions = ClusterView.partitionMaps(topic.partitions());
+    for (int i = 0; i < partitions.size(); i++) {
+      PartitionStats stats = topic.statsOf(topic.partitions().get(i));
+      partitions
+          .get(i)
+          .putAll(
+              object(
+                  "start", stats.start(),
+                  "end", stats.end(),
+                  "bytes", stats.bytes(),
+                  "recordsPerSecond", TopicView.perSecond(stats.recent())));
+    }
+    Map<String, Object> map = object("name", topic.name(), "partitions", partitions);
+    map.putAll(topic.summary());
+    map.put("overrides", Optional.ofNullable(overrides.get(topic.name())));
+    return map;
+  }
+
+  private static List<Cell> asRow(ClusterView.Partition p, PartitionStats stats) {
+    return List.of(
+        new Cell(p.topic() + "-" + p.index(), Style.NAME),
+        p.leader().map(id -> Cell.of(id)).orElse(new Cell("none", Style.BAD)),
+        Cell.of(p.replicas().toString()),
+        p.isUnderReplicated()
+            ? new Cell(p.outOfSync().toString(), Style.WARN)
+            : new Cell("-", Style.DIM),
+        p.isReassigning() ? Cell.of(p.moving()) : new Cell("-", Style.DIM),
+        Cell.of(TopicView.text(stats.start())),
+        Cell.of(TopicView.text(stats.end())),
+        Cell.of(TopicView.sizeText(stats.bytes())),
+        Cell.of(TopicView.rateText(stats.recent())));
+  }
+
+  private void printSummary(TopicView topic, TerminalOutput output) {
+    output.blank();
+    output.line(
+        "%s  %s  records %s  size %s  records/s %s"
+            .formatted(
+                output.style(Style.BOLD, "topic " + topic.name()),
+                Plural.count(topic.partitions().size(), "partition"),
+                TopicView.text(topic.total(PartitionStats::records)),
+                TopicView.sizeText(topic.total(PartitionStats::bytes)),
+                TopicView.rateText(topic.total(PartitionStats::recent))));
+    Map<String, String> settings = overrides.getOrDefault(topic.name(), Map.of());
+    if (!settings.isEmpty()) {
+      output.line(
+          settings.entrySet().stream()
+              .map(it -> it.getKey() + "=" + Units.format(it.getKey(), it.getValue()))
+              .collect(Collectors.joining(" ", "  settings ", "")));
+    }
+    for (TopicGroups.Group group : topic.groups()) {
+      output.line("  group " + group.id() + "  lag " + TopicView.text(group.lag()));
+    }
+  }
+}

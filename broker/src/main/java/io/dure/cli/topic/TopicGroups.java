@@ -1,0 +1,85 @@
+package io.dure.cli.topic;
+
+import io.dure.cli.client.OptionalDetails;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The consumer groups that have committed offsets or assigned partitions in each topic. Omits the
+ * groups that the user may not describe or whose coordinator does not respond.
+ */
+final class TopicGroups {
+  /**
+   * @param lag the sum over the partitions with known offsets; empty if there are none
+   */
+  record Group(String id, Optional<Long> lag) {}
+
+  /** The lag by topic and group. */
+  private final Map<String, SortedMap<String, Optional<Long>>> lags = new HashMap<>();
+
+  List<Group> of(String topic) {
+    return lags.getOrDefault(topic, new TreeMap<>()).entrySet().stream()
+        .map(each -> new Group(each.getKey(), each.getValue()))
+        .toList();
+  }
+
+  static TopicGroups read(Admin admin, Map<TopicPartition, PartitionStats> stats, int timeoutMs)
+      throws InterruptedException {
+    var groups = new TopicGroups();
+    List<String> ids = ids(admin, timeoutMs);
+    if (ids.isEmpty()) {
+      return groups;
+    }
+    var described =
+        admin.describeConsumerGroups(ids, new DescribeConsumerGroupsOptions().timeoutMs(timeoutMs));
+    var committed =
+        admin.listConsumerGroupOffsets(
+            ids.stream()
+                .collect(Collectors.toMap(id -> id, _ -> new ListConsumerGroupOffsetsSpec())),
+            new ListConsumerGroupOffsetsOptions().timeoutMs(timeoutMs));
+    for (var each : described.describedGroups().entrySet()) {
+      String id = each.getKey();
+      OptionalDetails.await(each.getValue()).map(ConsumerGroupDescription::members).stream()
+          .flatMap(members -> members.stream())
+          .flatMap(member -> member.assignment().topicPartitions().stream())
+          .forEach(partition -> groups.add(partition, id, Optional.empty()));
+      OptionalDetails.await(committed.partitionsToOffsetAndMetadata(id))
+          .orElse(Map.of())
+          .forEach((partition, offset) -> {
+            if (offset != null) {
+              Optional<Long> end = stats.getOrDefault(partition, PartitionStats.UNKNOWN).end();
+              groups.add(partition, id, end.map(it -> Math.max(0, it - offset.offset())));
+            }
+          });
+    }
+    return groups;
+  }
+
+  private void add(TopicPartition partition, String group, Optional<Long> lag) {
+    lags.computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
+        .merge(group, lag, (sum, more) -> more.map(it -> it + sum.orElse(0L)).or(() -> sum));
+  }
+
+  @SuppressWarnings({"deprecation", "removal"}) // removed in kafka-clients 5
+  private static List<String> ids(Admin admin, int timeoutMs) throws InterruptedException {
+    var options =
+        new org.apache.kafka.clients.admin.ListConsumerGroupsOptions().timeoutMs(timeoutMs);
+    return OptionalDetails.await(admin.listConsumerGroups(options).valid())
+        .orElse(List.of())
+        .stream()
+        .map(group -> group.groupId())
+        .distinct()
+        .toList();
+  }
+}

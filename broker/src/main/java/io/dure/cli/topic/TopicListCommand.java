@@ -1,0 +1,99 @@
+package io.dure.cli.topic;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.Json;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.terminal.StandardStreams;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Style;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code dure topic list}: prints a table for a user, and only the names for a script. */
+@Command(
+    name = "list",
+    mixinStandardHelpOptions = true,
+    description = "List topics. On a terminal, also show their size, write rate, and groups.")
+final class TopicListCommand implements Callable<Integer> {
+  private static final int MAX_GROUPS_SHOWN = 3;
+
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Option(names = "--internal", description = "Include internal topics.")
+  boolean internal;
+
+  @Option(
+      names = {"-l", "--long"},
+      description = "Show the details also in a pipe, a file, or JSON output.")
+  boolean isLong;
+
+  @Override
+  public Integer call() throws Exception {
+    Admin admin = cluster.admin();
+    try {
+      var names =
+          new TreeSet<>(
+              admin.listTopics(new ListTopicsOptions().listInternal(internal)).names().get());
+      TerminalOutput output = TerminalOutput.standard();
+      if (isLong || (StandardStreams.isOutputTerminal() && !cluster.json())) {
+        print(TopicView.read(cluster, admin, names), output);
+      } else if (cluster.json()) {
+        output.line(Json.write(names));
+      } else {
+        names.forEach(output::line);
+      }
+      return 0;
+    } finally {
+      // Do not wait for requests to unresponsive brokers.
+      admin.close(Duration.ZERO);
+    }
+  }
+
+  private void print(List<TopicView> topics, TerminalOutput output) {
+    if (cluster.json()) {
+      output.line(Json.write(topics.stream().map(TopicListCommand::asMap).toList()));
+    } else if (topics.isEmpty()) {
+      output.line("no topics; create one with " + DURE + " topic create NAME");
+    } else {
+      output.table(
+          List.of("TOPIC", "PARTITIONS", "REPLICAS", "RECORDS", "SIZE", "RECORDS/S", "GROUPS"),
+          topics.stream().map(TopicListCommand::asRow).toList());
+    }
+  }
+
+  private static Map<String, Object> asMap(TopicView topic) {
+    Map<String, Object> map =
+        object("name", topic.name(), "partitionCount", topic.partitions().size());
+    map.putAll(topic.summary());
+    return map;
+  }
+
+  private static List<Cell> asRow(TopicView topic) {
+    int omitted = topic.groups().size() - MAX_GROUPS_SHOWN;
+    String groups =
+        topic.groups().stream()
+            .limit(MAX_GROUPS_SHOWN)
+            .map(TopicGroups.Group::id)
+            .collect(Collectors.joining(", ", "", omitted > 0 ? " and " + omitted + " more" : ""));
+    return List.of(
+        new Cell(topic.name(), Style.NAME),
+        Cell.of(topic.partitions().size()),
+        Cell.of(topic.replicationFactor()),
+        Cell.of(TopicView.text(topic.total(PartitionStats::records))),
+        Cell.of(TopicView.sizeText(topic.total(PartitionStats::bytes))),
+        Cell.of(TopicView.rateText(topic.total(PartitionStats::recent))),
+        groups.isEmpty() ? new Cell("-", Style.DIM) : Cell.of(groups));
+  }
+}

@@ -1,0 +1,180 @@
+package io.dure.cli.topic;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.Json;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.FailureText;
+import io.dure.cli.client.Position;
+import io.dure.cli.client.Position.Resolved;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.Topics;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.CommandWords;
+import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DeletedRecords;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dure topic truncate}: deletes the records before a position. */
+@Command(
+    name = "truncate",
+    mixinStandardHelpOptions = true,
+    description = "Delete all records of a topic, or those before an offset or a time.")
+final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "NAME", description = "Topic name.")
+  String name = "";
+
+  @Option(
+      names = "--partition",
+      paramLabel = "N",
+      split = ",",
+      description = "Comma-separated partitions to truncate (default: all).")
+  List<Integer> partitions = List.of();
+
+  @Option(
+      names = "--to",
+      paramLabel = "POSITION",
+      description =
+          "First offset or time to keep, such as 1500, -7d or 2026-01-31 (default: keep nothing).")
+  String to = "latest";
+
+  @Option(names = "--yes", description = "Confirm the deletion, which cannot be undone.")
+  boolean yes;
+
+  @Option(names = "--dry-run", description = "Show what would be deleted.")
+  boolean dryRun;
+
+  @Override
+  public RequiredAccess requiredAccess() {
+    return RequiredAccess.to(cluster, AclOperation.DELETE, ResourceType.TOPIC, List.of(name));
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Position position = Position.of(to);
+    try (Admin admin = cluster.majorityAdmin()) {
+      List<Resolved> plan =
+          position.resolve(admin, Topics.partitions(Topics.describe(admin, name), partitions));
+      for (Resolved each : plan) {
+        if (each.offset() > each.end()) {
+          throw each.outOfRange();
+        }
+      }
+      if (yes && !dryRun) {
+        delete(admin, plan);
+        return 0;
+      }
+      show(plan, false);
+      if (!dryRun) {
+        throw new CommandException(
+            "no records were deleted; add --yes to confirm. The deletion cannot be undone.");
+      }
+      return 0;
+    }
+  }
+
+  private void delete(Admin admin, List<Resolved> plan) throws InterruptedException {
+    Map<TopicPartition, RecordsToDelete> wanted = new HashMap<>();
+    plan.stream()
+        .filter(each -> count(each) > 0)
+        .forEach(each -> wanted.put(each.partition(), RecordsToDelete.beforeOffset(each.offset())));
+    Map<TopicPartition, KafkaFuture<DeletedRecords>> results =
+        admin.deleteRecords(wanted).lowWatermarks();
+    var done = new ArrayList<Resolved>();
+    Map<String, List<Integer>> failed = new LinkedHashMap<>();
+    for (Resolved each : plan) {
+      try {
+        KafkaFuture<DeletedRecords> result = results.get(each.partition());
+        if (result != null) {
+          result.get();
+        }
+        done.add(each);
+      } catch (ExecutionException failure) {
+        failed
+            .computeIfAbsent(reason(failure), _ -> new ArrayList<>())
+            .add(each.partition().partition());
+      }
+    }
+    if (failed.isEmpty() || done.stream().anyMatch(each -> count(each) > 0)) {
+      show(done, true);
+    }
+    if (!failed.isEmpty()) {
+      throw new CommandException(
+          failed.entrySet().stream()
+              .map(each ->
+                  "failed to truncate %s: %s"
+                      .formatted(Plural.list("partition", each.getValue()), each.getKey()))
+              .collect(Collectors.joining(System.lineSeparator())));
+    }
+  }
+
+  private String reason(ExecutionException failure) {
+    return failure.getCause() instanceof PolicyViolationException
+        ? "the topic's settings do not allow it; cleanup.policy must include delete (see %s config describe topic %s)"
+            .formatted(DURE, CommandWords.last(name))
+        : FailureText.of(failure, this::requiredAccess);
+  }
+
+  /** Returns the number of offsets to delete. */
+  private static long count(Resolved to) {
+    return Math.max(0, to.offset() - to.start());
+  }
+
+  private void show(List<Resolved> plan, boolean isDone) {
+    long total = plan.stream().mapToLong(TruncateCommand::count).sum();
+    var maps = new ArrayList<Map<String, Object>>();
+    var rows = new ArrayList<List<Cell>>();
+    for (Resolved each : plan) {
+      long start = each.start() + count(each);
+      maps.add(
+          object(
+              "partition", each.partition().partition(),
+              "previous", each.start(),
+              "start", start,
+              "end", each.end(),
+              "deleted", count(each)));
+      rows.add(
+          List.of(
+              new Cell(each.partition().toString(), Style.NAME),
+              Cell.of(start),
+              Cell.of(each.start()),
+              new Cell(String.valueOf(count(each)), count(each) > 0 ? Style.WARN : Style.PLAIN),
+              Cell.of(each.end() - start)));
+    }
+    TerminalOutput output = TerminalOutput.standard();
+    if (cluster.json()) {
+      output.line(
+          Json.write(
+              object("name", name, "dryRun", !isDone, "deleted", total, "partitions", maps)));
+      return;
+    }
+    output.line(
+        "%s %s from %s"
+            .formatted(isDone ? "deleted" : "would delete", Plural.count(total, "record"), name));
+    output.table(List.of("PARTITION", "START", "PREVIOUS", "DELETED", "REMAINING"), rows);
+  }
+}

@@ -1,0 +1,43 @@
+package io.dure.cli.profile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ProfileSettingsTest {
+  @Test
+  void optionsOverrideTheFileAndLocationsBecomeAbsolute() {
+    Map<String, String> file =
+        Map.of("bootstrap.servers", "a:1", "client.id", "x", "ssl.truststore.location", "ca.pem");
+
+    assertThat(ProfileSettings.of(file, Map.of("client.id", "y"), Optional.of("b")))
+        .containsEntry("bootstrap.servers", "b:9092")
+        .containsEntry("client.id", "y")
+        .containsEntry("ssl.truststore.location", Path.of("ca.pem").toAbsolutePath().toString());
+  }
+
+  @Test
+  void profileWithoutAddressIsRejected() {
+    assertThatThrownBy(() -> ProfileSettings.of(Map.of(), Map.of(), Optional.empty()))
+        .hasMessageContaining("-b HOST:PORT");
+  }
+
+  @Test
+  void secretsAreHidden() {
+    Map<String, String> settings =
+        Map.of(
+            "security.protocol", "SASL_SSL",
+            "sasl.jaas.config", "secret",
+            "ssl.keystore.key", "secret",
+            "ssl.key.password", "secret",
+            "schema.registry.url", "https://user:secret@registry");
+
+    assertThat(ProfileSettings.withoutSecrets(settings).toString())
+        .contains("SASL_SSL")
+        .doesNotContain("secret");
+  }
+}
