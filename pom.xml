@@ -36,6 +36,8 @@
     <logback.version>1.6.6</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <re2j.version>1.8</re2j.version>
+    <avro.version>1.12.2</avro.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <jose4j.version>0.9.6</jose4j.version>
     <prometheus.version>1.10.0</prometheus.version>
     <jspecify.version>1.0.1</jspecify.version>

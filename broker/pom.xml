@@ -109,12 +109,29 @@
       <artifactId>jose4j</artifactId>
       <version>${jose4j.version}</version>
     </dependency>
-    <!-- Used by kafka-clients to parse messages from JSON (./dev compare). -->
+    <!-- Parses schemas and JSON records. kafka-clients also uses it to parse messages from JSON (./dev compare). -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson.version}</version>
-      <scope>test</scope>
+    </dependency>
+    <!-- Decodes Avro records. Its other dependencies are needed only for Avro container files. -->
+    <dependency>
+      <groupId>org.apache.avro</groupId>
+      <artifactId>avro</artifactId>
+      <version>${avro.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Decodes Protobuf records. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.version}</version>
     </dependency>
   </dependencies>
 

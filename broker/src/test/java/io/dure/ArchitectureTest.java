@@ -139,6 +139,7 @@ class ArchitectureTest {
     // implements.
     allowedDependencies.put("doctor", Set.of("base"));
     allowedDependencies.put("pki", Set.of());
+    allowedDependencies.put("schema", Set.of());
     allowedDependencies.put("config", Set.of("base"));
     allowedDependencies.put("console", Set.of("base", "security", "metadata", "rpc", "doctor"));
     allowedDependencies.put(
@@ -147,7 +148,8 @@ class ArchitectureTest {
     allowedDependencies.put("compat", union(DATA, PROTOCOL, SHELL, Set.of("console", "doctor")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
     allowedDependencies.put(
-        "cli", Set.of("base", "codec", "wire", "rpc", "config", "security", "doctor", "pki"));
+        "cli",
+        Set.of("base", "codec", "wire", "rpc", "config", "security", "doctor", "pki", "schema"));
     return allowedDependencies;
   }
 

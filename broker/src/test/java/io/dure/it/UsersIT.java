@@ -56,7 +56,7 @@ class UsersIT {
         """
             .formatted(LOGIN));
     assertThat(as("admin", "topic", "create", "orders").status()).isZero();
-    assertThat(input("1\n2\n3\n", "admin", "produce", "orders").status()).isZero();
+    assertThat(input("1\n2\n3\n", "admin", "produce", "orders", "-p", "0").status()).isZero();
   }
 
   @AfterAll

@@ -7,13 +7,10 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
-import io.dure.cli.terminal.InputLines;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,25 +27,25 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code dure produce}: writes each line of standard input as a record, unchanged. Exits when all
+ * {@code dure produce}: writes the records of {@link ProduceInput} to a topic. Exits when all
  * records are acknowledged, or after the first failure. A separate thread reads and sends, because
  * it may block on the input; the main thread handles the results in input order.
  */
 @Command(
     name = "produce",
     mixinStandardHelpOptions = true,
-    description = "Write records to a topic, one per line of standard input or per -m option.")
+    description = "Write records to a topic from standard input, -m options or files.")
 public final class ProduceCommand implements Callable<Integer>, RequiredAccess.Known {
   /**
    * The maximum number of records with unhandled results. Bounds memory use if the input is faster
@@ -63,27 +60,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   private static final int TIMEOUT_MARGIN_MS = 1_000;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
+  @Mixin ProduceInputOptions input = new ProduceInputOptions();
 
   @Parameters(paramLabel = "TOPIC", description = "Topic to write to.")
   String topic = "";
-
-  @Option(
-      names = {"-m", "--message"},
-      paramLabel = "TEXT",
-      description = "Record value. May be repeated.")
-  List<String> messages = List.of();
-
-  @Option(
-      names = {"-k", "--key"},
-      paramLabel = "KEY",
-      description = "Key for all records.")
-  Optional<String> key = Optional.empty();
-
-  @Option(
-      names = {"-K", "--key-separator"},
-      paramLabel = "TEXT",
-      description = "Split each line into key and value at the first occurrence of TEXT.")
-  Optional<String> separator = Optional.empty();
 
   @Option(
       names = {"-p", "--partition"},
@@ -102,15 +82,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   @Option(names = "--create", description = "Create the topic if it does not exist.")
   boolean create;
 
-  /** The source of record values. Returns an empty {@link Optional} at the end of the input. */
-  private interface Input {
-    Optional<byte[]> next() throws IOException;
-  }
-
   /**
-   * The record sent for one input line.
+   * A record that was passed to the producer.
    *
-   * @param number the line number, starting at 1
+   * @param number the position in the input, starting at 1
    */
   private record Sent(long number, CompletableFuture<RecordMetadata> result) {}
 
@@ -120,6 +95,12 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   private final TerminalOutput terminalOutput = TerminalOutput.standard();
   private final ProduceTally tally = new ProduceTally();
   private int deliveryMs;
+
+  /** Empty if the client settings name a partitioner. Used by the input thread. */
+  private Optional<ProduceRotation> rotation = Optional.empty();
+
+  /** The number of records read so far. Used by the input thread. */
+  private long recordCount;
 
   /** Whether the topic did not exist when the command started. */
   private boolean topicMissing;
@@ -145,6 +126,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
 
   @Override
   public Integer call() throws Exception {
+    input.validate();
+    if (partition.isPresent() && input.keepPartitions) {
+      throw new CommandException("use only one of --partition and --keep-partitions");
+    }
     var settings = cluster.client();
     cluster.requireMajority();
     try (Admin admin = Admin.create(settings)) {
@@ -163,15 +148,19 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     deliveryMs = Math.max(cluster.timeoutMs, Math.min(cluster.timeoutMs, 5_000) + 100);
     settings.put("delivery.timeout.ms", deliveryMs);
     resultMs = (long) deliveryMs + TIMEOUT_MARGIN_MS;
+    if (!settings.containsKey("partitioner.class")) {
+      rotation = Optional.of(new ProduceRotation());
+    }
     var bytes = new ByteArraySerializer();
     try (var producer = new KafkaProducer<>(settings, bytes, bytes)) {
       if (partition.isPresent()) {
-        requirePartition(producer.partitionsFor(topic).size(), partition.get());
+        ProduceTopic.requirePartition(topic, producer.partitionsFor(topic).size(), partition.get());
       }
       Thread.ofPlatform().daemon().name("produce-input").start(() -> send(producer));
       handleResults(producer);
     }
-    Optional<String> failure = tally.failure().or(() -> inputError);
+    String written = "; " + Plural.count(tally.acknowledged(), "record") + " acknowledged";
+    Optional<String> failure = tally.failure().or(() -> inputError.map(error -> error + written));
     if (failure.isPresent()) {
       throw new CommandException(failure.get());
     }
@@ -184,30 +173,16 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     return 0;
   }
 
-  private void requirePartition(int count, int wanted) {
-    if (wanted < 0 || wanted >= count) {
-      throw new CommandException(
-          count == 1
-              ? "topic %s has no partition %d; it has only partition 0".formatted(topic, wanted)
-              : "topic %s has no partition %d; it has partitions 0 to %d"
-                  .formatted(topic, wanted, count - 1));
-    }
-  }
-
   /** Sends the input records until a record fails. */
   private void send(KafkaProducer<byte[], byte[]> producer) {
     try {
       try {
-        long number = 0;
-        Input input = messages.isEmpty() ? new InputLines(System.in)::next : ofMessages();
-        for (Optional<byte[]> line = input.next(); line.isPresent(); line = input.next()) {
-          if (failed) {
-            return;
-          }
-          send(producer, ++number, line.get());
-        }
-      } catch (IOException e) {
-        inputError = Optional.of("cannot read the input: " + e.getMessage());
+        new ProduceInput(
+                input, record -> send(producer, record), TerminalOutput.standardError()::line)
+            .read(System.in);
+      } catch (IOException | RuntimeException | OutOfMemoryError e) {
+        // The main thread would otherwise wait for the end of the input forever.
+        inputError = Optional.of("cannot read the input: " + FailureText.message(e));
       }
       pending.put(Optional.empty());
     } catch (InterruptedException e) {
@@ -215,26 +190,25 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     }
   }
 
-  private Input ofMessages() {
-    Iterator<String> left = messages.iterator();
-    return () ->
-        left.hasNext()
-            ? Optional.of(left.next().getBytes(StandardCharsets.UTF_8))
-            : Optional.empty();
-  }
-
-  private void send(KafkaProducer<byte[], byte[]> producer, long number, byte[] line)
+  /** Sends a record unless an earlier one has failed, and returns whether to continue. */
+  private boolean send(KafkaProducer<byte[], byte[]> producer, ProduceRecord record)
       throws InterruptedException {
     var result = new CompletableFuture<RecordMetadata>();
-    pending.put(Optional.of(new Sent(number, result)));
+    pending.put(Optional.of(new Sent(++recordCount, result)));
     if (failed) {
       result.cancel(false);
-      return;
+      return false;
     }
     try {
       var _ =
           producer.send(
-              record(line),
+              new ProducerRecord<>(
+                  topic,
+                  partitionOf(record, producer),
+                  record.timestampMs(),
+                  record.key(),
+                  record.value(),
+                  record.headers()),
               (at, failure) -> {
                 if (failure == null) {
                   result.complete(at);
@@ -242,37 +216,29 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
                   fail(result, failure);
                 }
               });
-    } catch (KafkaException | IllegalStateException e) {
+    } catch (RuntimeException e) {
       fail(result, e);
     }
+    return !failed;
+  }
+
+  /** Returns the partition of a record, or null to let the producer choose it. */
+  private @Nullable Integer partitionOf(
+      ProduceRecord record, KafkaProducer<byte[], byte[]> producer) {
+    Integer original = record.partition();
+    if (original != null) {
+      ProduceTopic.requirePartition(topic, producer.partitionsFor(topic).size(), original);
+      return original;
+    }
+    if (partition.isEmpty() && record.key() == null && rotation.isPresent()) {
+      return rotation.get().next(producer.partitionsFor(topic));
+    }
+    return partition.orElse(null);
   }
 
   private void fail(CompletableFuture<RecordMetadata> result, Exception failure) {
     failed = true;
     result.completeExceptionally(failure);
-  }
-
-  private ProducerRecord<byte[], byte[]> record(byte[] line) {
-    byte[] recordKey = key.map(text -> text.getBytes(StandardCharsets.UTF_8)).orElse(null);
-    byte[] value = line;
-    if (separator.isPresent()) {
-      byte[] between = separator.get().getBytes(StandardCharsets.UTF_8);
-      int separatorIndex = indexOf(line, between);
-      if (separatorIndex >= 0) {
-        recordKey = Arrays.copyOf(line, separatorIndex);
-        value = Arrays.copyOfRange(line, separatorIndex + between.length, line.length);
-      }
-    }
-    return new ProducerRecord<>(topic, partition.orElse(null), recordKey, value);
-  }
-
-  private static int indexOf(byte[] line, byte[] wanted) {
-    for (int at = 0; at + wanted.length <= line.length; at++) {
-      if (Arrays.equals(line, at, at + wanted.length, wanted, 0, wanted.length)) {
-        return at;
-      }
-    }
-    return -1;
   }
 
   /**

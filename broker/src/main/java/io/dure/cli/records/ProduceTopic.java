@@ -1,5 +1,6 @@
 package io.dure.cli.records;
 
+import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.MissingName;
 import io.dure.cli.terminal.StandardStreams;
 import java.io.IOException;
@@ -17,6 +18,17 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * automatically.
  */
 record ProduceTopic(Admin admin, String name) {
+  /** Fails unless a topic with {@code count} partitions has the wanted one. */
+  static void requirePartition(String topic, int count, int wanted) {
+    if (wanted < 0 || wanted >= count) {
+      throw new CommandException(
+          count == 1
+              ? "topic %s has no partition %d; it has only partition 0".formatted(topic, wanted)
+              : "topic %s has no partition %d; it has partitions 0 to %d"
+                  .formatted(topic, wanted, count - 1));
+    }
+  }
+
   /**
    * Returns whether the topic does not exist. Returns false if the user is not authorized to
    * describe it; the producer reports that error.

@@ -1,55 +1,70 @@
 package io.dure.cli.records;
 
+import io.dure.base.JsonWriter;
+import io.dure.schema.SchemaDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a record to JSON. If a field is not valid UTF-8, its bytes are added in a separate field
- * such as {@code valueBase64}.
+ * Converts a record to JSON, which {@link ProduceJson} reads. If a field is not valid UTF-8, its
+ * bytes are added in a separate field such as {@code valueBase64}.
  */
 final class RecordJson {
   private RecordJson() {}
 
-  static Map<String, Object> of(ConsumerRecord<byte[], byte[]> record) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("partition", record.partition());
-    fields.put("offset", record.offset());
-    fields.put("timestamp", record.timestamp());
-    put(fields, "key", record.key());
-    put(fields, "value", record.value());
-    List<Map<String, Object>> headers = new ArrayList<>();
-    for (Header header : record.headers()) {
-      var each = new LinkedHashMap<String, Object>();
-      each.put("key", header.key());
-      put(each, "value", header.value());
-      headers.add(each);
+  static String of(ConsumedRecord consumed) {
+    ConsumerRecord<byte[], byte[]> record = consumed.raw();
+    JsonWriter json =
+        new JsonWriter()
+            .begin()
+            .put("partition", record.partition())
+            .put("offset", record.offset())
+            .put("timestamp", record.timestamp());
+    put(json, "key", record.key());
+    put(json, "value", record.value());
+    Header[] headers = record.headers().toArray();
+    if (headers.length > 0) {
+      json.array(
+          "headers",
+          list -> {
+            for (Header header : headers) {
+              put(list.begin().put("key", header.key()), "value", header.value());
+              list.end();
+            }
+          });
     }
-    if (!headers.isEmpty()) {
-      fields.put("headers", headers);
-    }
-    return fields;
+    json.put("topic", record.topic());
+    putDecoded(json, "key", consumed.key());
+    putDecoded(json, "value", consumed.value());
+    return json.end().toString();
   }
 
-  private static void put(Map<String, Object> fields, String name, byte @Nullable [] bytes) {
+  private static void put(JsonWriter json, String name, byte @Nullable [] bytes) {
     if (bytes == null) {
-      fields.put(name, Optional.empty());
+      json.raw(name, "null");
       return;
     }
-    fields.put(name, new String(bytes, StandardCharsets.UTF_8));
+    json.put(name, new String(bytes, StandardCharsets.UTF_8));
     try {
       StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
     } catch (CharacterCodingException noText) {
-      fields.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
+      json.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
+    }
+  }
+
+  private static void putDecoded(JsonWriter json, String name, SchemaDecoder.Result result) {
+    switch (result) {
+      case SchemaDecoder.Plain _ -> {}
+      case SchemaDecoder.Decoded(int id, String format, String decoded) ->
+          json.object(name + "Schema", schema -> schema.put("id", id).put("format", format))
+              .raw(name + "Decoded", decoded);
+      case SchemaDecoder.Undecodable(int id, String reason) ->
+          json.object(name + "Schema", schema -> schema.put("id", id).put("error", reason));
     }
   }
 }

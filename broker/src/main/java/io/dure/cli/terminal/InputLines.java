@@ -15,6 +15,8 @@ import java.util.Optional;
  * mark indicates UTF-16, the lines are converted to UTF-8.
  */
 public final class InputLines {
+  public static final int MAX_LINE_BYTES = 256 << 20;
+
   private static final int MARK_BYTES = 3;
 
   private interface Source {
@@ -53,6 +55,9 @@ public final class InputLines {
     }
     var line = new Line();
     while (next >= 0 && next != '\n') {
+      if (line.size() == MAX_LINE_BYTES) {
+        throw new IOException("a line is longer than 256 MiB");
+      }
       line.write(next);
       next = source.read();
     }

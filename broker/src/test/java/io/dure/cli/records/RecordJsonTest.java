@@ -2,9 +2,14 @@ package io.dure.cli.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.Json;
+import io.dure.base.PrintableText;
+import io.dure.schema.SchemaDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
 import org.junit.jupiter.api.Test;
 
 class RecordJsonTest {
@@ -12,9 +17,9 @@ class RecordJsonTest {
   void utf8KeyAndValueAreWrittenAsStrings() {
     var record = new ConsumerRecord<>("t", 1, 7L, utf8("열쇠"), utf8("값"));
 
-    assertThat(Json.write(RecordJson.of(record)))
+    assertThat(json(record))
         .isEqualTo(
-            "{\"partition\":1,\"offset\":7,\"timestamp\":-1,\"key\":\"열쇠\",\"value\":\"값\"}");
+            "{\"partition\":1,\"offset\":7,\"timestamp\":-1,\"key\":\"열쇠\",\"value\":\"값\",\"topic\":\"t\"}");
   }
 
   @Test
@@ -22,10 +27,37 @@ class RecordJsonTest {
     var record = new ConsumerRecord<byte[], byte[]>("t", 0, 0L, null, new byte[] {(byte) 0xff, 1});
     record.headers().add("trace", utf8("a")).add("raw", new byte[] {(byte) 0x80});
 
-    assertThat(Json.write(RecordJson.of(record)))
+    assertThat(json(record))
         .contains("\"key\":null", "\"value\":\"\ufffd\\u0001\",\"valueBase64\":\"/wE=\"")
         .endsWith(
-            "\"headers\":[{\"key\":\"trace\",\"value\":\"a\"},{\"key\":\"raw\",\"value\":\"\ufffd\",\"valueBase64\":\"gA==\"}]}");
+            "\"headers\":[{\"key\":\"trace\",\"value\":\"a\"},{\"key\":\"raw\",\"value\":\"\ufffd\",\"valueBase64\":\"gA==\"}],\"topic\":\"t\"}");
+  }
+
+  @Test
+  void printedJsonIsParsedToTheSameBytes() {
+    var random = new Random(1);
+    List<byte[]> samples = new ArrayList<>();
+    samples.add(null);
+    List.of("", "null", "\ufeff\ufffd\u202e\u0085\0\r\n\"\\😀")
+        .forEach(text -> samples.add(utf8(text)));
+    for (int i = 0; i < 200; i++) {
+      samples.add(new byte[1 + i % 4]);
+      random.nextBytes(samples.getLast());
+    }
+    for (byte[] bytes : samples) {
+      var record = new ConsumerRecord<>("t", 0, 0L, bytes, bytes);
+      record.headers().add("h", bytes).add("h", utf8("again"));
+
+      ProduceRecord parsed = ProduceJson.parse(utf8(json(record)), false, false);
+
+      assertThat(parsed.key()).isEqualTo(bytes);
+      assertThat(parsed.value()).isEqualTo(bytes);
+      assertThat(parsed.headers()).extracting(Header::value).containsExactly(bytes, utf8("again"));
+    }
+  }
+
+  private static String json(ConsumerRecord<byte[], byte[]> record) {
+    return PrintableText.escape(RecordJson.of(ConsumedRecord.decode(record, SchemaDecoder.NONE)));
   }
 
   private static byte[] utf8(String text) {

@@ -1,0 +1,76 @@
+package io.dure.cli.records;
+
+import io.dure.base.RecordFilter;
+import io.dure.cli.terminal.CommandException;
+import io.dure.schema.RegistryDecoder;
+import io.dure.schema.SchemaDecoder;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options of {@code dure consume} that decode and filter records. */
+final class ConsumeFilterOptions {
+  private static final String REGISTRY_URL = "schema.registry.url";
+  private static final String USER_INFO = "basic.auth.user.info";
+
+  @Option(names = "--key", paramLabel = "KEY", description = "Print only records with this key.")
+  Optional<String> key = Optional.empty();
+
+  @Option(
+      names = {"-H", "--header"},
+      paramLabel = "NAME[=VALUE]",
+      description = "Print only records with this header. May be repeated.")
+  List<String> headers = List.of();
+
+  @Option(
+      names = "--field",
+      paramLabel = "PATH=VALUE",
+      description =
+          "Print only records whose JSON value has this field, such as customer.id=42. May be"
+              + " repeated.")
+  List<String> fields = List.of();
+
+  @Option(
+      names = "--grep",
+      paramLabel = "TEXT",
+      description = "Print only records that contain all words of TEXT, in any case.")
+  String text = "";
+
+  @Option(
+      names = "--schema-registry",
+      paramLabel = "URL",
+      description =
+          "Decode Avro, Protobuf and JSON Schema records with this registry (default:"
+              + " schema.registry.url in the client settings).")
+  Optional<String> registry = Optional.empty();
+
+  @Option(names = "--raw", description = "Do not decode records with a schema registry.")
+  boolean raw;
+
+  RecordFilter filter() {
+    try {
+      return new RecordFilter(key, headers, fields, text);
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  SchemaDecoder decoder(Map<String, String> clientSettings) {
+    Optional<String> configured =
+        Optional.ofNullable(clientSettings.get(REGISTRY_URL)).filter(url -> !url.isBlank());
+    Optional<String> urls = registry.or(() -> configured);
+    if (raw || urls.isEmpty()) {
+      return SchemaDecoder.NONE;
+    }
+    // The password of the configured registry must not be sent to another one.
+    Optional<String> userInfo =
+        Optional.ofNullable(clientSettings.get(USER_INFO))
+            .filter(_ -> configured.isEmpty() || configured.equals(urls));
+    try {
+      return new RegistryDecoder(urls.get(), userInfo);
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.dure.cli.records;
+
+import io.dure.cli.terminal.CommandException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The options of {@code dure produce} that define the records. */
+final class ProduceInputOptions {
+  enum Format {
+    TEXT,
+    JSON
+  }
+
+  @Option(
+      names = {"-m", "--message"},
+      paramLabel = "TEXT",
+      description = "Record value. May be repeated.")
+  List<String> messages = List.of();
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description =
+          "Write this file as one record, or read records from it with --input json. May be"
+              + " repeated.")
+  List<Path> files = List.of();
+
+  @Option(names = "--tombstone", description = "Write one record with a null value.")
+  boolean tombstone;
+
+  @Option(
+      names = {"-k", "--key"},
+      paramLabel = "KEY",
+      description = "Key for all records.")
+  Optional<String> key = Optional.empty();
+
+  @Option(
+      names = {"-K", "--key-separator"},
+      paramLabel = "TEXT",
+      description =
+          "Split each line into key and value at the first occurrence of TEXT; \\t is a tab.")
+  Optional<String> separator = Optional.empty();
+
+  @Option(
+      names = {"-Z", "--empty-as-tombstone"},
+      description = "Write empty values as null values.")
+  boolean emptyAsTombstone;
+
+  @Option(
+      names = {"-H", "--header"},
+      paramLabel = "NAME[=VALUE]",
+      description = "Add this header to all records. May be repeated.")
+  List<String> headers = List.of();
+
+  @Option(
+      names = "--input",
+      paramLabel = "FORMAT",
+      description = "Input format: text, or json as printed by consume -o json (default: text).")
+  Format format = Format.TEXT;
+
+  @Option(
+      names = "--keep-partitions",
+      description = "With --input json, write each record to its original partition.")
+  boolean keepPartitions;
+
+  @Option(
+      names = "--keep-timestamps",
+      description = "With --input json, write each record with its original timestamp.")
+  boolean keepTimestamps;
+
+  boolean isJson() {
+    return format == Format.JSON;
+  }
+
+  void validate() {
+    if (Stream.of(!messages.isEmpty(), !files.isEmpty(), tombstone).filter(given -> given).count()
+        > 1) {
+      throw new CommandException("use only one of --message, --file and --tombstone");
+    }
+    if (separator.isPresent() && (isJson() || tombstone || !files.isEmpty())) {
+      throw new CommandException(
+          "--key-separator cannot be combined with --input json, --file or --tombstone; use --key");
+    }
+    if (isJson() && tombstone) {
+      throw new CommandException("--tombstone reads no input; remove --input json");
+    }
+    if (!isJson() && (keepPartitions || keepTimestamps)) {
+      throw new CommandException("--keep-partitions and --keep-timestamps require --input json");
+    }
+    for (Path file : files) {
+      if (!Files.isReadable(file) || Files.isDirectory(file)) {
+        throw new CommandException("--file " + file + " is not a readable file");
+      }
+    }
+  }
+}

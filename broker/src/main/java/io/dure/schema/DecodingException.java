@@ -1,0 +1,32 @@
+package io.dure.schema;
+
+/** Thrown if a schema or a record cannot be read. The message is shown to the user. */
+final class DecodingException extends Exception {
+  private static final long serialVersionUID = 1L;
+  private static final int MAX_DETAIL_CHARS = 200;
+
+  DecodingException(String reason) {
+    // Expected for every malformed record, so no stack trace is recorded.
+    super(reason, null, false, false);
+  }
+
+  /** Appends the first line of a library's message, without class names, to the reason. */
+  static DecodingException of(String reason, Exception failure) {
+    String message = failure.getMessage();
+    if (message == null || failure instanceof NullPointerException) {
+      return new DecodingException(reason);
+    }
+    String detail =
+        message
+            .substring(0, Math.min(message.length(), MAX_DETAIL_CHARS))
+            .lines()
+            .findFirst()
+            .orElse("")
+            .replaceAll("[\\w.]+Exception: ", "");
+    return new DecodingException(reason + ": " + detail);
+  }
+
+  String reason() {
+    return String.valueOf(getMessage());
+  }
+}

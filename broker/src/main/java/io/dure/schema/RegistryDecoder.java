@@ -1,0 +1,102 @@
+package io.dure.schema;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes records with the schemas of a registry that has Confluent's REST API. It fetches one
+ * schema at a time; records with cached schemas do not wait for that. Thread-safe.
+ */
+public final class RegistryDecoder implements SchemaDecoder {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final List<RegistryEndpoint> endpoints;
+  private final Duration timeout;
+  private final SchemaCache cache;
+  private final ReentrantLock fetching = new ReentrantLock();
+
+  /**
+   * Creates a decoder without sending a request or loading a library.
+   *
+   * @param urls comma-separated URLs of one registry, which are tried in order
+   * @param userInfo {@code USER:PASSWORD} for basic authentication, unless a URL contains its own
+   * @throws IllegalArgumentException with a message for the user if a URL is malformed
+   */
+  public RegistryDecoder(String urls, Optional<String> userInfo) {
+    this(urls, userInfo, TIMEOUT, System::nanoTime);
+  }
+
+  RegistryDecoder(String urls, Optional<String> userInfo, Duration timeout, LongSupplier clockNs) {
+    this.endpoints =
+        Arrays.stream(urls.split(",", -1))
+            .map(url -> new RegistryEndpoint(url.strip(), userInfo))
+            .toList();
+    this.timeout = timeout;
+    this.cache = new SchemaCache(clockNs);
+  }
+
+  @Override
+  public Result decode(byte @Nullable [] data) {
+    OptionalInt schemaId = SchemaDecoder.schemaId(data);
+    if (data == null || schemaId.isEmpty()) {
+      return new Plain();
+    }
+    int id = schemaId.getAsInt();
+    try {
+      Optional<SchemaCache.Entry> cached = cache.get(id);
+      SchemaCache.Entry entry = cached.isPresent() ? cached.get() : fetchInTurn(id);
+      var output = new JsonOutput(data.length);
+      entry.schema().decode(data, output);
+      return new Decoded(id, entry.format(), output.finish());
+    } catch (DecodingException e) {
+      return new Undecodable(id, e.reason());
+    } catch (IOException | RuntimeException malformed) {
+      // The libraries report some malformed data with unchecked exceptions.
+      return new Undecodable(
+          id, DecodingException.of("the data does not match the schema", malformed).reason());
+    }
+  }
+
+  private SchemaCache.Entry fetchInTurn(int id) throws DecodingException {
+    try {
+      if (!fetching.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new DecodingException("the schema registry did not respond in time");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new DecodingException("the request to the schema registry was interrupted");
+    }
+    try {
+      Optional<SchemaCache.Entry> cached = cache.get(id);
+      return cached.isPresent() ? cached.get() : fetch(id);
+    } finally {
+      fetching.unlock();
+    }
+  }
+
+  private SchemaCache.Entry fetch(int id) throws DecodingException {
+    try {
+      SchemaSource source = SchemaFetch.fetch(endpoints, id, timeout);
+      var entry = new SchemaCache.Entry(source.format(), source.parse(), source.chars());
+      cache.put(id, entry);
+      return entry;
+    } catch (DecodingException e) {
+      cache.putFailure(id, e.reason());
+      throw e;
+    } catch (IOException unavailable) {
+      String reason = String.valueOf(unavailable.getMessage());
+      if (!Thread.currentThread().isInterrupted()) {
+        cache.putOutage(reason);
+      }
+      throw new DecodingException(reason);
+    }
+  }
+}

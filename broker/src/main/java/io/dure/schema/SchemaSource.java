@@ -1,0 +1,35 @@
+package io.dure.schema;
+
+import java.util.SequencedMap;
+
+/**
+ * A schema as the registry returns it. Protobuf schemas are file descriptors in Base64.
+ *
+ * @param format the registry's schema type
+ * @param references the direct and indirect references by name, each after its own references
+ */
+record SchemaSource(String format, String text, SequencedMap<String, String> references) {
+  static final String AVRO = "AVRO";
+  static final String PROTOBUF = "PROTOBUF";
+  static final String JSON = "JSON";
+
+  long chars() {
+    return text.length() + references.values().stream().mapToLong(String::length).sum();
+  }
+
+  RecordSchema parse() throws DecodingException {
+    try {
+      return switch (format) {
+        case AVRO -> new AvroRecordSchema(this);
+        case PROTOBUF -> new ProtobufRecordSchema(ProtobufFiles.link(this));
+        case JSON -> new JsonRecordSchema();
+        default -> throw new DecodingException("the schema is not Avro, Protobuf or JSON Schema");
+      };
+    } catch (RuntimeException invalid) {
+      throw DecodingException.of("the schema is invalid", invalid);
+    } catch (StackOverflowError tooDeep) {
+      // Avro's parser follows chains of named types recursively and has no limit.
+      throw new DecodingException("the schema is nested too deeply");
+    }
+  }
+}

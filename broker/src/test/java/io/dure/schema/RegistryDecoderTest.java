@@ -1,0 +1,155 @@
+package io.dure.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.schema.SchemaDecoder.Decoded;
+import io.dure.schema.SchemaDecoder.Undecodable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests how schemas are fetched and cached. */
+class RegistryDecoderTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final FakeRegistry registry;
+  private final SchemaDecoder decoder;
+  private long nowNs;
+
+  RegistryDecoderTest() throws IOException {
+    registry = new FakeRegistry();
+    decoder = decoder(registry.url() + "/", Optional.empty());
+  }
+
+  @AfterEach
+  void stopRegistry() {
+    registry.close();
+  }
+
+  @Test
+  void schemaIsFetchedOnce() {
+    registry.register(100, "AVRO", "\"int\"");
+
+    assertThat(decoder.decode(one(100))).isEqualTo(new Decoded(100, "AVRO", "1"));
+    assertThat(decoder.decode(one(100))).isInstanceOf(Decoded.class);
+    assertThat(registry.requests).hasSize(1);
+  }
+
+  @Test
+  void missingSchemaIsRequestedAgainOnlyAfterTheFailureExpires() {
+    var missing = new Undecodable(100, "the schema registry does not have this schema");
+    assertThat(decoder.decode(one(100))).isEqualTo(missing);
+    registry.register(100, "AVRO", "\"int\"");
+    assertThat(decoder.decode(one(100))).isEqualTo(missing);
+
+    nowNs += SchemaCache.FAILURE_LIFETIME.toNanos();
+
+    assertThat(decoder.decode(one(100))).isInstanceOf(Decoded.class);
+  }
+
+  @Test
+  void cacheLimitsFailuresAndEvictsTheLeastRecentlyUsedSchema() throws DecodingException {
+    var cache = new SchemaCache(() -> nowNs);
+    for (int id = 0; id <= SchemaCache.MAX_SCHEMAS; id++) {
+      cache.put(id, new SchemaCache.Entry("JSON", new JsonRecordSchema(), 2));
+      assertThat(cache.get(0)).isPresent();
+    }
+    assertThat(cache.get(1)).isEmpty();
+
+    for (int i = 0; i < SchemaCache.MAX_FAILURES; i++) {
+      cache.putFailure(1_000 + i, "missing");
+    }
+    assertThatThrownBy(() -> cache.get(1)).hasMessageContaining("too many lookups failed");
+    assertThat(cache.get(0)).isPresent();
+  }
+
+  @Test
+  void basicAuthenticationUsesTheUrlOrTheSetting() {
+    registry.requireLogin("ann:p@ss");
+    registry.register(100, "AVRO", "\"int\"");
+
+    assertThat(decoder.decode(one(100)).toString()).contains("HTTP 401");
+    assertThat(decoder(registry.url(), Optional.of("ann:p@ss")).decode(one(100)))
+        .isInstanceOf(Decoded.class);
+    String withLogin = registry.url().replace("//", "//ann:p%40ss@");
+    assertThat(decoder(withLogin, Optional.empty()).decode(one(100))).isInstanceOf(Decoded.class);
+  }
+
+  @Test
+  void redirectIsNotFollowed() {
+    registry.register(101, "AVRO", "\"int\"");
+    registry.handlers.put(
+        "/schemas/ids/100",
+        exchange -> {
+          exchange.getResponseHeaders().add("Location", registry.url() + "/schemas/ids/101");
+          FakeRegistry.respond(exchange, 302, "moved");
+        });
+
+    assertThat(decoder.decode(one(100)).toString()).contains("redirect");
+    assertThat(registry.requests).hasSize(1);
+  }
+
+  @Test
+  void unfinishedResponseTimesOutOnceForAllSchemasAndHidesThePassword() {
+    registry.handlers.put("/schemas/ids/100", exchange -> exchange.sendResponseHeaders(200, 10));
+    String url = registry.url().replace("//", "//ann:secret@");
+    var impatient = new RegistryDecoder(url, Optional.empty(), Duration.ofMillis(200), () -> 0);
+    String reason = "the schema registry at " + registry.url() + " did not respond in time";
+
+    assertThat(impatient.decode(one(100))).isEqualTo(new Undecodable(100, reason));
+    assertThat(impatient.decode(one(101))).isEqualTo(new Undecodable(101, reason));
+    assertThat(registry.requests).doesNotContain("/schemas/ids/101");
+  }
+
+  @Test
+  void nextUrlIsUsedIfTheFirstFails() {
+    registry.handlers.put("/a/schemas/ids/100", each -> FakeRegistry.respond(each, 503, "busy"));
+    registry.register(100, "AVRO", "\"int\"");
+
+    assertThat(decoder(registry.url() + "/a, " + registry.url(), Optional.empty()).decode(one(100)))
+        .isInstanceOf(Decoded.class);
+  }
+
+  @Test
+  void oversizedSchemaIsRejected() {
+    registry.register(100, "AVRO", " ".repeat(RegistryEndpoint.MAX_RESPONSE_BYTES) + "\"int\"");
+
+    assertThat(decoder.decode(one(100)).toString()).contains("exceeds 2 MiB");
+  }
+
+  @Test
+  void cyclicReferenceIsFetchedOnce() {
+    String cyclic =
+        """
+        {"schema":"\\"A\\"","references":[{"name":"A","subject":"a","version":1}]}
+        """;
+    registry.serve("/schemas/ids/100", cyclic);
+    registry.serve("/subjects/a/versions/1", cyclic);
+
+    assertThat(decoder.decode(one(100)).toString()).contains("the schema is invalid");
+    assertThat(registry.requests).hasSize(2);
+  }
+
+  @Test
+  void malformedUrlIsRejectedWithoutRepeatingIt() {
+    for (String url : List.of("", "registry:8081", "file:///secret", "http://a:secret b@c")) {
+      assertThatThrownBy(() -> decoder(url, Optional.empty()))
+          .hasMessageContaining("must have the form")
+          .hasMessageNotContaining("secret");
+    }
+  }
+
+  private SchemaDecoder decoder(String urls, Optional<String> userInfo) {
+    return new RegistryDecoder(urls, userInfo, TIMEOUT, () -> nowNs);
+  }
+
+  /** Returns the Avro integer 1 with the given schema ID. */
+  private static byte[] one(int id) {
+    return ByteBuffer.allocate(6).putInt(1, id).put(5, (byte) 2).array();
+  }
+}
