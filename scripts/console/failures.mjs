@@ -170,13 +170,13 @@ async function messages(page, base) {
   await until('records of all partitions are shown, newest first', 5_000, async () => await rows.count() === 15 && /binary/.test(await top()));
   check('record content is not parsed as HTML', (await rows.nth(1).locator('.excerpt').textContent()) === value && await page.locator('.records img').count() === 0);
 
-  await page.getByLabel('Search').fill('두레 1');
+  await page.getByLabel('Search').fill('두레 k1');
   await page.keyboard.press('Enter');
   await until('a search matches JSON-escaped text', 5_000, async () => await rows.count() === 3 && await page.getByText('3 found').isVisible());
   check('the search field keeps the focus', await page.evaluate(() => document.activeElement.type === 'search'));
   const searched = page.url();
   await page.reload();
-  await until('a reload preserves the search', 5_000, async () => await rows.count() === 3 && await page.getByLabel('Search').inputValue() === '두레 1');
+  await until('a reload preserves the search', 5_000, async () => await rows.count() === 3 && await page.getByLabel('Search').inputValue() === '두레 k1');
   await rows.first().click();
   const dialog = page.locator('dialog');
   await until('the record dialog preserves long numbers', 5_000, () => dialog.getByText('"id": 9007199254740993').isVisible());
@@ -311,7 +311,7 @@ try {
   await page.locator('summary', {hasText: 'Write'}).click();
   await page.locator('form textarea').fill('{"amount": 7}');
   await page.locator('details form select').selectOption('0'); // a record without a key goes to a random partition, and later checks depend on offsets
-  await page.locator('details form button').click();
+  await page.locator('details form button.main').click();
   await until('a record is written', 10_000, () => page.getByText(/Written to partition/).isVisible());
   await until('the record is shown immediately', 5_000, () => page.getByText('{"amount": 7}', {exact: true}).isVisible());
   await messages(page, base);

@@ -26,14 +26,17 @@ export function commandLine(...words) {
 }
 
 /**
- * Opens a dialog with a form. `command(data)` returns the arguments of the equivalent command, and `submit(data)` performs
+ * Opens a dialog with a form. `command(data)` returns the arguments of the equivalent command or a complete command line, and `submit(data)` performs
  * the action; both receive the FormData. The dialog closes if `submit` succeeds, and shows the error otherwise.
  */
 export function actionDialog({title, fields, command, submit, button = title, danger = false}) {
   const code = h('code');
   const error = h('p', {class: 'badtext', role: 'alert'});
   const confirm = h('button', {class: danger ? 'danger' : 'main'}, button);
-  const refresh = () => { code.textContent = commandLine(command(new FormData(form))); };
+  const refresh = () => {
+    const words = command(new FormData(form));
+    code.textContent = typeof words === 'string' ? words : commandLine(words);
+  };
   const form = h('form', {class: 'stack', oninput: refresh, onsubmit: async (event) => {
     event.preventDefault();
     confirm.disabled = true;

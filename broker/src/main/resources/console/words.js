@@ -185,5 +185,5 @@ export function sentence(event) {
 }
 
 export function missing() {
-  return Object.keys(EN).filter((key) => !(key in KO)).concat(Object.keys(KO).filter((key) => !(key in EN)));
+  return Object.keys(EN).filter((key) => !(key in KO) && !key.endsWith('_1')).concat(Object.keys(KO).filter((key) => !(key in EN)));
 }

@@ -6,8 +6,15 @@ import {t} from '../words.js';
 /** Text contains no control characters other than tabs, line breaks and ANSI color escapes. */
 const CONTROL = /[\x00-\x08\x0e-\x1a\x1c-\x1f]/;
 
+/** Eight bytes with a larger schema ID are more likely a timestamp in milliseconds. */
+const TIMESTAMP_LIKE_ID = 50_000;
+
 export function bytesOf(base64) {
   return Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
+}
+
+export function base64Of(raw) {
+  return btoa(Array.from(raw, (byte) => String.fromCharCode(byte)).join(''));
 }
 
 /** Decodes UTF-8 text, or returns null. An excerpt may start or end in the middle of a character. */
@@ -24,7 +31,7 @@ function textOf(raw, part) {
 
 /**
  * Returns {text} for text. For binary data, returns {number} if the bytes could be a number from Kafka's serializers, otherwise {}.
- * {schema} is the schema ID that schema registry serializers write before the text.
+ * {schema} is the schema ID that schema registry serializers write before the data.
  */
 export function contentOf(raw, part = false) {
   const text = textOf(raw, part);
@@ -34,26 +41,36 @@ export function contentOf(raw, part = false) {
     const behind = textOf(raw.subarray(5), part);
     if (behind !== null && /^\s*[{[]/.test(behind)) return {text: behind, schema: view.getUint32(1)};
   }
-  if (part) return {};
-  return raw.length === 8 ? {number: view.getBigInt64(0)} : raw.length === 4 ? {number: view.getInt32(0)} : {};
+  const id = raw[0] === 0 && raw.length >= 5 ? view.getInt32(1) : 0;
+  const number = part ? undefined : raw.length === 8 ? view.getBigInt64(0) : raw.length === 4 ? view.getInt32(0) : undefined;
+  return {number, schema: id > 0 && (number === undefined || id < TIMESTAMP_LIKE_ID) ? id : undefined};
 }
 
 /** The number of characters of a row that are visible at any width. A match must be within them. */
 const SEEN_AT_ONCE = 60;
 
-const soughtIn = (find) => new RegExp(find.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'), 'giu');
+const soughtIn = (find) => new RegExp(find.trim().split(/\s+/).map((word) => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('|'), 'giu');
 
 /** Renders the excerpt for a row. `from` is its byte offset and `size` is the full size. */
 export function brief(raw, size, from, find) {
   if (size === 0) return h('span', {class: 'soft'}, t('emptytext'));
   const {text, number, schema} = contentOf(raw, raw.length < size);
   const rest = from + raw.length < size ? ' …' : '';
-  const hit = find && text !== undefined ? text.search(soughtIn(find)) : -1;
+  const hit = find.trim() && text !== undefined ? text.search(soughtIn(find)) : -1;
   const begin = hit > SEEN_AT_ONCE ? hit - SEEN_AT_ONCE / 2 : 0;
   if (text === undefined) {
-    return h('span', {}, binary(), h('code', {}, hex(raw.subarray(0, 32)) + (size > 32 ? ' …' : '')), number === undefined ? null : h('span', {class: 'soft'}, ` = ${number}`));
+    return h('span', {}, schema === undefined || from > 0 ? binary() : schemaTag(schema), h('code', {}, hex(raw.subarray(0, 32)) + (size > 32 ? ' …' : '')), number === undefined ? null : h('span', {class: 'soft'}, ` = ${number}`));
   }
   return h('span', {}, schema === undefined ? null : schemaTag(schema), from + begin > 0 ? '… ' : '', marked(text.slice(begin), find), rest);
+}
+
+/** Renders the excerpt of a record's key or value, decoded if possible. */
+export function briefOf(record, name, find) {
+  const field = record[name + 'Decoded'] === undefined ? name : name + 'Decoded';
+  const excerpt = brief(bytesOf(record[field]), record[field + 'Size'], record[field + 'From'] ?? 0, find);
+  if (field !== name) excerpt.prepend(schemaTag(record[name + 'Schema']));
+  if (record[name + 'SchemaError']) excerpt.title = t('rec_schemaerror', {why: record[name + 'SchemaError']});
+  return excerpt;
 }
 
 export const binary = () => h('span', {class: 'tag quiet'}, t('binary'));
@@ -61,7 +78,7 @@ export const schemaTag = (schema) => h('span', {class: 'tag quiet'}, t('schema',
 
 /** Returns the text with the search matches highlighted. */
 export function marked(text, find) {
-  if (!find) return [text];
+  if (!find.trim()) return [text];
   const parts = [];
   let end = 0;
   for (const hit of text.matchAll(soughtIn(find))) {

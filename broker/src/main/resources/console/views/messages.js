@@ -4,55 +4,45 @@
 import {h, fill, renew, arrange, isSelected, count, bytes, moment} from '../dom.js';
 import {getWithinQuota, pause} from '../net.js';
 import {t, tn} from '../words.js';
-import {bytesOf, brief, mark, marked} from './content.js';
+import {bytesOf, brief, briefOf, mark, marked} from './content.js';
 import {recordDialog} from './record.js';
+import {exportDialog} from './record-export.js';
+import {copy, linkTo} from './record-io.js';
+import {consumeCommand, isSearch, parametersOf, queryForm, queryOf, routeOf, zoned} from './record-query.js';
+import './record-words.js';
 import {writer} from './writer.js';
 
-const LIMITS = [20, 50, 100, 200, 500];
-const USUAL = {partition: '', from: 'latest', find: '', limit: '50', live: '', open: ''};
 const LIVE_EVERY_MS = 1000;
 const MISSING_EVERY_MS = 2000;
 /** The maximum number of rows kept in live mode. */
 const LIVE_ROWS = 500;
 const LIVE_AT_ONCE = 100;
+/** The reasons for which the records of a partition are missing from a response. */
+const GAPS = ['leaderless', 'silent', 'unsupported', 'unreadable'];
 
 export function messages(topic, values) {
-  let wanted = settingsOf(values);
+  let wanted = queryOf(values);
   let shown = nothing();
   let dialog = null;
   /** Whether the previous entry in the browser's history is the list. */
   let fromList = false;
   let partitions = 0;
+  let writable = false;
 
-  const select = (options, words) => h('select', {onchange: changed, 'aria-label': words}, options.map(([value, text]) => h('option', {value}, text)));
-  const partition = select([['', t('all')]], t('partition'));
-  const from = select([['latest', t('latest')], ['earliest', t('earliest')], ['offset', t('fromoffset')], ['time', t('fromtime')]], t('from'));
-  const offset = h('input', {type: 'number', min: 0, 'aria-label': t('offset'), onchange: changed});
-  const time = h('input', {type: 'datetime-local', step: 1, 'aria-label': t('time'), onchange: changed});
-  const limit = select(LIMITS.map((n) => [n, n]), t('number'));
-  const find = h('input', {type: 'search', placeholder: t('findhint'), 'aria-label': t('find'), autocomplete: 'off', spellcheck: 'false',
-    onsearch: () => { if (!find.value && wanted.find) go(typed()); }});
-  const live = h('button', {type: 'button', class: 'live', onclick: () => go({...wanted, from: 'latest', live: wanted.live ? '' : 'true'})}, t('live'));
-  const form = h('form', {class: 'row reader', onsubmit: (event) => { event.preventDefault(); go(typed()); }},
-    h('label', {class: 'field'}, t('partition'), partition), h('label', {class: 'field'}, t('from'), from), offset, time,
-    h('label', {class: 'field'}, t('number'), limit), h('label', {class: 'field find'}, t('find'), find),
-    h('button', {class: 'main'}, t('read')), live);
-
+  const form = queryForm(() => wanted, go);
   const said = h('div', {class: 'row said', role: 'status'});
+  const copied = h('span', {class: 'soft', role: 'status'});
+  const exporter = h('button', {onclick: exportListed}, t('rec_export'));
+  const tools = h('div', {class: 'row tools'}, copied, h('button', {onclick: copyLink}, t('rec_link')), exporter);
   const notes = h('div', {class: 'notes'});
   const rows = h('tbody');
   const columns = [['time'], ['partition', 'num'], ['offset', 'num'], ['key'], ['value'], ['size', 'num']];
-  const table = h('table', {class: 'records'}, h('thead', {}, h('tr', {}, columns.map(([word, kind]) => h('th', {scope: 'col', class: kind}, t(word))))), rows);
+  const table = h('table', {class: 'records'}, h('thead', {}, h('tr', {}, columns.map(([word, kind]) => h('th', {scope: 'col', class: kind}, word === 'time' ? zoned(t(word)) : t(word))))), rows);
   const below = h('div', {class: 'row below'});
   const write = writer(topic, () => { if (!wanted.live) read(); });
 
-  function settingsOf(given) {
-    return Object.fromEntries(Object.keys(USUAL).map((name) => [name, given.get(name) ?? USUAL[name]]));
-  }
-
-  function addressOf(settings) {
-    const unusual = Object.entries(settings).filter(([name, value]) => value !== USUAL[name]);
-    return '#/topics/' + encodeURIComponent(topic) + (unusual.length ? '?' + new URLSearchParams(unusual) : '');
+  function addressOf(query) {
+    return routeOf(topic, query);
   }
 
   function go(settings) {
@@ -60,53 +50,41 @@ export function messages(topic, values) {
     else location.hash = addressOf(settings);
   }
 
-  /** Returns the values of the form. */
-  function typed() {
-    const start = from.value === 'offset' ? 'offset:' + (offset.value || 0)
-      : from.value === 'time' ? 'time:' + (time.value ? new Date(time.value).getTime() : 0) : from.value;
-    return {partition: partition.value, from: start, find: find.value, limit: limit.value, live: start === 'latest' ? wanted.live : '', open: ''};
+  async function copyLink() {
+    try {
+      await copy(linkTo(addressOf(wanted)), tools);
+      copied.textContent = t('rec_linkcopied');
+    } catch (failure) {
+      copied.textContent = failure.message;
+    }
   }
 
-  function changed({target}) {
-    offset.hidden = from.value !== 'offset';
-    time.hidden = from.value !== 'time';
-    const more = {offset, time}[from.value];
-    if (target === from && more) more.focus();
-    else go(typed());
+  function exportListed() {
+    const complete = !hasMore() && !shown.cut && !shown.passed && !shown.decodeError && !GAPS.some((gap) => shown.answer[gap].length);
+    exportDialog({topic, records: shown.listed, complete, command: consumeCommand(topic, wanted, partitions)});
   }
 
-  function fillForm() {
-    const [kind, at] = wanted.from.split(':');
-    from.value = kind;
-    offset.hidden = kind !== 'offset';
-    time.hidden = kind !== 'time';
-    if (kind === 'offset') offset.value = at;
-    if (kind === 'time') time.value = moment(Number(at)).slice(0, 19).replace(' ', 'T');
-    if (!LIMITS.includes(Number(wanted.limit))) limit.append(h('option', {value: wanted.limit}, wanted.limit));
-    limit.value = wanted.limit;
-    find.value = wanted.find;
-    partition.value = wanted.partition;
-    live.setAttribute('aria-pressed', String(Boolean(wanted.live)));
-    live.textContent = t(wanted.live ? 'pause' : 'live');
+  /** Returns whether more records remain to be read or listed. */
+  function hasMore() {
+    return shown.rest !== '' || shown.listed.length < shown.records.size;
   }
 
   function partitionsAre(n) {
     if (n === partitions) return;
     partitions = n;
     write.partitions(n);
-    partition.replaceChildren(h('option', {value: ''}, t('all')), ...Array.from({length: n}, (_, i) => h('option', {value: i}, String(i))));
-    partition.value = wanted.partition;
+    form.partitions(n);
   }
 
   /** The state of one read: its results, its position, and whether it is still running. A newer read replaces it. */
   function nothing() {
-    return {records: new Map(), answer: null, scope: null, unreadable: new Set(), rest: '', after: '', total: 0, looked: 0, enough: 0, reading: false, run: 0, failure: null, passed: 0, quotaWait: 0, cut: false, asked: Infinity};
+    return {records: new Map(), listed: [], decodeError: '', answer: null, scope: null, unreadable: new Set(), rest: '', after: '', total: 0, looked: 0, enough: 0, reading: false, run: 0, failure: null, passed: 0, quotaWait: 0, cut: false, asked: Infinity};
   }
 
   function ask(at, most = wanted.limit) {
     const now = shown;
     const {run} = now;
-    return getWithinQuota('records', {topic, partition: wanted.partition, from: wanted.from, limit: most, find: wanted.find, at},
+    return getWithinQuota('records', {topic, ...parametersOf(wanted), limit: most, at},
       (seconds) => { now.quotaWait = seconds; if (now === shown) tell(); }, () => now === shown && run === now.run);
   }
 
@@ -119,8 +97,9 @@ export function messages(topic, values) {
   /** Requests pages until the desired number of additional records is found or no records remain. */
   async function readOn() {
     const now = shown;
-    now.enough = now.records.size + Number(wanted.limit);
-    now.reading = true;
+    now.enough = Math.min(now.enough, now.listed.length) + Number(wanted.limit);
+    now.reading = !now.answer || now.rest !== '';
+    if (now.answer) list();
     now.failure = null;
     const run = ++now.run;
     const over = () => now !== shown || run !== now.run;
@@ -138,12 +117,12 @@ export function messages(topic, values) {
         now.looked += answer.looked;
         now.rest = answer.rest;
         take(answer);
-        // No progress means that another search is running, so retry, unless a leader did not respond.
-        const further = answer.looked > 0 || !(answer.leaderless.length || answer.silent.length);
-        now.reading &&= further && now.rest !== '' && settled(answer) < now.enough && !wanted.live;
+        // No progress means that another search is running or a schema is being fetched, so retry, unless a leader did not respond.
+        const further = answer.looked > 0 || !isUnavailable(answer);
+        now.reading &&= further && now.rest !== '' && settled(answer) < now.enough && (!wanted.live || answer.looked === 0);
         tell();
         // Pause so that a search uses at most half of one processor on each broker.
-        if (now.reading && wanted.find) await pause(Math.min(1000, Date.now() - began));
+        if (now.reading && isSearch(wanted)) await pause(Math.min(1000, Date.now() - began));
       }
     } catch (failure) {
       if (over()) return;
@@ -171,9 +150,13 @@ export function messages(topic, values) {
       const answer = await ask(now.after, LIVE_AT_ONCE);
       if (now !== shown) return;
       if (answer.partitions !== partitions && !wanted.partition) { read(); return; }
-      now.after = answer.after;
+      // A broker that made no progress is asked for the same records again.
+      if (answer.looked > 0 || answer.left === 0) {
+        now.after = answer.after;
+        now.passed += answer.left;
+      }
       now.scope = answer;
-      now.passed += answer.left;
+      now.enough = Math.max(now.enough, Math.min(now.enough + answer.records.length, LIVE_ROWS));
       now.failure = null;
       take(answer);
     } catch (failure) {
@@ -194,11 +177,17 @@ export function messages(topic, values) {
     const first = !shown.answer;
     answer.unreadable.forEach((p) => shown.unreadable.add(p));
     shown.answer = {...answer, unreadable: [...shown.unreadable]};
+    shown.decodeError ||= answer.decodeError ?? '';
     partitionsAre(answer.partitions);
     for (const record of answer.records) {
       const key = record.partition + ':' + record.offset;
       if (!shown.records.has(key)) shown.records.set(key, {...record, id: key, row: row(record, key, !first && wanted.live)});
     }
+    list();
+  }
+
+  /** Shows the records in order, up to the limit. A response can contain more; those are shown with the next page. */
+  function list() {
     const way = wanted.from === 'latest' ? -1 : 1;
     const byOffset = (a, b) => way * (a.offset - b.offset);
     const byTime = (a, b) => way * (a.time - b.time || a.partition - b.partition) || byOffset(a, b);
@@ -209,14 +198,14 @@ export function messages(topic, values) {
         shown.cut = true;
       }
     }
-    arrange(rows, sorted.map((record) => record.row));
+    shown.listed = sorted.slice(0, shown.enough);
+    arrange(rows, shown.listed.map((record) => record.row));
     table.classList.remove('old');
   }
 
   function row(record, key, fresh) {
     const address = () => addressOf({...wanted, open: key});
-    const excerpt = (name, absent) => record[name + 'Size'] < 0 ? h('span', {class: 'soft'}, absent)
-      : brief(bytesOf(record[name]), record[name + 'Size'], record[name + 'From'] ?? 0, wanted.find);
+    const excerpt = (name, absent) => record[name + 'Size'] < 0 ? h('span', {class: 'soft'}, absent) : briefOf(record, name, wanted.find);
     const headers = record.headers.map((header) => h('span', {class: 'header'}, h('b', {}, marked(header.key, wanted.find)), ' ', header.valueSize < 0 ? '–' : brief(bytesOf(header.value), header.valueSize, 0, wanted.find)));
     const [day, clock] = record.time < 0 ? ['', '–'] : moment(record.time).split(' ');
     return h('tr', {'data-key': key, class: ['open', fresh && 'fresh', record.readCommitted !== 'yes' && 'unseen'].filter(Boolean).join(' '),
@@ -231,32 +220,37 @@ export function messages(topic, values) {
   }
 
   function tell() {
-    const {answer, scope, records, looked, total, reading, failure, passed} = shown;
+    const {answer, scope, records, decodeError, looked, total, reading, failure, passed} = shown;
     // Continuing after dropped rows would leave a gap.
-    const rest = shown.cut ? '' : shown.rest;
-    const found = records.size;
+    const rest = !shown.cut && hasMore();
+    const searching = isSearch(wanted);
+    const found = searching ? records.size : shown.listed.length;
     const missing = failure?.status === 404;
     const facts = {looked: count(looked), total: count(total), found: count(found)};
-    const words = missing ? null : reading && !answer ? t('loading') : wanted.find ? tn('searched', found, facts) : wanted.live && !failure ? t('livenow', {n: count(LIVE_ROWS)})
+    const words = missing ? null : reading && !(searching ? answer : found) ? t('loading') : searching ? tn('searched', found, facts) : wanted.live && !failure ? t('livenow', {n: count(LIVE_ROWS)})
       : answer && found ? rest || shown.cut || wanted.from.includes(':') ? t('shownof', {...facts, total: count(scope.stored)}) : tn('shownall', found) : null;
     renew(said, words ? h('span', {}, words) : null,
-      wanted.find && total ? h('progress', {max: total, value: looked, 'aria-label': t('progress')}) : null,
-      reading && wanted.find && answer ? h('button', {id: 'stop', onclick: stop}, t('stop')) : null,
+      searching && total ? h('progress', {max: total, value: looked, 'aria-label': t('progress')}) : null,
+      reading && searching && answer ? h('button', {id: 'stop', onclick: stop}, t('stop')) : null,
       shown.quotaWait ? h('span', {class: 'warntext'}, t('quotawait', {n: count(shown.quotaWait)})) : null,
       passed > 0 ? h('span', {class: 'warntext'}, tn('passedover', passed)) : null);
     renew(notes, missing ? h('p', {class: 'empty'}, t('notopic', {topic})) : failure ? h('p', {class: 'badtext', role: 'alert'}, t('failed', {why: failure.message})) : null,
-      answer && !missing ? ['leaderless', 'silent', 'unreadable'].filter((what) => answer[what].length).map((what) =>
+      answer && !missing ? GAPS.filter((what) => answer[what].length).map((what) =>
         h('p', {class: 'warntext'}, tn('p_' + what, answer[what].length, {partitions: listed(answer[what])}))) : null,
+      decodeError ? h('p', {class: 'warntext'}, t('rec_notdecoded', {why: decodeError})) : null,
       scope && scope.asked < scope.partitions && !wanted.partition ? h('p', {class: 'soft'}, t('firstpartitions', {n: count(scope.asked), all: count(scope.partitions)})) : null,
-      answer && !found && !rest && !reading && !failure && !answer.leaderless.length && !answer.silent.length ? h('p', {class: 'empty'}, t(whyEmpty(scope))) : null);
+      answer && !found && !rest && !reading && !failure && !isUnavailable(answer) ? h('p', {class: 'empty'}, whyEmpty(scope)) : null);
     table.hidden = missing || !found;
-    fill(below, !reading && rest && !missing && !wanted.live ? h('button', {id: 'more', onclick: readOn}, t(wanted.find ? 'searchon' : wanted.from === 'latest' ? 'older' : 'newer')) : null);
+    exporter.disabled = table.hidden;
+    fill(below, !reading && rest && !missing && !wanted.live ? h('button', {id: 'more', onclick: readOn}, t(searching ? 'searchon' : wanted.from === 'latest' ? 'older' : 'newer')) : null);
   }
 
   function whyEmpty(answer) {
-    if (wanted.find) return 'notfound';
-    if (answer.stored > 0) return 'nomessages';
-    return answer.deleted > 0 ? 'alldeleted' : 'neverwritten';
+    const [kind, offset] = wanted.from.split(':');
+    if (kind === 'offset' && answer.stored > 0 && Number(offset) >= answer.endOffset) return t('rec_beyond', {offset, first: answer.startOffset, last: answer.endOffset - 1});
+    if (isSearch(wanted)) return t('notfound');
+    if (answer.stored > 0) return t('nomessages');
+    return t(answer.deleted > 0 ? 'alldeleted' : 'neverwritten');
   }
 
   /** Shows the record specified in the URL in a dialog above the list. */
@@ -271,26 +265,29 @@ export function messages(topic, values) {
       const key = (step < 0 ? row?.previousElementSibling : row?.nextElementSibling)?.dataset.key;
       return key && (() => location.replace(addressOf({...wanted, open: key})));
     },
+    resent: (target) => { if (target === topic && !wanted.live) read(); },
     closed: () => {
       if (mine !== dialog) return;
       if (fromList) history.back();
       else location.replace(addressOf({...wanted, open: ''}));
     }});
     dialog = mine;
+    dialog.writable(writable);
   }
 
-  fillForm();
+  form.show(wanted);
   read();
   openNamed();
 
   return {
-    element: h('section', {class: 'card stack'}, form, write.element, said, notes, h('div', {class: 'wide'}, table), below),
+    element: h('section', {class: 'card stack'}, form.element, write.element, h('div', {class: 'row results'}, said, tools), notes, h('div', {class: 'wide'}, table), below),
 
     /** Handles a URL change within the same topic. */
     turn(to) {
       const before = wanted;
-      wanted = settingsOf(to);
-      fillForm();
+      copied.textContent = '';
+      wanted = queryOf(to);
+      form.show(wanted);
       const reading = (settings) => addressOf({...settings, open: '', live: ''});
       // Pausing keeps the current rows. Records written during the pause are fetched on resume.
       if (reading(before) !== reading(wanted) || !shown.answer) read();
@@ -303,6 +300,9 @@ export function messages(topic, values) {
     /** @param may the operations that are allowed on the topic */
     beat(now, changed, may) {
       write.writable(may.write);
+      // A copy can be written to any topic, so the permission on this one does not decide.
+      writable = Boolean(now.pulse?.write);
+      dialog?.writable(writable);
       // Missing partitions may be available soon, because leaders are elected shortly after topic creation and brokers restart.
       const missing = shown.failure || shown.answer?.leaderless.length || shown.answer?.silent.length;
       const due = changed || shown.failure?.status !== 404 && Date.now() - shown.asked > MISSING_EVERY_MS;
@@ -311,11 +311,16 @@ export function messages(topic, values) {
     },
 
     close() {
+      write.close();
       shown = nothing();
       wanted = {...wanted, open: ''};
       openNamed();
     },
   };
+}
+
+function isUnavailable(answer) {
+  return answer.leaderless.length + answer.silent.length + answer.unsupported.length > 0;
 }
 
 function listed(partitions) {

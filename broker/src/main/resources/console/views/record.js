@@ -1,15 +1,21 @@
 // The record dialog: the full key, value and headers, for viewing, copying and downloading.
 
 import {h, fill, count, bytes, moment} from '../dom.js';
-import {getWithinQuota} from '../net.js';
 import {t} from '../words.js';
 import {binary, brief, bytesOf, contentOf, hex, hexLines, mark, marked, pretty, schemaTag} from './content.js';
+import {copy, download, linkTo, recordLoader} from './record-io.js';
+import {recordRoute, zoned} from './record-query.js';
+import {resendDialog} from './record-resend.js';
 
 /** Content beyond this size is shown only on request. */
 const SHOWN_BYTES = 64 << 10;
 
-/** @param beside returns a function that opens the previous (-1) or next (1) record in the list, if that record exists */
-export function recordDialog({topic, partition, offset, find, beside, closed}) {
+/**
+ * Opens the dialog. Returns {close, writable}; `writable(may)` offers or hides Send again.
+ * @param beside returns a function that opens the previous (-1) or next (1) record in the list, if that record exists
+ * @param resent called with the topic to which a copy was written
+ */
+export function recordDialog({topic, partition, offset, find, beside, resent, closed}) {
   const name = `${topic}-${partition}`;
   const said = h('span', {class: 'goodtext', role: 'status'});
   const body = h('div', {class: 'stack'}, t('loading'));
@@ -22,14 +28,27 @@ export function recordDialog({topic, partition, offset, find, beside, closed}) {
       steps,
       h('button', {class: 'plain', autofocus: true, 'aria-label': t('close'), title: t('close'), onclick: () => dialog.close()}, '✕')), body);
 
-  const piece = (skip) => getWithinQuota('record', {topic, partition, offset, skip},
-    (seconds) => { said.textContent = seconds ? t('quotawait', {n: count(seconds)}) : ''; }, () => dialog.open);
+  const loader = recordLoader({topic, partition, offset}, (text) => { said.textContent = text; }, () => dialog.open);
+  const resend = h('button', {hidden: true, onclick: () => resendDialog({topic, partition, offset}, (written) => {
+    said.className = 'goodtext';
+    fill(said, h('a', {href: recordRoute(written.topic, written.partition, written.offset)}, t('rec_resent', written)));
+    resent(written.topic);
+  })}, t('rec_resend'));
+
+  /** Returns a click handler that runs an action and shows its result or its error. */
+  const does = (act) => async () => {
+    said.className = 'goodtext';
+    try { said.textContent = await act() ?? ''; } catch (failure) { said.className = 'badtext'; said.textContent = failure.message; }
+  };
+  const link = h('button', {onclick: does(async () => { await copy(linkTo(recordRoute(topic, partition, offset)), dialog); return t('rec_linkcopied'); })}, t('rec_link'));
 
   function show(record) {
     steps.forEach((button, i) => { button.disabled = !beside(i ? 1 : -1); });
     fill(body,
-      h('div', {class: 'row facts'}, fact(t('time'), record.time < 0 ? '–' : moment(record.time)), fact(t('partition'), record.partition), fact(t('offset'), record.offset),
-        fact(t('keysize'), record.keySize < 0 ? '–' : bytes(record.keySize)), fact(t('valuesize'), record.valueSize < 0 ? '–' : bytes(record.valueSize)), mark(record)),
+      h('div', {class: 'row facts'}, fact(zoned(t('time')), record.time < 0 ? '–' : moment(record.time)), fact(t('partition'), record.partition), fact(t('offset'), record.offset),
+        fact(t('keysize'), record.keySize < 0 ? '–' : bytes(record.keySize)), fact(t('valuesize'), record.valueSize < 0 ? '–' : bytes(record.valueSize)), mark(record),
+        h('span', {class: 'grow'}), h('div', {class: 'row record-actions'}, link, resend)),
+      record.decoding ? h('p', {class: 'warntext'}, t('rec_registryslow')) : null,
       record.readCommitted === 'yes' ? null : h('p', {class: 'soft'}, t(record.readCommitted + 'hint')),
       part('key', record, t('nokey')), part('value', record, t('tombstone')),
       record.headers.length ? h('section', {}, h('h3', {}, t('headers')), h('table', {}, h('tbody', {}, record.headers.map((header) =>
@@ -41,81 +60,60 @@ export function recordDialog({topic, partition, offset, find, beside, closed}) {
     const size = record[what + 'Size'];
     const title = h('h3', {}, t(what));
     if (size < 0) return h('section', {}, h('div', {class: 'row'}, title, h('span', {class: 'soft'}, absent)));
-    let raw = bytesOf(record[what]);
+    const decoded = record[what + 'Decoded'] === undefined ? null : what + 'Decoded';
+    const error = record[what + 'SchemaError'];
+    /** The bytes that have been loaded, by field. */
+    const loaded = Object.fromEntries([what, decoded].filter(Boolean).map((field) => [field, bytesOf(record[field])]));
     let how = '';
+    /** Returns the field that is shown. Hex always shows the stored bytes. */
+    const shown = () => how === 'hex' ? what : decoded ?? what;
     const text = h('pre', {class: 'value'});
     const tags = h('span', {});
 
-    /** Fetches the full content in chunks. */
-    async function whole() {
-      while (raw.length < size) {
-        said.textContent = t('fetched', {n: bytes(raw.length), all: bytes(size)});
-        const next = bytesOf((await piece(raw.length))[what]);
-        if (next.length === 0) throw new Error(t('unknown'));
-        const longer = new Uint8Array(raw.length + next.length);
-        longer.set(raw);
-        longer.set(next, raw.length);
-        raw = longer;
-      }
-      said.textContent = '';
-      return raw;
+    async function whole(field) {
+      const all = record[field + 'Size'];
+      if (loaded[field].length < all) loaded[field] = await loader.whole(record, field, (n) => { said.textContent = t('fetched', {n: bytes(n), all: bytes(all)}); });
+      return loaded[field];
     }
 
-    const does = (act) => async () => {
-      said.className = 'goodtext';
-      try { said.textContent = await act(await whole()) ?? ''; } catch (failure) { said.className = 'badtext'; said.textContent = failure.message; }
-    };
-
     function draw(most = SHOWN_BYTES) {
-      const some = raw.subarray(0, most);
-      const content = contentOf(some, some.length < size);
-      const json = content.text === undefined || some.length < size ? null : pretty(content.text);
+      const readable = loaded[decoded ?? what].subarray(0, most);
+      const cut = readable.length < record[(decoded ?? what) + 'Size'];
+      const content = contentOf(readable, cut);
+      const json = content.text === undefined || cut ? null : pretty(content.text);
       const as = how || (json ? 'json' : content.text === undefined ? 'hex' : 'text');
+      const schema = record[what + 'Schema'] ?? content.schema;
+      const some = loaded[shown()].subarray(0, most);
       fill(ways, [['json', json], ['text', content.text], ['hex', true]].filter(([, there]) => there).map(([way]) =>
         h('button', {class: 'way', 'aria-pressed': String(way === as), onclick: () => { how = way; draw(most); }}, t('as_' + way))));
-      fill(tags, content.text === undefined ? binary() : null, content.schema === undefined ? null : schemaTag(content.schema),
+      fill(tags, content.text === undefined ? binary() : null, schema === undefined ? null : schemaTag(schema), decoded ? h('span', {class: 'tag quiet'}, record[what + 'Format']) : null,
         content.number === undefined ? null : h('span', {class: 'soft'}, t('asnumber', {number: content.number})));
       fill(text, as === 'hex' ? hexLines(some) : marked(as === 'json' ? json : content.text, find));
-      rest.hidden = some.length === size;
+      rest.hidden = some.length === record[shown() + 'Size'];
+      rest.textContent = t('showall', {size: bytes(record[shown() + 'Size'])});
     }
 
     const ways = h('span', {class: 'ways'});
-    const rest = h('button', {hidden: true, onclick: does(() => { draw(Infinity); })}, t('showall', {size: bytes(size)}));
+    const rest = h('button', {hidden: true, onclick: does(async () => { await whole(shown()); draw(Infinity); })});
     draw();
     return h('section', {}, h('div', {class: 'row'}, title, tags, h('span', {class: 'grow'}), size > 0 ? ways : null,
-      h('button', {onclick: does(async (all) => { await copy(contentOf(all).text ?? hex(all), dialog); return t('copied'); })}, t('copy')),
-      h('button', {onclick: does((all) => save(all, `${name}-${offset}` + (what === 'key' ? '-key' : '')))}, t('download'))),
+      h('button', {onclick: does(async () => { const all = await whole(shown()); await copy(contentOf(all).text ?? hex(all), dialog); return t('copied'); })}, t('copy')),
+      h('button', {onclick: does(async () => save(await whole(what), `${name}-${offset}` + (what === 'key' ? '-key' : '')))}, t('download'))),
+      error ? h('p', {class: 'warntext schema-error'}, t('rec_schemaerror', {why: error})) : null,
       size === 0 ? h('p', {class: 'soft'}, t('emptytext')) : text, rest);
   }
 
   document.body.append(dialog);
   dialog.showModal();
-  piece(0).then(show, (failure) => fill(body, h('p', {class: 'badtext'}, failure.status === 404 ? t('norecord', {name, offset}) : t('failed', {why: failure.message}))));
-  return dialog;
+  loader.piece(0).then(show, (failure) => fill(body, h('p', {class: 'badtext'}, failure.status === 404 ? t('norecord', {name, offset}) : t('failed', {why: failure.message}))));
+  return {close: () => dialog.close(), writable(may) { resend.hidden = !may; }};
 }
 
 const fact = (words, value) => h('div', {class: 'field'}, h('div', {class: 'soft'}, words), h('b', {}, String(value)));
-
-/** The Clipboard API is available only on localhost and over HTTPS. Elsewhere, this falls back to copying a selection. */
-async function copy(text, inside) {
-  try {
-    await navigator.clipboard.writeText(text);
-    return;
-  } catch { /* use the fallback below */ }
-  const area = h('textarea', {class: 'offscreen'});
-  area.value = text;
-  inside.append(area);
-  area.select();
-  const done = document.execCommand('copy');
-  area.remove();
-  if (!done) throw new Error(t('nocopying'));
-}
 
 /** Downloads the bytes as stored. */
 function save(raw, name) {
   const {text} = contentOf(raw);
   const kind = text === undefined ? 'bin' : pretty(text) ? 'json' : 'txt';
-  const link = h('a', {href: URL.createObjectURL(new Blob([raw])), download: `${name}.${kind}`});
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+  download([raw], `${name}.${kind}`);
 }

@@ -1,18 +1,67 @@
 // The form for producing one record to a topic, shown if that is permitted.
 
 import {h, fill} from '../dom.js';
+import {commandLine} from '../dialog.js';
 import {post} from '../net.js';
-import {t} from '../words.js';
+import {t, currentLanguage} from '../words.js';
+
+/** The content of the form while the view is rebuilt in another language; otherwise null. */
+let kept = null;
 
 /** @param done called after a record has been written */
 export function writer(topic, done) {
+  const language = currentLanguage();
+  const draft = kept?.topic === topic ? kept : {open: false, partition: '', key: '', value: '', tombstone: false, headers: []};
+  kept = null;
+
   const said = h('p', {role: 'status'});
-  const into = h('select', {'aria-label': t('partition')});
-  const form = h('form', {class: 'stack', onsubmit: async (event) => {
+  const code = h('code');
+  const into = h('select', {'aria-label': t('partition')}, draft.partition ? h('option', {value: draft.partition}, draft.partition) : null);
+  const key = h('input', {name: 'key', value: draft.key, autocomplete: 'off'});
+  const value = h('textarea', {name: 'value', rows: 3}, draft.value);
+  const tombstone = h('input', {type: 'checkbox', checked: draft.tombstone});
+  const headers = h('div', {class: 'stack'}, draft.headers.map(headerRow));
+  const button = h('button', {class: 'main'}, t('write'));
+  const form = h('form', {class: 'stack record-writer', oninput: refresh, onsubmit: submit},
+    h('div', {class: 'row'}, h('label', {class: 'field'}, t('partition'), into), h('label', {class: 'field wide-field'}, t('key'), key), h('label', {}, tombstone, t('rec_tombstone'))),
+    h('label', {class: 'field'}, t('value'), value), headers,
+    h('div', {class: 'row'}, button, h('button', {type: 'button', onclick: addHeader}, t('rec_addheader'))), said,
+    h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), code));
+  const element = h('details', {hidden: true, open: draft.open}, h('summary', {}, t('writeone')), form);
+
+  function headerRow([name, text]) {
+    const row = h('div', {class: 'row'},
+      h('label', {class: 'field wide-field'}, t('rec_headername'), h('input', {value: name, required: true, pattern: '[^=]+', autocomplete: 'off'})),
+      h('label', {class: 'field wide-field'}, t('rec_headervalue'), h('input', {value: text, autocomplete: 'off'})),
+      h('button', {type: 'button', class: 'plain', 'aria-label': t('rec_removeheader'), title: t('rec_removeheader'), onclick: () => { row.remove(); refresh(); }}, '✕'));
+    return row;
+  }
+
+  function addHeader() {
+    headers.append(headerRow(['', '']));
+    headers.lastElementChild.querySelector('input').focus();
+  }
+
+  function typed() {
+    return {topic, open: element.open, partition: into.value, key: key.value, value: value.value, tombstone: tombstone.checked,
+      headers: [...headers.children].map((row) => [...row.querySelectorAll('input')].map((input) => input.value))};
+  }
+
+  function refresh() {
+    const record = typed();
+    const option = (name, text) => text.startsWith('-') ? `${name}=${text}` : [name, text];
+    value.disabled = record.tombstone;
+    code.textContent = commandLine('produce', topic, record.partition ? ['--partition', record.partition] : null, record.key ? option('--key', record.key) : null,
+      record.headers.map((header) => option('-H', header.join('='))), record.tombstone ? '--tombstone' : option('-m', record.value));
+  }
+
+  async function submit(event) {
     event.preventDefault();
-    const data = new FormData(form);
-    const values = {topic, key: data.get('key'), value: data.get('value')};
-    if (into.value) values.partition = into.value;
+    const record = typed();
+    const values = {topic, partition: record.partition, key: record.key};
+    if (!record.tombstone) values.value = record.value;
+    record.headers.forEach(([name, text], i) => Object.assign(values, {[`header.${i}.key`]: name, [`header.${i}.value`]: text}));
+    button.disabled = true;
     try {
       const written = await post('messages', values);
       said.className = 'goodtext';
@@ -21,13 +70,19 @@ export function writer(topic, done) {
     } catch (failure) {
       said.className = 'badtext';
       said.textContent = failure.message;
+    } finally {
+      button.disabled = false;
     }
-  }}, h('div', {class: 'row'}, h('label', {class: 'field'}, t('partition'), into), h('label', {class: 'field'}, t('key'), h('input', {name: 'key', autocomplete: 'off'}))),
-    h('label', {class: 'field'}, t('value'), h('textarea', {name: 'value', rows: 3})), h('button', {class: 'main'}, t('write')), said);
-  const element = h('details', {hidden: true}, h('summary', {}, t('writeone')), form);
+  }
+
+  refresh();
   return {
     element,
     writable(may) { element.hidden = !may; },
-    partitions(n) { fill(into, h('option', {value: ''}, t('anypartition')), Array.from({length: n}, (_, i) => h('option', {value: i}, String(i)))); },
+    partitions(n) {
+      const chosen = into.value;
+      fill(into, h('option', {value: ''}, t('anypartition')), Array.from({length: n}, (_, i) => h('option', {value: i, selected: String(i) === chosen}, String(i))));
+    },
+    close() { kept = currentLanguage() === language ? null : typed(); },
   };
 }

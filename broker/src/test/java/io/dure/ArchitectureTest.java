@@ -138,12 +138,14 @@ class ArchitectureTest {
     // The console accesses its node through two interfaces that it declares and the server
     // implements.
     allowedDependencies.put("doctor", Set.of("base"));
+    allowedDependencies.put("schema", Set.of("base"));
     allowedDependencies.put("pki", Set.of());
-    allowedDependencies.put("schema", Set.of());
     allowedDependencies.put("config", Set.of("base"));
-    allowedDependencies.put("console", Set.of("base", "security", "metadata", "rpc", "doctor"));
     allowedDependencies.put(
-        "server", union(DATA, PROTOCOL, SHELL, Set.of("config", "console", "doctor", "pki")));
+        "console", Set.of("base", "security", "metadata", "rpc", "doctor", "schema"));
+    allowedDependencies.put(
+        "server",
+        union(DATA, PROTOCOL, SHELL, Set.of("config", "console", "doctor", "pki", "schema")));
     // No package may depend on compat, so that it can be deleted.
     allowedDependencies.put("compat", union(DATA, PROTOCOL, SHELL, Set.of("console", "doctor")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.

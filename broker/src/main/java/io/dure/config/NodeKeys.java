@@ -75,6 +75,15 @@ public final class NodeKeys {
           .text(
               "Controls whether /metrics requires a login when the console does. If false,"
                   + " /metrics is served without authentication.");
+  public static final Setting<String> SCHEMA_REGISTRY_URL =
+      KEYS.node("schema.registry.url", PASSWORD)
+          .text(
+              "A comma-separated list of the URLs of a schema registry. If set, the console shows"
+                  + " and searches Avro, Protobuf and JSON Schema records as decoded text. The value"
+                  + " is never shown, because a URL can contain a password.");
+  public static final Setting<String> SCHEMA_REGISTRY_USER_INFO =
+      KEYS.node("schema.registry.basic.auth.user.info", PASSWORD)
+          .text("The credentials for the schema registry, as USER:PASSWORD.");
 
   private NodeKeys() {}
 }

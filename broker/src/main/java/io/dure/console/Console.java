@@ -20,7 +20,7 @@ import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.History;
 import io.dure.console.node.NodeView;
-import io.dure.console.records.LocalRecordReader;
+import io.dure.console.records.NodeRecords;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ConsoleRequest;
 import java.io.IOException;
@@ -39,18 +39,19 @@ public final class Console implements AutoCloseable {
 
   private final NodeView nodeView;
   private final ClusterClient clusterClient;
+  private final NodeRecords records;
   private final Events events;
   private final History history;
   private final ConsoleRpcHandler consoleRpcHandler;
   private Optional<HttpGateway> gateway = Optional.empty();
 
-  public Console(
-      NodeView nodeView, ClusterClient clusterClient, LocalRecordReader localRecordReader) {
+  public Console(NodeView nodeView, ClusterClient clusterClient, NodeRecords records) {
     this.nodeView = nodeView;
     this.clusterClient = clusterClient;
+    this.records = records;
     this.events = new Events(nodeView::wallMs);
     this.history = new History(nodeView);
-    this.consoleRpcHandler = new ConsoleRpcHandler(nodeView, localRecordReader, history);
+    this.consoleRpcHandler = new ConsoleRpcHandler(nodeView, records, history);
   }
 
   /** Applies a newer committed image. Images must be passed in order, from one thread at a time. */
@@ -83,6 +84,7 @@ public final class Console implements AutoCloseable {
             Api.of(
                 nodeView,
                 clusterClient,
+                records.writer(),
                 events,
                 lag,
                 permissions(settings, visitor),

@@ -6,6 +6,7 @@ import io.dure.console.api.ClientApi;
 import io.dure.console.node.History;
 import io.dure.console.node.NodeView;
 import io.dure.console.records.LocalRecordReader;
+import io.dure.console.records.NodeRecords;
 import io.dure.console.records.RecordSearch;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -13,6 +14,7 @@ import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.Backlogs;
 import io.dure.rpc.ConsoleRequest.Clients;
+import io.dure.rpc.ConsoleRequest.Content;
 import io.dure.rpc.ConsoleRequest.Denials;
 import io.dure.rpc.ConsoleRequest.Link;
 import io.dure.rpc.ConsoleRequest.Messages;
@@ -21,6 +23,7 @@ import io.dure.rpc.ConsoleRequest.OneRecord;
 import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Rendered;
 import io.dure.rpc.ConsoleRequest.Replicas;
+import io.dure.rpc.ConsoleRequest.Search;
 import io.dure.rpc.ConsoleRequest.Sizes;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import java.util.HashMap;
@@ -39,10 +42,10 @@ final class ConsoleRpcHandler {
   /** Empty while this broker is not serving pages. */
   private volatile Optional<Link.Response> link = Optional.empty();
 
-  ConsoleRpcHandler(NodeView nodeView, LocalRecordReader reader, History history) {
+  ConsoleRpcHandler(NodeView nodeView, NodeRecords records, History history) {
     this.nodeView = nodeView;
-    this.reader = reader;
-    this.search = new RecordSearch(reader);
+    this.reader = records.reader();
+    this.search = new RecordSearch(records);
     this.history = history;
   }
 
@@ -62,7 +65,14 @@ final class ConsoleRpcHandler {
           case Replicas it -> topic(it.topic()).map(topic -> replicas(topic, it));
           case Clients it -> Optional.of(new Rendered(ClientApi.local(nodeView, it.filter())));
           case Messages it -> id(it.partition()).flatMap(id -> search.messages(id, it));
-          case Records it -> topic(it.topic()).flatMap(topic -> search.page(topic.id(), it));
+          case Records it ->
+              topic(it.topic())
+                  .flatMap(topic -> search.page(topic.id(), it, Search.Conditions.NONE))
+                  .map(page -> new Records.Response(page.parts()));
+          case Search it ->
+              topic(it.page().topic())
+                  .flatMap(topic -> search.page(topic.id(), it.page(), it.conditions()));
+          case Content it -> id(it.partition()).flatMap(id -> search.content(id, it.offset()));
           case OneRecord it -> id(it.partition()).flatMap(id -> search.one(id, it));
           case Backlogs it -> Optional.of(backlogs(it.offsets()));
           case Sizes it -> Optional.of(sizes(it.partitions()));

@@ -133,4 +133,61 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
      */
     public record Response(String url, boolean loopback) {}
   }
+
+  /**
+   * Requests a leader's share of the records that meet additional conditions. This is a separate
+   * request because an earlier release would ignore new fields of {@link Records}, and return
+   * records that do not match.
+   */
+  @Id(220)
+  record Search(Records page, Conditions conditions) implements ConsoleRequest<Search.Response> {
+    /**
+     * @param decodeError why some values were searched as stored instead of as decoded text
+     */
+    public record Response(List<PartitionPage> parts, Optional<String> decodeError) {}
+
+    /**
+     * A record must meet all conditions; see {@link io.dure.base.RecordFilter}.
+     *
+     * @param untilMs the end of the time range (exclusive), which starts at {@link From.Time}
+     */
+    public record Conditions(
+        List<String> words,
+        Optional<String> key,
+        List<String> headers,
+        List<String> fields,
+        Optional<Long> untilMs) {
+      public static final Conditions NONE = ofWords(List.of());
+
+      private static Conditions ofWords(List<String> words) {
+        return new Conditions(words, Optional.empty(), List.of(), List.of(), Optional.empty());
+      }
+
+      /** Returns whether the only condition is a single word. */
+      public boolean isOneWord() {
+        return words.size() == 1 && equals(ofWords(words));
+      }
+    }
+  }
+
+  /** Requests the exact content of one record from its leader. */
+  @Id(221)
+  record Content(TopicPartition partition, long offset)
+      implements ConsoleRequest<Content.Response> {
+    /** The size of the largest record that is returned. */
+    public static final int MAX_BYTES = 8 << 20;
+
+    public record Response(Result result) {}
+
+    public sealed interface Result {}
+
+    @Id(1)
+    public record Stored(RecordContent record) implements Result {}
+
+    @Id(2)
+    public record Missing() implements Result {}
+
+    @Id(3)
+    public record TooLarge() implements Result {}
+  }
 }

@@ -1,27 +1,20 @@
 package io.dure.server;
 
-import io.dure.base.Clock;
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
 import io.dure.config.Setting;
 import io.dure.console.node.ClusterClient;
 import io.dure.doctor.MoveTexts;
-import io.dure.log.format.BatchBuilder;
-import io.dure.metadata.ClusterImage;
-import io.dure.metadata.TopicImage;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
-import io.dure.wire.KeyHash;
 import io.dure.wire.WireError;
-import io.dure.wire.WireRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -45,11 +38,6 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -66,18 +54,10 @@ final class InProcessClusterClient implements ClusterClient {
 
   private final NodeId self;
   private final Supplier<Optional<NodeClient>> nodes;
-  private final Supplier<ClusterImage> image;
-  private final Clock clock;
 
-  InProcessClusterClient(
-      NodeId self,
-      Supplier<Optional<NodeClient>> nodes,
-      Supplier<ClusterImage> image,
-      Clock clock) {
+  InProcessClusterClient(NodeId self, Supplier<Optional<NodeClient>> nodes) {
     this.self = self;
     this.nodes = nodes;
-    this.image = image;
-    this.clock = clock;
   }
 
   @Override
@@ -287,37 +267,6 @@ final class InProcessClusterClient implements ClusterClient {
         send(self, ApiKeys.DELETE_TOPICS, 6, request, CHANGE_TIMEOUT_MS + READ_TIMEOUT_MS);
     DeletableTopicResult result = response.responses().iterator().next();
     check(result.errorCode(), result.errorMessage(), name);
-  }
-
-  @Override
-  public Written write(
-      String topicName, Optional<Integer> wanted, Optional<byte[]> key, Optional<byte[]> value) {
-    TopicImage topic =
-        image.get().topic(topicName).orElseThrow(() -> new Rejected("unknown topic " + topicName));
-    int count = topic.partitions().size();
-    int partition =
-        wanted.orElseGet(() ->
-            key.map(bytes -> KeyHash.partition(bytes, count))
-                .orElseGet(() -> ThreadLocalRandom.current().nextInt(count)));
-    NodeId leader =
-        topic
-            .partitions()
-            .get(partition)
-            .leader()
-            .orElseThrow(() ->
-                new Rejected("%s-%d currently has no leader".formatted(topicName, partition)));
-    var data = new PartitionProduceData().setIndex(partition);
-    WireRecords.put(data, new BatchBuilder().add(key, value, clock.wallMs()).build());
-    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(CHANGE_TIMEOUT_MS);
-    request
-        .topicData()
-        .add(new TopicProduceData().setName(topicName).setPartitionData(List.of(data)));
-    ProduceResponseData response =
-        send(leader, ApiKeys.PRODUCE, 12, request, CHANGE_TIMEOUT_MS + READ_TIMEOUT_MS);
-    PartitionProduceResponse result =
-        response.responses().iterator().next().partitionResponses().getFirst();
-    check(result.errorCode(), result.errorMessage(), topicName + "-" + partition);
-    return new Written(partition, result.baseOffset());
   }
 
   @SuppressWarnings("TypeParameterUnusedInFormals") // the response class of the API

@@ -19,6 +19,8 @@ import io.dure.server.config.Config;
 import io.dure.server.console.ConsoleRpcClient;
 import io.dure.server.console.InProcessNodeView;
 import io.dure.server.console.InProcessRecordReader;
+import io.dure.server.console.InProcessRecordWriter;
+import io.dure.server.console.InProcessRecords;
 import io.dure.server.console.NodeAccounts;
 import io.dure.server.listener.ServerListeners;
 import java.io.File;
@@ -74,8 +76,11 @@ final class NodeConsole {
     console =
         new Console(
             nodeView,
-            new InProcessClusterClient(self, rpcClient::client, nodeView::image, clock),
-            new InProcessRecordReader(() -> node.get().map(Node::partitions)));
+            new InProcessClusterClient(self, rpcClient::client),
+            new InProcessRecords(
+                new InProcessRecordReader(() -> node.get().map(Node::partitions)),
+                new InProcessRecordWriter(rpcClient::client, nodeView::image, clock),
+                InProcessRecords.decoderOf(config)));
   }
 
   /**

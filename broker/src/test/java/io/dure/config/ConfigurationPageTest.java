@@ -109,7 +109,7 @@ class ConfigurationPageTest {
     Collections.addAll(exempt, NodeKeys.CREATE_TOPICS, NodeKeys.CREATE_USERS);
     assertThat(Settings.STARTUP)
         .filteredOn(setting -> !exempt.contains(setting))
-        .hasSizeLessThanOrEqualTo(64);
+        .hasSizeLessThanOrEqualTo(66);
   }
 
   private static String page() {

@@ -14,6 +14,8 @@ import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.UserQuotas;
 import io.dure.console.records.LocalRecordReader;
+import io.dure.console.records.NodeRecords;
+import io.dure.console.records.RecordWriter;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.BrokerFenced;
@@ -35,6 +37,8 @@ import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Range;
 import io.dure.rpc.RequestCodec;
 import io.dure.rpc.TypedRequest;
+import io.dure.schema.SchemaDecoder;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,7 +53,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** A fake node for console tests, with a manually built image and fixed responses. */
-public final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
+public final class FakeNode implements NodeView, ClusterClient, NodeRecords, LocalRecordReader {
   static final NodeId SELF = new NodeId(1);
 
   public volatile ClusterImage image = ClusterImage.EMPTY;
@@ -334,15 +338,28 @@ public final class FakeNode implements NodeView, ClusterClient, LocalRecordReade
     operations.add("delete " + name);
   }
 
+  // ---- NodeRecords
+
   @Override
-  public Written write(
-      String topic, Optional<Integer> partition, Optional<byte[]> key, Optional<byte[]> value) {
-    operations.add("write " + topic + " " + text(key) + " " + text(value));
-    return new Written(partition.orElse(0), 7);
+  public LocalRecordReader reader() {
+    return this;
   }
 
-  private static String text(Optional<byte[]> bytes) {
-    return bytes.map(each -> new String(each, StandardCharsets.UTF_8)).orElse("-");
+  @Override
+  public RecordWriter writer() {
+    return (topic, partition, record) -> {
+      operations.add("write " + topic + " " + text(record.key()) + " " + text(record.value()));
+      return new RecordWriter.Written(partition.orElse(0), 7);
+    };
+  }
+
+  @Override
+  public SchemaDecoder decoder() {
+    return SchemaDecoder.NONE;
+  }
+
+  private static String text(Optional<ByteBuffer> bytes) {
+    return bytes.map(it -> StandardCharsets.UTF_8.decode(it.duplicate()).toString()).orElse("-");
   }
 
   // ---- LocalRecordReader

@@ -12,6 +12,7 @@ import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.UserQuotas.Kind;
+import io.dure.console.records.RecordWriter;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.Map;
@@ -34,18 +35,21 @@ public final class Api implements Page {
   public static Api of(
       NodeView nodeView,
       ClusterClient clusterClient,
+      RecordWriter writer,
       Events events,
       GroupLag lag,
       UserPermissions permissions,
       BiFunction<String, String, Permissions> permissionsOf,
       boolean mayWrite) {
     NodeView visible = permissions.allowsAll() ? nodeView : new VisibleNode(nodeView, permissions);
-    return new Api(visible, clusterClient, events, lag, permissions, permissionsOf, mayWrite);
+    return new Api(
+        visible, clusterClient, writer, events, lag, permissions, permissionsOf, mayWrite);
   }
 
   private Api(
       NodeView nodeView,
       ClusterClient clusterClient,
+      RecordWriter writer,
       Events events,
       GroupLag lag,
       UserPermissions permissions,
@@ -58,6 +62,7 @@ public final class Api implements Page {
     var quotas = new ConsoleQuotas(nodeView.quotas(), permissions.visitor());
     var topics = new TopicApi(nodeView, clusterClient, permissions, quotas, mayWrite);
     var records = new RecordApi(nodeView);
+    var writes = new RecordWriteApi(nodeView, writer, permissions, quotas);
     var groups = new GroupApi(nodeView, clusterClient, lag, permissions);
     var clients = new ClientApi(nodeView);
     var denials = new DenialApi(nodeView, permissions, permissionsOf);
@@ -83,10 +88,13 @@ public final class Api implements Page {
     changes =
         Map.of(
             "/api/messages",
-                ofTopic(AclOperation.WRITE, quotas.limiting(Kind.PRODUCE, topics::write)),
-            "/api/topics", quotas.limiting(Kind.PARTITIONS, topics::create),
+            ofTopic(AclOperation.WRITE, quotas.limiting(Kind.PRODUCE, writes::write)),
+            "/api/record/resend",
+            ofTopic(AclOperation.WRITE, quotas.limiting(Kind.PRODUCE, writes::resend)),
+            "/api/topics",
+            quotas.limiting(Kind.PARTITIONS, topics::create),
             "/api/topic/delete",
-                ofTopic(AclOperation.DELETE, quotas.limiting(Kind.PARTITIONS, topics::delete)));
+            ofTopic(AclOperation.DELETE, quotas.limiting(Kind.PARTITIONS, topics::delete)));
   }
 
   /** Wraps a page that requires DESCRIBE on the cluster. */

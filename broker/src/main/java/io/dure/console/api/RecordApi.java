@@ -7,20 +7,21 @@ import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
+import io.dure.console.records.LeaderPages;
 import io.dure.console.records.PageOrder;
 import io.dure.console.records.RecordJson;
 import io.dure.console.records.RecordPage;
 import io.dure.console.records.RecordParameters;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest;
+import io.dure.rpc.ConsoleRequest.Content;
 import io.dure.rpc.ConsoleRequest.Messages;
 import io.dure.rpc.ConsoleRequest.OneRecord;
 import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.PartitionPage;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.dure.rpc.RecordContent;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -76,27 +77,13 @@ final class RecordApi {
       throw new Query.InvalidQueryException(
           "the parameter at accepts at most " + MAX_PARTITIONS + " partitions");
     }
-    return Response.json(write(topic, asked, fetch(asked)));
+    LeaderPages pages =
+        LeaderPages.fetch(nodeView, asked, RecordParameters.conditions(query, asked));
+    return Response.json(write(topic, asked, pages));
   }
 
-  private RecordPage fetch(Records asked) {
-    Map<NodeId, List<Part>> byLeader = new HashMap<>();
-    for (Part part : asked.parts()) {
-      PeerConsoles.leader(nodeView, asked.topic(), part.partition())
-          .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(part));
-    }
-    Map<NodeId, Records> requests = new HashMap<>();
-    byLeader.forEach((leader, parts) ->
-        requests.put(
-            leader, new Records(asked.topic(), asked.from(), asked.limit(), asked.find(), parts)));
-    List<PartitionPage> parts =
-        PeerConsoles.each(nodeView, requests).values().stream()
-            .flatMap(response -> response.parts().stream())
-            .toList();
-    return RecordPage.of(parts, PageOrder.of(asked.from()), asked.limit());
-  }
-
-  private String write(TopicImage topic, Records asked, RecordPage page) {
+  private String write(TopicImage topic, Records asked, LeaderPages pages) {
+    RecordPage page = RecordPage.of(pages.parts(), PageOrder.of(asked.from()), asked.limit());
     List<PartitionPage> parts = page.parts();
     List<Part> silent =
         asked.parts().stream()
@@ -118,9 +105,19 @@ final class RecordApi {
             .put("after", RecordParameters.at(Stream.concat(silent.stream(), after).toList()));
     page.reachedMs(PageOrder.of(asked.from()))
         .ifPresent(reachedMs -> json.put("reached", reachedMs));
+    parts.stream()
+        .mapToLong(part -> part.ends().start())
+        .min()
+        .ifPresent(offset -> json.put("startOffset", offset));
+    parts.stream()
+        .mapToLong(part -> part.ends().end())
+        .max()
+        .ifPresent(offset -> json.put("endOffset", offset));
+    pages.decodeError().ifPresent(reason -> json.put("decodeError", reason));
     Map<Boolean, List<Integer>> led =
         silent.stream()
             .map(Part::partition)
+            .filter(partition -> !pages.unsupported().contains(partition))
             .collect(
                 Collectors.partitioningBy(partition ->
                     PeerConsoles.leader(nodeView, topic.name(), partition).isPresent()));
@@ -130,6 +127,7 @@ final class RecordApi {
         json,
         "unreadable",
         parts.stream().filter(part -> !part.whole()).map(PartitionPage::partition).toList());
+    write(json, "unsupported", pages.unsupported());
     return json.raw("records", RecordJson.array(page.records())).end().toString();
   }
 
@@ -150,12 +148,26 @@ final class RecordApi {
     return requestLeader(request.partition(), request, "did not respond; try again in a moment")
         .record()
         .map(record -> Response.json(record.json()))
-        .orElseGet(() ->
-            Response.rejected(
-                404,
-                ("%s has no record at offset %d: it was deleted, removed by compaction, or"
-                        + " never written")
-                    .formatted(name(request.partition()), request.offset())));
+        .orElseGet(() -> Response.rejected(404, noRecord(request.partition(), request.offset())));
+  }
+
+  private static String noRecord(TopicPartition partition, long offset) {
+    return "%s has no record at offset %d: it was deleted, removed by compaction, or never written"
+        .formatted(name(partition), offset);
+  }
+
+  /** Returns the exact content of one record. The caller checks permissions and quotas. */
+  RecordContent content(String topic, int index, long offset) {
+    var partition = new TopicPartition(topic, index);
+    String failure = "did not respond, or runs an earlier release that cannot copy records";
+    return switch (requestLeader(partition, new Content(partition, offset), failure).result()) {
+      case Content.Stored stored -> stored.record();
+      case Content.Missing _ -> throw new ClusterClient.Rejected(noRecord(partition, offset));
+      case Content.TooLarge _ ->
+          throw new ClusterClient.Rejected(
+              "the console cannot copy a record larger than %d MiB; use the command line"
+                  .formatted(Content.MAX_BYTES >> 20));
+    };
   }
 
   /** Returns consecutive records of one partition. */

@@ -17,20 +17,14 @@ import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest.Replicas;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
-/** Lists, shows, creates and deletes topics, and reads and writes their records. */
+/** Lists, shows, creates and deletes topics. */
 final class TopicApi {
   private static final int TOPICS_PER_PAGE = 100;
   private static final int PARTITIONS_PER_PAGE = 100;
-
-  /** The approximate size of a single-record batch, excluding key and value. */
-  private static final int BATCH_OVERHEAD_BYTES = 70;
 
   private final NodeView nodeView;
   private final ClusterClient clusterClient;
@@ -165,40 +159,6 @@ final class TopicApi {
     ClusterApi.writeNodes(json, "inSync", ClusterApi.inSync(partition, image));
     ClusterApi.writeNodes(json, "inStep", ClusterApi.inSync(partition, image)); // legacy field name
     json.end();
-  }
-
-  /** Writes one record. Key and value are text, or Base64 with {@code base64=true}. */
-  Response write(Query query) {
-    TopicImage topic = topic(nodeView, query);
-    Optional<Integer> partition =
-        query
-            .value("partition")
-            .map(_ -> (int) query.number("partition", 0, 0, topic.partitions().size() - 1L));
-    boolean base64 = query.flag("base64");
-    Optional<byte[]> key = bytes(query.value("key"), base64);
-    Optional<byte[]> value = bytes(query.given("value"), base64);
-    quotas.count(Kind.PRODUCE, BATCH_OVERHEAD_BYTES + size(key) + size(value));
-    ClusterClient.Written written = clusterClient.write(topic.name(), partition, key, value);
-    return Response.json(
-        new JsonWriter()
-            .begin()
-            .put("partition", written.partition())
-            .put("offset", written.offset())
-            .end()
-            .toString());
-  }
-
-  private static long size(Optional<byte[]> bytes) {
-    return bytes.map(each -> each.length).orElse(0);
-  }
-
-  private static Optional<byte[]> bytes(Optional<String> text, boolean base64) {
-    try {
-      return text.map(given ->
-          base64 ? Base64.getDecoder().decode(given) : given.getBytes(StandardCharsets.UTF_8));
-    } catch (IllegalArgumentException e) {
-      throw new Query.InvalidQueryException("the key or value is not valid Base64");
-    }
   }
 
   /** Creates a topic. Settings are sent as {@code set.NAME=VALUE}. */

@@ -80,13 +80,4 @@ public interface ClusterClient {
   int createTopic(String name, int partitions, int replicas, Map<String, String> settings);
 
   void deleteTopic(String name);
-
-  /**
-   * Appends one record and returns its offset once it is committed. If no partition is given, it is
-   * derived from the key as in Kafka's clients, or chosen at random if there is no key.
-   */
-  Written write(
-      String topic, Optional<Integer> partition, Optional<byte[]> key, Optional<byte[]> value);
-
-  record Written(int partition, long offset) {}
 }

@@ -5,6 +5,7 @@ import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Range;
+import io.dure.rpc.RecordContent;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -53,14 +54,21 @@ public interface LocalRecordReader {
     record Damaged() implements ReadResult {}
   }
 
-  /** A record as stored. The buffers are views and must not be modified. */
+  /** A record as stored. The buffers remain valid after the read, and must not be modified. */
   record Entry(
       long offset,
       long timestampMs,
       Optional<ByteBuffer> key,
       Optional<ByteBuffer> value,
       List<Header> headers,
-      Visible visible) {}
+      Visible visible) {
+    RecordContent content() {
+      return new RecordContent(
+          key,
+          value,
+          headers.stream().map(it -> new RecordContent.Header(it.key(), it.value())).toList());
+    }
+  }
 
   record Header(String key, Optional<ByteBuffer> value) {}
 

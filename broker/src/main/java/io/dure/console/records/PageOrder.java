@@ -1,7 +1,6 @@
 package io.dure.console.records;
 
 import io.dure.rpc.ConsoleRequest.From;
-import io.dure.rpc.PartitionPage.Found;
 import io.dure.rpc.PartitionPage.Range;
 
 /** The display order of records, which determines the end from which partitions are read. */
@@ -25,10 +24,8 @@ public enum PageOrder {
         : new Range(seen.to(), range.to());
   }
 
-  /** Returns the rest of the range if {@code next} is the first record that is not shown yet. */
-  Range beginningWith(Found next, Range range) {
-    return this == NEWEST_FIRST
-        ? new Range(range.from(), next.offset() + 1)
-        : new Range(next.offset(), range.to());
+  /** Returns the rest of the range if {@code next} is the first offset that is not shown yet. */
+  Range beginningWith(long next, Range range) {
+    return this == NEWEST_FIRST ? new Range(range.from(), next + 1) : new Range(next, range.to());
   }
 }

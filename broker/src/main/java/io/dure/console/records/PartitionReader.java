@@ -3,7 +3,6 @@ package io.dure.console.records;
 import io.dure.base.PartitionId;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.ReadResult;
-import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.PartitionPage;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Found;
@@ -11,74 +10,99 @@ import io.dure.rpc.PartitionPage.Range;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads one partition incrementally from one end, for a page of records. Not thread-safe. */
+/**
+ * Reads one partition incrementally from one end, for a page of records. Each step collects
+ * candidates from the log, and then decodes those that have a schema ID. Not thread-safe.
+ */
 final class PartitionReader {
   private static final int OFFSETS_PER_SEARCH = 8_192;
 
-  private final LocalRecordReader localRecordReader;
+  /** The size of the records that one step keeps for decoding. The first record may exceed it. */
+  private static final long MAX_ENCODED_BYTES = 4 << 20;
+
+  /** The approximate memory of a kept record, excluding its content. */
+  private static final int RECORD_OVERHEAD_BYTES = 256;
+
+  private static final long DECODING_TIMEOUT_MS = 300;
+
+  /** What the partitions of one request have in common. */
+  record Scan(
+      LocalRecordReader reader,
+      DecodingThreads decoding,
+      RecordMatcher matcher,
+      PageOrder order,
+      int limit) {}
+
+  /** A record that may belong on the page. */
+  private sealed interface Candidate {
+    long offset();
+
+    long timestampMs();
+  }
+
+  /** A record that matches as stored. */
+  private record Match(long offset, long timestampMs, String json) implements Candidate {}
+
+  /** A record that must be decoded before it can be matched. */
+  private record Encoded(long offset, long timestampMs, Entry entry, long bytes)
+      implements Candidate {}
+
+  /** The result of examining a candidate. */
+  private record Outcome(Optional<Found> found, Optional<String> decodeError) {}
+
+  private final Scan scan;
   private final PartitionId partition;
   private final Ends ends;
-  private final PageOrder order;
-  private final int limit;
-  private final Optional<SearchText> searchText;
-
   private final long size;
   private final List<Found> found = new ArrayList<>();
   private Range left;
   private long reachedMs;
   private boolean whole = true;
   private boolean led = true;
+  private Optional<String> decodeError = Optional.empty();
 
   /**
    * @param left the range to read, within {@code ends}
    * @param reachedMs the timestamp of the last record read previously, or {@link
    *     PartitionPage#NO_TIMESTAMP}
    */
-  PartitionReader(
-      LocalRecordReader localRecordReader,
-      PartitionId partition,
-      Ends ends,
-      Records query,
-      Range left,
-      long reachedMs) {
-    this.localRecordReader = localRecordReader;
+  PartitionReader(Scan scan, PartitionId partition, Ends ends, Range left, long reachedMs) {
+    this.scan = scan;
     this.partition = partition;
     this.ends = ends;
-    this.order = PageOrder.of(query.from());
-    this.limit = query.limit();
-    this.searchText =
-        Optional.of(query.find()).filter(text -> !text.isEmpty()).map(SearchText::new);
     this.size = left.to() - left.from();
     this.left = left;
     this.reachedMs = reachedMs;
   }
 
   boolean hasMore() {
-    return led && left.from() < left.to() && found.size() < limit;
+    return led && left.from() < left.to() && found.size() < scan.limit();
   }
 
   /** Returns the rank of the last record that was read. Later records are shown after it. */
   long rank() {
-    return reachedMs == PartitionPage.NO_TIMESTAMP ? Long.MIN_VALUE : order.rank(reachedMs);
+    return reachedMs == PartitionPage.NO_TIMESTAMP ? Long.MIN_VALUE : scan.order().rank(reachedMs);
   }
 
   /** Reads the next records, and returns how many bytes were read for them. */
   int readNext() {
-    var finds = new Matches();
-    int most = searchText.isPresent() ? OFFSETS_PER_SEARCH : limit;
-    boolean fromEnd = order == PageOrder.NEWEST_FIRST;
-    switch (localRecordReader.readLocal(partition, left, fromEnd, most, finds::read)) {
+    var step = new Step();
+    int most = scan.matcher().matchesAll() ? scan.limit() : OFFSETS_PER_SEARCH;
+    boolean fromEnd = scan.order() == PageOrder.NEWEST_FIRST;
+    switch (scan.reader().readLocal(partition, left, fromEnd, most, step::read)) {
       case ReadResult.Success(Range seen, int bytes, boolean all) -> {
+        step.examineCandidates();
+        Optional<Candidate> next = Optional.ofNullable(step.candidates.peek()).or(() -> step.next);
         left =
-            finds.next.isPresent()
-                ? order.beginningWith(finds.next.get(), left)
-                : order.without(seen, left);
-        reachedMs = finds.reachedMs;
+            next.isPresent()
+                ? scan.order().beginningWith(next.get().offset(), left)
+                : scan.order().without(seen, left);
+        reachedMs = next.isPresent() ? next.get().timestampMs() : step.lastMs;
         whole &= all;
-        found.addAll(finds.found);
         return bytes;
       }
       case ReadResult.Damaged _ -> {
@@ -95,6 +119,11 @@ final class PartitionReader {
     return found;
   }
 
+  /** Returns why a value was searched as stored instead of as decoded text, if any was. */
+  Optional<String> decodeError() {
+    return decodeError.filter(_ -> scan.matcher().searchesValue());
+  }
+
   /** Returns this partition's part of the page; empty if another node leads it now. */
   Optional<PartitionPage> part() {
     return led
@@ -103,62 +132,116 @@ final class PartitionReader {
         : Optional.empty();
   }
 
-  /** The records found in one step, up to one page. */
-  private final class Matches {
-    private final Deque<Found> found = new ArrayDeque<>();
+  private Optional<String> jsonIfMatching(DecodedRecord record) {
+    return scan.matcher().matchesContent(record)
+        ? Optional.of(
+            RecordJson.excerpt(partition.index(), record, scan.matcher().positionInValue(record)))
+        : Optional.empty();
+  }
 
-    /** The first record of the next step; empty if all matches fit on the page. */
-    private Optional<Found> next = Optional.empty();
+  /** One read from the log. */
+  private final class Step {
+    /** The candidates that have not been examined, in display order. */
+    private final Deque<Candidate> candidates = new ArrayDeque<>();
 
-    private long reachedMs = PartitionReader.this.reachedMs;
+    /** The first candidate of the next step; empty if this step has room for all. */
+    private Optional<Candidate> next = Optional.empty();
+
+    private int matches;
+    private long encodedBytes;
+    private long lastMs = reachedMs;
     private boolean begun;
 
     void read(Entry entry) {
       // Records are read oldest first, even if the page shows the newest first.
-      if ((order == PageOrder.OLDEST_FIRST && next.isEmpty()) || !begun) {
-        reachedMs = entry.timestampMs();
+      boolean oldestFirst = scan.order() == PageOrder.OLDEST_FIRST;
+      if (oldestFirst || !begun) {
+        lastMs = entry.timestampMs();
       }
       begun = true;
-      int valueAt =
-          entry.value().flatMap(value -> searchText.map(text -> text.in(value))).orElse(-1);
-      if (searchText.isEmpty() || valueAt >= 0 || matchesKeyOrHeaders(entry, searchText.get())) {
-        keep(entry, valueAt);
-      }
-    }
-
-    private void keep(Entry entry, int valueAt) {
-      if (order == PageOrder.OLDEST_FIRST && next.isPresent()) {
+      if ((oldestFirst && next.isPresent()) || !scan.matcher().isInTimeRange(entry)) {
         return;
       }
-      var one =
-          new Found(
-              entry.offset(),
-              entry.timestampMs(),
-              RecordJson.excerpt(partition.index(), entry, valueAt));
-      if (order == PageOrder.NEWEST_FIRST) {
-        found.addFirst(one);
-        if (found.size() > limit) {
-          deferToNextStep(found.removeLast());
-        }
-      } else if (found.size() < limit) {
-        found.addLast(one);
+      if (scan.decoding().appliesTo(entry)) {
+        long bytes = RECORD_OVERHEAD_BYTES + entry.content().sizeBytes();
+        keep(new Encoded(entry.offset(), entry.timestampMs(), entry, bytes));
       } else {
-        deferToNextStep(one);
+        jsonIfMatching(DecodedRecord.plain(entry))
+            .ifPresent(json -> keep(new Match(entry.offset(), entry.timestampMs(), json)));
       }
     }
 
-    private void deferToNextStep(Found one) {
-      next = Optional.of(one);
-      reachedMs = one.timestampMs();
+    private void keep(Candidate candidate) {
+      if (scan.order() == PageOrder.OLDEST_FIRST) {
+        candidates.addLast(candidate);
+      } else {
+        candidates.addFirst(candidate);
+      }
+      count(candidate, 1);
+      while (candidates.size() > 1
+          && (matches > scan.limit() || encodedBytes > MAX_ENCODED_BYTES)) {
+        Candidate last = candidates.removeLast();
+        count(last, -1);
+        next = Optional.of(last);
+      }
+    }
+
+    private void count(Candidate candidate, int sign) {
+      switch (candidate) {
+        case Match _ -> matches += sign;
+        case Encoded encoded -> encodedBytes += sign * encoded.bytes();
+      }
+    }
+
+    /** Examines candidates until there is a page of matches or decoding takes too long. */
+    void examineCandidates() {
+      var examiner = new Examiner(List.copyOf(candidates).iterator());
+      if (encodedBytes > 0) {
+        scan.decoding().run(examiner::next, this::accept, DECODING_TIMEOUT_MS);
+      } else {
+        for (var each = examiner.next(); each.isPresent(); each = examiner.next()) {
+          accept(each.get());
+        }
+      }
+    }
+
+    private void accept(Outcome outcome) {
+      candidates.removeFirst();
+      outcome.found().ifPresent(found::add);
+      decodeError = decodeError.or(outcome::decodeError);
     }
   }
 
-  /** Returns whether a record's key or headers contain the text. */
-  private static boolean matchesKeyOrHeaders(Entry entry, SearchText searchText) {
-    return entry.key().filter(key -> searchText.in(key) >= 0).isPresent()
-        || entry.headers().stream()
-            .anyMatch(header ->
-                searchText.isIn(header.key())
-                    || header.value().filter(value -> searchText.in(value) >= 0).isPresent());
+  /** Examines candidates in order. It may outlive its request, so it changes no shared state. */
+  private final class Examiner {
+    private final Iterator<Candidate> candidates;
+    private int matches;
+
+    Examiner(Iterator<Candidate> candidates) {
+      this.candidates = candidates;
+    }
+
+    Optional<Outcome> next() {
+      if (matches == scan.limit() || !candidates.hasNext()) {
+        return Optional.empty();
+      }
+      Outcome outcome = examine(candidates.next());
+      matches += outcome.found().isPresent() ? 1 : 0;
+      return Optional.of(outcome);
+    }
+
+    private Outcome examine(Candidate candidate) {
+      return switch (candidate) {
+        case Match(long offset, long timestampMs, String json) ->
+            new Outcome(Optional.of(new Found(offset, timestampMs, json)), Optional.empty());
+        case Encoded encoded -> {
+          DecodedRecord record = scan.decoding().decode(encoded.entry());
+          yield new Outcome(
+              jsonIfMatching(record)
+                  .map(json -> new Found(encoded.offset(), encoded.timestampMs(), json)),
+              record.valueError());
+        }
+      };
+    }
   }
 }

@@ -4,6 +4,10 @@ import io.dure.base.JsonWriter;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.rpc.PartitionPage.Found;
+import io.dure.schema.SchemaDecoder.Decoded;
+import io.dure.schema.SchemaDecoder.Plain;
+import io.dure.schema.SchemaDecoder.Result;
+import io.dure.schema.SchemaDecoder.Undecodable;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
@@ -22,10 +26,8 @@ public final class RecordJson {
   /** The number of bytes shown before a match in a truncated value. */
   private static final int BEFORE_FOUND_BYTES = 200;
 
-  /** The maximum number of bytes of the key, and of the value, in one response. */
+  /** The maximum number of bytes of the key, of the value and of each header in one response. */
   public static final int PIECE_BYTES = 1 << 20;
-
-  private static final int WHOLE_HEADER_BYTES = 64 << 10;
 
   private static final int MESSAGE_BYTES = 16 << 10;
 
@@ -47,17 +49,20 @@ public final class RecordJson {
   /**
    * Writes a record for a list, with long fields truncated.
    *
-   * @param foundAt the position of the match in the value, or -1 if there is no match
+   * @param foundAt the position of the match in the searchable value, or -1 if there is no match
    */
-  static String excerpt(int partition, Entry entry, int foundAt) {
+  static String excerpt(int partition, DecodedRecord record, int foundAt) {
+    Entry entry = record.entry();
     var json = begin(partition, entry);
-    int valueSize = size(entry.value());
-    int valueFrom = foundAt + BEFORE_FOUND_BYTES < EXCERPT_BYTES ? 0 : foundAt - BEFORE_FOUND_BYTES;
+    int from = foundAt + BEFORE_FOUND_BYTES < EXCERPT_BYTES ? 0 : foundAt - BEFORE_FOUND_BYTES;
+    boolean decoded = record.valueText().isPresent();
     put(json, "key", entry.key(), 0, EXCERPT_BYTES);
-    put(json, "value", entry.value(), valueFrom, EXCERPT_BYTES);
-    if (valueSize > 0 && valueFrom > 0) {
-      json.put("valueFrom", valueFrom);
+    put(json, "value", entry.value(), decoded ? 0 : from, EXCERPT_BYTES);
+    if (from > 0) {
+      json.put(decoded ? "valueDecodedFrom" : "valueFrom", from);
     }
+    putDecoded(json, "key", record.key(), record.keyText(), 0, EXCERPT_BYTES);
+    putDecoded(json, "value", record.value(), record.valueText(), from, EXCERPT_BYTES);
     json.put("headerCount", entry.headers().size());
     headers(json, entry.headers().stream().limit(HEADERS).toList(), HEADER_BYTES);
     return json.end().toString();
@@ -66,13 +71,35 @@ public final class RecordJson {
   /**
    * Writes a single record, with up to 1 MiB each of the key and value, starting at byte {@code
    * from}.
+   *
+   * @param decoding whether the record was not decoded in time, so that the request should be
+   *     repeated
    */
-  static String piece(int partition, Entry entry, int from) {
+  static String piece(int partition, DecodedRecord record, int from, boolean decoding) {
+    Entry entry = record.entry();
     var json = begin(partition, entry);
     put(json, "key", entry.key(), from, PIECE_BYTES);
     put(json, "value", entry.value(), from, PIECE_BYTES);
-    headers(json, from == 0 ? entry.headers() : List.of(), WHOLE_HEADER_BYTES);
+    putDecoded(json, "key", record.key(), record.keyText(), from, PIECE_BYTES);
+    putDecoded(json, "value", record.value(), record.valueText(), from, PIECE_BYTES);
+    if (decoding) {
+      json.put("decoding", true);
+    }
+    headers(json, from == 0 ? entry.headers() : List.of(), PIECE_BYTES);
     return json.end().toString();
+  }
+
+  private static void putDecoded(
+      JsonWriter json, String name, Result result, Optional<ByteBuffer> text, int from, int most) {
+    switch (result) {
+      case Plain _ -> {}
+      case Undecodable failed ->
+          json.put(name + "Schema", failed.schemaId()).put(name + "SchemaError", failed.reason());
+      case Decoded decoded -> {
+        json.put(name + "Schema", decoded.schemaId()).put(name + "Format", decoded.format());
+        put(json, name + "Decoded", text, from, most);
+      }
+    }
   }
 
   private static JsonWriter begin(int partition, Entry entry) {

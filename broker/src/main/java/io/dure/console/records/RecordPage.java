@@ -73,7 +73,7 @@ public record RecordPage(List<Found> records, List<PartitionPage> parts) {
           part.partition(),
           part.ends(),
           part.size(),
-          order.beginningWith(found(), part.left()),
+          order.beginningWith(found().offset(), part.left()),
           found().timestampMs(),
           part.whole(),
           part.found().subList(0, index));

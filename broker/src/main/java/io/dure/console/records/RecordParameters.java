@@ -1,16 +1,19 @@
 package io.dure.console.records;
 
+import io.dure.base.RecordFilter;
 import io.dure.console.http.Query;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.ConsoleRequest.Messages;
 import io.dure.rpc.ConsoleRequest.OneRecord;
 import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Records.Part;
+import io.dure.rpc.ConsoleRequest.Search.Conditions;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.PartitionPage.Range;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -21,6 +24,11 @@ import java.util.stream.Collectors;
  *   from=latest|earliest|offset:N|time:MS   latest: newest first, otherwise oldest first
  *   limit=N                                 the maximum number of records
  *   find=TEXT                               only records with this text in key, value or headers
+ *   words=WORD WORD …                       the same for each word
+ *   key=KEY                                 only records with exactly this key
+ *   header=NAME[=VALUE]                     only records with this header
+ *   field=PATH=VALUE                        only records whose JSON value has this field
+ *   until=MS                                only records with an earlier timestamp
  *   at=PARTITION[:FROM:TO:REACHED],…        the partitions, optionally with the remaining or newly
  *                                           written range from an earlier response
  * </pre>
@@ -31,6 +39,7 @@ public final class RecordParameters {
   private static final int MAX_RECORDS = 500;
   private static final int MAX_MESSAGES = 200;
   private static final int MAX_FIND = 1_000;
+  private static final Pattern WHITE_SPACE = Pattern.compile("\\s+");
 
   private RecordParameters() {}
 
@@ -40,11 +49,7 @@ public final class RecordParameters {
    * @param defaultParts the partitions to read if the query does not specify any
    */
   public static Records records(Query query, List<Part> defaultParts) {
-    String find = query.value("find").orElse("");
-    if (find.length() > MAX_FIND) {
-      throw new Query.InvalidQueryException(
-          "the search text must not be longer than " + MAX_FIND + " characters");
-    }
+    String find = searchText(query, "find").orElse("");
     From from = from(query);
     return new Records(
         query.required("topic"),
@@ -55,6 +60,48 @@ public final class RecordParameters {
             .value("at")
             .map(at -> Arrays.stream(at.split(",", -1)).map(RecordParameters::part).toList())
             .orElse(defaultParts));
+  }
+
+  /** Parses the additional conditions of a request for a page of records. */
+  public static Conditions conditions(Query query, Records page) {
+    List<String> words =
+        searchText(query, "words").stream()
+            .flatMap(WHITE_SPACE::splitAsStream)
+            .filter(word -> !word.isEmpty())
+            .distinct()
+            .toList();
+    if (words.size() > RecordFilter.MAX_CONDITIONS) {
+      throw new Query.InvalidQueryException(
+          "a search can have at most " + RecordFilter.MAX_CONDITIONS + " words");
+    }
+    Optional<Long> untilMs =
+        query.value("until").map(_ -> query.number("until", 0, 0, Long.MAX_VALUE));
+    if (untilMs.isPresent()
+        && page.from() instanceof From.Time(long sinceMs)
+        && untilMs.get() <= sinceMs) {
+      throw new Query.InvalidQueryException("the end time must be after the start time");
+    }
+    var conditions =
+        new Conditions(
+            words,
+            searchText(query, "key"),
+            searchText(query, "header").stream().toList(),
+            searchText(query, "field").stream().toList(),
+            untilMs);
+    try {
+      var _ = new RecordMatcher(page, conditions);
+    } catch (IllegalArgumentException e) {
+      throw new Query.InvalidQueryException(String.valueOf(e.getMessage()));
+    }
+    return conditions;
+  }
+
+  private static Optional<String> searchText(Query query, String name) {
+    if (query.value(name).orElse("").length() > MAX_FIND) {
+      throw new Query.InvalidQueryException(
+          "the search text must not be longer than " + MAX_FIND + " characters");
+    }
+    return query.value(name);
   }
 
   public static Messages messages(Query query, TopicPartition partition) {

@@ -5,16 +5,21 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.ReadResult;
+import io.dure.rpc.ConsoleRequest.Content;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.ConsoleRequest.Messages;
 import io.dure.rpc.ConsoleRequest.OneRecord;
 import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.Rendered;
+import io.dure.rpc.ConsoleRequest.Search;
+import io.dure.rpc.ConsoleRequest.Search.Conditions;
 import io.dure.rpc.PartitionPage;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Found;
 import io.dure.rpc.PartitionPage.Range;
+import io.dure.rpc.RecordContent;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,37 +33,40 @@ import java.util.function.Consumer;
 
 /**
  * Reads a page of records from the partitions that this node leads: either the first records by
- * time across all partitions, or the first records that contain a search text.
+ * time across all partitions, or the first records that meet the conditions of a search.
  *
  * <p>Each response is limited in time, bytes and records, and indicates where to continue. Only one
- * text search runs at a time, so all consoles together use at most one processor of the node.
+ * search runs at a time, so all consoles together use at most one processor of the node.
  * Thread-safe; blocks.
  */
 public final class RecordSearch {
-  // The requesting console waits 2 s, and the last read may take 0.8 s.
+  // The requesting console waits 2 s, and the last read may take 0.8 s and its decoding 0.3 s.
   private static final long READ_TIMEOUT_MS = 500;
   private static final long SEARCH_TIMEOUT_MS = 250;
-  private static final long ACQUIRE_TIMEOUT_MS = 700;
+  private static final long ACQUIRE_TIMEOUT_MS = 600;
 
   private static final long MAX_BYTES = 32L << 20;
   private static final long MESSAGES_BYTES = 8L << 20;
 
   private final LocalRecordReader localRecordReader;
+  private final DecodingThreads decoding;
   private final Semaphore turns = new Semaphore(1, true);
 
-  public RecordSearch(LocalRecordReader localRecordReader) {
-    this.localRecordReader = localRecordReader;
+  public RecordSearch(NodeRecords records) {
+    this.localRecordReader = records.reader();
+    this.decoding = new DecodingThreads(records.decoder());
   }
 
   /** Returns this node's share of a page; empty if the thread is interrupted. */
-  public Optional<Records.Response> page(TopicId topic, Records query) {
-    if (query.find().isEmpty()) {
-      return Optional.of(new Round(topic, query, READ_TIMEOUT_MS).answer(true));
+  public Optional<Search.Response> page(TopicId topic, Records query, Conditions conditions) {
+    var matcher = new RecordMatcher(query, conditions);
+    if (matcher.matchesAll()) {
+      return Optional.of(new Round(topic, query, matcher, READ_TIMEOUT_MS).answer(true));
     }
     boolean mine = false;
     try {
       mine = turns.tryAcquire(ACQUIRE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-      return Optional.of(new Round(topic, query, SEARCH_TIMEOUT_MS).answer(mine));
+      return Optional.of(new Round(topic, query, matcher, SEARCH_TIMEOUT_MS).answer(mine));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();
@@ -69,25 +77,52 @@ public final class RecordSearch {
     }
   }
 
-  /** Returns one record; empty if this node does not lead the partition. */
+  /** Returns one record for display; empty if this node does not lead the partition. */
   public Optional<OneRecord.Response> one(PartitionId partition, OneRecord request) {
-    long offset = request.offset();
+    return localRecordReader
+        .ends(partition)
+        .map(ends ->
+            new OneRecord.Response(
+                read(partition, ends, request.offset())
+                    .map(entry -> render(partition.index(), entry, request.skip()))));
+  }
+
+  private Rendered render(int partition, Entry entry, int skip) {
+    boolean encoded = decoding.appliesTo(entry);
+    var decoded = new ArrayList<DecodedRecord>(1);
+    if (encoded) {
+      var pending = new ArrayDeque<>(List.of(entry));
+      decoding.run(
+          () -> Optional.ofNullable(pending.poll()).map(decoding::decode),
+          decoded::add,
+          READ_TIMEOUT_MS);
+    }
+    DecodedRecord record = decoded.isEmpty() ? DecodedRecord.plain(entry) : decoded.getFirst();
+    return new Rendered(RecordJson.piece(partition, record, skip, encoded && decoded.isEmpty()));
+  }
+
+  /** Returns the exact content of one record; empty if this node does not lead the partition. */
+  public Optional<Content.Response> content(PartitionId partition, long offset) {
     return localRecordReader
         .ends(partition)
         .map(ends -> {
-          var found = new ArrayList<Rendered>(1);
-          if (offset >= ends.start() && offset < ends.end()) {
-            localRecordReader.readLocal(
-                partition,
-                new Range(offset, offset + 1),
-                false,
-                1,
-                entry ->
-                    found.add(
-                        new Rendered(RecordJson.piece(partition.index(), entry, request.skip()))));
+          Optional<RecordContent> record = read(partition, ends, offset).map(Entry::content);
+          if (record.isEmpty()) {
+            return new Content.Response(new Content.Missing());
           }
-          return new OneRecord.Response(found.stream().findFirst());
+          return new Content.Response(
+              record.get().sizeBytes() > Content.MAX_BYTES
+                  ? new Content.TooLarge()
+                  : new Content.Stored(record.get()));
         });
+  }
+
+  private Optional<Entry> read(PartitionId partition, Ends ends, long offset) {
+    var found = new ArrayList<Entry>(1);
+    if (offset >= ends.start() && offset < ends.end()) {
+      localRecordReader.readLocal(partition, new Range(offset, offset + 1), false, 1, found::add);
+    }
+    return found.stream().findFirst();
   }
 
   /** Returns consecutive records; empty if this node does not lead the partition. */
@@ -130,15 +165,18 @@ public final class RecordSearch {
     private final TopicId topic;
     private final Records query;
     private final PageOrder order;
+    private final PartitionReader.Scan scan;
     private final long untilNs;
 
     /** The ranks of the records found for the page so far, largest first. */
     private final PriorityQueue<Long> ranks = new PriorityQueue<>(Comparator.reverseOrder());
 
-    Round(TopicId topic, Records query, long withinMs) {
+    Round(TopicId topic, Records query, RecordMatcher matcher, long withinMs) {
       this.topic = topic;
       this.query = query;
       this.order = PageOrder.of(query.from());
+      this.scan =
+          new PartitionReader.Scan(localRecordReader, decoding, matcher, order, query.limit());
       this.untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs);
     }
 
@@ -146,14 +184,16 @@ public final class RecordSearch {
      * @param mayRead false while another search is running, in which case nothing is read and the
      *     whole range is left for the next request
      */
-    Records.Response answer(boolean mayRead) {
+    Search.Response answer(boolean mayRead) {
       List<PartitionReader> readers = open();
       if (mayRead) {
         read(readers);
       }
       List<PartitionPage> parts =
           readers.stream().map(PartitionReader::part).flatMap(Optional::stream).toList();
-      return new Records.Response(RecordPage.of(parts, order, query.limit()).parts());
+      return new Search.Response(
+          RecordPage.of(parts, order, query.limit()).parts(),
+          readers.stream().flatMap(reader -> reader.decodeError().stream()).findFirst());
     }
 
     private boolean hasTime() {
@@ -175,9 +215,7 @@ public final class RecordSearch {
           .ends(partition)
           .flatMap(ends ->
               left(partition, part, ends)
-                  .map(left ->
-                      new PartitionReader(
-                          localRecordReader, partition, ends, query, left, part.reachedMs())));
+                  .map(left -> new PartitionReader(scan, partition, ends, left, part.reachedMs())));
     }
 
     private Optional<Range> left(PartitionId partition, Part part, Ends ends) {

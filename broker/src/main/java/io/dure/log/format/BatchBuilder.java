@@ -3,7 +3,9 @@ package io.dure.log.format;
 import io.dure.base.Check;
 import io.dure.log.PartitionLog;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +24,15 @@ public final class BatchBuilder {
 
   /** Adds a record; an empty value is a tombstone. */
   public BatchBuilder add(Optional<byte[]> key, Optional<byte[]> value, long timestampMs) {
+    return add(key, value, List.of(), timestampMs);
+  }
+
+  /** Adds a record with headers; an empty value is a tombstone. */
+  public BatchBuilder add(
+      Optional<byte[]> key,
+      Optional<byte[]> value,
+      List<LogRecord.Header> headers,
+      long timestampMs) {
     if (count == 0) {
       baseTimestamp = timestampMs;
     }
@@ -33,7 +44,10 @@ public final class BatchBuilder {
             + varintSize(count)
             + sizeOf(key)
             + sizeOf(value)
-            + varintSize(0);
+            + varintSize(headers.size());
+    for (LogRecord.Header header : headers) {
+      body += sizeOf(name(header)) + sizeOf(header.value());
+    }
     ensureCapacity(varintSize(body) + body);
     putVarint(body);
     bytes.put((byte) 0);
@@ -41,7 +55,11 @@ public final class BatchBuilder {
     putVarint(count);
     put(key);
     put(value);
-    putVarint(0);
+    putVarint(headers.size());
+    for (LogRecord.Header header : headers) {
+      put(name(header));
+      put(header.value());
+    }
     count++;
     return this;
   }
@@ -89,6 +107,10 @@ public final class BatchBuilder {
     batch.putInt(57, count);
     BatchFormat.writeCrc(batch, 0);
     return batch;
+  }
+
+  private static Optional<byte[]> name(LogRecord.Header header) {
+    return Optional.of(header.key().getBytes(StandardCharsets.UTF_8));
   }
 
   private static int sizeOf(Optional<byte[]> field) {

@@ -1,0 +1,126 @@
+package io.dure.console.records;
+
+import io.dure.console.records.LocalRecordReader.Entry;
+import io.dure.schema.SchemaDecoder;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decodes records on separate threads, so that a request is answered in time even if the schema
+ * registry is slow. A fetch that outlasts its request continues, and the next request finds the
+ * schema in the decoder's cache. Thread-safe.
+ */
+final class DecodingThreads {
+  private static final Logger log = LoggerFactory.getLogger(DecodingThreads.class);
+
+  private static final int MAX_THREADS = 2;
+
+  /** A larger key or value might never be decoded within the time limit of a request. */
+  private static final int MAX_DECODED_BYTES = 2 << 20;
+
+  private final SchemaDecoder decoder;
+  private final Semaphore permits = new Semaphore(MAX_THREADS, true);
+
+  // Platform threads, because a busy virtual thread could keep a request from timing out.
+  private final Executor threads =
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform().daemon().name("console-decoder-", 0).factory());
+
+  DecodingThreads(SchemaDecoder decoder) {
+    this.decoder = decoder;
+  }
+
+  /** Returns whether a registry is configured and the key or the value has a schema ID. */
+  boolean appliesTo(Entry entry) {
+    return !decoder.equals(SchemaDecoder.NONE) && (hasId(entry.key()) || hasId(entry.value()));
+  }
+
+  private static boolean hasId(Optional<ByteBuffer> field) {
+    if (field.isEmpty() || field.get().remaining() < SchemaDecoder.PREFIX_BYTES) {
+      return false;
+    }
+    var prefix = new byte[SchemaDecoder.PREFIX_BYTES];
+    field.get().get(field.get().position(), prefix);
+    return SchemaDecoder.schemaId(prefix).isPresent();
+  }
+
+  /** Decodes a record. May block, so it must be called from a step of {@link #run}. */
+  DecodedRecord decode(Entry entry) {
+    return DecodedRecord.of(entry, decode(entry.key()), decode(entry.value()));
+  }
+
+  private SchemaDecoder.Result decode(Optional<ByteBuffer> field) {
+    byte[] bytes = RecordMatcher.bytes(field);
+    int id = SchemaDecoder.schemaId(bytes).orElse(0);
+    return bytes != null && id > 0 && bytes.length > MAX_DECODED_BYTES
+        ? new SchemaDecoder.Undecodable(
+            id, "the console decodes at most %d MiB".formatted(MAX_DECODED_BYTES >> 20))
+        : decoder.decode(bytes);
+  }
+
+  /**
+   * Calls {@code step} on a decoding thread until it returns empty or the time limit is reached,
+   * and passes each result to {@code results}. No result is passed after this method returns.
+   */
+  <T> void run(Supplier<Optional<T>> step, Consumer<T> results, long withinMs) {
+    long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs);
+    var task = new Task<>(step, results);
+    try {
+      if (permits.tryAcquire(withinMs, TimeUnit.MILLISECONDS)) {
+        threads.execute(task);
+        var _ = task.done.await(untilNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      task.abandon();
+    }
+  }
+
+  private final class Task<T> implements Runnable {
+    private final Supplier<Optional<T>> step;
+    private final Consumer<T> results;
+    private final CountDownLatch done = new CountDownLatch(1);
+    private boolean abandoned;
+
+    Task(Supplier<Optional<T>> step, Consumer<T> results) {
+      this.step = step;
+      this.results = results;
+    }
+
+    @Override
+    public void run() {
+      try {
+        Optional<T> result = step.get();
+        while (result.isPresent() && deliver(result.get())) {
+          result = step.get();
+        }
+      } catch (RuntimeException e) {
+        log.error("failed to decode a record for the console", e);
+      } finally {
+        permits.release();
+        done.countDown();
+      }
+    }
+
+    private synchronized boolean deliver(T result) {
+      if (!abandoned) {
+        results.accept(result);
+      }
+      return !abandoned;
+    }
+
+    synchronized void abandon() {
+      abandoned = true;
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package io.dure.console.records;
+
+import io.dure.schema.SchemaDecoder;
+
+/** Provides the console's access to records. */
+public interface NodeRecords {
+  LocalRecordReader reader();
+
+  RecordWriter writer();
+
+  /** Returns the decoder of the schema registry, or {@link SchemaDecoder#NONE}. */
+  SchemaDecoder decoder();
+}

@@ -1,0 +1,206 @@
+package io.dure.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.Endpoint;
+import io.dure.console.http.ConsoleSettings;
+import io.dure.console.http.ConsoleSettings.Write;
+import io.dure.console.login.FakeAccounts;
+import io.dure.console.node.UserQuotas.Kind;
+import io.dure.console.records.LocalRecordReader;
+import io.dure.console.records.LocalRecordReader.Entry;
+import io.dure.console.records.LocalRecordReader.Visible;
+import io.dure.console.records.RecordWriter;
+import io.dure.rpc.ConsoleRequest.Content;
+import io.dure.rpc.RecordContent;
+import io.dure.rpc.RecordContent.Header;
+import io.dure.schema.SchemaDecoder;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import io.dure.server.console.InProcessRecords;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests writing and resending records over HTTP, with ACLs and quotas. */
+class RecordWritingTest {
+  private static final String RESEND = "/api/record/resend";
+  private static final String FROM_DEAD =
+      "topic=orders&source=dead&sourcePartition=0&sourceOffset=";
+
+  private final FakeNode node = new FakeNode();
+  private final FakeAccounts accounts = new FakeAccounts();
+  private final HttpClient client = HttpClient.newHttpClient();
+  private final TreeMap<Long, Entry> dead = new TreeMap<>();
+  private final List<RecordContent> written = new CopyOnWriteArrayList<>();
+  private final Console console =
+      new Console(node, node, new InProcessRecords(node, this::write, SchemaDecoder.NONE));
+
+  private RecordWriter.Written write(
+      String topic, Optional<Integer> partition, RecordContent record) {
+    assertThat(topic).isEqualTo("orders");
+    written.add(record);
+    return new RecordWriter.Written(partition.orElse(0), 7);
+  }
+
+  @BeforeEach
+  void createTopics() {
+    node.brokers(1);
+    node.topic("orders", 2, 1);
+    node.topic("dead", 1, 1);
+    node.stored.put(FakeNode.partition("dead", 0), dead);
+    store(0, utf8("v"), List.of());
+    accounts.passwords.put("ann", "secret");
+  }
+
+  @AfterEach
+  void close() {
+    console.close();
+    client.close();
+  }
+
+  private Endpoint open(Write write) throws IOException {
+    return console.open(
+        new ConsoleSettings(
+            new Endpoint("127.0.0.1", 0),
+            0,
+            write,
+            List.of(),
+            Optional.empty(),
+            Optional.of(new ConsoleSettings.Login(accounts, true))));
+  }
+
+  private void store(
+      long offset, Optional<ByteBuffer> value, List<LocalRecordReader.Header> headers) {
+    dead.put(offset, new Entry(offset, 5, utf8(""), value, headers, Visible.YES));
+  }
+
+  private void allow(AclOperation operation, String topic) {
+    accounts.allow("ann", operation, ResourceType.TOPIC, topic);
+  }
+
+  private void allowResending() {
+    allow(AclOperation.READ, "dead");
+    allow(AclOperation.WRITE, "orders");
+  }
+
+  private static Optional<ByteBuffer> utf8(String text) {
+    return Optional.of(ByteBuffer.wrap(text.getBytes(UTF_8)));
+  }
+
+  private HttpResponse<String> post(Endpoint at, String path, String form) throws Exception {
+    String login = Base64.getEncoder().encodeToString("ann:secret".getBytes(UTF_8));
+    return client.send(
+        HttpRequest.newBuilder(URI.create("http://" + at + path))
+            .headers("Authorization", "Basic " + login, "X-Dure-Console", "1")
+            .POST(BodyPublishers.ofString(form))
+            .build(),
+        BodyHandlers.ofString());
+  }
+
+  @Test
+  void tombstoneIsWrittenWithHeadersInOrder() throws Exception {
+    Endpoint at = open(Write.LOCAL);
+    allow(AclOperation.WRITE, "orders");
+
+    post(at, "/api/messages", "topic=orders&key=k&header.1.key=a&header.0.key=a&header.0.value=");
+
+    List<Header> headers = List.of(new Header("a", utf8("")), new Header("a", Optional.empty()));
+    assertThat(written).containsExactly(new RecordContent(utf8("k"), Optional.empty(), headers));
+    for (String stray : List.of("header.1.key=a", "header.0.value=a", "header.a=b")) {
+      assertThat(post(at, "/api/messages", "topic=orders&" + stray).statusCode()).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void resendCopiesEmptyNullAndLargeFieldsExactly() throws Exception {
+    Endpoint at = open(Write.LOCAL);
+    allowResending();
+    Optional<ByteBuffer> large = Optional.of(ByteBuffer.allocate(2 << 20).put(9, (byte) 0xff));
+    store(1, Optional.empty(), List.of(new LocalRecordReader.Header("h", large)));
+
+    assertThat(post(at, RESEND, FROM_DEAD + "1&partition=1").body())
+        .isEqualTo("{\"partition\":1,\"offset\":7}");
+
+    assertThat(written)
+        .containsExactly(
+            new RecordContent(utf8(""), Optional.empty(), List.of(new Header("h", large))));
+  }
+
+  @Test
+  void missingOrOversizedRecordIsNotResent() throws Exception {
+    Endpoint at = open(Write.LOCAL);
+    allowResending();
+    store(1, Optional.of(ByteBuffer.allocate(Content.MAX_BYTES + 1)), List.of());
+
+    assertThat(post(at, RESEND, FROM_DEAD + "1").body()).contains("larger than 8 MiB");
+    assertThat(post(at, RESEND, FROM_DEAD + "2").body()).contains("no record at offset 2");
+    assertThat(post(at, RESEND, FROM_DEAD).body()).contains("sourceOffset is required");
+    assertThat(written).isEmpty();
+  }
+
+  @Test
+  void resendRequiresReadOnSource() throws Exception {
+    Endpoint at = open(Write.LOCAL);
+    allow(AclOperation.WRITE, "orders");
+    assertThat(post(at, RESEND, FROM_DEAD + "0").statusCode()).isEqualTo(404);
+
+    allow(AclOperation.WRITE, "dead");
+    node.topic("other", 1, 1); // a change of the ACLs is a new image
+
+    assertThat(post(at, RESEND, FROM_DEAD + "0").body()).contains("READ permission on topic dead");
+    assertThat(written).isEmpty();
+  }
+
+  @Test
+  void resendRequiresWriteOnTarget() throws Exception {
+    Endpoint at = open(Write.LOCAL);
+    allow(AclOperation.READ, "dead");
+    allow(AclOperation.READ, "orders");
+
+    assertThat(post(at, RESEND, FROM_DEAD + "0").body())
+        .contains("WRITE permission on topic orders");
+    assertThat(written).isEmpty();
+  }
+
+  @Test
+  void readOnlyConsoleDoesNotResend() throws Exception {
+    Endpoint at = open(Write.NEVER);
+    allowResending();
+
+    assertThat(post(at, RESEND, FROM_DEAD + "0").statusCode()).isEqualTo(403);
+    assertThat(written).isEmpty();
+  }
+
+  @Test
+  void resendObeysBothQuotas() throws Exception {
+    Endpoint at = open(Write.LOCAL);
+    allowResending();
+    for (Kind kind : List.of(Kind.CONSUME, Kind.PRODUCE)) {
+      node.quotas.waitsMs.put(kind, 1_000L);
+      assertThat(post(at, RESEND, FROM_DEAD + "0").statusCode()).isEqualTo(429);
+      node.quotas.waitsMs.clear();
+    }
+
+    assertThat(post(at, RESEND, FROM_DEAD + "0").statusCode()).isEqualTo(200);
+
+    assertThat(written).hasSize(1);
+    assertThat(node.quotas.counted)
+        .containsEntry("CONSUME User:ann", 71L)
+        .containsEntry("PRODUCE User:ann", 71L);
+  }
+}
