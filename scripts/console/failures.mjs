@@ -1,4 +1,5 @@
 // Started by scripts/console-test. Each check prints a line. The first failure exits with status 1.
+/* global document, innerWidth, getComputedStyle -- used by functions that run in the page */
 
 import {spawn, spawnSync} from 'node:child_process';
 import fs from 'node:fs';
@@ -224,6 +225,17 @@ async function messages(page, base) {
   await until('a single partition is read from an offset', 5_000, async () => /partition=3&from=offset%3A1/.test(page.url()) && (await rows.allTextContents()).length > 0 && /k9/.test(await rows.first().textContent()));
 }
 
+/** Moves a partition to another broker, which requires a cluster. */
+async function moveReplicas(page, base) {
+  await page.request.post(base + '/api/topics', {form: {topic: 'moved', partitions: 1, replicas: 1}, headers: {'X-Dure-Console': '1'}});
+  await page.goto(base + '#/topics/moved/partitions');
+  await page.getByRole('button', {name: 'Move', exact: true}).click();
+  const target = String(Number(await page.getByLabel('Brokers').inputValue()) % 3 + 1);
+  await page.getByLabel('Brokers').fill(target);
+  await page.keyboard.press('Enter');
+  await until('a replica is moved to another broker', 30_000, async () => String(await page.locator('td[data-label="Replicas"]').allTextContents()) === target);
+}
+
 /** Checks the messages for empty lists and completed searches. */
 async function wording(page, base, bootstrap) {
   await page.request.post(base + '/api/topics', {form: {topic: 'uneven', partitions: 3}, headers: {'X-Dure-Console': '1'}});
@@ -238,7 +250,7 @@ async function wording(page, base, bootstrap) {
   // The consumer reads only new records, so it has no offsets to commit.
   consumer = spawn(DURE, ['consume', 'uneven', '-g', 'fresh', '--new', '-b', bootstrap, '--timeout', '60000'], {stdio: 'ignore'});
   await page.goto(base + '#/groups');
-  await until('a group without commits shows its topic count and "no commits"', 30_000, async () => /1\s+no commits/.test(await page.locator('main').innerText()));
+  await until('a group without commits shows its topic count and "no commits"', 30_000, async () => /no commits.*Stable\s+1\s/s.test(await page.locator('main').innerText()));
   await page.getByRole('link', {name: 'fresh'}).click();
   await until('the partitions of the group are listed', 5_000, async () => await page.getByRole('link', {name: 'uneven'}).count() === 3);
   check('the group is not shown as up to date', await page.getByText('up to date').count() === 0);
@@ -251,7 +263,7 @@ async function wording(page, base, bootstrap) {
     await page.getByLabel('Filter').fill('nothing');
     await until(`${view}: a filter without matches shows a message`, 5_000, () => page.getByText(words).isVisible());
   }
-  const untranslated = await page.evaluate(async () => (await import('/words.js')).missing().filter((key) => !key.endsWith('_1')));
+  const untranslated = await page.evaluate(async () => (await import('/words.js')).missing());
   check('every text exists in both languages ' + untranslated, untranslated.length === 0);
 }
 
@@ -382,10 +394,11 @@ try {
   await page.goto(base + '#/topics/orders/partitions');
   await staysSelected(page, "a topic's partitions", 'main tbody tr');
   await page.goto(base + '#/topics/orders/settings');
-  await staysSelected(page, "a topic's settings", 'main tbody tr');
+  await staysSelected(page, "a topic's settings", 'main section tbody tr');
   await page.goto(base + '#/groups');
   await staysSelected(page, 'the groups', 'main h1, main .empty, main tbody tr');
 
+  await moveReplicas(page, base);
   await wording(page, base, '127.0.0.1:' + ports[0]);
   await logins(browser);
 

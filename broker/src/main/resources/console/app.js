@@ -73,7 +73,7 @@ function frame() {
     enter ? null : h('span', {class: 'pill ' + kind, role: 'status', id: 'summary'}, words),
     h('span', {class: 'grow'}),
     p ? h('span', {class: 'soft'}, t('node', {node: p.node}) + (p.write ? '' : ' · ' + t('readonly'))) : null,
-    p?.cluster ? h('span', {class: 'soft mono', title: 'cluster'}, p.cluster.slice(0, 8)) : null,
+    p?.clusterId ? h('span', {class: 'soft mono', id: 'cluster', title: t('clusterid')}, p.clusterId) : null,
     p?.user ? h('span', {id: 'user'}, p.user) : null,
     p?.session ? h('button', {id: 'logout', class: 'plain', onclick: logOut}, t('logout')) : null,
     h('select', {id: 'language', 'aria-label': t('language'), onchange: (e) => { speak(e.target.value); framed = ''; show(); }},

@@ -1,6 +1,7 @@
 // Modal dialogs for actions. Each dialog shows the equivalent dure command.
 
-import {h} from './dom.js';
+import {h, fill} from './dom.js';
+import {inTurn} from './net.js';
 import {t, addWords} from './words.js';
 
 addWords({
@@ -25,30 +26,74 @@ export function commandLine(...words) {
   return ['./dure', ...given.map((word) => shellWord(String(word)))].join(' ');
 }
 
+/** Returns an option with its value for `commandLine`, or nothing if the value is empty. */
+export function option(name, value) {
+  if (!value) return [];
+  return value.startsWith('-') ? [`${name}=${value}`] : [name, value];
+}
+
+/** Returns a name followed by options. A name that looks like an option is placed last, after "--". */
+export function withName(name, ...options) {
+  return name.startsWith('-') ? [options, '--', name] : [name, options];
+}
+
+/** Creates the field `confirm`, in which the user types the name of the resource. */
+export function confirmationField(text) {
+  return h('label', {class: 'field'}, h('span', {}, text), h('input', {name: 'confirm', required: true, autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false'}));
+}
+
 /**
  * Opens a dialog with a form. `command(data)` returns the arguments of the equivalent command or a complete command line, and `submit(data)` performs
- * the action; both receive the FormData. The dialog closes if `submit` succeeds, and shows the error otherwise.
+ * the action; both receive the FormData. The dialog closes if `submit` succeeds, and shows the error otherwise. An
+ * action that takes several commands provides `commands(data)` instead.
+ *
+ * With a `preview`, the dialog shows the result of `preview.load(preview.values(data))`, and can be submitted only while
+ * that result matches the form. `values` returns null while the form is incomplete.
  */
-export function actionDialog({title, fields, command, submit, button = title, danger = false}) {
+export function actionDialog({title, fields, command, commands = (data) => [command(data)], submit, preview, button = title, danger = false}) {
   const code = h('code');
   const error = h('p', {class: 'badtext', role: 'alert'});
   const confirm = h('button', {class: danger ? 'danger' : 'main'}, button);
+  const result = preview && h('div', {class: 'preview', 'aria-live': 'polite'});
+  const wanted = () => preview.values(new FormData(form));
+  /** The values of the preview that is shown, as JSON. */
+  let previewed = null;
+  let submitting = false;
+  const enable = () => { confirm.disabled = submitting || (Boolean(preview) && previewed !== JSON.stringify(wanted())); };
+  const loadPreview = inTurn(async () => {
+    const values = wanted();
+    if (previewed === JSON.stringify(values)) return;
+    previewed = null;
+    enable();
+    try {
+      fill(result, values && await preview.load(values));
+      previewed = values && JSON.stringify(values);
+    } catch (failure) {
+      fill(result, h('p', {class: 'badtext'}, failure.message));
+    }
+    enable();
+  });
   const refresh = () => {
-    const words = command(new FormData(form));
-    code.textContent = typeof words === 'string' ? words : commandLine(words);
+    code.textContent = commands(new FormData(form)).map((words) => typeof words === 'string' ? words : commandLine(words)).join('\n');
+    error.textContent = '';
+    if (!preview) return;
+    enable();
+    loadPreview();
   };
   const form = h('form', {class: 'stack', oninput: refresh, onsubmit: async (event) => {
     event.preventDefault();
-    confirm.disabled = true;
+    submitting = true;
+    enable();
     try {
       await submit(new FormData(form));
       dialog.close();
     } catch (failure) {
       error.textContent = failure.message;
     } finally {
-      confirm.disabled = false;
+      submitting = false;
+      enable();
     }
-  }}, h('h2', {}, title), fields, h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), code), error,
+  }}, h('h2', {}, title), fields, result, h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), code), error,
   h('div', {class: 'row'}, confirm, h('button', {type: 'button', onclick: () => dialog.close()}, t('cancel'))));
   const dialog = h('dialog', {class: 'action', 'aria-label': title, onclose: () => dialog.remove()}, form);
   document.body.append(dialog);

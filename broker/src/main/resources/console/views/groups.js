@@ -1,8 +1,11 @@
-// The groups view: members, and lag in records and in time.
+// The groups view: the group list, and a single group with its lag and members.
 
-import {h, renew, table, count} from '../dom.js';
-import {get, inTurn} from '../net.js';
+import {h, fill, count} from '../dom.js';
+import {get} from '../net.js';
 import {t} from '../words.js';
+import {deleteGroup, resetOffsets, undoReset} from './group-actions.js';
+import {diagnosisOf, lagOf, trendOf, trendText} from './lag.js';
+import {listState, listTable, reloading} from './listing.js';
 import {pager} from './pager.js';
 
 const EVERY_MS = 3000;
@@ -16,68 +19,83 @@ export function age(seconds) {
   return t('d', {n: Math.round(seconds / 86400)});
 }
 
-/** Formats a group's lag. It is never "up to date" while the lag of a partition is unknown. */
-function lagOf(g, none) {
-  if (g.commits === undefined) return t('unknown');
-  if (!g.commits) return t('nocommits');
-  if (g.unmeasured) return g.lag ? t('atleast', {n: count(g.lag)}) : t('unknown');
-  return g.lag ? count(g.lag) : none;
+export function open(main, {argument, values}) {
+  if (argument) return one(main, argument);
+  const body = h('div', {class: 'card'}, t('loading'));
+  const {listing, beat} = list(body, 'groups', values);
+  main.append(h('div', {class: 'head'}, h('h1', {}, t('groups')), h('span', {class: 'grow'}), listing.filter), body);
+  return {beat, turn: listing.turn};
 }
 
-export function open(main, {argument}) {
+/** The Groups tab of a topic. Lag and diagnosis cover only that topic. */
+export function groupsOf(body, topic, values) {
+  const section = h('section', {class: 'card'}, t('loading'));
+  body.append(section);
+  const {listing, beat} = list(section, `topics/${encodeURIComponent(topic)}/groups`, values, topic);
+  return {beat, turn: listing.show};
+}
+
+function list(body, path, values, topic) {
+  const listing = listState(path, values, () => load());
+  const row = (g) => [g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id,
+    g.described ? h('b', {}, lagOf(g)) : '–', age(g.seconds), trendOf(g.trend), diagnosisOf(g), g.state, g.commits === undefined ? '–' : count(g.topics), g.type, String(g.coordinator)];
+  const {load, beat} = reloading(body, EVERY_MS, () => get('groups', {...listing.values(), topic}), (page) => [
+    page.groups.length ? listTable(
+      [[t('group'), null, 'name'], [t('lag'), 'num', 'lag'], [t('seconds'), 'num'], [t('lag_trend')], [t('lag_diagnosis')], [t('state'), 'minor', 'state'],
+        [t('topics'), 'num minor'], [t('type'), 'minor'], [t('coordinator'), 'num minor']], page.groups.map(row), listing)
+      : h('p', {class: 'empty'}, t(topic ? 'notopicgroups' : listing.values().filter || page.total ? 'nogroupmatch' : 'nogroups')),
+    pager(page, (from) => listing.set({from}))]);
+  return {listing, beat};
+}
+
+function one(main, group) {
+  const pages = {from: 0, uncommittedFrom: 0, membersFrom: 0};
+  let known = null;
   const body = h('div', {class: 'stack'}, t('loading'));
-  let filter = '';
-  let from = 0;
-  let uncommittedFrom = 0;
-  let asked = 0;
-  main.append(h('div', {class: 'head'},
-    argument ? [h('a', {href: '#/groups'}, t('groups')), h('span', {class: 'soft'}, '/'), h('h1', {}, argument)] : h('h1', {}, t('groups')),
-    h('span', {class: 'grow'}),
-    argument ? null : h('input', {type: 'search', placeholder: t('filter'), 'aria-label': t('filter'), oninput: (e) => { filter = e.target.value.trim(); from = 0; load(); }})), body);
+  const said = h('p', {role: 'status', class: 'row note outcome'});
+  const reset = h('button', {hidden: true, onclick: () => resetOffsets(known, done)}, t('ga_reset'));
+  const erase = h('button', {class: 'danger', hidden: true, onclick: () => deleteGroup(group)}, t('ga_delete'));
+  main.append(h('div', {class: 'head'}, h('a', {href: '#/groups'}, t('groups')), h('span', {class: 'soft'}, '/'), h('h1', {}, group),
+    h('span', {class: 'grow'}), h('div', {class: 'row'}, reset, erase)), said, body);
 
-  const load = inTurn(async () => {
-    asked = Date.now();
-    try {
-      if (argument) one(await get('group', {group: argument, from, uncommittedFrom}));
-      else list(await get('groups', {filter, from}));
-    } catch (failure) {
-      renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
-    }
-  });
-
-  function list(page) {
-    renew(body, h('div', {class: 'card'}, page.groups.length ? table(
-      [[t('group')], [t('type')], [t('state')], [t('coordinator'), 'num'], [t('topics'), 'num'], [t('lag'), 'num'], [t('seconds'), 'num']],
-      page.groups.map((g) => ({open: true, cells: [g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id, g.type, g.state, String(g.coordinator), ...(g.described ? [g.commits === undefined ? '–' : count(g.topics), lagOf(g, '0'), age(g.seconds)] : ['–', '–', '–'])]})))
-      : h('p', {class: 'empty'}, t(filter ? 'nogroupmatch' : 'nogroups'))),
-      pager(page, go));
-  }
-
-  function go(to) {
-    from = to;
+  function done(words, undo) {
+    fill(said, h('span', {class: 'goodtext'}, words), undo && h('button', {onclick: () => undoReset(group, undo, done)}, t('ga_undo')));
     load();
   }
 
-  function one(g) {
-    renew(body,
-      h('div', {class: 'card row'}, fact(t('state'), g.state), fact(t('type'), g.type), fact(t('coordinator'), g.coordinator), fact(t('lag'), lagOf(g, t('uptodate'))), fact(t('seconds'), age(g.seconds))),
-      h('section', {class: 'card'}, h('h2', {}, t('members')), g.members.length ? table(
-        [[t('member')], [t('client')], [t('host')], [t('holds')]], g.members.map((m) => [h('code', {}, m.id), m.client, m.host.replace(/^\//, ''), m.holds || '–']))
-        : h('p', {class: 'soft'}, t('nomembers'))),
-      g.total === 0 ? null : h('section', {class: 'card'}, h('h2', {}, t('lag')), g.total > g.page ? h('p', {class: 'soft'}, t('mostunread')) : null, table(
-        [[t('topic')], [t('partition'), 'num'], [t('committed'), 'num'], [t('end'), 'num'], [t('lag'), 'num'], [t('seconds'), 'num']],
-        g.lags.map((l) => [h('a', {href: '#/topics/' + encodeURIComponent(l.topic)}, l.topic), String(l.partition), h('a', {href: unread(l), title: t('seeunread')}, count(l.committed)), l.end < 0 ? '–' : count(l.end), l.lag < 0 ? '–' : count(l.lag), age(l.seconds)])),
-        pager(g, go)),
-      g.uncommitted.total === 0 ? null : h('section', {class: 'card'}, h('h2', {}, t('uncommitted')), h('p', {class: 'soft'}, t('uncommittedhint')), table(
-        [[t('topic')], [t('partition'), 'num'], [t('end'), 'num']],
-        g.uncommitted.partitions.map((p) => [h('a', {href: `#/topics/${encodeURIComponent(p.topic)}?partition=${p.partition}`}, p.topic), String(p.partition), count(p.end)])),
-        pager(g.uncommitted, (to) => { uncommittedFrom = to; load(); })));
-  }
-
-  /** Returns a link to the records that the group will read next. */
-  const unread = (l) => `#/topics/${encodeURIComponent(l.topic)}?partition=${l.partition}&from=offset:${l.committed}`;
-
-  const fact = (words, value) => h('div', {class: 'field'}, h('div', {class: 'soft'}, words), h('b', {}, String(value)));
-
-  return {async beat() { if (Date.now() - asked > EVERY_MS) await load(); }};
+  const paged = (page, name) => pager(page, (to) => { pages[name] = to; load(); });
+  const {load, beat} = reloading(body, EVERY_MS, () => get('group', {group, ...pages}), (g) => {
+    known = g;
+    reset.hidden = !g.may.reset;
+    erase.hidden = !g.may.delete;
+    return [summary(g),
+      g.total > 0 && h('section', {class: 'card', id: 'lags'}, h('h2', {}, t('partitions')), g.total > g.page && h('p', {class: 'soft'}, t('mostunread')), listTable(
+        [[t('partition')], [t('lag'), 'num'], [t('seconds'), 'num'], [t('member')], [t('committed'), 'num'], [t('end'), 'num']],
+        g.lags.map((l) => [partitionLink(l), h('b', {}, count(l.lag)), age(l.seconds), owner(l), h('a', {href: unread(l), title: t('seeunread')}, count(l.committed)), count(l.end)])),
+      paged(g, 'from')),
+      g.uncommitted.total > 0 && h('section', {class: 'card'}, h('h2', {}, t('uncommitted')), h('p', {class: 'soft'}, t('uncommittedhint')), listTable(
+        [[t('partition')], [t('member')], [t('end'), 'num']], g.uncommitted.partitions.map((p) => [partitionLink(p), owner(p), count(p.end)])),
+      paged(g.uncommitted, 'uncommittedFrom')),
+      h('section', {class: 'card'}, h('h2', {}, t('members')), g.membersPage.total ? listTable(
+        [[t('member')], [t('client')], [t('host')], [t('holds')]], g.members.map((m) => [h('code', {}, m.id), m.client, hostOf(m), m.holds || '–']))
+        : h('p', {class: 'soft'}, t('nomembers')), paged(g.membersPage, 'membersFrom'))];
+  });
+  return {beat};
 }
+
+function summary(g) {
+  const fact = (words, value) => h('div', {}, h('div', {class: 'soft'}, words), h('b', {}, value));
+  return h('section', {class: 'card stack', id: 'lag'},
+    h('div', {class: 'row facts'}, fact(t('lag'), lagOf(g)), fact(t('seconds'), age(g.seconds)), fact(t('lag_diagnosis'), diagnosisOf(g)),
+      fact(t('state'), g.state), fact(t('type'), g.type), fact(t('coordinator'), String(g.coordinator))),
+    h('p', {}, t('laghint_' + g.diagnosis.kind)),
+    g.trend.length > 1 && h('div', {}, trendOf(g.trend), h('small', {class: 'soft'}, trendText(g.trend))));
+}
+
+const hostOf = ({host}) => host.replace(/^\//, '');
+const owner = (p) => p.member === undefined ? h('span', {class: 'soft'}, t('none')) : h('span', {title: p.member}, `${p.client} (${hostOf(p)})`);
+const records = (p) => `#/topics/${encodeURIComponent(p.topic)}?partition=${p.partition}`;
+const partitionLink = (p) => h('a', {href: records(p)}, t('move', p));
+
+/** Returns a link to the records that the group will read next. */
+const unread = (l) => `${records(l)}&from=offset:${l.committed}`;

@@ -5,23 +5,20 @@ import {h, fill, hueOf, count} from '../dom.js';
 import {get, inTurn} from '../net.js';
 import {t} from '../words.js';
 import {feed} from './events.js';
+import {listState} from './listing.js';
 import {pager} from './pager.js';
 
 const TRAVEL_MS = 900;
 const NOTHING = {leads: 0, copies: 0, behind: 0};
 
 export function open(main, {values, state}) {
-  let internal = values.get('internal') === 'true';
-  let filter = '';
-  let from = 0;
   let chosen = '';
   let before = null; // the previous map, for detecting changes
   let built = ''; // the current structure of the boxes, which are rebuilt only when it changes
   let tiles = new Map(); // "broker topic p" -> element
   let stale = false; // the last request failed
 
-  const search = h('input', {type: 'search', placeholder: t('filter'), 'aria-label': t('filter'), oninput: (e) => { filter = e.target.value.trim(); from = 0; load(); }});
-  const inner = h('label', {}, h('input', {type: 'checkbox', checked: internal, onchange: (e) => { internal = e.target.checked; load(); }}), t('internal'));
+  const listing = listState('map', values, () => load());
   const boxes = h('div', {class: 'brokers'});
   const cells = h('div', {class: 'wide all'}); // shown below the boxes if there are too many partitions for tiles
   const note = h('p', {class: 'soft note'});
@@ -29,13 +26,13 @@ export function open(main, {values, state}) {
   const pages = h('div', {});
   const news = h('aside', {class: 'card feed', 'aria-label': t('recent')});
   main.append(
-    h('div', {class: 'head'}, h('h1', {}, t('map')), h('span', {class: 'grow'}), search, inner),
+    h('div', {class: 'head'}, h('h1', {}, t('map')), h('span', {class: 'grow'}), listing.filter, listing.internal),
     h('div', {class: 'mapgrid'}, h('div', {}, note, boxes, pages, told, legend()), news));
 
   const load = inTurn(async () => {
     if (!state.pulse) return;
     try {
-      draw(await get('map', {internal, filter, from, topic: chosen}));
+      draw(await get('map', {...listing.values(), topic: chosen}));
       stale = false;
     } catch (failure) {
       fill(note, t('failed', {why: failure.message}));
@@ -44,7 +41,7 @@ export function open(main, {values, state}) {
   });
 
   function draw(map) {
-    fill(note, map.detail ? (map.topics.length ? '' : t(filter ? 'notopicmatch' : state.pulse.may.cluster ? 'mapempty' : 'nonevisible')) : t('sums', {partitions: count(map.partitions)}));
+    fill(note, map.detail ? (map.topics.length ? '' : t(listing.values().filter ? 'notopicmatch' : state.pulse.may.cluster ? 'mapempty' : 'nonevisible')) : t('sums', {partitions: count(map.partitions)}));
     turning(map);
     told.hidden = !map.detail;
     if (map.detail) detailed(map);
@@ -52,7 +49,7 @@ export function open(main, {values, state}) {
   }
 
   function turning(map) {
-    fill(pages, map.detail ? null : pager(map, (to) => { from = to; load(); }));
+    fill(pages, map.detail ? null : pager(map, (from) => listing.set({from})));
   }
 
   // ---- one tile per partition
@@ -284,6 +281,8 @@ export function open(main, {values, state}) {
 
   let drawnEvents = null;
   return {
+    turn: listing.turn,
+
     async beat(_, changed) {
       if (state.events !== drawnEvents) {
         drawnEvents = state.events;

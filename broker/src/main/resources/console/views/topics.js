@@ -1,50 +1,52 @@
-// The topics view: the topic list, and a single topic with its partitions, settings and records.
+// The topics view: the topic list, and a single topic with its records, partitions, groups and settings.
 
-import {h, fill, renew, table, count, bytes} from '../dom.js';
-import {get, inTurn, post} from '../net.js';
+import {h, fill, count, bytes} from '../dom.js';
+import {get, inTurn} from '../net.js';
 import {t, tn} from '../words.js';
+import {groupsOf} from './groups.js';
+import {listState, listTable, reloading} from './listing.js';
 import {messages} from './messages.js';
 import {pager} from './pager.js';
+import {addPartitions, createTopic, deleteRecords, deleteTopic, moveReplicas} from './topic-actions.js';
+import {settingsOf} from './topic-settings.js';
+import {producersOf} from './producers.js';
 
 export function open(main, context) {
   return context.argument ? one(main, context) : list(main, context);
 }
 
-function list(main, {state}) {
-  let filter = '';
-  let internal = false;
-  let from = 0;
-  let stale = false; // the last request failed
+function list(main, {values, state}) {
   const body = h('div', {class: 'card'}, t('loading'));
   const said = h('span', {role: 'status', class: 'goodtext'});
-  const make = h('button', {class: 'main', hidden: true, onclick: () => create((words) => { said.textContent = words; load(); })}, t('create'));
-  main.append(h('div', {class: 'head'}, h('h1', {}, t('topics')), make, said, h('span', {class: 'grow'}),
-    h('input', {type: 'search', placeholder: t('filter'), 'aria-label': t('filter'), oninput: (e) => { filter = e.target.value.trim(); from = 0; load(); }}),
-    h('label', {}, h('input', {type: 'checkbox', onchange: (e) => { internal = e.target.checked; load(); }}), t('internal'))), body);
-
-  const load = inTurn(async () => {
-    try {
-      const page = await get('topics', {filter, internal, from});
-      renew(body, page.topics.length ? table(
-        [[t('topic')], [t('partitions'), 'num'], [t('replicas'), 'num'], [t('state')], [t('settings'), 'num']],
-        page.topics.map((topic) => ({open: true, cells: [
-          h('a', {href: '#/topics/' + encodeURIComponent(topic.name)}, topic.name),
-          count(topic.partitions), count(topic.replicas), stateOf(topic), topic.settings ? count(topic.settings) : '',
-        ]}))) : h('p', {class: 'empty'}, t(filter ? 'notopicmatch' : state.pulse?.may.cluster === false ? 'nonevisible' : 'mapempty')),
-      pager(page, (to) => { from = to; load(); }));
-      stale = false;
-    } catch (failure) {
-      renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
-      stale = true;
-    }
-  });
+  const listing = listState('topics', values, () => load());
+  const {load, beat} = reloading(body, 4500, () => get('topics', listing.values()), (page) => [
+    page.topics.length ? topicTable(page.topics, listing)
+      : h('p', {class: 'empty'}, t(listing.values().filter || page.total ? 'notopicmatch' : state.pulse?.may.cluster === false ? 'nonevisible' : 'mapempty')),
+    pager(page, (from) => listing.set({from}))]);
+  const make = h('button', {class: 'main', hidden: true, onclick: () => createTopic((words) => { said.textContent = words; load(); })}, t('create'));
+  main.append(h('div', {class: 'head'}, h('h1', {}, t('topics')), make, said, h('span', {class: 'grow'}), listing.filter, listing.internal), body);
 
   return {
+    turn: listing.turn,
     async beat(now, changed) {
       make.hidden = !now.pulse?.may.create;
-      if (changed || stale) await load();
+      await beat(now, changed);
     },
   };
+}
+
+function topicTable(topics, listing) {
+  const known = (value, format) => value === undefined ? '–' : format(value);
+  const rate = (n) => t('persecond', {n: n > 0 && n < 10 ? n.toFixed(1) : count(n)});
+  return listTable(
+    [[t('topic'), null, 'name'], [t('records'), 'num', 'records'], [t('size'), 'num', 'bytes'], [t('writerate'), 'num', 'rate'], [t('groups'), 'num', 'groups'],
+      [t('partitions'), 'num', 'partitions'], [t('replicas'), 'num minor'], [t('state')], [t('changed'), 'num minor']],
+    topics.map((topic) => {
+      const link = '#/topics/' + encodeURIComponent(topic.name);
+      return [h('a', {href: link}, topic.name), known(topic.records, count), known(topic.bytes, bytes), known(topic.rate, rate),
+        topic.groups ? h('a', {href: link + '/groups'}, count(topic.groups)) : '0', count(topic.partitions), count(topic.replicas), stateOf(topic),
+        topic.settings ? h('a', {href: link + '/settings'}, count(topic.settings)) : ''];
+    }), listing);
 }
 
 function stateOf(topic) {
@@ -54,66 +56,33 @@ function stateOf(topic) {
   return h('span', {class: 'goodtext'}, t('ok'));
 }
 
-function create(done) {
-  const error = h('p', {class: 'badtext', role: 'alert'});
-  const form = h('form', {method: 'dialog', class: 'stack', onsubmit: async (event) => {
-    event.preventDefault();
-    const data = new FormData(form);
-    const values = {topic: data.get('topic').trim()};
-    if (data.get('partitions')) values.partitions = data.get('partitions');
-    if (data.get('replicas')) values.replicas = data.get('replicas');
-    if (data.get('cleanup') === 'compact') values['set.cleanup.policy'] = 'compact';
-    try {
-      await post('topics', values);
-      dialog.close();
-      done(t('created', {topic: values.topic}));
-    } catch (failure) { error.textContent = failure.message; }
-  }},
-    h('h2', {}, t('create')),
-    h('label', {class: 'field'}, t('name'), h('input', {name: 'topic', required: true, maxlength: 249, pattern: '[a-zA-Z0-9._\\-]+', autocomplete: 'off'})),
-    h('div', {class: 'row'},
-      h('label', {class: 'field'}, t('partitions'), h('input', {name: 'partitions', type: 'number', min: 1, max: 10000, placeholder: t('defaults')})),
-      h('label', {class: 'field'}, t('replicas'), h('input', {name: 'replicas', type: 'number', min: 1, max: 100, placeholder: t('defaults')})),
-      h('label', {class: 'field'}, t('cleanup'), h('select', {name: 'cleanup'}, h('option', {value: 'delete'}, t('delete')), h('option', {value: 'compact'}, t('compact'))))),
-    error,
-    h('div', {class: 'row'}, h('button', {class: 'main'}, t('create')), h('button', {type: 'button', onclick: () => dialog.close()}, t('cancel'))));
-  const dialog = h('dialog', {'aria-label': t('create'), onclose: () => dialog.remove()}, form);
-  document.body.append(dialog);
-  dialog.showModal();
-}
-
-function remove(topic) {
-  const error = h('p', {class: 'badtext', role: 'alert'});
-  const typed = h('input', {name: 'confirm', required: true, autocomplete: 'off', 'aria-label': t('name')});
-  const form = h('form', {method: 'dialog', class: 'stack', onsubmit: async (event) => {
-    event.preventDefault();
-    try {
-      await post('topic/delete', {topic, confirm: typed.value});
-      dialog.close();
-      location.hash = '#/topics';
-    } catch (failure) { error.textContent = failure.message; }
-  }}, h('h2', {}, t('remove')), h('p', {}, t('sure', {topic})), typed, error,
-    h('div', {class: 'row'}, h('button', {class: 'danger'}, t('remove')), h('button', {type: 'button', onclick: () => dialog.close()}, t('cancel'))));
-  const dialog = h('dialog', {'aria-label': t('remove'), onclose: () => dialog.remove()}, form);
-  document.body.append(dialog);
-  dialog.showModal();
-}
-
 /** The tabs of a topic's page. Each has its own URL, #/topics/NAME/PART. */
-const PARTS = {messages: messagesOf, partitions: partitionsOf, settings: settingsOf};
+const PARTS = {messages: messagesOf, partitions: partitionsOf, producers: producersOf, groups: groupsOf, settings: settingsOf};
 
-function one(main, {argument, values}) {
+function one(main, {argument, values, state}) {
   const [name, asked] = argument.split('/');
   let may = null;
   let shown = null;
   let closed = false;
-  const erase = h('button', {class: 'danger', hidden: true, onclick: () => remove(name)}, t('remove'));
+  const said = h('p', {role: 'status', class: 'goodtext note'});
+  const grow = h('button', {hidden: true, onclick: () => addPartitions(name, may.partitions, done)}, t('ta_grow'));
+  const truncate = h('button', {class: 'danger', hidden: true, onclick: () => deleteRecords(name, may.partitions, done)}, t('ta_truncate'));
+  const erase = h('button', {class: 'danger', hidden: true, onclick: () => deleteTopic(name)}, t('remove'));
   const link = (each) => '#/topics/' + encodeURIComponent(name) + (each === 'messages' ? '' : '/' + each);
   const tabs = h('div', {class: 'tabs', role: 'navigation', 'aria-label': name});
   const body = h('div', {class: 'stack'});
   main.append(
-    h('div', {class: 'head'}, h('a', {href: '#/topics'}, t('topics')), h('span', {class: 'soft'}, '/'), h('h1', {}, name), h('span', {class: 'grow'}), erase),
-    tabs, body);
+    h('div', {class: 'head'}, h('a', {href: '#/topics'}, t('topics')), h('span', {class: 'soft'}, '/'), h('h1', {}, name), h('span', {class: 'grow'}), h('div', {class: 'row'}, grow, truncate, erase)),
+    said, tabs, body);
+
+  /** Reports a completed action, and opens the tab again, so that it shows the result. */
+  function done(words) {
+    said.textContent = words;
+    shown?.close?.();
+    shown = null;
+    body.replaceChildren();
+    refresh(state, true);
+  }
 
   /** Only permitted tabs are shown and requested. */
   const learn = inTurn(async () => {
@@ -123,20 +92,28 @@ function one(main, {argument, values}) {
       may ??= {read: true}; // the tab displays the error
     }
     if (closed) return;
-    const parts = Object.keys(PARTS).filter((each) => each === 'messages' ? may.read : each !== 'settings' || may.settings !== false);
+    const parts = Object.keys(PARTS).filter((each) => ({messages: may.read, producers: state.pulse?.may?.cluster !== false, settings: may.settings !== false})[each] ?? each !== 'messages');
     const part = asked in PARTS ? asked : parts[0];
-    erase.hidden = !may.delete;
+    grow.hidden = !may.alter;
+    truncate.hidden = erase.hidden = !may.delete;
     fill(tabs, parts.map((each) => h('a', {href: link(each), 'aria-current': each === part ? 'page' : null}, t(each))));
-    shown ??= PARTS[part](body, name, values);
+    shown ??= PARTS[part](body, name, values, {may: () => may, brokers: () => state.pulse.brokers, done});
   });
   learn();
 
+  async function refresh(now, changed) {
+    if (changed) await learn();
+    await shown?.beat(now, changed, may);
+  }
+
   return {
-    turn: (to) => to.argument === argument && Boolean(shown?.turn) && (shown.turn(to.values), true),
-    async beat(now, changed) {
-      if (changed) await learn();
-      await shown?.beat(now, changed, may);
+    turn(to) {
+      if (to.argument !== argument || !shown?.turn) return false;
+      values = to.values;
+      shown.turn(values);
+      return true;
     },
+    beat: refresh,
     close() {
       closed = true;
       shown?.close?.();
@@ -150,44 +127,20 @@ function messagesOf(body, name, values) {
   return records;
 }
 
-function partitionsOf(body, name) {
-  let from = 0;
-  const list = h('section', {class: 'card'}, t('loading'));
-  body.append(list);
-  return renewed(list, () => get('topic', {topic: name, from}), (topic, load) =>
-    [partitionTable(topic), pager(topic, (to) => { from = to; load(); })]);
+function partitionsOf(body, name, values, page) {
+  const section = h('section', {class: 'card'}, t('loading'));
+  body.append(section);
+  const path = `topics/${encodeURIComponent(name)}/partitions`;
+  const listing = listState(path, values, () => load());
+  const {load, beat} = reloading(section, 2000, () => get('topic', {topic: name, from: listing.values().from}),
+    (topic) => [partitionTable(topic, page), pager(topic, (from) => listing.set({from}))]);
+  return {beat, turn: listing.show};
 }
 
-function settingsOf(body, name) {
-  let all = null;
-  const list = h('section', {class: 'card'}, t('loading'));
-  body.append(list);
-  const rows = (settings) => table([[t('setting')], [t('value')], [t('source')]], settings.map((s) => [h('code', {}, s.name), h('code', {}, s.value || '–'), t('src_' + s.source)]));
-  return renewed(list, () => get('topic', {topic: name}), (topic) => {
-    const changed = topic.settings.filter((s) => !s.isDefault);
-    return [changed.length ? rows(changed) : h('p', {class: 'soft'}, t('alldefaults')),
-      h('details', {open: all ?? !changed.length, ontoggle: (e) => { all = e.target.open; }}, h('summary', {}, t('everything', {n: topic.settings.length})), rows(topic.settings))];
-  });
-}
-
-/** Creates a tab that is reloaded every two seconds and whenever the cluster changes. */
-function renewed(element, ask, draw) {
-  let asked = 0;
-  const load = inTurn(async () => {
-    asked = Date.now();
-    try {
-      renew(element, draw(await ask(), load));
-    } catch (failure) {
-      renew(element, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
-    }
-  });
-  return {async beat(now, changed) { if (changed || Date.now() - asked > 2000) await load(); }};
-}
-
-function partitionTable(topic) {
+function partitionTable(topic, page) {
   const told = new Map();
   for (const {node, replicas} of topic.nodes) for (const r of replicas) told.set(node + ' ' + r.p, r);
-  return table([[t('partition'), 'num'], [t('leader_'), 'num'], [t('replicas')], [t('quorum')], [t('start'), 'num'], [t('end'), 'num'], [t('size'), 'num'], [t('epoch'), 'num']],
+  return listTable([[t('partition')], [t('leader_'), 'num'], [t('replicas')], [t('quorum'), 'minor'], [t('start'), 'num'], [t('end'), 'num'], [t('size'), 'num'], [t('epoch'), 'num minor'], ['', 'num']],
     topic.partitions.map((p) => {
       const led = told.get(p.leader + ' ' + p.p) ?? {};
       return [String(p.p), p.leader < 0 ? h('span', {class: 'badtext'}, t('none')) : String(p.leader),
@@ -197,6 +150,7 @@ function partitionTable(topic) {
           return h('span', {class: late ? 'warntext' : null, title: r ? `${t('lag')}: ${count(r.lag)}` : t('unknown')}, (i ? ', ' : '') + id + (late ? ` (${t('late')}${r?.lag ? ' ' + count(r.lag) : ''})` : ''));
         })),
         t('quorumof', {q: p.quorum, n: p.replicas.length}),
-        led.start === undefined ? '–' : count(led.start), led.end === undefined ? '–' : count(led.end), led.size === undefined ? '–' : bytes(led.size), String(p.epoch)];
+        led.start === undefined ? '–' : count(led.start), led.end === undefined ? '–' : count(led.end), led.size === undefined ? '–' : bytes(led.size), String(p.epoch),
+        page.may().reassign && h('button', {onclick: () => moveReplicas(topic.name, p, page.brokers(), page.done)}, t('ta_move'))];
     }));
 }

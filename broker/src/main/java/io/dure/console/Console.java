@@ -42,6 +42,7 @@ public final class Console implements AutoCloseable {
   private final NodeRecords records;
   private final Events events;
   private final History history;
+  private final GroupLag lag;
   private final ConsoleRpcHandler consoleRpcHandler;
   private Optional<HttpGateway> gateway = Optional.empty();
 
@@ -51,6 +52,7 @@ public final class Console implements AutoCloseable {
     this.records = records;
     this.events = new Events(nodeView::wallMs);
     this.history = new History(nodeView);
+    this.lag = new GroupLag(nodeView, clusterClient);
     this.consoleRpcHandler = new ConsoleRpcHandler(nodeView, records, history);
   }
 
@@ -73,7 +75,6 @@ public final class Console implements AutoCloseable {
    * @throws IOException if the address cannot be bound
    */
   public synchronized Endpoint open(ConsoleSettings settings) throws IOException {
-    var lag = new GroupLag(nodeView, clusterClient);
     var opened = HttpGateway.open(settings);
     Optional<HttpLogin> login =
         settings
@@ -109,6 +110,7 @@ public final class Console implements AutoCloseable {
     opened.on("/", open(new StaticPages()));
     opened.start();
     history.start();
+    lag.monitor().start();
     consoleRpcHandler.announce(ConsoleLinks.report(opened, settings.hosts().stream().findFirst()));
     gateway = Optional.of(opened);
     if (settings.tls().isPresent() && login.isEmpty()) {
@@ -164,6 +166,7 @@ public final class Console implements AutoCloseable {
   public synchronized void close() {
     gateway.ifPresent(HttpGateway::close);
     history.close();
+    lag.monitor().close();
   }
 
   /** Returns the p99 flush time of the latest sample, or empty if it is not available. */

@@ -2,20 +2,28 @@ package io.dure.server;
 
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
+import io.dure.config.Scope;
 import io.dure.config.Setting;
+import io.dure.config.Settings;
 import io.dure.console.node.ClusterClient;
+import io.dure.console.node.GroupAdmin;
+import io.dure.console.node.TopicAdmin;
 import io.dure.doctor.MoveTexts;
+import io.dure.metadata.ClusterImage;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerProtocolAssignment;
@@ -31,13 +39,12 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicRe
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
-import org.apache.kafka.common.message.OffsetFetchRequestData;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
-import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -48,14 +55,17 @@ import org.jspecify.annotations.Nullable;
  * like those of any other client. Calls block. Thread-safe.
  */
 final class InProcessClusterClient implements ClusterClient {
-  private static final long READ_TIMEOUT_MS = 2_000;
-  private static final int CHANGE_TIMEOUT_MS = 10_000;
-  private static final byte TOPIC = 2;
+  static final long READ_TIMEOUT_MS = 2_000;
+  static final int CHANGE_TIMEOUT_MS = 10_000;
+  static final byte TOPIC = 2;
 
   private final NodeId self;
   private final Supplier<Optional<NodeClient>> nodes;
+  private final Supplier<ClusterImage> image;
 
-  InProcessClusterClient(NodeId self, Supplier<Optional<NodeClient>> nodes) {
+  InProcessClusterClient(
+      NodeId self, Supplier<Optional<NodeClient>> nodes, Supplier<ClusterImage> image) {
+    this.image = image;
     this.self = self;
     this.nodes = nodes;
   }
@@ -152,27 +162,17 @@ final class InProcessClusterClient implements ClusterClient {
 
   @Override
   public List<Committed> committed(Group group) {
-    var asked = new OffsetFetchRequestGroup().setGroupId(group.id()).setTopics(null);
-    OffsetFetchResponseData response =
-        send(
-            group.coordinator(),
-            ApiKeys.OFFSET_FETCH,
-            9,
-            new OffsetFetchRequestData().setGroups(List.of(asked)),
-            READ_TIMEOUT_MS);
-    var fetched = response.groups().getFirst();
-    check(fetched.errorCode(), null, "group " + group.id());
-    List<Committed> committed = new ArrayList<>();
-    fetched
-        .topics()
-        .forEach(topic ->
-            topic.partitions().stream()
-                .filter(each -> each.committedOffset() >= 0)
-                .forEach(each ->
-                    committed.add(
-                        new Committed(
-                            topic.name(), each.partitionIndex(), each.committedOffset()))));
-    return committed;
+    return new InProcessGroupAdmin(this).committed(group);
+  }
+
+  @Override
+  public GroupAdmin groupAdmin() {
+    return new InProcessGroupAdmin(this);
+  }
+
+  @Override
+  public TopicAdmin topicAdmin() {
+    return new InProcessTopicAdmin(this, self, image);
   }
 
   @Override
@@ -187,18 +187,33 @@ final class InProcessClusterClient implements ClusterClient {
             self,
             ApiKeys.DESCRIBE_CONFIGS,
             4,
-            new DescribeConfigsRequestData().setResources(List.of(resource)),
+            new DescribeConfigsRequestData()
+                .setResources(List.of(resource))
+                .setIncludeSynonyms(true),
             READ_TIMEOUT_MS);
     var result = response.results().getFirst();
     check(result.errorCode(), result.errorMessage(), topic);
-    return result.configs().stream()
-        .map(config ->
-            new Setting(
-                config.name(),
-                config.value() == null ? "" : config.value(),
-                source(config.configSource()),
-                config.configSource() == 5))
-        .toList();
+    return result.configs().stream().map(InProcessClusterClient::setting).toList();
+  }
+
+  private static Setting setting(DescribeConfigsResourceResult config) {
+    var declared = Settings.find(Scope.TOPIC, config.name());
+    String description = declared.map(it -> it.text()).orElse("");
+    String defaultValue =
+        config.synonyms().stream()
+            .filter(synonym -> !source(synonym.source()).equals("TOPIC"))
+            .findFirst()
+            .map(DescribeConfigsSynonym::value)
+            .or(() -> declared.map(it -> it.defaultValue()))
+            .orElse("");
+    return new Setting(
+        config.name(),
+        config.value() == null ? "" : config.value(),
+        source(config.configSource()),
+        config.configSource() == 5,
+        defaultValue,
+        description,
+        !description.startsWith("Has no effect") && !description.endsWith("Not supported."));
   }
 
   /** Returns the name of a Kafka config source code. */
@@ -270,7 +285,7 @@ final class InProcessClusterClient implements ClusterClient {
   }
 
   @SuppressWarnings("TypeParameterUnusedInFormals") // the response class of the API
-  private <R extends ApiMessage> R send(
+  <R extends ApiMessage> R send(
       NodeId node, ApiKeys api, int version, ApiMessage body, long timeoutMs) {
     Optional<R> response =
         nodes.get().flatMap(client -> client.send(node, api, version, body, timeoutMs));
@@ -279,7 +294,11 @@ final class InProcessClusterClient implements ClusterClient {
             "the request to broker %d timed out; its outcome is unknown".formatted(node.value())));
   }
 
-  private static void check(short code, @Nullable String message, String what) {
+  static Map<String, List<TopicPartition>> byTopic(Collection<TopicPartition> partitions) {
+    return partitions.stream().collect(Collectors.groupingBy(TopicPartition::topic));
+  }
+
+  static void check(short code, @Nullable String message, String what) {
     if (code != WireError.NONE.code()) {
       throw new Rejected(what + ": " + WireError.of(code).describe(message));
     }

@@ -76,7 +76,7 @@ final class NodeConsole {
     console =
         new Console(
             nodeView,
-            new InProcessClusterClient(self, rpcClient::client),
+            new InProcessClusterClient(self, rpcClient::client, nodeView::image),
             new InProcessRecords(
                 new InProcessRecordReader(() -> node.get().map(Node::partitions)),
                 new InProcessRecordWriter(rpcClient::client, nodeView::image, clock),

@@ -255,7 +255,7 @@ class ConsoleLoginTest {
     assertThat(get("/api/pulse", basic("root", "r:oot")).body())
         .contains("\"may\":{\"cluster\":true,\"create\":true,\"denials\":true}");
     assertThat(get("/api/rights?topic=shown", basic("ann", "secret")).body())
-        .isEqualTo("{\"read\":true,\"write\":false,\"delete\":false,\"settings\":false}");
+        .startsWith("{\"read\":true,\"write\":false,\"delete\":false,\"settings\":false,");
     assertThat(get("/api/topic?topic=shown", basic("ann", "secret")).body())
         .contains("\"settings\":[]");
     assertThat(get("/api/groups", basic("ann", "secret")).body()).contains("\"groups\":[]");

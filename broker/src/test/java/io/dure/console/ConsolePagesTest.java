@@ -451,7 +451,7 @@ class ConsolePagesTest {
     assertThat(get("/api/groups").body()).contains("\"commits\":0,\"unmeasured\":3,\"topics\":1");
     assertThat(get("/api/group?group=billing").body())
         .contains("\"lags\":[],\"uncommitted\":{\"total\":3,")
-        .contains("{\"topic\":\"orders\",\"partition\":2,\"end\":100}]");
+        .contains("{\"topic\":\"orders\",\"partition\":2,\"end\":100,\"member\":\"m-1\"");
   }
 
   @Test

@@ -9,9 +9,11 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.console.node.ClusterClient;
+import io.dure.console.node.GroupAdmin;
 import io.dure.console.node.History;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
+import io.dure.console.node.TopicAdmin;
 import io.dure.console.node.UserQuotas;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.NodeRecords;
@@ -63,7 +65,13 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   public volatile Optional<Long> certificateEndsMs = Optional.empty();
   public final List<String> operations = new CopyOnWriteArrayList<>();
   public volatile List<Committed> committed = List.of(new Committed("orders", 0, 90));
+  public volatile List<Group> groups =
+      List.of(new Group("billing", "classic", "Stable", "consumer", SELF));
+  public volatile List<Member> members =
+      List.of(new Member("m-1", "app", "/127.0.0.1", Map.of("orders", List.of(4, 0, 1, 2))));
+  public final FakeAdmin admin = new FakeAdmin(this);
   public final FakeQuotas quotas = new FakeQuotas();
+  public volatile List<LocalReplica> replicas = List.of();
   public volatile int plannedMoves = 1;
   public volatile List<Denial> denials = List.of();
 
@@ -209,7 +217,7 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
 
   @Override
   public List<LocalReplica> replicas() {
-    return List.of();
+    return replicas;
   }
 
   @Override
@@ -297,22 +305,34 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
 
   @Override
   public List<Group> groups(List<NodeId> nodes) {
-    return List.of(new Group("billing", "classic", "Stable", "consumer", SELF));
+    return groups;
   }
 
   @Override
   public List<Member> members(Group group) {
-    return List.of(new Member("m-1", "app", "/127.0.0.1", Map.of("orders", List.of(4, 0, 1, 2))));
+    return members;
   }
 
   @Override
   public List<Committed> committed(Group group) {
-    return committed;
+    return admin.offsetsByGroup.getOrDefault(group.id(), committed);
+  }
+
+  @Override
+  public GroupAdmin groupAdmin() {
+    return admin;
+  }
+
+  @Override
+  public TopicAdmin topicAdmin() {
+    return admin;
   }
 
   @Override
   public List<Setting> settings(String topic) {
-    return List.of(new Setting("retention.ms", "1000", "TOPIC", false));
+    return List.of(
+        new Setting(
+            "retention.ms", "1000", "TOPIC", false, "604800000", "The retention time.", true));
   }
 
   @Override

@@ -6,10 +6,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Fake quotas with configurable throttle times that sum up the recorded usage. */
 public final class FakeQuotas implements UserQuotas {
-  final Map<Kind, Long> waitsMs = new ConcurrentHashMap<>();
+  public final Map<Kind, Long> waitsMs = new ConcurrentHashMap<>();
 
   /** The recorded usage, keyed by "KIND PRINCIPAL". */
-  final Map<String, Long> counted = new ConcurrentHashMap<>();
+  public final Map<String, Long> counted = new ConcurrentHashMap<>();
 
   @Override
   public long waitMs(Kind kind, String principal) {

@@ -11,6 +11,7 @@ import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.NodeView;
+import io.dure.console.node.TopicStatistics;
 import io.dure.console.node.UserQuotas.Kind;
 import io.dure.console.records.RecordWriter;
 import io.dure.security.AclOperation;
@@ -63,7 +64,11 @@ public final class Api implements Page {
     var topics = new TopicApi(nodeView, clusterClient, permissions, quotas, mayWrite);
     var records = new RecordApi(nodeView);
     var writes = new RecordWriteApi(nodeView, writer, permissions, quotas);
-    var groups = new GroupApi(nodeView, clusterClient, lag, permissions);
+    var visibleGroups = new VisibleGroups(lag.monitor(), permissions);
+    var groups = new GroupApi(nodeView, lag, visibleGroups, mayWrite);
+    var groupActions = new GroupActions(nodeView, clusterClient, lag, visibleGroups);
+    var statistics = new TopicStatistics(nodeView, clusterClient.topicAdmin());
+    var topicActions = new TopicActions(nodeView, clusterClient, permissions, quotas, statistics);
     var clients = new ClientApi(nodeView);
     var denials = new DenialApi(nodeView, permissions, permissionsOf);
     reads =
@@ -75,26 +80,41 @@ public final class Api implements Page {
             Map.entry("/api/numbers", ofCluster(cluster::numbers)),
             Map.entry("/api/findings", ofCluster(doctor::answer)),
             Map.entry("/api/denials", ofCluster(denials::list)),
-            Map.entry("/api/topics", topics::list),
+            Map.entry("/api/topics", new TopicList(nodeView, statistics, visibleGroups)::list),
+            Map.entry("/api/topic/settings", topicActions::settings),
+            Map.entry("/api/topic/truncate", topicActions::previewTruncation),
             Map.entry("/api/topic", topics::one),
             Map.entry("/api/rights", topics::permissions),
             Map.entry(
                 "/api/messages", ofTopic(AclOperation.READ, quotas.consuming(records::messages))),
             Map.entry("/api/records", ofTopic(AclOperation.READ, quotas.consuming(records::page))),
             Map.entry("/api/record", ofTopic(AclOperation.READ, quotas.consuming(records::one))),
-            Map.entry("/api/groups", groups::list),
+            Map.entry("/api/groups", new GroupList(nodeView, visibleGroups, groups)::list),
+            Map.entry("/api/group/reset", groupActions::preview),
             Map.entry("/api/group", groups::one),
+            Map.entry("/api/topic/producers", ofCluster(new ProducerApi(nodeView)::list)),
             Map.entry("/api/clients", ofCluster(clients::list)));
     changes =
-        Map.of(
-            "/api/messages",
-            ofTopic(AclOperation.WRITE, quotas.limiting(Kind.PRODUCE, writes::write)),
-            "/api/record/resend",
-            ofTopic(AclOperation.WRITE, quotas.limiting(Kind.PRODUCE, writes::resend)),
-            "/api/topics",
-            quotas.limiting(Kind.PARTITIONS, topics::create),
-            "/api/topic/delete",
-            ofTopic(AclOperation.DELETE, quotas.limiting(Kind.PARTITIONS, topics::delete)));
+        Map.ofEntries(
+            Map.entry(
+                "/api/messages",
+                ofTopic(AclOperation.WRITE, quotas.limiting(Kind.PRODUCE, writes::write))),
+            Map.entry(
+                "/api/record/resend",
+                ofTopic(AclOperation.WRITE, quotas.limiting(Kind.PRODUCE, writes::resend))),
+            Map.entry("/api/topics", quotas.limiting(Kind.PARTITIONS, topics::create)),
+            Map.entry(
+                "/api/topic/delete",
+                ofTopic(AclOperation.DELETE, quotas.limiting(Kind.PARTITIONS, topics::delete))),
+            Map.entry("/api/topic/settings", topicActions::configure),
+            Map.entry(
+                "/api/topic/partitions",
+                quotas.limiting(Kind.PARTITIONS, topicActions::addPartitions)),
+            Map.entry("/api/topic/truncate", topicActions::truncate),
+            Map.entry("/api/topic/reassign", topicActions::reassign),
+            Map.entry("/api/group/reset", groupActions::reset),
+            Map.entry("/api/group/undo", groupActions::undo),
+            Map.entry("/api/group/delete", groupActions::delete));
   }
 
   /** Wraps a page that requires DESCRIBE on the cluster. */

@@ -22,10 +22,13 @@ import io.dure.rpc.ConsoleRequest.Sizes;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Serves cluster-wide state: brokers, leaders, reassignments, events and the metrics history of the
@@ -89,6 +92,7 @@ final class ClusterApi {
             .put("write", mayWrite)
             .put("image", image.endOffset())
             .put("cluster", image.clusterId().map(Object::toString).orElse(""))
+            .put("clusterId", image.clusterId().map(ClusterApi::kafkaNotation).orElse(""))
             .put("topics", now.topics())
             .put("partitions", now.partitions())
             .put("offline", now.offline())
@@ -118,6 +122,13 @@ final class ClusterApi {
                 .put("create", mayWrite && mayCreate())
                 .put("denials", seesCluster && !permissions.allowsAll()));
     return Response.json(json.end().toString());
+  }
+
+  /** Formats an ID as Kafka's clients and tools show it. */
+  private static String kafkaNotation(UUID id) {
+    ByteBuffer bytes = ByteBuffer.allocate(16);
+    bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
   }
 
   /** Returns the latest events after {@code id}, excluding events about hidden topics. */

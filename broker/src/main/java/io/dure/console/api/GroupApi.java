@@ -1,128 +1,55 @@
 package io.dure.console.api;
 
 import io.dure.base.JsonWriter;
-import io.dure.base.NodeId;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
+import io.dure.console.node.ClusterClient.Committed;
+import io.dure.console.node.ClusterClient.Group;
 import io.dure.console.node.GroupLag;
+import io.dure.console.node.LagHistory.Point;
+import io.dure.console.node.LagMonitor;
 import io.dure.console.node.NodeView;
-import io.dure.metadata.BrokerImage;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Serves consumer groups, with their members and lag. */
+/** Serves a consumer group with its members, its lag, and the trend and diagnosis of the lag. */
 final class GroupApi {
-  private static final int GROUPS_PER_PAGE = 50;
   private static final int PARTITIONS_PER_PAGE = 100;
+  private static final int MEMBERS_PER_PAGE = 100;
 
   private final NodeView nodeView;
-  private final ClusterClient clusterClient;
   private final GroupLag lag;
+  private final VisibleGroups groups;
   private final UserPermissions permissions;
+  private final boolean mayWrite;
 
-  GroupApi(
-      NodeView nodeView, ClusterClient clusterClient, GroupLag lag, UserPermissions permissions) {
+  GroupApi(NodeView nodeView, GroupLag lag, VisibleGroups groups, boolean mayWrite) {
     this.nodeView = nodeView;
-    this.clusterClient = clusterClient;
     this.lag = lag;
-    this.permissions = permissions;
+    this.groups = groups;
+    this.permissions = groups.permissions();
+    this.mayWrite = mayWrite;
   }
 
-  /**
-   * Returns the groups that the user may list. A user who may describe the cluster sees all group
-   * names.
-   */
-  private List<ClusterClient.Group> groups() {
-    boolean seesCluster = permissions.showsCluster();
-    List<NodeId> live =
-        nodeView.image().brokers().stream()
-            .filter(BrokerImage::live)
-            .map(BrokerImage::node)
-            .toList();
-    return clusterClient.groups(live).stream()
-        .filter(group -> seesCluster || shows(group))
-        .sorted(Comparator.comparing(ClusterClient.Group::id))
-        .toList();
-  }
-
-  private boolean shows(ClusterClient.Group group) {
-    return permissions.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group.id());
-  }
-
-  /** The partitions of a group in the topics that the user may describe. */
-  private record Progress(List<GroupLag.Lag> lags, List<GroupLag.Uncommitted> uncommitted) {
-    long topics() {
-      return Stream.concat(
-              lags.stream().map(GroupLag.Lag::topic),
-              uncommitted.stream().map(GroupLag.Uncommitted::topic))
-          .distinct()
-          .count();
-    }
-
-    /**
-     * Returns the number of partitions whose lag is unknown. A partition that has never had a
-     * record has no lag.
-     */
-    long unmeasured() {
-      return lags.stream().filter(each -> each.records() < 0).count()
-          + uncommitted.stream().filter(each -> each.end() != 0).count();
-    }
-  }
-
-  private Progress progress(ClusterClient.Group group) {
-    return new Progress(
-        lag.of(group).stream().filter(each -> permissions.showsTopic(each.topic())).toList(),
-        lag.uncommitted(group).stream()
-            .filter(each -> permissions.showsTopic(each.topic()))
-            .toList());
-  }
-
-  Response list(Query query) {
-    String filter = query.value("filter").orElse("");
-    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
-    List<ClusterClient.Group> groups =
-        groups().stream().filter(group -> group.id().contains(filter)).toList();
-    var json =
-        new JsonWriter()
-            .begin()
-            .put("total", groups.size())
-            .put("from", from)
-            .put("page", GROUPS_PER_PAGE);
-    json.array(
-        "groups",
-        into -> {
-          for (ClusterClient.Group group :
-              groups.stream().skip(from).limit(GROUPS_PER_PAGE).toList()) {
-            write(into, group, progressIfKnown(group)).put("described", shows(group)).end();
-          }
-        });
-    return Response.json(json.end().toString());
-  }
-
-  /**
-   * Returns empty for a group that was deleted or whose coordinator has moved, so that the other
-   * groups are still listed.
-   */
-  private Optional<Progress> progressIfKnown(ClusterClient.Group group) {
-    try {
-      return shows(group) ? Optional.of(progress(group)) : Optional.empty();
-    } catch (ClusterClient.Rejected moved) {
-      return Optional.empty();
-    }
+  /** Returns the progress of a group on one topic, or on all topics that the user may describe. */
+  GroupProgress progress(Group group, Optional<String> topic) {
+    return GroupProgress.of(
+        group, lag, name -> topic.map(name::equals).orElse(true) && permissions.showsTopic(name));
   }
 
   /** Opens the JSON object of a group. The caller must close it. */
-  private static JsonWriter write(
-      JsonWriter json, ClusterClient.Group group, Optional<Progress> progress) {
-    List<GroupLag.Lag> lags = progress.map(Progress::lags).orElse(List.of());
+  void write(JsonWriter json, Group group, Optional<GroupProgress> progress) {
+    List<GroupLag.Lag> lags = progress.map(GroupProgress::lags).orElse(List.of());
     json.begin()
         .put("id", group.id())
         .put("type", group.type())
@@ -130,23 +57,36 @@ final class GroupApi {
         .put("coordinator", group.coordinator().value());
     progress.ifPresent(
         known -> json.put("commits", lags.size()).put("unmeasured", known.unmeasured()));
-    long topics = progress.map(Progress::topics).orElse(0L);
-    return json.put("topics", topics)
-        .put("lag", lags.stream().mapToLong(GroupLag.Lag::records).filter(n -> n > 0).sum())
+    json.put("topics", progress.map(known -> known.topics().size()).orElse(0))
+        .put("lag", progress.map(GroupProgress::records).orElse(0L))
         .put("seconds", lags.stream().mapToDouble(GroupLag.Lag::seconds).max().orElse(0));
+    progress.ifPresent(known -> writeDiagnosis(json, group, known));
+  }
+
+  private void writeDiagnosis(JsonWriter json, Group group, GroupProgress progress) {
+    LagMonitor monitor = lag.monitor();
+    Set<String> topics = Set.copyOf(progress.topics());
+    List<Point> trend = new ArrayList<>(monitor.history().of(group.id(), topics::contains));
+    if (!trend.isEmpty() && progress.lags().stream().allMatch(each -> each.records() >= 0)) {
+      trend.add(new Point(nodeView.wallMs(), progress.records()));
+    }
+    json.array(
+        "trend",
+        into -> trend.forEach(it -> into.beginArray().item(it.atMs()).item(it.lag()).endArray()));
+    ToLongFunction<GroupLag.Lag> waitingMs =
+        it ->
+            monitor.waitingMs(
+                group.id(), new Committed(it.topic(), it.partition(), it.committed()));
+    json.object("diagnosis", LagDiagnosis.of(group.state(), progress, trend, waitingMs)::write);
   }
 
   Response one(Query query) {
-    String id = query.required("group");
-    ClusterClient.Group group =
-        groups().stream()
-            .filter(each -> each.id().equals(id))
-            .findFirst()
-            .orElseThrow(() -> new ClusterClient.Rejected("group " + id + " does not exist"));
-    permissions.require(AclOperation.DESCRIBE, ResourceType.GROUP, id);
-    Progress progress = progress(group);
+    Group group = groups.requested(query, AclOperation.DESCRIBE);
+    lag.monitor().refresh();
+    GroupProgress progress = progress(group, Optional.empty());
     List<GroupLag.Lag> lags = progress.lags();
-    var json = write(new JsonWriter(), group, Optional.of(progress));
+    var json = new JsonWriter();
+    write(json, group, Optional.of(progress));
     int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
     json.put("total", lags.size()).put("from", from).put("page", PARTITIONS_PER_PAGE);
     json.array(
@@ -159,16 +99,43 @@ final class GroupApi {
                 .put("committed", each.committed())
                 .put("end", each.end())
                 .put("lag", each.records())
-                .put("seconds", each.seconds())
-                .end();
+                .put("seconds", each.seconds());
+            writeOwner(into, progress, new TopicPartition(each.topic(), each.partition()));
+            into.end();
           }
         });
     int uncommittedFrom = (int) query.number("uncommittedFrom", 0, 0, Integer.MAX_VALUE);
-    json.object("uncommitted", into -> write(into, progress.uncommitted(), uncommittedFrom));
+    json.object("uncommitted", into -> writeUncommitted(into, progress, uncommittedFrom));
+    writeMembers(json, progress, query);
+    json.array("topicNames", into -> progress.topics().forEach(into::item));
+    json.object(
+        "may",
+        into ->
+            into.put("reset", offers(AclOperation.READ, group))
+                .put("delete", offers(AclOperation.DELETE, group)));
+    return Response.json(json.end().toString());
+  }
+
+  private boolean offers(AclOperation operation, Group group) {
+    return mayWrite && permissions.shows(operation, ResourceType.GROUP, group.id());
+  }
+
+  private static void writeOwner(JsonWriter json, GroupProgress progress, TopicPartition key) {
+    ClusterClient.Member owner = progress.owners().get(key);
+    if (owner != null) {
+      json.put("member", owner.id()).put("client", owner.client()).put("host", owner.host());
+    }
+  }
+
+  /** Writes all members, or one page of them if {@code membersFrom} is given. */
+  private void writeMembers(JsonWriter json, GroupProgress progress, Query query) {
+    List<ClusterClient.Member> all = progress.members();
+    int from = (int) query.number("membersFrom", 0, 0, Integer.MAX_VALUE);
+    int page = query.value("membersFrom").isPresent() ? MEMBERS_PER_PAGE : all.size();
     json.array(
         "members",
         into -> {
-          for (ClusterClient.Member member : clusterClient.members(group)) {
+          for (ClusterClient.Member member : all.stream().skip(from).limit(page).toList()) {
             into.begin()
                 .put("id", member.id())
                 .put("client", member.client())
@@ -177,7 +144,8 @@ final class GroupApi {
                 .end();
           }
         });
-    return Response.json(json.end().toString());
+    json.object(
+        "membersPage", into -> into.put("total", all.size()).put("from", from).put("page", page));
   }
 
   /**
@@ -193,7 +161,8 @@ final class GroupApi {
     return lags.stream().sorted(order).skip(from).limit(PARTITIONS_PER_PAGE).toList();
   }
 
-  private static void write(JsonWriter json, List<GroupLag.Uncommitted> all, int from) {
+  private static void writeUncommitted(JsonWriter json, GroupProgress progress, int from) {
+    List<GroupLag.Uncommitted> all = progress.uncommitted();
     json.put("total", all.size()).put("from", from).put("page", PARTITIONS_PER_PAGE);
     json.array(
         "partitions",
@@ -203,8 +172,9 @@ final class GroupApi {
             into.begin()
                 .put("topic", each.topic())
                 .put("partition", each.partition())
-                .put("end", each.end())
-                .end();
+                .put("end", each.end());
+            writeOwner(into, progress, new TopicPartition(each.topic(), each.partition()));
+            into.end();
           }
         });
   }

@@ -8,7 +8,6 @@ import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
-import io.dure.console.node.PartitionSummary;
 import io.dure.console.node.PeerConsoles;
 import io.dure.console.node.UserQuotas.Kind;
 import io.dure.metadata.ClusterImage;
@@ -21,9 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Lists, shows, creates and deletes topics. */
+/** Shows, creates and deletes topics. */
 final class TopicApi {
-  private static final int TOPICS_PER_PAGE = 100;
   private static final int PARTITIONS_PER_PAGE = 100;
 
   private final NodeView nodeView;
@@ -45,41 +43,6 @@ final class TopicApi {
     this.mayWrite = mayWrite;
   }
 
-  Response list(Query query) {
-    boolean internal = query.flag("internal");
-    String filter = query.value("filter").orElse("");
-    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
-    List<TopicImage> topics =
-        nodeView.image().topics().stream()
-            .filter(topic -> (internal || !topic.internal()) && topic.name().contains(filter))
-            .toList();
-    var json =
-        new JsonWriter()
-            .begin()
-            .put("total", topics.size())
-            .put("from", from)
-            .put("page", TOPICS_PER_PAGE);
-    json.array(
-        "topics",
-        into ->
-            topics.stream().skip(from).limit(TOPICS_PER_PAGE).forEach(topic -> write(into, topic)));
-    return Response.json(json.end().toString());
-  }
-
-  private void write(JsonWriter json, TopicImage topic) {
-    PartitionSummary partitionSummary = PartitionSummary.of(nodeView.image(), List.of(topic));
-    json.begin()
-        .put("name", topic.name())
-        .put("internal", topic.internal())
-        .put("partitions", topic.partitions().size())
-        .put("replicas", topic.partitions().getFirst().replicas().size())
-        .put("offline", partitionSummary.offline())
-        .put("behind", partitionSummary.behind())
-        .put("moving", partitionSummary.moving())
-        .put("settings", topic.configs().size())
-        .end();
-  }
-
   static TopicImage topic(NodeView nodeView, Query query) {
     String name = query.required("topic");
     return nodeView
@@ -88,9 +51,10 @@ final class TopicApi {
         .orElseThrow(() -> new ClusterClient.Rejected("topic " + name + " does not exist"));
   }
 
-  /** Returns the operations that the console should offer for a topic. */
+  /** Returns the operations that the console should offer for a topic, and its partition count. */
   Response permissions(Query query) {
-    String name = topic(nodeView, query).name();
+    TopicImage topic = topic(nodeView, query);
+    String name = topic.name();
     return Response.json(
         new JsonWriter()
             .begin()
@@ -98,8 +62,16 @@ final class TopicApi {
             .put("write", mayWrite && shows(AclOperation.WRITE, name))
             .put("delete", mayWrite && shows(AclOperation.DELETE, name))
             .put("settings", shows(AclOperation.DESCRIBE_CONFIGS, name))
+            .put("configure", mayWrite && shows(AclOperation.ALTER_CONFIGS, name))
+            .put("alter", mayWrite && shows(AclOperation.ALTER, name))
+            .put("reassign", mayWrite && mayAlterCluster())
+            .put("partitions", topic.partitions().size())
             .end()
             .toString());
+  }
+
+  private boolean mayAlterCluster() {
+    return permissions.shows(AclOperation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
   }
 
   private boolean shows(AclOperation operation, String topic) {
@@ -185,15 +157,19 @@ final class TopicApi {
   /** Deletes a topic. {@code confirm} must equal the topic name. */
   Response delete(Query query) {
     TopicImage topic = topic(nodeView, query);
-    if (!topic.name().equals(query.required("confirm"))) {
-      throw new Query.InvalidQueryException("the confirmation does not match the topic name");
-    }
+    requireConfirmation(topic, query);
     clusterClient.deleteTopic(topic.name());
     quotas.count(Kind.PARTITIONS, topic.partitions().size());
     return done(topic.name());
   }
 
-  private static Response done(String topic) {
+  static void requireConfirmation(TopicImage topic, Query query) {
+    if (!topic.name().equals(query.required("confirm"))) {
+      throw new Query.InvalidQueryException("the confirmation does not match the topic name");
+    }
+  }
+
+  static Response done(String topic) {
     return Response.json(new JsonWriter().begin().put("topic", topic).end().toString());
   }
 }

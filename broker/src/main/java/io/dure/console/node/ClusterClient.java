@@ -1,6 +1,7 @@
 package io.dure.console.node;
 
 import io.dure.base.NodeId;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,15 +38,32 @@ public interface ClusterClient {
   /** Returns the committed offsets of a group. */
   List<Committed> committed(Group group);
 
-  record Committed(String topic, int partition, long offset) {}
+  record Committed(String topic, int partition, long offset) {
+    public TopicPartition topicPartition() {
+      return new TopicPartition(topic, partition);
+    }
+  }
+
+  GroupAdmin groupAdmin();
+
+  TopicAdmin topicAdmin();
 
   /** Returns the effective settings of a topic. */
   List<Setting> settings(String topic);
 
   /**
    * @param source Kafka's name for the source of the value
+   * @param defaultValue the value that applies if the topic does not override it
+   * @param hasEffect false if the setting is accepted only for compatibility with Kafka
    */
-  record Setting(String name, String value, String source, boolean isDefault) {}
+  record Setting(
+      String name,
+      String value,
+      String source,
+      boolean isDefault,
+      String defaultValue,
+      String description,
+      boolean hasEffect) {}
 
   /** Returns the balancer's plan; empty if it is not available. */
   Optional<Plan> plan();

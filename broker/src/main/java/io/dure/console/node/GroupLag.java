@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
  * coordinators and leaders, and caches each group's result for a few seconds. Thread-safe.
  */
 public final class GroupLag {
-  private static final long CACHE_MS = 4_000;
   private static final int MAX_CACHED_GROUPS = 500;
 
   /** The maximum number of partitions in one request to a leader. */
@@ -28,39 +27,52 @@ public final class GroupLag {
 
   private final NodeView nodeView;
   private final ClusterClient clusterClient;
-  private final Cache<Lag> lags = new Cache<>();
-  private final Cache<Uncommitted> uncommitted = new Cache<>();
+  private final LagMonitor monitor;
 
-  private record Cached<T>(long atMs, List<T> values) {}
-
-  /** Recent results by group. */
-  private static final class Cache<T> {
-    private final Map<String, Cached<T>> kept =
-        new LinkedHashMap<>() {
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<String, Cached<T>> eldest) {
-            return size() > MAX_CACHED_GROUPS;
-          }
-        };
-
-    List<T> get(String group, long nowMs, Supplier<List<T>> load) {
-      synchronized (kept) {
-        Cached<T> known = kept.get(group);
-        if (known != null && Math.abs(nowMs - known.atMs()) < CACHE_MS) {
-          return known.values();
+  /** The key includes the state and the coordinator, so a change of either causes a reload. */
+  private final Map<ClusterClient.Group, Cached> cached =
+      new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<ClusterClient.Group, Cached> eldest) {
+          return size() > MAX_CACHED_GROUPS;
         }
-      }
-      List<T> values = load.get();
-      synchronized (kept) {
-        kept.put(group, new Cached<>(nowMs, values));
-      }
-      return values;
+      };
+
+  /** The recent results for one group. */
+  private record Cached(
+      CachedValue<List<Lag>> lags,
+      CachedValue<List<Uncommitted>> uncommitted,
+      CachedValue<List<ClusterClient.Member>> members) {
+    Cached(LongSupplier wallMs) {
+      this(new CachedValue<>(wallMs), new CachedValue<>(wallMs), new CachedValue<>(wallMs));
     }
   }
 
   public GroupLag(NodeView nodeView, ClusterClient clusterClient) {
     this.nodeView = nodeView;
     this.clusterClient = clusterClient;
+    this.monitor = new LagMonitor(nodeView, clusterClient);
+  }
+
+  /** Returns the monitor of all groups, which has less detail but keeps a history. */
+  public LagMonitor monitor() {
+    return monitor;
+  }
+
+  private synchronized Cached cached(ClusterClient.Group group) {
+    return cached.computeIfAbsent(group, _ -> new Cached(nodeView::wallMs));
+  }
+
+  /** Discards the cached results after the group has been changed. */
+  public void invalidate(ClusterClient.Group group) {
+    synchronized (this) {
+      cached.keySet().removeIf(each -> each.id().equals(group.id()));
+    }
+    monitor.invalidate();
+  }
+
+  public List<ClusterClient.Member> members(ClusterClient.Group group) {
+    return cached(group).members().get(() -> clusterClient.members(group));
   }
 
   /**
@@ -86,7 +98,7 @@ public final class GroupLag {
   /** Returns the lag on each partition for which the group has committed an offset. */
   public List<Lag> of(ClusterClient.Group group) {
     long nowMs = nodeView.wallMs();
-    return lags.get(group.id(), nowMs, () -> measure(clusterClient.committed(group), nowMs));
+    return cached(group).lags().get(() -> measure(clusterClient.committed(group), nowMs));
   }
 
   /** Returns the assigned partitions without a committed offset, sorted by topic and partition. */
@@ -96,7 +108,7 @@ public final class GroupLag {
         of(group).stream()
             .map(each -> new TopicPartition(each.topic(), each.partition()))
             .collect(Collectors.toSet());
-    return uncommitted.get(group.id(), nowMs, () -> assigned(group, committed, nowMs)).stream()
+    return cached(group).uncommitted().get(() -> assigned(group, committed, nowMs)).stream()
         .filter(each -> !committed.contains(new TopicPartition(each.topic(), each.partition())))
         .toList();
   }
@@ -104,7 +116,7 @@ public final class GroupLag {
   private List<Uncommitted> assigned(
       ClusterClient.Group group, Set<TopicPartition> except, long nowMs) {
     List<ClusterClient.Committed> ends =
-        clusterClient.members(group).stream()
+        members(group).stream()
             .flatMap(member -> member.partitions().entrySet().stream())
             .flatMap(topic ->
                 topic.getValue().stream()

@@ -1,0 +1,230 @@
+package io.dure.console.api;
+
+import io.dure.base.JsonWriter;
+import io.dure.console.access.UserPermissions;
+import io.dure.console.http.Query;
+import io.dure.console.http.Response;
+import io.dure.console.node.ClusterClient;
+import io.dure.console.node.ClusterClient.Committed;
+import io.dure.console.node.ClusterClient.Group;
+import io.dure.console.node.GroupLag;
+import io.dure.console.node.NodeView;
+import io.dure.console.node.TopicStatistics;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Resets the offsets of a group, reverts a reset, and deletes a group. Each action requires the
+ * permissions of the corresponding Kafka request.
+ */
+final class GroupActions {
+  private static final int MAX_PREVIEW_ROWS = 100;
+
+  /** The prefix of the parameters that revert a reset. The topic name follows. */
+  private static final String UNDO_PREFIX = "offsets.";
+
+  /** The partition, its offset before the reset if it had one, and its offset after the reset. */
+  private static final Pattern UNDO_ENTRY = Pattern.compile("(\\d{1,9}):(\\d{1,18})?:(\\d{1,18})");
+
+  private final NodeView nodeView;
+  private final ClusterClient clusterClient;
+  private final GroupLag lag;
+  private final VisibleGroups groups;
+  private final UserPermissions permissions;
+
+  GroupActions(NodeView nodeView, ClusterClient clusterClient, GroupLag lag, VisibleGroups groups) {
+    this.nodeView = nodeView;
+    this.clusterClient = clusterClient;
+    this.lag = lag;
+    this.groups = groups;
+    this.permissions = groups.permissions();
+  }
+
+  private record Reset(OffsetChange change, Optional<Long> previous) {
+    /** Returns how far the group moves forward, excluding records that have been deleted. */
+    long distance() {
+      return previous
+          .map(from -> change.offset() - Math.clamp(from, change.start(), change.end()))
+          .orElse(0L);
+    }
+
+    void write(JsonWriter json) {
+      json.begin()
+          .put("topic", change.partition().topic())
+          .put("partition", change.partition().partition())
+          .put("offset", change.offset());
+      previous.ifPresent(offset -> json.put("previous", offset).put("distance", distance()));
+      json.end();
+    }
+  }
+
+  /** Returns the old and new offsets of a reset without committing them. */
+  Response preview(Query query) {
+    Group group = groups.requested(query, AclOperation.DESCRIBE);
+    JsonWriter json = summary(plan(group, query));
+    return Response.json(json.put("members", clusterClient.members(group).size()).end().toString());
+  }
+
+  /** Resets offsets. The response contains the parameters that revert the reset. */
+  Response reset(Query query) {
+    Group group = groups.requested(query, AclOperation.READ);
+    List<Reset> resets = plan(group, query);
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    Map<String, StringJoiner> undo = new TreeMap<>();
+    for (Reset reset : resets) {
+      TopicPartition partition = reset.change().partition();
+      offsets.put(partition, reset.change().offset());
+      String previous = reset.previous().map(String::valueOf).orElse("");
+      undo.computeIfAbsent(UNDO_PREFIX + partition.topic(), _ -> new StringJoiner(","))
+          .add(partition.partition() + ":" + previous + ":" + reset.change().offset());
+    }
+    requireRead(offsets.keySet());
+    change(group, () -> clusterClient.groupAdmin().commit(group, offsets));
+    JsonWriter json = summary(resets);
+    json.object("undo", into -> undo.forEach((name, value) -> into.put(name, value.toString())));
+    return Response.json(json.end().toString());
+  }
+
+  private List<Reset> plan(Group group, Query query) {
+    Map<TopicPartition, Long> committed = committed(group);
+    List<TopicPartition> partitions =
+        query.value("topic").isPresent() || query.value("partition").isPresent()
+            ? OffsetChange.selected(TopicApi.topic(nodeView, query), query)
+            : committed.keySet().stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .sorted()
+                .flatMap(name -> nodeView.image().topic(name).stream())
+                .flatMap(topic -> TopicStatistics.partitions(topic).stream())
+                .toList();
+    if (partitions.isEmpty()) {
+      throw new Query.InvalidQueryException(
+          "group " + group.id() + " has no committed offsets; specify a topic");
+    }
+    List<Reset> resets = new ArrayList<>();
+    for (OffsetChange each : OffsetChange.resolve(clusterClient.topicAdmin(), partitions, query)) {
+      if (each.offset() < each.start()) {
+        throw each.outOfRange();
+      }
+      resets.add(new Reset(each, Optional.ofNullable(committed.get(each.partition()))));
+    }
+    return resets;
+  }
+
+  /** Opens the JSON object of a reset. The caller must close it. */
+  private static JsonWriter summary(List<Reset> resets) {
+    return new JsonWriter()
+        .begin()
+        .put("total", resets.size())
+        .put("skipped", resets.stream().mapToLong(it -> Math.max(0, it.distance())).sum())
+        .put("repeated", resets.stream().mapToLong(it -> Math.max(0, -it.distance())).sum())
+        .array(
+            "partitions",
+            into -> resets.stream().limit(MAX_PREVIEW_ROWS).forEach(reset -> reset.write(into)));
+  }
+
+  /** Reverts a reset, unless the group has committed other offsets since. */
+  Response undo(Query query) {
+    Group group = groups.requested(query, AclOperation.READ);
+    Map<TopicPartition, Long> expected = new HashMap<>();
+    Map<TopicPartition, Long> restored = new HashMap<>();
+    for (var parameter : query.values().entrySet()) {
+      if (parameter.getKey().startsWith(UNDO_PREFIX)) {
+        String topic = parameter.getKey().substring(UNDO_PREFIX.length());
+        for (String text : parameter.getValue().split(",", -1)) {
+          Matcher entry = UNDO_ENTRY.matcher(text);
+          if (!entry.matches()) {
+            throw invalidUndo();
+          }
+          var partition = new TopicPartition(topic, Integer.parseInt(entry.group(1)));
+          expected.put(partition, Long.parseLong(entry.group(3)));
+          if (entry.group(2) != null) {
+            restored.put(partition, Long.parseLong(entry.group(2)));
+          }
+        }
+      }
+    }
+    if (expected.isEmpty()) {
+      throw invalidUndo();
+    }
+    requireRead(expected.keySet());
+    var removed = expected.keySet().stream().filter(it -> !restored.containsKey(it)).toList();
+    if (!removed.isEmpty()) {
+      permissions.require(AclOperation.DELETE, ResourceType.GROUP, group.id());
+    }
+    if (!committed(group).entrySet().containsAll(expected.entrySet())) {
+      throw new ClusterClient.Rejected(
+          "the offsets of group %s have changed since the reset; reset them again instead"
+              .formatted(group.id()));
+    }
+    change(
+        group,
+        () -> {
+          if (!restored.isEmpty()) {
+            clusterClient.groupAdmin().commit(group, restored);
+          }
+          if (!removed.isEmpty()) {
+            clusterClient.groupAdmin().deleteOffsets(group, removed);
+          }
+        });
+    return done(group);
+  }
+
+  private static Query.InvalidQueryException invalidUndo() {
+    return new Query.InvalidQueryException(
+        "the request must contain the parameters in the undo field of the response to the reset");
+  }
+
+  /** Deletes a group. {@code confirm} must equal the group ID. */
+  Response delete(Query query) {
+    Group group = groups.requested(query, AclOperation.DELETE);
+    if (!group.id().equals(query.required("confirm"))) {
+      throw new Query.InvalidQueryException("the confirmation does not match the group ID");
+    }
+    change(group, () -> clusterClient.groupAdmin().delete(group));
+    return done(group);
+  }
+
+  private void change(Group group, Runnable request) {
+    // The coordinator also checks this, but its error for a commit does not name the cause.
+    if (!clusterClient.members(group).isEmpty()) {
+      throw new ClusterClient.Rejected(
+          "group " + group.id() + " has active members; stop its consumers first");
+    }
+    try {
+      request.run();
+    } finally {
+      lag.invalidate(group);
+    }
+  }
+
+  private void requireRead(Collection<TopicPartition> partitions) {
+    partitions.stream()
+        .map(TopicPartition::topic)
+        .distinct()
+        .forEach(topic -> permissions.require(AclOperation.READ, ResourceType.TOPIC, topic));
+  }
+
+  private Map<TopicPartition, Long> committed(Group group) {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    for (Committed each : clusterClient.committed(group)) {
+      offsets.put(each.topicPartition(), each.offset());
+    }
+    return offsets;
+  }
+
+  private static Response done(Group group) {
+    return Response.json(new JsonWriter().begin().put("group", group.id()).end().toString());
+  }
+}

@@ -1,0 +1,125 @@
+package io.dure.console.api;
+
+import io.dure.base.JsonWriter;
+import io.dure.console.http.Query;
+import io.dure.console.http.Response;
+import io.dure.console.node.ClusterClient;
+import io.dure.console.node.ClusterClient.Group;
+import io.dure.console.node.LagMonitor.TopicLag;
+import io.dure.console.node.NodeView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
+
+/** Serves the list of all groups, or of the groups of one topic, sorted and paginated. */
+record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details) {
+  private static final int GROUPS_PER_PAGE = 50;
+  private static final int CONCURRENT_GROUPS = 4;
+
+  /**
+   * The time after which the remaining groups of a page are listed with an unknown lag. Results are
+   * cached, so the next request continues with these groups.
+   */
+  private static final long MEASURE_TIMEOUT_MS = 3_000;
+
+  Response list(Query query) {
+    String filter = query.value("filter").orElse("");
+    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
+    Optional<String> topic = query.value("topic").map(_ -> TopicApi.topic(nodeView, query).name());
+    Map<String, Long> lags = lags(topic);
+    List<Group> listed =
+        groups.all().stream()
+            .filter(group -> group.id().contains(filter))
+            .filter(group -> topic.isEmpty() || lags.containsKey(group.id()))
+            .sorted(order(query, lags))
+            .toList();
+    List<Group> page = listed.stream().skip(from).limit(GROUPS_PER_PAGE).toList();
+    List<Optional<GroupProgress>> progress = measure(page, topic);
+    var json =
+        new JsonWriter()
+            .begin()
+            .put("total", listed.size())
+            .put("from", from)
+            .put("page", GROUPS_PER_PAGE);
+    json.array(
+        "groups",
+        into -> {
+          for (int i = 0; i < page.size(); i++) {
+            details.write(into, page.get(i), progress.get(i));
+            into.put("described", groups.mayDescribe(page.get(i).id())).end();
+          }
+        });
+    return Response.json(json.end().toString());
+  }
+
+  /** Returns the lag of the groups that have committed offsets for the topic, or for any topic. */
+  private Map<String, Long> lags(Optional<String> topic) {
+    Map<String, Long> lags = new HashMap<>();
+    for (var group : groups.lags().entrySet()) {
+      for (TopicLag lag : group.getValue()) {
+        if (topic.map(lag.topic()::equals).orElse(true)) {
+          lags.merge(group.getKey(), lag.records(), Long::sum);
+        }
+      }
+    }
+    return lags;
+  }
+
+  private static Comparator<Group> order(Query query, Map<String, Long> lags) {
+    Comparator<Group> byName = Comparator.comparing(Group::id);
+    Comparator<Group> order =
+        switch (query.value("sort").orElse("name")) {
+          case "name" -> byName;
+          case "lag" -> Comparator.comparingLong(group -> lags.getOrDefault(group.id(), -1L));
+          case "state" -> Comparator.comparing(Group::state);
+          default ->
+              throw new Query.InvalidQueryException(
+                  "the parameter sort must be name, lag or state");
+        };
+    return (query.flag("descending") ? order.reversed() : order).thenComparing(byName);
+  }
+
+  private List<Optional<GroupProgress>> measure(List<Group> page, Optional<String> topic) {
+    long deadlineMs = nodeView.wallMs() + MEASURE_TIMEOUT_MS;
+    List<Future<Optional<GroupProgress>>> tasks = new ArrayList<>();
+    ThreadFactory virtual = Thread.ofVirtual().factory();
+    try (var threads = Executors.newFixedThreadPool(CONCURRENT_GROUPS, virtual)) {
+      for (Group group : page) {
+        if (groups.mayDescribe(group.id())) {
+          tasks.add(threads.submit(() -> progress(group, topic, deadlineMs)));
+        } else {
+          tasks.add(CompletableFuture.completedFuture(Optional.empty()));
+        }
+      }
+    }
+    return tasks.stream().map(GroupList::result).toList();
+  }
+
+  private static <T> T result(Future<T> task) {
+    if (task.state() == Future.State.FAILED) {
+      throw new IllegalStateException("failed to measure the lag of a group", task.exceptionNow());
+    }
+    return task.resultNow();
+  }
+
+  /**
+   * Returns empty for a group that was deleted or whose coordinator has moved, so that the other
+   * groups are still listed.
+   */
+  private Optional<GroupProgress> progress(Group group, Optional<String> topic, long deadlineMs) {
+    try {
+      return nodeView.wallMs() > deadlineMs
+          ? Optional.empty()
+          : Optional.of(details.progress(group, topic));
+    } catch (ClusterClient.Rejected moved) {
+      return Optional.empty();
+    }
+  }
+}

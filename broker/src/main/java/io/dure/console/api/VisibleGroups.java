@@ -1,0 +1,59 @@
+package io.dure.console.api;
+
+import io.dure.console.access.UserPermissions;
+import io.dure.console.http.Query;
+import io.dure.console.node.ClusterClient;
+import io.dure.console.node.ClusterClient.Group;
+import io.dure.console.node.LagMonitor;
+import io.dure.console.node.LagMonitor.TopicLag;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The groups that one user may see. */
+record VisibleGroups(LagMonitor monitor, UserPermissions permissions) {
+  /**
+   * Returns the groups that the user may list, sorted by ID. A user who may describe the cluster
+   * sees all group names.
+   */
+  List<Group> all() {
+    boolean seesCluster = permissions.showsCluster();
+    return monitor.groups().stream()
+        .filter(group -> seesCluster || mayDescribe(group.id()))
+        .sorted(Comparator.comparing(Group::id))
+        .toList();
+  }
+
+  boolean mayDescribe(String group) {
+    return permissions.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group);
+  }
+
+  /** Returns the group in the parameter {@code group}, and requires the operation on it. */
+  Group requested(Query query, AclOperation operation) {
+    String id = query.required("group");
+    Group group =
+        all().stream()
+            .filter(each -> each.id().equals(id))
+            .findFirst()
+            .orElseThrow(() -> new ClusterClient.Rejected("group " + id + " does not exist"));
+    permissions.require(operation, ResourceType.GROUP, id);
+    return group;
+  }
+
+  /** Returns the lag of the groups that the user may describe, on the visible topics. */
+  Map<String, List<TopicLag>> lags() {
+    Map<String, List<TopicLag>> lags = new HashMap<>();
+    monitor
+        .current()
+        .forEach((group, topics) -> {
+          if (mayDescribe(group)) {
+            lags.put(
+                group, topics.stream().filter(it -> permissions.showsTopic(it.topic())).toList());
+          }
+        });
+    return lags;
+  }
+}

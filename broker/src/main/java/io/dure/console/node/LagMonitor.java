@@ -1,0 +1,174 @@
+package io.dure.console.node;
+
+import io.dure.base.NodeId;
+import io.dure.console.node.ClusterClient.Committed;
+import io.dure.console.node.ClusterClient.Group;
+import io.dure.metadata.BrokerImage;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures the lag of all groups in records, with batched requests. It does so periodically on a
+ * dedicated virtual thread, and whenever a page needs a more recent result. Thread-safe.
+ */
+public final class LagMonitor implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(LagMonitor.class);
+
+  private static final int GROUPS_PER_REQUEST = 50;
+
+  /** The number of committed offsets after which the remaining groups are not measured. */
+  private static final int MAX_OFFSETS = 100_000;
+
+  /** The maximum number of lagging partitions whose progress is tracked. */
+  private static final int MAX_WAITING = 20_000;
+
+  /**
+   * The lag of a group on one topic.
+   *
+   * @param complete whether the leaders of all partitions with a committed offset responded
+   */
+  public record TopicLag(String topic, long records, boolean complete) {
+    TopicLag plus(TopicLag other) {
+      return new TopicLag(topic, records + other.records, complete && other.complete);
+    }
+  }
+
+  /** A committed offset that has unconsumed records after it. */
+  private record Position(String group, Committed committed) {}
+
+  private final NodeView nodeView;
+  private final ClusterClient clusterClient;
+  private final LagHistory history = new LagHistory();
+  private final CachedValue<Map<String, List<TopicLag>>> cache;
+  private volatile Map<Position, Long> waitingSinceMs = Map.of();
+  private volatile Optional<Thread> sampler = Optional.empty();
+
+  LagMonitor(NodeView nodeView, ClusterClient clusterClient) {
+    this.nodeView = nodeView;
+    this.clusterClient = clusterClient;
+    this.cache = new CachedValue<>(nodeView::wallMs);
+  }
+
+  /** Starts the periodic measurements. Must be called at most once. */
+  public void start() {
+    Thread thread = Thread.ofVirtual().name("console-lag").unstarted(this::sampleLoop);
+    sampler = Optional.of(thread);
+    thread.start();
+  }
+
+  private void sampleLoop() {
+    while (sampler.isPresent()) {
+      try {
+        Thread.sleep(LagHistory.INTERVAL_MS);
+        refresh();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt(); // closed
+        return;
+      } catch (IllegalStateException e) {
+        log.debug("could not measure the lag of the groups", e);
+      }
+    }
+  }
+
+  /** Returns the lag by group, on the topics for which the group has committed offsets. */
+  public Map<String, List<TopicLag>> current() {
+    return cache.get(this::measure);
+  }
+
+  /** Updates the history and the waiting times, unless the latest measurement is recent. */
+  public void refresh() {
+    var _ = current();
+  }
+
+  public LagHistory history() {
+    return history;
+  }
+
+  /** Returns how long a group has been observed at this offset while records were waiting. */
+  public long waitingMs(String group, Committed committed) {
+    long nowMs = nodeView.wallMs();
+    return nowMs - waitingSinceMs.getOrDefault(new Position(group, committed), nowMs);
+  }
+
+  void invalidate() {
+    cache.invalidate();
+  }
+
+  /** Returns the groups of all live brokers. */
+  public List<Group> groups() {
+    return clusterClient.groups(
+        nodeView.image().brokers().stream()
+            .filter(BrokerImage::live)
+            .map(BrokerImage::node)
+            .toList());
+  }
+
+  private Map<String, List<TopicLag>> measure() {
+    Map<String, List<Committed>> committed = committed();
+    Set<TopicPartition> partitions =
+        committed.values().stream()
+            .flatMap(List::stream)
+            .map(Committed::topicPartition)
+            .collect(Collectors.toSet());
+    Map<TopicPartition, Long> ends =
+        clusterClient.topicAdmin().offsets(partitions, TopicAdmin.LATEST);
+    long nowMs = nodeView.wallMs();
+    Map<String, List<TopicLag>> lags = new TreeMap<>();
+    Map<Position, Long> waiting = new HashMap<>();
+    committed.forEach((group, offsets) -> {
+      Map<String, TopicLag> topics = new TreeMap<>();
+      for (Committed each : offsets) {
+        Long end = ends.get(each.topicPartition());
+        long lag = end == null ? 0 : Math.max(0, end - each.offset());
+        topics.merge(each.topic(), new TopicLag(each.topic(), lag, end != null), TopicLag::plus);
+        if (lag > 0 && waiting.size() < MAX_WAITING) {
+          var position = new Position(group, each);
+          waiting.put(position, waitingSinceMs.getOrDefault(position, nowMs));
+        }
+      }
+      lags.put(group, List.copyOf(topics.values()));
+    });
+    waitingSinceMs = waiting;
+    history.add(nowMs, lags);
+    return Map.copyOf(lags);
+  }
+
+  private Map<String, List<Committed>> committed() {
+    Map<NodeId, List<String>> byCoordinator = new TreeMap<>();
+    for (Group group : groups()) {
+      byCoordinator.computeIfAbsent(group.coordinator(), _ -> new ArrayList<>()).add(group.id());
+    }
+    Map<String, List<Committed>> committed = new TreeMap<>();
+    int offsets = 0;
+    for (var coordinator : byCoordinator.entrySet()) {
+      List<String> ids = coordinator.getValue();
+      try {
+        for (int i = 0; i < ids.size() && offsets < MAX_OFFSETS; i += GROUPS_PER_REQUEST) {
+          List<String> batch = ids.subList(i, Math.min(ids.size(), i + GROUPS_PER_REQUEST));
+          var found = clusterClient.groupAdmin().committed(coordinator.getKey(), batch);
+          committed.putAll(found);
+          offsets += found.values().stream().mapToInt(List::size).sum();
+        }
+      } catch (ClusterClient.Rejected e) {
+        log.debug("the lag of some groups is unknown: {}", e.getMessage());
+      }
+    }
+    return committed;
+  }
+
+  @Override
+  public void close() {
+    Optional<Thread> running = sampler;
+    sampler = Optional.empty();
+    running.ifPresent(Thread::interrupt);
+  }
+}
