@@ -1,8 +1,9 @@
 // The clients view: the metrics that clients push (KIP-714) if a subscription requests them.
 
-import {h, renew, table, count} from '../dom.js';
+import {h, renew, count} from '../dom.js';
 import {get, inTurn} from '../net.js';
 import {t} from '../words.js';
+import {blockTable} from './blocks.js';
 import {age} from './groups.js';
 
 const EVERY_MS = 3000;
@@ -36,7 +37,7 @@ export function open(main) {
   function list({nodes, most}) {
     const all = nodes.flatMap(({node, clients}) => clients.map((c) => ({...c, node})));
     all.sort((a, b) => a.client.localeCompare(b.client) || a.instance.localeCompare(b.instance));
-    renew(body, all.length ? h('div', {class: 'card'}, table(
+    renew(body, all.length ? h('div', {class: 'card'}, blockTable(
       [[t('client')], [t('library')], [t('host')], [t('node_'), 'num'], [t('c_produce'), 'num'], [t('fetches'), 'num'], [t('c_requests'), 'num'],
         [t('written_'), 'num'], [t('read_'), 'num'], [t('lag'), 'num'], [t('heard'), 'num']],
       all.map((c) => [

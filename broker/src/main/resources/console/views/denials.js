@@ -1,38 +1,54 @@
 // The denials view: recently denied operations and the commands that would allow them. All names are supplied by clients.
 
-import {h, renew, table, count, moment} from '../dom.js';
+import {h, renew, count, moment} from '../dom.js';
 import {get, inTurn} from '../net.js';
 import {t, tn} from '../words.js';
+import {blockTable} from './blocks.js';
+import {addSuggested, removeAcl, grant} from './acl-dialogs.js';
 
 const EVERY_MS = 3000;
 const word = (name) => name.toLowerCase().replaceAll('_', ' ');
 
-function advice({rule, suggestions}) {
+/** Returns the button that opens the dialog for a suggestion. */
+function button(principal, {purpose, command, acl}, done) {
+  const [key, onclick] = !acl ? ['sec_choosetopic', () => grant(principal, done)]
+    : purpose === 'REMOVE_RULE' ? ['sec_remove', () => removeAcl(acl, done)] : ['sec_allow', () => addSuggested(acl, done)];
+  return h('button', {'aria-label': `${t(key)}: ${command}`, onclick}, t(key));
+}
+
+function advice({principal, rule, suggestions}, mayAlter, done) {
   return h('div', {}, rule ? t('deniedby', {rule}) : t('norule'),
-    suggestions.map(({purpose, command}) => h('div', {class: 'suggestion'}, h('div', {class: 'soft'}, t('for_' + purpose)), h('code', {}, command))),
+    suggestions.map((each) => h('div', {class: 'suggestion'}, h('div', {class: 'soft'}, t('for_' + each.purpose)), h('code', {}, each.command),
+      each.applied ? h('span', {class: 'tag'}, t('sec_added')) : mayAlter ? button(principal, each, done) : null)),
     suggestions.length || rule ? null : h('div', {class: 'soft'}, t('nocommand')));
 }
 
 export function open(main) {
   const body = h('div', {class: 'card'}, t('loading'));
   let asked = 0;
+  let drawn = '';
   main.append(h('div', {class: 'head'}, h('h1', {}, t('denials'))), h('p', {class: 'soft'}, t('denialshint')), body);
 
   const load = inTurn(async () => {
     asked = Date.now();
     try {
-      const {nodes} = await get('denials');
+      const [{nodes}, may] = await Promise.all([get('denials'), get('security')]);
+      // Replacing a button could swallow a click.
+      const content = JSON.stringify([nodes, may.alter]);
+      if (content === drawn) return;
+      drawn = content;
       const all = nodes.flatMap(({node, denials}) => denials.map((d) => ({...d, node})));
       all.sort((a, b) => b.last - a.last);
       const hidden = nodes.reduce((sum, each) => sum + each.hidden, 0);
-      renew(body, all.length ? table(
+      renew(body, all.length ? blockTable(
         [[t('time')], [t('user')], [t('host')], [t('deniedwhat')], [t('times'), 'num'], [t('node_'), 'num'], [t('why')]],
         all.map((d) => [moment(d.last).slice(0, 19), d.principal.replace(/^User:/, ''), d.host,
           word(d.operation) + ' ' + word(d.type) + (d.type === 'CLUSTER' ? '' : ' ' + d.name), count(d.times), String(d.node),
-          advice(d)]))
+          advice(d, may.alter, load)]))
         : hidden ? null : h('p', {class: 'empty'}, t('nodenials')),
       hidden ? h('p', {class: 'soft'}, tn('hiddendenials', hidden)) : null);
     } catch (failure) {
+      drawn = '';
       renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
     }
   });

@@ -73,7 +73,7 @@ class ArchitectureTest {
           "runtime.partition",
           List.of("api", "replica", "append", "read", "repair"),
           "console",
-          List.of("login", "http", "node", "records", "access", "metrics", "api"),
+          List.of("login", "http", "node", "records", "access", "security", "metrics", "api"),
           "controller",
           List.of(
               "api", "state", "membership", "election", "topic", "config", "security", "balancer"),

@@ -7,6 +7,7 @@ import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.GroupAdmin;
+import io.dure.console.node.SecurityClient;
 import io.dure.console.node.TopicAdmin;
 import io.dure.doctor.MoveTexts;
 import io.dure.metadata.ClusterImage;
@@ -62,12 +63,22 @@ final class InProcessClusterClient implements ClusterClient {
   private final NodeId self;
   private final Supplier<Optional<NodeClient>> nodes;
   private final Supplier<ClusterImage> image;
+  private final SecurityClient security;
 
   InProcessClusterClient(
-      NodeId self, Supplier<Optional<NodeClient>> nodes, Supplier<ClusterImage> image) {
-    this.image = image;
+      NodeId self,
+      Supplier<Optional<NodeClient>> nodes,
+      Supplier<ClusterImage> image,
+      SecurityClient security) {
     this.self = self;
     this.nodes = nodes;
+    this.image = image;
+    this.security = security;
+  }
+
+  @Override
+  public SecurityClient security() {
+    return security;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
+import io.dure.config.SecurityKeys;
 import io.dure.console.Console;
 import io.dure.console.http.ConsoleSettings;
 import io.dure.metadata.ClusterImage;
@@ -21,6 +22,7 @@ import io.dure.server.console.InProcessNodeView;
 import io.dure.server.console.InProcessRecordReader;
 import io.dure.server.console.InProcessRecordWriter;
 import io.dure.server.console.InProcessRecords;
+import io.dure.server.console.InProcessSecurityClient;
 import io.dure.server.console.NodeAccounts;
 import io.dure.server.listener.ServerListeners;
 import java.io.File;
@@ -73,10 +75,13 @@ final class NodeConsole {
             new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
             tls,
             clock);
+    var security =
+        new InProcessSecurityClient(
+            self, rpcClient::client, config.get(SecurityKeys.SECURE), config.authorizer());
     console =
         new Console(
             nodeView,
-            new InProcessClusterClient(self, rpcClient::client, nodeView::image),
+            new InProcessClusterClient(self, rpcClient::client, nodeView::image, security),
             new InProcessRecords(
                 new InProcessRecordReader(() -> node.get().map(Node::partitions)),
                 new InProcessRecordWriter(rpcClient::client, nodeView::image, clock),

@@ -251,9 +251,10 @@ class ConsoleLoginTest {
   @Test
   void permissionQueriesAreNotLoggedAsDenials() throws Exception {
     assertThat(get("/api/pulse", basic("ann", "secret")).body())
-        .contains("\"may\":{\"cluster\":false,\"create\":false,\"denials\":false}");
+        .contains(
+            "\"may\":{\"cluster\":false,\"create\":false,\"denials\":false,\"security\":false}");
     assertThat(get("/api/pulse", basic("root", "r:oot")).body())
-        .contains("\"may\":{\"cluster\":true,\"create\":true,\"denials\":true}");
+        .contains("\"may\":{\"cluster\":true,\"create\":true,\"denials\":true,\"security\":true}");
     assertThat(get("/api/rights?topic=shown", basic("ann", "secret")).body())
         .startsWith("{\"read\":true,\"write\":false,\"delete\":false,\"settings\":false,");
     assertThat(get("/api/topic?topic=shown", basic("ann", "secret")).body())

@@ -72,6 +72,7 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   public final FakeAdmin admin = new FakeAdmin(this);
   public final FakeQuotas quotas = new FakeQuotas();
   public volatile List<LocalReplica> replicas = List.of();
+  public final FakeSecurityClient security = new FakeSecurityClient(this);
   public volatile int plannedMoves = 1;
   public volatile List<Denial> denials = List.of();
 
@@ -152,6 +153,11 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   public LeaderAppointed appointed(String topic, int index, int epoch, int leader) {
     return new LeaderAppointed(
         partition(topic, index), epoch, new NodeId(leader), new Incarnation(leader));
+  }
+
+  @Override
+  public FakeSecurityClient security() {
+    return security;
   }
 
   // ---- NodeView

@@ -2,11 +2,15 @@ package io.dure.broker.security;
 
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.util.Base64;
 import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -14,7 +18,16 @@ import javax.crypto.spec.SecretKeySpec;
  * password, which is sufficient to authenticate; the stored keys are not.
  */
 public final class ScramKeys {
+  private static final int SALT_BITS = 130;
+
   private ScramKeys() {}
+
+  /** Returns a random salt. It is text, like the salts that Kafka's tools generate. */
+  public static byte[] newSalt() {
+    return new BigInteger(SALT_BITS, new SecureRandom())
+        .toString(Character.MAX_RADIX)
+        .getBytes(StandardCharsets.UTF_8);
+  }
 
   /**
    * @param saltedPassword the password after {@code iterations} rounds of PBKDF2; if it is empty,
@@ -38,6 +51,23 @@ public final class ScramKeys {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(
           "the JDK does not provide the hash functions required for SCRAM", e);
+    }
+  }
+
+  /** Returns the password after {@code iterations} rounds of PBKDF2. Takes several milliseconds. */
+  public static byte[] saltedPassword(
+      ScramMechanism mechanism, String password, byte[] salt, int iterations) {
+    int bits =
+        switch (mechanism) {
+          case SHA_256 -> 256;
+          case SHA_512 -> 512;
+        };
+    try {
+      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA" + bits)
+          .generateSecret(new PBEKeySpec(password.toCharArray(), salt, iterations, bits))
+          .getEncoded();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JDK does not provide the SCRAM hash functions", e);
     }
   }
 

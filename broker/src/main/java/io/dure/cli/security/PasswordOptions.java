@@ -3,9 +3,9 @@ package io.dure.cli.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.cli.client.FailureText;
-import io.dure.cli.client.SaslText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.InputLines;
+import io.dure.security.SaslText;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;

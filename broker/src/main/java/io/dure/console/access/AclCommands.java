@@ -7,6 +7,8 @@ import io.dure.rpc.Denial;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,9 +39,23 @@ public final class AclCommands {
       this.operation = operation;
       this.type = type;
     }
+
+    Acl acl(String principal, String name) {
+      return allowingAcl(principal, operation, type, name);
+    }
   }
 
   private AclCommands() {}
+
+  /** Returns the ACL that allows an operation on one resource from any host. */
+  static Acl allowingAcl(String principal, AclOperation operation, ResourceType type, String name) {
+    return new Acl(
+        ResourcePattern.literal(type, name),
+        principal,
+        Acl.ANY_HOST,
+        operation,
+        PermissionType.ALLOW);
+  }
 
   /** Formats an ACL in Kafka's terms. */
   public static String text(Acl rule) {

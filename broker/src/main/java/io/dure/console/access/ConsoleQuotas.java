@@ -12,8 +12,6 @@ import io.dure.console.node.UserQuotas.Kind;
  * a delayed request would occupy a slot that other users need.
  */
 public record ConsoleQuotas(UserQuotas quotas, ConsoleUser visitor) {
-  private static final String ANONYMOUS = "User:ANONYMOUS";
-
   /** Returns a page that is served only within the quota. The page must call {@link #count}. */
   public Page limiting(Kind kind, Page page) {
     return query -> {
@@ -44,6 +42,6 @@ public record ConsoleQuotas(UserQuotas quotas, ConsoleUser visitor) {
   }
 
   private String principal() {
-    return visitor.principal().isEmpty() ? ANONYMOUS : visitor.principal();
+    return visitor.isAnonymous() ? ConsoleUser.ANONYMOUS_PRINCIPAL : visitor.principal();
   }
 }

@@ -48,7 +48,10 @@ public final class DenialAdvice {
     REMOVE_RULE
   }
 
-  public record Suggestion(Purpose purpose, String command) {}
+  /**
+   * @param acl the ACL that the command adds or removes; empty if the command has a placeholder
+   */
+  public record Suggestion(Purpose purpose, String command, Optional<Acl> acl) {}
 
   private record Client(String principal, String host) {
     static Client of(Denial denial) {
@@ -89,18 +92,22 @@ public final class DenialAdvice {
   /** Returns the suggestions for a denial, or an empty list if the name cannot be typed safely. */
   public List<Suggestion> suggestions(Denial denial) {
     if (denial.rule().isPresent()) {
-      return suggest(
-              Purpose.REMOVE_RULE,
-              denial
-                  .rule()
-                  .flatMap(rule -> Optional.ofNullable(denyRules.get(AclCommands.text(rule))))
-                  .flatMap(AclCommands::removing))
+      return denial
+          .rule()
+          .flatMap(rule -> Optional.ofNullable(denyRules.get(AclCommands.text(rule))))
+          .stream()
+          .flatMap(rule -> suggest(Purpose.REMOVE_RULE, AclCommands.removing(rule), rule))
           .toList();
     }
     if (denial.operation() == AclOperation.IDEMPOTENT_WRITE) {
       return forProducerId(denial);
     }
-    Stream<Suggestion> exact = suggest(Purpose.EXACT, AclCommands.allowing(denial));
+    Stream<Suggestion> exact =
+        suggest(
+            Purpose.EXACT,
+            AclCommands.allowing(denial),
+            AclCommands.allowingAcl(
+                denial.principal(), denial.operation(), denial.type(), denial.name()));
     if (denial.operation() != AclOperation.DESCRIBE) {
       return exact.toList();
     }
@@ -142,10 +149,9 @@ public final class DenialAdvice {
           .forEach(all::add);
     }
     if (denied.isEmpty() || all.isEmpty()) {
-      suggest(
-              Purpose.PRODUCE_TO_UNKNOWN,
-              AclCommands.granting(denial.principal(), Grant.WRITE, "TOPIC"))
-          .forEach(all::add);
+      AclCommands.granting(denial.principal(), Grant.WRITE, "TOPIC")
+          .map(command -> new Suggestion(Purpose.PRODUCE_TO_UNKNOWN, command, Optional.empty()))
+          .ifPresent(all::add);
     }
     return all;
   }
@@ -217,10 +223,13 @@ public final class DenialAdvice {
           case READ, GROUP -> Purpose.CONSUME;
           case WRITE, TRANSACTIONAL_ID -> Purpose.PRODUCE;
         };
-    return suggest(purpose, AclCommands.granting(denial.principal(), grant, name));
+    return suggest(
+        purpose,
+        AclCommands.granting(denial.principal(), grant, name),
+        grant.acl(denial.principal(), name));
   }
 
-  private static Stream<Suggestion> suggest(Purpose purpose, Optional<String> command) {
-    return command.map(text -> new Suggestion(purpose, text)).stream();
+  private static Stream<Suggestion> suggest(Purpose purpose, Optional<String> command, Acl acl) {
+    return command.map(text -> new Suggestion(purpose, text, Optional.of(acl))).stream();
   }
 }

@@ -14,6 +14,7 @@ import io.dure.console.node.NodeView;
 import io.dure.console.node.TopicStatistics;
 import io.dure.console.node.UserQuotas.Kind;
 import io.dure.console.records.RecordWriter;
+import io.dure.console.security.SecurityApi;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.Map;
@@ -32,6 +33,7 @@ public final class Api implements Page {
   private final NodeView nodeView;
   private final Map<String, Page> reads;
   private final Map<String, Page> changes;
+  private final SecurityApi security;
 
   public static Api of(
       NodeView nodeView,
@@ -58,6 +60,7 @@ public final class Api implements Page {
       boolean mayWrite) {
     this.permissions = permissions;
     this.nodeView = nodeView;
+    this.security = new SecurityApi(nodeView, clusterClient.security(), permissions, mayWrite);
     var cluster = new ClusterApi(nodeView, clusterClient, events, permissions, mayWrite);
     var doctor = new Doctor(nodeView, events);
     var quotas = new ConsoleQuotas(nodeView.quotas(), permissions.visitor());
@@ -145,6 +148,9 @@ public final class Api implements Page {
   @Override
   public Response answer(Query query) throws java.io.IOException {
     Page page = (query.isPost() ? changes : reads).get(query.path());
+    if (page == null) {
+      page = (query.isPost() ? security.changes() : security.reads()).get(query.path());
+    }
     if (page == null) {
       return Response.rejected(404, query.method() + " " + query.path() + " is not supported");
     }

@@ -13,6 +13,7 @@ import io.dure.console.node.History;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PartitionSummary;
 import io.dure.console.node.PeerConsoles;
+import io.dure.console.security.SecurityApi;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -120,7 +121,8 @@ final class ClusterApi {
         into ->
             into.put("cluster", seesCluster)
                 .put("create", mayWrite && mayCreate())
-                .put("denials", seesCluster && !permissions.allowsAll()));
+                .put("denials", seesCluster && !permissions.allowsAll())
+                .put("security", SecurityApi.isOffered(permissions)));
     return Response.json(json.end().toString());
   }
 

@@ -11,6 +11,7 @@ import io.dure.console.http.Response;
 import io.dure.console.login.Permissions;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
+import io.dure.console.security.AclParameters;
 import io.dure.rpc.ConsoleRequest.Denials;
 import io.dure.rpc.Denial;
 import io.dure.security.AclOperation;
@@ -62,16 +63,26 @@ public final class DenialApi {
     json.put("hidden", denials.size() - shown.size()).end();
   }
 
-  private static void write(JsonWriter json, Denial denial, List<Suggestion> suggestions) {
+  private void write(JsonWriter json, Denial denial, List<Suggestion> suggestions) {
     begin(json, denial, suggestions.stream().findFirst().map(Suggestion::command));
     json.array(
         "suggestions",
         into -> {
           for (Suggestion each : suggestions) {
-            into.begin().put("purpose", each.purpose().name()).put("command", each.command()).end();
+            into.begin().put("purpose", each.purpose().name()).put("command", each.command());
+            each.acl()
+                .ifPresent(acl -> into.object("acl", fields -> AclParameters.write(fields, acl)));
+            into.put("applied", isApplied(each));
+            into.end();
           }
         });
     json.end();
+  }
+
+  /** Returns whether the suggested ACL has been added since the denial. */
+  private boolean isApplied(Suggestion suggestion) {
+    return suggestion.purpose() != DenialAdvice.Purpose.REMOVE_RULE
+        && suggestion.acl().filter(nodeView.image().acls()::contains).isPresent();
   }
 
   /** Opens the JSON object of a denial. The caller must close it. */

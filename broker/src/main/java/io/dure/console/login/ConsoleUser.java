@@ -11,7 +11,14 @@ public record ConsoleUser(String principal, String host, boolean hasSession) {
   /** The user of a console that requires no login. */
   public static final ConsoleUser ANONYMOUS = new ConsoleUser("", "", false);
 
-  static final String USER_TYPE = "User:";
+  public static final String USER_TYPE = "User:";
+
+  /** Kafka's principal for clients that have not authenticated. */
+  public static final String ANONYMOUS_PRINCIPAL = "User:ANONYMOUS";
+
+  public boolean isAnonymous() {
+    return principal.isEmpty() || principal.equals(ANONYMOUS_PRINCIPAL);
+  }
 
   /** Returns the principal's name without Kafka's type prefix. */
   public String name() {

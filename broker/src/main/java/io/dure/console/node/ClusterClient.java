@@ -18,6 +18,8 @@ public interface ClusterClient {
     }
   }
 
+  SecurityClient security();
+
   /** Returns the groups coordinated by {@code nodes}. Brokers that do not respond are omitted. */
   List<Group> groups(List<NodeId> nodes);
 

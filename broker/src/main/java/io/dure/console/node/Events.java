@@ -46,6 +46,7 @@ public final class Events {
    */
   private final Map<PartitionId, Set<NodeId>> reportedOutOfSync = new HashMap<>();
 
+  private final NewPartitions newPartitions = new NewPartitions();
   private ClusterImage image = ClusterImage.EMPTY;
   private Optional<NodeId> controller = Optional.empty();
   private final Map<NodeId, Long> leaderChanges = new HashMap<>();
@@ -56,6 +57,7 @@ public final class Events {
   }
 
   public synchronized void onImage(ClusterImage newer) {
+    reportNewPartitions();
     ClusterImage older = image;
     image = newer;
     boolean first = older.brokers().isEmpty();
@@ -76,6 +78,7 @@ public final class Events {
   public synchronized void onController(Optional<NodeId> now) {
     if (now.isPresent() && !now.equals(controller)) {
       if (controller.isPresent()) {
+        reportNewPartitions();
         add(
             Event.Kind.CONTROLLER_MOVED,
             Map.of("from", text(controller.get()), "to", text(now.get())));
@@ -132,15 +135,44 @@ public final class Events {
 
   private void onPartitions(ClusterImage older, ClusterImage newer, ClusterDelta delta) {
     Map<EventKey, List<PartitionImage>> together = new LinkedHashMap<>();
+    long nowMs = wallMs.getAsLong();
     for (PartitionImage now : delta.changedPartitions()) {
-      older
-          .partition(now.id())
-          .ifPresent(before ->
-              changes(before, now, newer)
-                  .forEach(
-                      same -> together.computeIfAbsent(same, _ -> new ArrayList<>()).add(now)));
+      Optional<PartitionImage> known = older.partition(now.id());
+      newPartitions.onChange(known, now, nowMs);
+      known.ifPresent(before ->
+          changes(before, now, newer)
+              .forEach(same -> together.computeIfAbsent(same, _ -> new ArrayList<>()).add(now)));
     }
     together.forEach((same, partitions) -> add(same.kind(), facts(same, partitions, newer)));
+  }
+
+  /**
+   * Reports the replicas that were out of sync when the grace period of their partition ended. This
+   * runs before the image changes and before events are added or read, so it needs no timer.
+   */
+  private void reportNewPartitions() {
+    for (NewPartitions.Expired expired : newPartitions.expire(wallMs.getAsLong())) {
+      Map<EventKey, List<PartitionImage>> together = new LinkedHashMap<>();
+      expired.partitions().stream()
+          .flatMap(id -> image.partition(id).stream())
+          .filter(partition -> partition.leader().isPresent())
+          .forEach(partition -> {
+            for (NodeId replica : partition.replicas()) {
+              if (!partition.inSync().contains(replica)) {
+                together
+                    .computeIfAbsent(markOutOfSync(replica, partition.id()), _ -> new ArrayList<>())
+                    .add(partition);
+              }
+            }
+          });
+      together.forEach(
+          (same, partitions) -> add(expired.atMs(), same.kind(), facts(same, partitions, image)));
+    }
+  }
+
+  private EventKey markOutOfSync(NodeId replica, PartitionId id) {
+    reportedOutOfSync.computeIfAbsent(id, _ -> new HashSet<>()).add(replica);
+    return new EventKey(Event.Kind.COPY_BEHIND, "", text(replica));
   }
 
   private List<EventKey> changes(PartitionImage before, PartitionImage now, ClusterImage newer) {
@@ -155,13 +187,14 @@ public final class Events {
     } else if (before.isChanging() && !now.isChanging()) {
       all.add(new EventKey(Event.Kind.MOVE_DONE, "", texts(now.replicas())));
     }
-    if (before.epoch() == now.epoch() && now.leader().isPresent()) {
+    if (before.epoch() == now.epoch()
+        && now.leader().isPresent()
+        && !newPartitions.contains(now.id())) {
       for (NodeId replica : now.replicas()) {
         boolean was = before.inSync().contains(replica);
         boolean is = now.inSync().contains(replica);
         if (was && !is) {
-          reportedOutOfSync.computeIfAbsent(now.id(), _ -> new HashSet<>()).add(replica);
-          all.add(new EventKey(Event.Kind.COPY_BEHIND, "", text(replica)));
+          all.add(markOutOfSync(replica, now.id()));
         } else if (!was
             && is
             && (clearReportedOutOfSync(replica, now.id()) || wasUnhealthyLong(now.id()))) {
@@ -258,6 +291,7 @@ public final class Events {
         .forEach(gone -> {
           unhealthySince.remove(gone.id());
           reportedOutOfSync.remove(gone.id());
+          newPartitions.remove(gone.id());
         });
   }
 
@@ -294,7 +328,11 @@ public final class Events {
   }
 
   private void add(Event.Kind kind, Map<String, String> facts) {
-    events.addLast(new Event(++lastId, wallMs.getAsLong(), kind, facts));
+    add(wallMs.getAsLong(), kind, facts);
+  }
+
+  private void add(long atMs, Event.Kind kind, Map<String, String> facts) {
+    events.addLast(new Event(++lastId, atMs, kind, facts));
     if (events.size() > MAX_EVENTS) {
       events.removeFirst();
     }
@@ -302,6 +340,7 @@ public final class Events {
 
   /** Returns up to {@code most} of the latest events after {@code id}, oldest first. */
   public synchronized List<Event> after(long id, int most) {
+    reportNewPartitions();
     List<Event> found = new ArrayList<>();
     for (Event event : events) {
       if (event.id() > id) {

@@ -8,15 +8,9 @@ import io.dure.pki.AdminFiles;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.wire.WireError;
-import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
@@ -25,7 +19,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Manages the cluster's {@code admin} user through ordinary client requests. */
 public final class AdminAccount {
   private static final int ITERATIONS = 8_192;
-  private static final int SALT_BITS = 130;
   private static final long TIMEOUT_MS = 5_000;
 
   private final NodeClient client;
@@ -58,7 +51,7 @@ public final class AdminAccount {
   private static boolean matches(
       ScramMechanism mechanism, ScramCredential stored, String password) {
     byte[] salt = Base64.getDecoder().decode(stored.salt());
-    byte[] salted = salted(mechanism, password, salt, stored.iterations());
+    byte[] salted = ScramKeys.saltedPassword(mechanism, password, salt, stored.iterations());
     return stored.equals(ScramKeys.credential(mechanism, salt, salted, stored.iterations()));
   }
 
@@ -97,37 +90,12 @@ public final class AdminAccount {
 
   private static ScramCredentialUpsertion credential(
       String user, ScramMechanism mechanism, String password) {
-    // The salt is text, like the salts of all other users.
-    byte[] salt =
-        new BigInteger(SALT_BITS, new SecureRandom())
-            .toString(Character.MAX_RADIX)
-            .getBytes(StandardCharsets.UTF_8);
+    byte[] salt = ScramKeys.newSalt();
     return new ScramCredentialUpsertion()
         .setName(user)
         .setMechanism((byte) mechanism.code())
         .setIterations(ITERATIONS)
         .setSalt(salt)
-        .setSaltedPassword(salted(mechanism, password, salt, ITERATIONS));
-  }
-
-  private static byte[] salted(
-      ScramMechanism mechanism, String password, byte[] salt, int iterations) {
-    String hash =
-        switch (mechanism) {
-          case SHA_256 -> "SHA256";
-          case SHA_512 -> "SHA512";
-        };
-    int bits =
-        switch (mechanism) {
-          case SHA_256 -> 256;
-          case SHA_512 -> 512;
-        };
-    try {
-      return SecretKeyFactory.getInstance("PBKDF2WithHmac" + hash)
-          .generateSecret(new PBEKeySpec(password.toCharArray(), salt, iterations, bits))
-          .getEncoded();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK does not provide the SCRAM hash functions", e);
-    }
+        .setSaltedPassword(ScramKeys.saltedPassword(mechanism, password, salt, ITERATIONS));
   }
 }

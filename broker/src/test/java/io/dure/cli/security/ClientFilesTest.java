@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dure.cli.client.SaslText;
 import io.dure.cli.client.TrustedCertificates;
 import io.dure.net.tls.CertificateAuthority;
 import io.dure.pki.ClientLogin;
+import io.dure.security.SaslText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

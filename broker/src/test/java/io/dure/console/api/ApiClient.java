@@ -20,7 +20,15 @@ final class ApiClient {
     var user = new UserPermissions(new ConsoleUser("User:ann", "127.0.0.1", false), permissions);
     var events = new Events(node::wallMs);
     api =
-        Api.of(node, node, node, events, new GroupLag(node, node), user, (_, _) -> permissions, mayWrite);
+        Api.of(
+            node,
+            node,
+            node.writer(),
+            events,
+            new GroupLag(node, node),
+            user,
+            (_, _) -> permissions,
+            mayWrite);
   }
 
   String get(String path, String parameters) {

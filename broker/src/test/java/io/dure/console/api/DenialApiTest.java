@@ -125,6 +125,18 @@ class DenialApiTest {
   }
 
   @Test
+  void suggestionContainsItsAclAndWhetherItHasBeenAdded() {
+    deny(DESCRIBE, GROUP, "billing", 1_000);
+    String acl =
+        "\"operation\":\"READ\",\"type\":\"GROUP\",\"pattern\":\"LITERAL\",\"name\":\"billing\",\"host\":\"*\"}";
+    assertThat(list("root")).contains(acl + ",\"applied\":false");
+
+    var resource = ResourcePattern.literal(GROUP, "billing");
+    node.apply(new AclCreated(new Acl(resource, "User:app", "*", READ, PermissionType.ALLOW)));
+    assertThat(list("root")).contains(acl + ",\"applied\":true");
+  }
+
+  @Test
   void removalOfDenyRuleIsSuggestedWhileItExists() {
     var rule =
         new Acl(

@@ -7,6 +7,7 @@ import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
 import io.dure.metadata.MetadataRecord.InSyncChanged;
 import io.dure.metadata.MetadataRecord.LeaderLost;
+import io.dure.metadata.MetadataRecord.PartitionCreated;
 import io.dure.metadata.MetadataRecord.TargetSet;
 import io.dure.metadata.MetadataRecord.TopicDeleted;
 import java.util.HashSet;
@@ -101,12 +102,68 @@ class EventsTest {
     assertThat(allEvents()).extracting(Event::kind).containsExactly(Event.Kind.LEADER_MOVED);
   }
 
+  @Test
+  void replicasOfNewPartitionThatCatchUpWithinGracePeriodAreNotReported() {
+    events.onImage(node.topic("new", 1, 3));
+    events.onImage(node.apply(inSync("new", 0, 1)));
+    node.wallMs += NewPartitions.GRACE_MS - 1;
+    events.onImage(node.apply(inSync("new", 0, 1, 2, 3)));
+    node.wallMs += 1;
+    assertThat(allEvents()).extracting(Event::kind).containsExactly(Event.Kind.TOPIC_CREATED);
+
+    events.onImage(node.apply(inSync("new", 0, 1, 2)));
+    assertThat(allEvents().getLast().kind()).isEqualTo(Event.Kind.COPY_BEHIND);
+  }
+
+  @Test
+  void replicaOfNewPartitionThatStaysBehindIsReportedOnceWithoutAnotherImage() {
+    events.onImage(node.topic("new", 2, 3));
+    long endMs = node.wallMs + NewPartitions.GRACE_MS;
+    events.onImage(node.apply(inSync("new", 0, 1, 2), inSync("new", 1, 1, 2)));
+    node.wallMs += 60_000;
+
+    Event behind = allEvents().getLast();
+    assertThat(behind.atMs()).isEqualTo(endMs);
+    assertThat(behind.facts()).containsEntry("to", "3").containsEntry("partitions", "new-0, new-1");
+    events.onImage(node.apply(inSync("new", 0, 1, 2, 3)));
+    assertThat(allEvents())
+        .extracting(Event::kind)
+        .containsExactly(Event.Kind.TOPIC_CREATED, Event.Kind.COPY_BEHIND, Event.Kind.COPY_IN_STEP);
+  }
+
+  @Test
+  void gracePeriodOfAddedPartitionStartsWithItsFirstLeaderAndSparesNoOtherPartition() {
+    List<NodeId> replicas = List.of(new NodeId(1), new NodeId(2));
+    events.onImage(node.apply(new PartitionCreated(partition("orders", 6), replicas)));
+    node.wallMs += 60_000;
+    events.onImage(node.apply(node.appointed("orders", 6, 0, 1), inSync(1, 2)));
+    assertThat(allEvents()).map(it -> it.facts().get("partitions")).containsExactly("orders-0");
+
+    node.wallMs += NewPartitions.GRACE_MS;
+    assertThat(allEvents())
+        .map(it -> it.facts().get("partitions"))
+        .containsExactly("orders-0", "orders-6");
+  }
+
+  @Test
+  void topicDeletedDuringGracePeriodIsNotReportedAsOutOfSync() {
+    events.onImage(node.topic("new", 1, 3));
+    events.onImage(node.apply(inSync("new", 0, 1)));
+    events.onImage(node.apply(new TopicDeleted(FakeNode.topicId("new"))));
+    node.wallMs += NewPartitions.GRACE_MS;
+    assertThat(allEvents()).extracting(Event::kind).doesNotContain(Event.Kind.COPY_BEHIND);
+  }
+
   private static InSyncChanged inSync(int... nodes) {
+    return inSync("orders", 0, nodes);
+  }
+
+  private static InSyncChanged inSync(String topic, int index, int... nodes) {
     Set<NodeId> all = new HashSet<>();
     for (int id : nodes) {
       all.add(new NodeId(id));
     }
-    return new InSyncChanged(partition("orders", 0), 0, all);
+    return new InSyncChanged(partition(topic, index), 0, all);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.dure.cli.client;
+package io.dure.security;
 
 import java.text.Normalizer;
 

@@ -1,0 +1,114 @@
+package io.dure.console.node;
+
+import io.dure.base.JsonWriter;
+import io.dure.base.Latencies;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The latest samples of a broker's metrics at one resolution. A sample is taken when the clock
+ * enters a new interval, so the samples of all brokers cover the same times. Rates and percentiles
+ * are computed from the counters over the whole interval. Guarded by the lock of {@link History}.
+ */
+final class SampleSeries {
+  /** The values of a sample, in order. */
+  static final List<String> COLUMNS =
+      List.of(
+          "t",
+          "records",
+          "inBytes",
+          "outBytes",
+          "requests",
+          "produceP50",
+          "produceP99",
+          "commitP50",
+          "commitP99",
+          "flushP99",
+          "refused",
+          "connections",
+          "heapMb");
+
+  private final long everyMs;
+  private final long spanMs;
+  private final ArrayDeque<double[]> samples = new ArrayDeque<>();
+  private Optional<NodeMetrics> last = Optional.empty();
+  private long lastMs;
+
+  SampleSeries(long everyMs, long spanMs) {
+    this.everyMs = everyMs;
+    this.spanMs = spanMs;
+  }
+
+  void offer(NodeMetrics now, long wallMs) {
+    if (wallMs < lastMs) {
+      samples.removeIf(sample -> sample[0] >= wallMs); // the clock was set back
+    } else if (last.isPresent()) {
+      if (wallMs / everyMs == lastMs / everyMs) {
+        return;
+      }
+      if (samples.size() == spanMs / everyMs) {
+        samples.removeFirst();
+      }
+      samples.addLast(between(last.get(), now, (wallMs - lastMs) / 1e3, wallMs));
+    }
+    last = Optional.of(now);
+    lastMs = wallMs;
+  }
+
+  private static double[] between(
+      NodeMetrics before, NodeMetrics now, double seconds, long wallMs) {
+    Latencies commits = now.commits().since(before.commits());
+    Latencies flushes = now.flushes().since(before.flushes());
+    Latencies produce = requests(now, "produce").since(requests(before, "produce"));
+    long all = count(now) - count(before);
+    Runtime jvm = Runtime.getRuntime();
+    return new double[] {
+      wallMs,
+      (now.records() - before.records()) / seconds,
+      (now.recordBytes() - before.recordBytes()) / seconds,
+      (now.readBytes() - before.readBytes()) / seconds,
+      all / seconds,
+      produce.quantileMs(0.5),
+      produce.quantileMs(0.99),
+      commits.quantileMs(0.5),
+      commits.quantileMs(0.99),
+      flushes.quantileMs(0.99),
+      (now.rejected() - before.rejected()) / seconds,
+      now.connections(),
+      (jvm.totalMemory() - jvm.freeMemory()) / 1048576.0
+    };
+  }
+
+  private static Latencies requests(NodeMetrics nodeMetrics, String kind) {
+    return nodeMetrics.requests().getOrDefault(kind, new Latencies());
+  }
+
+  private static long count(NodeMetrics nodeMetrics) {
+    return nodeMetrics.requests().values().stream().mapToLong(Latencies::count).sum();
+  }
+
+  /** Writes the fields of the series, with the samples after {@code sinceMs} (exclusive). */
+  JsonWriter write(JsonWriter json, long sinceMs) {
+    json.array(
+        "rows",
+        into -> {
+          for (double[] sample : samples) {
+            if (sample[0] > sinceMs) {
+              into.beginArray();
+              for (double value : sample) {
+                into.item(value);
+              }
+              into.endArray();
+            }
+          }
+        });
+    return json.put("everyMs", everyMs).put("spanMs", spanMs);
+  }
+
+  /** Returns the latest value of a column, or -1 if there is no sample. */
+  double newest(String column) {
+    int index = COLUMNS.indexOf(column);
+    return index < 0 || samples.isEmpty() ? -1 : samples.getLast()[index];
+  }
+}

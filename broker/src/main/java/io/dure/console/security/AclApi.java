@@ -1,0 +1,123 @@
+package io.dure.console.security;
+
+import io.dure.base.JsonWriter;
+import io.dure.console.access.AclCommands;
+import io.dure.console.http.Query;
+import io.dure.console.http.Response;
+import io.dure.console.login.ConsoleUser;
+import io.dure.console.node.ClusterClient;
+import io.dure.console.node.NodeView;
+import io.dure.console.node.SecurityClient;
+import io.dure.security.Acl;
+import io.dure.security.AclFilter;
+import io.dure.security.AclSet;
+import io.dure.security.Authorizer;
+import java.util.List;
+import java.util.Optional;
+
+/** Lists, adds and removes ACLs. The preview and the change respond with the same fields. */
+final class AclApi {
+  private static final int MAX_WARNINGS = 20;
+
+  private final NodeView nodeView;
+  private final SecurityClient client;
+  private final ConsoleUser visitor;
+
+  AclApi(NodeView nodeView, SecurityClient client, ConsoleUser visitor) {
+    this.nodeView = nodeView;
+    this.client = client;
+    this.visitor = visitor;
+  }
+
+  /** Returns the authorizer. As in Kafka, all requests for ACLs are rejected without one. */
+  static Authorizer requireAuthorizer(SecurityClient client) {
+    return client
+        .authorizer()
+        .orElseThrow(() ->
+            new ClusterClient.Rejected(
+                "ACLs are disabled; to enable them, set authorizer.class.name on every broker"));
+  }
+
+  /** Returns the ACLs of exactly this principal. */
+  static List<Acl> of(String principal, AclSet acls) {
+    return acls.matching(
+        new AclFilter(
+            Optional.empty(),
+            Optional.empty(),
+            AclFilter.NameMatch.ANY_TYPE,
+            Optional.of(principal),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
+  }
+
+  Response list(Query query) {
+    requireAuthorizer(client);
+    AclSet acls = nodeView.image().acls();
+    List<Acl> all =
+        query
+            .value("principal")
+            .map(principal -> of(principal, acls))
+            .orElseGet(() -> acls.matching(AclFilter.ALL));
+    return Listing.of(query, "acls", all, AclCommands::text, AclApi::write);
+  }
+
+  Response previewAdd(Query query) {
+    return response(addition(query));
+  }
+
+  Response add(Query query) {
+    AclChange change = addition(query);
+    client.createAcls(change.acls());
+    return response(change);
+  }
+
+  private AclChange addition(Query query) {
+    return AclChange.adding(
+        AclParameters.toAdd(query), nodeView.image().acls(), requireAuthorizer(client), visitor);
+  }
+
+  Response previewRemove(Query query) {
+    return response(removal(query));
+  }
+
+  Response remove(Query query) {
+    AclChange change = removal(query);
+    if (change.acls().isEmpty()) {
+      return Response.rejected(404, "no such ACL; it may have been removed already");
+    }
+    client.deleteAcls(change.acls());
+    return response(change);
+  }
+
+  /** Selects one ACL or, with {@code all=true}, all ACLs of a principal. */
+  private AclChange removal(Query query) {
+    Authorizer authorizer = requireAuthorizer(client);
+    AclSet acls = nodeView.image().acls();
+    List<Acl> selected =
+        query.flag("all")
+            ? of(query.required("principal"), acls)
+            : acls.matching(AclFilter.of(AclParameters.exact(query)));
+    return AclChange.removing(selected, acls, authorizer, visitor);
+  }
+
+  private static Response response(AclChange change) {
+    var json = new JsonWriter().begin().put("total", change.acls().size());
+    json.array(
+        "acls", into -> change.acls().stream().limit(Listing.PAGE).forEach(it -> write(into, it)));
+    json.put("locksOut", change.locksOut());
+    json.array(
+        "warnings",
+        into ->
+            change.warnings().stream()
+                .limit(MAX_WARNINGS)
+                .forEach(it ->
+                    AclParameters.write(into.begin().put("warning", it.kind().name()), it.acl())
+                        .end()));
+    return Response.json(json.end().toString());
+  }
+
+  private static void write(JsonWriter json, Acl acl) {
+    AclParameters.write(json.begin(), acl).end();
+  }
+}

@@ -1,0 +1,43 @@
+package io.dure.console.security;
+
+import io.dure.base.JsonWriter;
+import io.dure.console.http.Query;
+import io.dure.console.http.Response;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** Writes one page of a list, selected by the parameters {@code filter} and {@code from}. */
+final class Listing {
+  static final int PAGE = 100;
+
+  private Listing() {}
+
+  /**
+   * @param text returns the text of an item that must contain the filter, ignoring case
+   */
+  static <T> Response of(
+      Query query,
+      String name,
+      Collection<T> all,
+      Function<T, String> text,
+      BiConsumer<JsonWriter, T> writer) {
+    String filter = query.value("filter").orElse("").toLowerCase(Locale.ROOT);
+    List<T> matching =
+        all.stream()
+            .filter(
+                it -> filter.isEmpty() || text.apply(it).toLowerCase(Locale.ROOT).contains(filter))
+            .toList();
+    int lastPage = Math.max(0, matching.size() - 1) / PAGE * PAGE;
+    long requested = query.number("from", 0, 0, Integer.MAX_VALUE);
+    long from = requested < matching.size() ? requested : lastPage;
+    var json =
+        new JsonWriter().begin().put("total", matching.size()).put("from", from).put("page", PAGE);
+    json.array(
+        name,
+        into -> matching.stream().skip(from).limit(PAGE).forEach(it -> writer.accept(into, it)));
+    return Response.json(json.end().toString());
+  }
+}

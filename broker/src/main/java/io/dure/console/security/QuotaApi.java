@@ -1,0 +1,124 @@
+package io.dure.console.security;
+
+import io.dure.base.JsonWriter;
+import io.dure.console.http.Query;
+import io.dure.console.http.Query.InvalidQueryException;
+import io.dure.console.http.Response;
+import io.dure.console.node.NodeView;
+import io.dure.console.node.SecurityClient;
+import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.QuotasImage.Quotas;
+import java.math.BigDecimal;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Lists, sets and removes client quotas. An entity is given by the parameters {@code user}, {@code
+ * client-id} and {@code ip}, where an empty value denotes the default entity. The broker validates
+ * the combination of entity and quotas.
+ */
+final class QuotaApi {
+  private static final List<String> KEYS =
+      List.of(
+          "producer_byte_rate",
+          "consumer_byte_rate",
+          "controller_mutation_rate",
+          "request_percentage",
+          "connection_creation_rate");
+  private static final int MAX_NAME_CHARS = 1_024;
+
+  private final NodeView nodeView;
+  private final SecurityClient client;
+
+  QuotaApi(NodeView nodeView, SecurityClient client) {
+    this.nodeView = nodeView;
+    this.client = client;
+  }
+
+  Response list(Query query) {
+    return Listing.of(
+        query, "quotas", nodeView.image().quotas().all(), QuotaApi::text, QuotaApi::write);
+  }
+
+  private static String text(Quotas quotas) {
+    return quotas.entity().parts().stream()
+        .map(part -> part.kind().kafkaName() + " " + part.name().orElse("default"))
+        .collect(Collectors.joining(" "));
+  }
+
+  private static void write(JsonWriter json, Quotas quotas) {
+    json.begin()
+        .object(
+            "entity",
+            into ->
+                quotas
+                    .entity()
+                    .parts()
+                    .forEach(part -> into.put(part.kind().kafkaName(), part.name().orElse(""))));
+    // The values are not rounded, because the page sends them back when the quota is edited.
+    json.object(
+        "limits",
+        into ->
+            new TreeMap<>(quotas.values())
+                .forEach((key, value) -> into.raw(key, BigDecimal.valueOf(value).toString())));
+    json.end();
+  }
+
+  Response set(Query query) {
+    QuotaEntity entity = entity(query);
+    if (entity.parts().stream().anyMatch(it -> it.name().orElse("").length() > MAX_NAME_CHARS)) {
+      throw new InvalidQueryException(
+          "a name can have at most %d characters".formatted(MAX_NAME_CHARS));
+    }
+    Map<String, Optional<Double>> values = new TreeMap<>();
+    for (String key : KEYS) {
+      query.value(key).ifPresent(text -> values.put(key, Optional.of(number(key, text))));
+    }
+    if (values.isEmpty()) {
+      throw new InvalidQueryException("specify at least one limit");
+    }
+    return alter(entity, values);
+  }
+
+  /** Removes all quotas of an entity. */
+  Response remove(Query query) {
+    QuotaEntity entity = entity(query);
+    Map<String, Optional<Double>> values = new TreeMap<>();
+    nodeView.image().quotas().of(entity).keySet().forEach(key -> values.put(key, Optional.empty()));
+    return values.isEmpty()
+        ? Response.rejected(404, "no such quota; it may have been removed already")
+        : alter(entity, values);
+  }
+
+  private Response alter(QuotaEntity entity, Map<String, Optional<Double>> values) {
+    client.alterQuotas(entity, values);
+    var json = new JsonWriter().begin();
+    json.array("changed", into -> values.keySet().forEach(into::item));
+    return Response.json(json.end().toString());
+  }
+
+  private static QuotaEntity entity(Query query) {
+    Map<QuotaEntity.Kind, Optional<String>> names = new EnumMap<>(QuotaEntity.Kind.class);
+    for (QuotaEntity.Kind kind : QuotaEntity.Kind.values()) {
+      if (query.given(kind.kafkaName()).isPresent()) {
+        names.put(kind, query.value(kind.kafkaName()));
+      }
+    }
+    if (names.isEmpty()) {
+      throw new InvalidQueryException("specify a user, a client ID or an IP address");
+    }
+    return QuotaEntity.of(names);
+  }
+
+  private static double number(String key, String text) {
+    if (!text.matches("[0-9]{1,19}(\\.[0-9]{1,30})?")) {
+      throw new InvalidQueryException(
+          "the quota %s must be a positive decimal number, but is %s".formatted(key, text));
+    }
+    return Double.parseDouble(text);
+  }
+}

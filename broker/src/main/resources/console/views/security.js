@@ -1,0 +1,65 @@
+// The Security view: one tab each for users, ACLs and quotas, as far as the user may see them.
+
+import {h, fill, renew} from '../dom.js';
+import {get, inTurn} from '../net.js';
+import {t} from '../words.js';
+import {pager} from './pager.js';
+import * as users from './users.js';
+import * as acls from './acls.js';
+import * as quotas from './quotas.js';
+
+/** Each tab exports `isOffered(may)`, `hint(context)`, `buttons(context)`, `list(items, context)` and the key `empty`. */
+const TABS = {users, acls, quotas};
+const RETRY_MS = 3000;
+
+export function open(main, {argument, values, state}) {
+  const tabs = h('nav', {class: 'tabs', 'aria-label': t('security')});
+  const buttons = h('div', {class: 'row'});
+  const hint = h('p', {class: 'soft'});
+  const body = h('div', {class: 'card'}, t('loading'));
+  const principal = values.get('principal');
+  let filter = '';
+  let from = 0;
+  let failedAt = null;
+  let drawn = '';
+  main.append(h('div', {class: 'head'}, h('h1', {}, t('security')), h('span', {class: 'grow'}),
+    h('input', {type: 'search', placeholder: t('filter'), 'aria-label': t('filter'), oninput: (e) => { filter = e.target.value.trim(); from = 0; load(); }}), buttons),
+  tabs, hint, body);
+
+  const load = inTurn(async () => {
+    try {
+      const may = await get('security');
+      const offered = Object.keys(TABS).filter((name) => TABS[name].isOffered(may));
+      const name = offered.includes(argument) ? argument : offered[0];
+      const notice = !name ? 'sec_noaccess' : name === 'acls' && !may.authorizer ? 'sec_disabled' : null;
+      const page = notice ? null : await get('security/' + name, {filter, from, principal});
+      failedAt = null;
+      // The metadata also changes for other reasons, and replacing a button could swallow a click.
+      const content = JSON.stringify([may, page, filter]);
+      if (content === drawn) return;
+      drawn = content;
+      fill(tabs, offered.map((each) => h('a', {href: '#/security/' + each, 'aria-current': each === name ? 'page' : null}, t('sec_' + each))));
+      if (notice) showNotice(notice);
+      else showPage(TABS[name], page[name], page, {may, principal, self: state.pulse?.user, done: load});
+    } catch (failure) {
+      failedAt = Date.now();
+      drawn = '';
+      renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
+    }
+  });
+
+  function showNotice(key) {
+    fill(buttons);
+    fill(hint);
+    fill(body, h('p', {class: 'empty'}, t(key)));
+  }
+
+  function showPage(tab, items, page, context) {
+    fill(buttons, tab.buttons(context));
+    fill(hint, tab.hint(context));
+    fill(body, items.length ? tab.list(items, context) : h('p', {class: 'empty'}, t(filter ? 'sec_nomatch' : tab.empty)),
+      pager(page, (start) => { from = start; load(); }));
+  }
+
+  return {async beat(_, changed) { if (changed || (failedAt !== null && Date.now() - failedAt > RETRY_MS)) await load(); }};
+}
