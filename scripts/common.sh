@@ -293,6 +293,7 @@ warn_of_missing_caches() {
 # Prints the address in a broker's ready line. Fails if the broker exits or is not ready in time.
 await_ready() {
   local address tries
+  : >> "$2" # the background process may not have opened it yet
   for ((tries = TRAINING_READY_S * 10; tries > 0; tries--)); do
     address="$(sed -n 's/^ready .*listen=\([^ ]*\).*/\1/p' "$2")"
     if [[ -n "$address" ]]; then

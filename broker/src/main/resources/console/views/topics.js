@@ -5,6 +5,7 @@ import {get, inTurn} from '../net.js';
 import {t, tn} from '../words.js';
 import {groupsOf} from './groups.js';
 import {listState, listTable, reloading} from './listing.js';
+import {deletedLink, openDeleted} from './deleted.js';
 import {messages} from './messages.js';
 import {pager} from './pager.js';
 import {addPartitions, createTopic, deleteRecords, deleteTopic, moveReplicas} from './topic-actions.js';
@@ -12,6 +13,7 @@ import {settingsOf} from './topic-settings.js';
 import {producersOf} from './producers.js';
 
 export function open(main, context) {
+  if (context.values.has('deleted')) return openDeleted(main);
   return context.argument ? one(main, context) : list(main, context);
 }
 
@@ -24,10 +26,10 @@ function list(main, {values, state}) {
       : h('p', {class: 'empty'}, t(listing.values().filter || page.total ? 'notopicmatch' : state.pulse?.may.cluster === false ? 'nonevisible' : 'mapempty')),
     pager(page, (from) => listing.set({from}))]);
   const make = h('button', {class: 'main', hidden: true, onclick: () => createTopic((words) => { said.textContent = words; load(); })}, t('create'));
-  main.append(h('div', {class: 'head'}, h('h1', {}, t('topics')), make, said, h('span', {class: 'grow'}), listing.filter, listing.internal), body);
+  main.append(h('div', {class: 'head'}, h('h1', {}, t('topics')), make, deletedLink(), said, h('span', {class: 'grow'}), listing.filter, listing.internal), body);
 
   return {
-    turn: listing.turn,
+    turn: (to) => !to.values.has('deleted') && listing.turn(to),
     async beat(now, changed) {
       make.hidden = !now.pulse?.may.create;
       await beat(now, changed);

@@ -3,6 +3,7 @@ package io.dure.broker;
 import io.dure.base.Rng;
 import io.dure.broker.admin.AdminApi;
 import io.dure.broker.admin.ClusterReports;
+import io.dure.broker.admin.DeletedTopicRequests;
 import io.dure.broker.admin.EarlierAdminRequests;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.config.AlterConfigsApi;
@@ -95,7 +96,8 @@ public record ApiHandlers(
     ClientTelemetry telemetry,
     Authorization authorization,
     AccessLog accessLog,
-    ClientQuotas quotas) {
+    ClientQuotas quotas,
+    DeletedTopicRequests deletedTopics) {
   /**
    * Builds the table. Call it before the node starts: the coordinators must be notified of every
    * partition that this node leads.
@@ -121,8 +123,11 @@ public record ApiHandlers(
 
     var reports =
         new ClusterReports(cluster, partitions, broker.status(), broker.home(), broker.blocking());
-    var admin = new AdminApi(reports, broker.joinTokens(), broker.authorities(), broker.blocking());
     var audit = new AuditTrail(broker.audit(), broker.blocking(), cluster::nowMs);
+    var deletedTopics = new DeletedTopicRequests(cluster, settings, audit);
+    var admin =
+        new AdminApi(
+            reports, deletedTopics, broker.joinTokens(), broker.authorities(), broker.blocking());
     Dispatcher.Builder table = Dispatcher.builder(broker.blocking()).admin(admin);
     // Records
     table
@@ -168,7 +173,7 @@ public record ApiHandlers(
         .on(ApiKeys.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnHandler(cluster, transactions, creation))
         .on(ApiKeys.END_TXN, new EndTxnHandler(transactions))
         .on(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersHandler(cluster, partitions))
-        .on(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsHandler(transactions))
+        .on(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsHandler(cluster, transactions))
         .on(ApiKeys.LIST_TRANSACTIONS, new ListTransactionsHandler(transactions, cluster))
         .on(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(cluster, partitions));
     // Settings
@@ -244,6 +249,7 @@ public record ApiHandlers(
         telemetry,
         authorization,
         accessLog,
-        quotas);
+        quotas,
+        deletedTopics);
   }
 }

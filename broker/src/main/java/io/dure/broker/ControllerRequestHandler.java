@@ -23,6 +23,7 @@ import io.dure.broker.txn.AllocateProducerIdsApi;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.rpc.AdminRequest.DescribeBalance;
+import io.dure.rpc.PeerRequest;
 import io.dure.rpc.PeerRequest.ChangeJoinToken;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.peer.RpcHandler;
@@ -91,6 +92,35 @@ public final class ControllerRequestHandler implements RpcHandler {
             controller.accept(
                 new Command.ChangeJoinToken(request.event(), request.token(), request.wallMs()),
                 decided -> respond.accept(decided.map(ControllerRequestHandler::tokenResponse))));
+    handlers.register(
+        PeerRequest.RestoreTopic.class,
+        (request, respond) ->
+            execute(
+                new Command.RestoreTopic(deletion(request.deletion()), request.name()), respond));
+    handlers.register(
+        PeerRequest.PurgeTopics.class,
+        (request, respond) ->
+            execute(
+                new Command.PurgeTopics(
+                    request.deletions().stream().map(ControllerRequestHandler::deletion).toList()),
+                respond));
+  }
+
+  private static Command.Deletion deletion(PeerRequest.Deletion deletion) {
+    return new Command.Deletion(deletion.topic(), deletion.deletedMs());
+  }
+
+  private void execute(Command command, Consumer<Optional<PeerRequest.Outcome>> respond) {
+    controller.accept(
+        command, decided -> respond.accept(decided.map(ControllerRequestHandler::outcome)));
+  }
+
+  private static PeerRequest.Outcome outcome(CommandResult decided) {
+    CommandResult.Result result =
+        decided instanceof CommandResult.DeletedTopicsChanged
+            ? CommandResult.Result.DONE
+            : ControllerErrors.of(decided);
+    return new PeerRequest.Outcome(result.error().code(), result.message());
   }
 
   private static ChangeJoinToken.Response tokenResponse(CommandResult decided) {

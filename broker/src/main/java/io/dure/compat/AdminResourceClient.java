@@ -99,6 +99,9 @@ public final class AdminResourceClient implements EarlierAdminApi {
           new Query(
               List.of("join.token." + create.minutes()),
               it -> new CreateJoinToken.Response(it.values("").getOrDefault("token", "")));
+      case AdminRequest.DeletedTopicRequest<?> _ ->
+          throw Errors.UNSUPPORTED_VERSION.exception(
+              "This broker runs a release that does not retain deleted topics.");
       case AdminRequest.DescribeAuthorities _ -> authorities("");
       case AdminRequest.AddAuthority _ -> authorities(".add");
       case AdminRequest.UseAuthority(String name) -> authorities(".use." + name);

@@ -62,6 +62,10 @@ public final class TopicKeys {
       KEYS.topic("errors.deadletterqueue.group.enable", BOOLEAN, "false")
           .withoutSynonym()
           .text("Enables the topic as a dead-letter queue for share groups. Not supported.");
+  public static final Setting<Boolean> DELETION_PROTECTION =
+      KEYS.topic("deletion.protection", BOOLEAN, "false")
+          .withoutSynonym()
+          .text("Rejects requests to delete the topic.");
   public static final Setting<String> DURABILITY =
       KEYS.topic("durability", oneOf(FLUSHED, REPLICATED), FLUSHED)
           .synonym("durability")
@@ -165,6 +169,13 @@ public final class TopicKeys {
       KEYS.topic("remote.storage.enable", BOOLEAN, "false")
           .withoutSynonym()
           .text("Enables tiered storage for the topic. Not supported.");
+  public static final Setting<Long> RESTORE_WINDOW_MS =
+      KEYS.topic("restore.window.ms", int64(0, Long.MAX_VALUE / 2).in("ms"), 86_400_000)
+          .synonym("restore.window.ms")
+          .with(CLUSTER_WIDE)
+          .text(
+              "The time during which the topic can be restored after it is deleted. If set to 0,"
+                  + " it is erased when it is deleted.");
   public static final Setting<Long> RETENTION_BYTES =
       KEYS.topic("retention.bytes", int64(-1), -1)
           .text(

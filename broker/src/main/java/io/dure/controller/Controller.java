@@ -29,6 +29,7 @@ import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.MetadataAdmission;
 import io.dure.controller.state.UnsupportedLevelException;
 import io.dure.controller.topic.Assignments;
+import io.dure.controller.topic.DeletedTopics;
 import io.dure.controller.topic.PartitionCreations;
 import io.dure.controller.topic.Reassignments;
 import io.dure.controller.topic.TopicCreations;
@@ -184,7 +185,7 @@ public final class Controller {
     switch (event) {
       case ControllerEvent.Activated _, ControllerEvent.Deposed _ -> {}
       case ControllerEvent.CommandReceived e ->
-          active.context.reply(e.id(), decideOrReject(active, e.command()));
+          active.context.reply(e.id(), decideOrReject(active, e));
       case ControllerEvent.RegistrationRequested e ->
           notifyLive(active, active.brokerRegistrations.onRegistrationRequested(e));
       case ControllerEvent.FenceResponsesReceived e ->
@@ -220,20 +221,23 @@ public final class Controller {
     node.ifPresent(active.partitionElections::onLive);
   }
 
-  private static CommandResult decideOrReject(State.Active active, Command command) {
+  private static CommandResult decideOrReject(
+      State.Active active, ControllerEvent.CommandReceived received) {
     try {
-      return decide(active, command);
+      return decide(active, received.command(), received.wallMs());
     } catch (UnsupportedLevelException e) {
       return new CommandResult.Rejected(e.rejection());
     }
   }
 
-  private static CommandResult decide(State.Active active, Command command) {
+  private static CommandResult decide(State.Active active, Command command, long wallMs) {
     ControllerContext context = active.context;
     Assignments assignments = new Assignments(context);
     return switch (command) {
       case Command.CreateTopics c -> new TopicCreations(context, assignments).create(c);
-      case Command.DeleteTopics c -> new TopicDeletions(context).delete(c);
+      case Command.DeleteTopics c -> new TopicDeletions(context, wallMs).delete(c);
+      case Command.RestoreTopic c -> new DeletedTopics(context).restore(c);
+      case Command.PurgeTopics c -> new DeletedTopics(context).purge(c);
       case Command.CreatePartitions c -> new PartitionCreations(context, assignments).create(c);
       case Command.AlterReassignments c ->
           new Reassignments(context, active.partitionElections).alter(c);

@@ -11,7 +11,9 @@ import io.dure.group.consumer.TopicRefresh;
 import io.dure.group.consumer.Topics;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
+import io.dure.metadata.TopicImage;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The latest cluster image that the shard has received, and the group settings that it contains.
@@ -39,6 +41,10 @@ final class GroupClusterView {
     image = now;
     topics = new Topics(now);
     return true;
+  }
+
+  Optional<TopicImage> topicByStorageName(String storageName) {
+    return image.topicByStorageName(storageName);
   }
 
   TopicRefresh refresh() {

@@ -165,7 +165,8 @@ public sealed interface GroupCommand<A extends GroupResponse> extends Coordinato
   /**
    * Deletes the offsets of topics that no longer exist or have a different ID.
    *
-   * @param existing maps a topic name to its ID, or to empty if the topic does not exist
+   * @param existing maps a storage name to the ID of its topic, live or deleted, or to empty if
+   *     there is no such topic
    */
   record ForgetMissingTopics(Function<String, Optional<TopicId>> existing)
       implements GroupCommand<GroupResponse.Forgotten> {}

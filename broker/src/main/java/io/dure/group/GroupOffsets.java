@@ -50,7 +50,7 @@ final class GroupOffsets {
       Set<String> newTopics = new HashSet<>();
       long bytes = 0;
       for (GroupCommand.OffsetToCommit each : offsets) {
-        String topic = each.key().topic();
+        String topic = each.key().storageName();
         if (!topics.containsKey(topic) && newTopics.add(topic)) {
           bytes += GroupSize.ofTopic(topic);
         }

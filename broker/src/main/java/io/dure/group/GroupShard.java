@@ -61,7 +61,7 @@ public final class GroupShard {
     leaveGroupRules = new LeaveGroupRules(table, rebalance);
     offsets = new Offsets(table, settings);
     groupAdminRules = new GroupAdminRules(table);
-    offsetExpiry = new OffsetExpiry(table, settings);
+    offsetExpiry = new OffsetExpiry(table, settings, groupClusterView);
   }
 
   /**

@@ -1,18 +1,21 @@
 package io.dure.group;
 
+import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * Deletes offsets that have been unused for the retention period, and empty groups that have no
- * offsets.
+ * offsets. The offsets of a deleted topic do not expire while it can be restored.
  */
 final class OffsetExpiry {
   private final GroupTable table;
   private final GroupSettings settings;
+  private final GroupClusterView cluster;
 
-  OffsetExpiry(GroupTable table, GroupSettings settings) {
+  OffsetExpiry(GroupTable table, GroupSettings settings, GroupClusterView cluster) {
+    this.cluster = cluster;
     this.table = table;
     this.settings = settings;
   }
@@ -24,8 +27,11 @@ final class OffsetExpiry {
       group
           .offsets()
           .forEach((topic, partition, offset) -> {
+            Optional<TopicImage> owner = cluster.topicByStorageName(topic);
+            String name = owner.map(TopicImage::name).orElse(topic);
             if (!group.offsets().hasPending(topic, partition)
-                && isExpired(group, read, topic, offset, decision.wallMs())) {
+                && owner.filter(TopicImage::isDeleted).isEmpty()
+                && isExpired(group, read, name, offset, decision.wallMs())) {
               gone.add(new GroupRecord.OffsetForgotten(group.id(), topic, partition));
             }
           });

@@ -55,7 +55,7 @@ final class Offsets {
     long expireMs = decision.wallMs() + commit.retentionMs();
     return new GroupRecord.OffsetStored(
         commit.groupId(),
-        o.key().topic(),
+        o.key().storageName(),
         o.key().partition(),
         new StoredOffset(o.offset(), -1, o.metadata(), decision.wallMs(), expireMs, TopicId.ZERO));
   }
@@ -64,7 +64,7 @@ final class Offsets {
       String groupId, GroupCommand.OffsetToCommit o, GroupDecisionBuilder decision) {
     return new GroupRecord.OffsetStored(
         groupId,
-        o.key().topic(),
+        o.key().storageName(),
         o.key().partition(),
         new StoredOffset(
             o.offset(), o.leaderEpoch(), o.metadata(), decision.wallMs(), -1, o.key().topicId()));
@@ -257,7 +257,7 @@ final class Offsets {
     for (OffsetKey key : fetch.keys()) {
       boolean unstable =
           fetch.reader().requireStable()
-              && offsets.filter(o -> o.hasPending(key.topic(), key.partition())).isPresent();
+              && offsets.filter(o -> o.hasPending(key.storageName(), key.partition())).isPresent();
       fetched.add(
           unstable
               ? unstable(key)
@@ -265,7 +265,7 @@ final class Offsets {
                   key,
                   WireError.NONE,
                   offsets
-                      .flatMap(o -> o.get(key.topic(), key.partition()))
+                      .flatMap(o -> o.get(key.storageName(), key.partition()))
                       .filter(o -> o.matchesTopic(key.topicId()))));
     }
     decision.reply(ticket, new GroupResponse.Fetched(WireError.NONE, fetched));
@@ -322,8 +322,9 @@ final class Offsets {
     for (OffsetKey key : delete.keys()) {
       boolean inUse =
           read.map(topics -> topics.contains(key.topic())).orElse(group.isConsumerGroup());
-      if (!inUse && group.offsets().has(key.topic(), key.partition())) {
-        decision.store(new GroupRecord.OffsetForgotten(group.id(), key.topic(), key.partition()));
+      if (!inUse && group.offsets().has(key.storageName(), key.partition())) {
+        decision.store(
+            new GroupRecord.OffsetForgotten(group.id(), key.storageName(), key.partition()));
       }
       errors.add(inUse ? WireError.GROUP_SUBSCRIBED_TO_TOPIC : WireError.NONE);
     }

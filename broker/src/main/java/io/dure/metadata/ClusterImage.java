@@ -15,11 +15,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The state of the cluster after all metadata records below {@link #endOffset}. Immutable. The cost
  * of applying records is roughly proportional to what they change, regardless of the size of the
  * image.
+ *
+ * <p>A deleted topic that can still be restored is replicated like any other, so the image contains
+ * it, although not by name. Everything that serves clients receives the view {@link #forClients},
+ * which hides it.
  */
 public final class ClusterImage {
   /** The state before the first record. */
@@ -29,9 +34,8 @@ public final class ClusterImage {
           0,
           0,
           SortedTree.empty(Comparator.<NodeId>naturalOrder()),
-          SortedTree.empty(Comparator.<String>naturalOrder()),
-          SortedTree.empty(Comparator.comparing(TopicId::value)),
-          0,
+          TopicIndex.EMPTY,
+          false,
           List.of(),
           ConfigsImage.EMPTY,
           Map.of(),
@@ -41,22 +45,21 @@ public final class ClusterImage {
   private final long endOffset;
   private final long nextProducerId;
   private final SortedTree<NodeId, BrokerImage> brokers;
-  private final SortedTree<String, TopicImage> topicsByName;
-  private final SortedTree<TopicId, TopicImage> topicsById;
-  private final int partitionCount;
+  private final TopicIndex topics;
+  private final boolean hidesDeleted;
   private final List<NodeId> voters;
   private final ConfigsImage configs;
   private final Map<String, Integer> features;
   private final SecurityImage security;
+  private final ClusterImage forClients;
 
   ClusterImage(
       Optional<UUID> clusterId,
       long endOffset,
       long nextProducerId,
       SortedTree<NodeId, BrokerImage> brokers,
-      SortedTree<String, TopicImage> topicsByName,
-      SortedTree<TopicId, TopicImage> topicsById,
-      int partitionCount,
+      TopicIndex topics,
+      boolean hidesDeleted,
       List<NodeId> voters,
       ConfigsImage configs,
       Map<String, Integer> features,
@@ -65,13 +68,35 @@ public final class ClusterImage {
     this.endOffset = endOffset;
     this.nextProducerId = nextProducerId;
     this.brokers = brokers;
-    this.topicsByName = topicsByName;
-    this.topicsById = topicsById;
-    this.partitionCount = partitionCount;
+    this.topics = topics;
+    this.hidesDeleted = hidesDeleted;
     this.voters = List.copyOf(voters);
     this.configs = configs;
     this.features = Map.copyOf(features);
     this.security = security;
+    this.forClients = topics.hasDeleted() && !hidesDeleted ? view(topics, true) : this;
+  }
+
+  private ClusterImage view(TopicIndex visible, boolean withoutDeleted) {
+    return new ClusterImage(
+        clusterId,
+        endOffset,
+        nextProducerId,
+        brokers,
+        visible,
+        withoutDeleted,
+        voters,
+        configs,
+        features,
+        security);
+  }
+
+  /**
+   * Returns the view in which deleted topics do not exist, except for {@link #deletedTopics},
+   * {@link #deletedTopic} and {@link #topicByStorageName}. Every call returns the same instance.
+   */
+  public ClusterImage forClients() {
+    return forClients;
   }
 
   /**
@@ -95,26 +120,11 @@ public final class ClusterImage {
     if (hidden.isEmpty()) {
       return this;
     }
-    SortedTree<String, TopicImage> byName = topicsByName;
-    SortedTree<TopicId, TopicImage> byId = topicsById;
-    int partitions = partitionCount;
+    TopicIndex visible = topics;
     for (TopicImage topic : hidden) {
-      byName = byName.without(topic.name());
-      byId = byId.without(topic.id());
-      partitions -= topic.partitions().size();
+      visible = visible.without(topic);
     }
-    return new ClusterImage(
-        clusterId,
-        endOffset,
-        nextProducerId,
-        brokers,
-        byName,
-        byId,
-        partitions,
-        voters,
-        configs,
-        features,
-        security);
+    return view(visible, hidesDeleted);
   }
 
   public Optional<UUID> clusterId() {
@@ -158,21 +168,52 @@ public final class ClusterImage {
   }
 
   public Optional<TopicImage> topic(String name) {
-    return topicsByName.get(name);
+    return topics.byName().get(name);
   }
 
   public Optional<TopicImage> topic(TopicId id) {
-    return topicsById.get(id);
+    return topics.byId().get(id).filter(this::shows);
   }
 
-  /** Returns all topics, sorted by name. */
+  private boolean shows(TopicImage topic) {
+    return !(hidesDeleted && topic.isDeleted());
+  }
+
+  /**
+   * Returns the topic, live or deleted, with this {@linkplain TopicImage#storageName storage name}.
+   */
+  public Optional<TopicImage> topicByStorageName(String storageName) {
+    return topics.byStorageName(storageName);
+  }
+
+  /** Returns the topic if it is deleted and can be restored. */
+  public Optional<TopicImage> deletedTopic(TopicId id) {
+    return topics.hasDeleted()
+        ? topics.byId().get(id).filter(TopicImage::isDeleted)
+        : Optional.empty();
+  }
+
+  /** Returns the deleted topics that can be restored, the earliest deletion first. */
+  public List<TopicImage> deletedTopics() {
+    return topics.deleted().stream()
+        .sorted(Comparator.comparingLong(topic -> topic.deletedMs().orElseThrow()))
+        .toList();
+  }
+
+  /** Returns the deleted topics that this view shows, then the live topics sorted by name. */
   public Collection<TopicImage> topics() {
-    return topicsByName.values();
+    return hidesDeleted ? topics.byName().values() : allTopics();
+  }
+
+  /** The deleted topics come first, so that a snapshot frees their names before they are reused. */
+  private Collection<TopicImage> allTopics() {
+    return topics.hasDeleted()
+        ? Stream.concat(topics.deleted().stream(), topics.byName().values().stream()).toList()
+        : topics.byName().values();
   }
 
   public Optional<PartitionImage> partition(PartitionId id) {
-    return topicsById
-        .get(id.topic())
+    return topic(id.topic())
         .filter(topic -> id.index() >= 0 && id.index() < topic.partitions().size())
         .map(topic -> topic.partitions().get(id.index()));
   }
@@ -225,7 +266,7 @@ public final class ClusterImage {
 
   /** Returns the total number of partitions. */
   public int partitionCount() {
-    return partitionCount;
+    return topics.partitions() - (hidesDeleted ? topics.deletedPartitions() : 0);
   }
 
   /**
@@ -238,7 +279,9 @@ public final class ClusterImage {
     brokers.diff(before.brokers, new Collecting<>(changedBrokers, removedBrokers));
     List<TopicImage> changedTopics = new ArrayList<>();
     List<TopicImage> removedTopics = new ArrayList<>();
-    topicsById.diff(before.topicsById, new Collecting<>(changedTopics, removedTopics));
+    topics
+        .byId()
+        .diff(before.topics.byId(), new TopicChanges(before, this, changedTopics, removedTopics));
     List<PartitionImage> changedPartitions = new ArrayList<>();
     for (TopicImage topic : changedTopics) {
       List<PartitionImage> old =
@@ -262,6 +305,41 @@ public final class ClusterImage {
         configs.brokersDiffer(before.configs)
             || level(Feature.DURABILITY_VERSION) != before.level(Feature.DURABILITY_VERSION)
             || level(Feature.STORAGE_VERSION) != before.level(Feature.STORAGE_VERSION));
+  }
+
+  /** Treats a topic that a view hides as absent from that view. */
+  private record TopicChanges(
+      ClusterImage older, ClusterImage newer, List<TopicImage> changed, List<TopicImage> gone)
+      implements SortedTree.DiffVisitor<TopicImage> {
+    @Override
+    public void added(TopicImage now) {
+      if (newer.shows(now)) {
+        changed.add(now);
+      }
+    }
+
+    @Override
+    public void changed(TopicImage before, TopicImage now) {
+      if (newer.shows(now)) {
+        changed.add(now);
+      } else {
+        removed(before);
+      }
+    }
+
+    @Override
+    public void removed(TopicImage before) {
+      if (older.shows(before)) {
+        gone.add(before);
+      }
+    }
+  }
+
+  /** Returns whether a topic of an earlier image, live or deleted, has been erased. */
+  public boolean hasErasedTopicsSince(ClusterImage before) {
+    List<TopicImage> erased = new ArrayList<>();
+    topics.byId().diff(before.topics.byId(), new Collecting<>(new ArrayList<>(), erased));
+    return !erased.isEmpty();
   }
 
   private record Collecting<V>(List<V> changed, List<V> gone) implements SortedTree.DiffVisitor<V> {
@@ -313,7 +391,7 @@ public final class ClusterImage {
     }
     configs.addRecords(records);
     security.addRecords(records);
-    topics().forEach(topic -> topic.addRecords(records));
+    allTopics().forEach(topic -> topic.addRecords(records));
     return records;
   }
 
@@ -325,12 +403,8 @@ public final class ClusterImage {
     return brokers;
   }
 
-  SortedTree<String, TopicImage> topicTreeByName() {
-    return topicsByName;
-  }
-
-  SortedTree<TopicId, TopicImage> topicTreeById() {
-    return topicsById;
+  TopicIndex topicIndex() {
+    return topics;
   }
 
   @Override
@@ -352,9 +426,9 @@ public final class ClusterImage {
         + ", brokers="
         + brokers.size()
         + ", topics="
-        + topicsByName.size()
+        + topics.byId().size()
         + ", partitions="
-        + partitionCount
+        + topics.partitions()
         + "]";
   }
 }

@@ -46,7 +46,13 @@ public enum Feature {
    * cannot read. New clusters start at this level; an upgraded cluster stays at 0 until an operator
    * raises it.
    */
-  STORAGE_VERSION("dure.storage.version", 0, 1);
+  STORAGE_VERSION("dure.storage.version", 0, 1),
+  /**
+   * Specific to Dure. 1: deleted topics can be restored, and topics can be protected against
+   * deletion. New clusters start at this level; an upgraded cluster stays at 0 until an operator
+   * raises it.
+   */
+  RESTORE_VERSION("dure.restore.version", 0, 1);
 
   private static final List<FeatureRange> SUPPORTED =
       Arrays.stream(values()).map(Feature::range).toList();
@@ -86,10 +92,11 @@ public enum Feature {
   }
 
   /**
-   * Returns whether the level may be lowered. Data written under {@link #SECURITY_VERSION} and
-   * {@link #STORAGE_VERSION} remains on disk, and earlier releases cannot read it.
+   * Returns whether the level may be lowered. Data written under {@link #SECURITY_VERSION}, {@link
+   * #STORAGE_VERSION} and {@link #RESTORE_VERSION} remains on disk, and earlier releases cannot
+   * read it.
    */
   public boolean isDowngradable() {
-    return this != SECURITY_VERSION && this != STORAGE_VERSION;
+    return this != SECURITY_VERSION && this != STORAGE_VERSION && this != RESTORE_VERSION;
   }
 }

@@ -2,6 +2,7 @@ package io.dure.metadata;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.config.TopicKeys;
 import io.dure.wire.WireError;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -30,7 +31,13 @@ public enum FeatureLevel {
       "ACLs for networks, or limits and revocations of join tokens"),
   /** Earlier releases would treat a replica that has lost its unflushed records as complete. */
   REPLICATED_DURABILITY(
-      Feature.DURABILITY_VERSION, 1, WireError.INVALID_CONFIG, "durability=replicated");
+      Feature.DURABILITY_VERSION, 1, WireError.INVALID_CONFIG, "durability=replicated"),
+  /** Only an operator raises this level, because it changes the effect of every deletion. */
+  TOPIC_RESTORE(
+      Feature.RESTORE_VERSION,
+      1,
+      WireError.INVALID_CONFIG,
+      "restoring deleted topics and deletion protection");
 
   private final Feature feature;
   private final int number;
@@ -50,7 +57,12 @@ public enum FeatureLevel {
   }
 
   public static FeatureLevel ofSetting(String key, Optional<String> value) {
-    return value.map(text -> ofSettings(Map.of(key, text))).orElse(BASE);
+    boolean concernsDeletion =
+        key.equals(TopicKeys.DELETION_PROTECTION.key())
+            || key.equals(TopicKeys.RESTORE_WINDOW_MS.key());
+    return value
+        .map(text -> concernsDeletion ? TOPIC_RESTORE : ofSettings(Map.of(key, text)))
+        .orElse(BASE);
   }
 
   /**
@@ -88,6 +100,12 @@ public enum FeatureLevel {
   public Optional<String> rejection(ClusterImage image) {
     if (isReached(image)) {
       return Optional.empty();
+    }
+    if (this == TOPIC_RESTORE) {
+      return Optional.of(
+          ("This cluster has not enabled %s. After all brokers are upgraded, run: kafka-features.sh"
+                  + " --bootstrap-server HOST:PORT upgrade --feature %s=%d")
+              .formatted(enables, feature.featureName(), number));
     }
     return image.brokers().stream()
         .filter(it -> !FeatureMismatch.range(it.features(), feature.featureName()).has(number))

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
@@ -28,9 +29,7 @@ final class ImageBuilder {
   private Optional<UUID> clusterId;
   private long nextProducerId;
   private SortedTree<NodeId, BrokerImage> brokers;
-  private SortedTree<String, TopicImage> topicsByName;
-  private SortedTree<TopicId, TopicImage> topicsById;
-  private int partitionCount;
+  private TopicIndex topics;
   private List<NodeId> voters;
   private ConfigsImage configs;
   private final Map<String, Integer> features;
@@ -44,9 +43,7 @@ final class ImageBuilder {
     clusterId = base.clusterId();
     nextProducerId = base.nextProducerId();
     brokers = base.brokerTree();
-    topicsByName = base.topicTreeByName();
-    topicsById = base.topicTreeById();
-    partitionCount = base.partitionCount();
+    topics = base.topicIndex();
     voters = base.voters();
     configs = base.configs();
     features = new HashMap<>(base.features());
@@ -55,23 +52,29 @@ final class ImageBuilder {
 
   private static final class TopicDraft {
     final TopicId id;
-    final String name;
-    final boolean internal;
+    final TopicImage before;
     final List<PartitionImage> partitions;
     final Map<String, String> configs;
     boolean usesDefaultReplicationFactor;
 
     TopicDraft(TopicImage topic) {
       id = topic.id();
-      name = topic.name();
-      internal = topic.internal();
+      before = topic;
       partitions = new ArrayList<>(topic.partitions());
       configs = new HashMap<>(topic.configs());
       usesDefaultReplicationFactor = topic.usesDefaultReplicationFactor();
     }
 
     TopicImage finish() {
-      return new TopicImage(id, name, internal, partitions, configs, usesDefaultReplicationFactor);
+      return new TopicImage(
+          id,
+          before.name(),
+          before.internal(),
+          partitions,
+          configs,
+          usesDefaultReplicationFactor,
+          before.storageName(),
+          before.deletedMs());
     }
   }
 
@@ -84,7 +87,10 @@ final class ImageBuilder {
       case MetadataRecord.BrokerRemoved r -> brokers = brokers.without(r.node());
       case MetadataRecord.VotersChanged r -> voters = r.voters();
       case MetadataRecord.TopicCreated r -> create(r);
-      case MetadataRecord.TopicDeleted r -> delete(r.topic());
+      case MetadataRecord.TopicDeleted r -> remove(r.topic());
+      case MetadataRecord.TopicRetained r -> retain(r);
+      case MetadataRecord.TopicRestored r -> restore(r);
+      case MetadataRecord.StorageNameSet r -> setStorageName(r);
       case MetadataRecord.PartitionCreated r -> create(r);
       case MetadataRecord.LeaderAppointed r -> appoint(r);
       case MetadataRecord.LeaderLost r -> change(r.partition(), PartitionImage::leaderless);
@@ -164,20 +170,41 @@ final class ImageBuilder {
   }
 
   private void create(MetadataRecord.TopicCreated r) {
-    Check.that(topicsByName.get(r.name()).isEmpty(), "topic %s already exists", r.name());
-    Check.that(topicsById.get(r.topic()).isEmpty(), "topic ID %s already exists", r.topic());
-    TopicImage topic =
-        new TopicImage(r.topic(), r.name(), r.internal(), List.of(), Map.of(), false);
-    topicsByName = topicsByName.with(r.name(), topic);
-    topicsById = topicsById.with(r.topic(), topic);
+    Check.that(topics.byId().get(r.topic()).isEmpty(), "topic ID %s already exists", r.topic());
+    addLive(new TopicImage(r.topic(), r.name(), r.internal(), List.of(), Map.of(), false));
   }
 
-  private void delete(TopicId id) {
-    TopicImage topic = topicsById.get(id).orElseThrow(() -> missing("topic", id));
+  private void addLive(TopicImage topic) {
+    Check.that(
+        topics.byName().get(topic.name()).isEmpty(), "topic %s already exists", topic.name());
+    topics = topics.with(topic);
+  }
+
+  /** Removes a topic from the index and returns its latest state. */
+  private TopicImage remove(TopicId id) {
+    TopicImage topic = topics.byId().get(id).orElseThrow(() -> missing("topic", id));
     TopicDraft draft = touched.remove(id);
-    partitionCount -= draft == null ? topic.partitions().size() : draft.partitions.size();
-    topicsByName = topicsByName.without(topic.name());
-    topicsById = topicsById.without(id);
+    topics = topics.without(topic);
+    return draft == null ? topic : draft.finish();
+  }
+
+  private void retain(MetadataRecord.TopicRetained r) {
+    TopicImage topic = remove(r.topic());
+    Check.that(!topic.isDeleted(), "topic ID %s is already deleted", r.topic());
+    topics =
+        topics.with(topic.with(topic.name(), topic.storageName(), OptionalLong.of(r.deletedMs())));
+  }
+
+  private void restore(MetadataRecord.TopicRestored r) {
+    TopicImage topic = remove(r.topic());
+    Check.that(topic.isDeleted(), "topic ID %s is not deleted", r.topic());
+    addLive(topic.with(r.name(), topic.storageName(), OptionalLong.empty()));
+  }
+
+  private void setStorageName(MetadataRecord.StorageNameSet r) {
+    TopicImage topic = remove(r.topic());
+    Check.that(topic.partitions().isEmpty(), "topic %s already has partitions", topic.name());
+    addLive(topic.with(topic.name(), r.storageName(), OptionalLong.empty()));
   }
 
   private void create(MetadataRecord.PartitionCreated r) {
@@ -192,7 +219,6 @@ final class ImageBuilder {
     // Share the topic's ID instance, because each decoded record has its own copy.
     var id = new PartitionId(topic.id, r.partition().index());
     partitions.add(shared.intern(PartitionImage.created(id, r.replicas())));
-    partitionCount++;
   }
 
   private void appoint(MetadataRecord.LeaderAppointed r) {
@@ -235,7 +261,7 @@ final class ImageBuilder {
 
   private TopicDraft topic(TopicId id) {
     return touched.computeIfAbsent(
-        id, _ -> new TopicDraft(topicsById.get(id).orElseThrow(() -> missing("topic", id))));
+        id, _ -> new TopicDraft(topics.byId().get(id).orElseThrow(() -> missing("topic", id))));
   }
 
   private static CheckFailed missing(String what, Object id) {
@@ -250,18 +276,15 @@ final class ImageBuilder {
         endOffset,
         base.endOffset());
     for (TopicDraft draft : touched.values()) {
-      TopicImage topic = draft.finish();
-      topicsByName = topicsByName.with(topic.name(), topic);
-      topicsById = topicsById.with(topic.id(), topic);
+      topics = topics.with(draft.finish());
     }
     return new ClusterImage(
         clusterId,
         endOffset,
         nextProducerId,
         brokers,
-        topicsByName,
-        topicsById,
-        partitionCount,
+        topics,
+        false,
         voters,
         configs,
         features,

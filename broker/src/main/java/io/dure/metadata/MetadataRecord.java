@@ -53,6 +53,7 @@ public sealed interface MetadataRecord {
           IpNetwork.isCidr(r.acl().host()) ? FeatureLevel.EXTENDED_SECURITY : FeatureLevel.SECURITY;
       case AclDeleted _, ScramCredentialChanged _, QuotaChanged _ -> FeatureLevel.SECURITY;
       case JoinTokenChanged _, JoinTokenRemoved _ -> FeatureLevel.EXTENDED_SECURITY;
+      case TopicRetained _, TopicRestored _, StorageNameSet _ -> FeatureLevel.TOPIC_RESTORE;
     };
   }
 
@@ -114,6 +115,7 @@ public sealed interface MetadataRecord {
 
   record TopicCreated(TopicId topic, String name, boolean internal) implements MetadataRecord {}
 
+  /** The topic, whether live or retained, is erased with its records. */
   record TopicDeleted(TopicId topic) implements MetadataRecord {}
 
   /** A new partition with its replicas in preference order, without a leader yet (epoch -1). */
@@ -253,4 +255,23 @@ public sealed interface MetadataRecord {
   /** An expired join token was removed. */
   @Id(55)
   record JoinTokenRemoved(String id) implements Tagged {}
+
+  /**
+   * The topic is deleted for clients and its name is free, but its partitions are still replicated.
+   *
+   * @param deletedMs the wall-clock time of the deletion
+   */
+  @Id(56)
+  record TopicRetained(TopicId topic, long deletedMs) implements Tagged {}
+
+  /** A retained topic is available to clients again, under {@code name}. */
+  @Id(57)
+  record TopicRestored(TopicId topic, String name) implements Tagged {}
+
+  /**
+   * Directly follows the {@link TopicCreated} of a topic whose {@linkplain TopicImage#storageName
+   * storage name} differs from its name.
+   */
+  @Id(58)
+  record StorageNameSet(TopicId topic, String storageName) implements Tagged {}
 }

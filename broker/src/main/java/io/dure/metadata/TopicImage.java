@@ -5,6 +5,7 @@ import io.dure.config.TopicKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -12,6 +13,10 @@ import java.util.TreeMap;
  *
  * @param usesDefaultReplicationFactor whether it uses the default replication factor rather than
  *     one chosen by a client
+ * @param storageName identifies the topic in directory names, committed offsets and transactions.
+ *     It never changes, so nothing is moved when the topic is deleted or restored. It is the name
+ *     at creation, unless another topic still had that storage name
+ * @param deletedMs the wall-clock time of the deletion, if the topic is deleted but retained
  */
 public record TopicImage(
     TopicId id,
@@ -19,10 +24,47 @@ public record TopicImage(
     boolean internal,
     List<PartitionImage> partitions,
     Map<String, String> configs,
-    boolean usesDefaultReplicationFactor) {
+    boolean usesDefaultReplicationFactor,
+    String storageName,
+    OptionalLong deletedMs) {
   public TopicImage {
     partitions = List.copyOf(partitions);
     configs = Map.copyOf(configs);
+  }
+
+  /** Creates a live topic that is stored under its name. */
+  public TopicImage(
+      TopicId id,
+      String name,
+      boolean internal,
+      List<PartitionImage> partitions,
+      Map<String, String> configs,
+      boolean usesDefaultReplicationFactor) {
+    this(
+        id,
+        name,
+        internal,
+        partitions,
+        configs,
+        usesDefaultReplicationFactor,
+        name,
+        OptionalLong.empty());
+  }
+
+  public boolean isDeleted() {
+    return deletedMs.isPresent();
+  }
+
+  TopicImage with(String otherName, String otherStorageName, OptionalLong otherDeletedMs) {
+    return new TopicImage(
+        id,
+        otherName,
+        internal,
+        partitions,
+        configs,
+        usesDefaultReplicationFactor,
+        otherStorageName,
+        otherDeletedMs);
   }
 
   /**
@@ -42,6 +84,9 @@ public record TopicImage(
   /** Appends the records that create this topic. */
   void addRecords(List<MetadataRecord> records) {
     records.add(new MetadataRecord.TopicCreated(id, name, internal));
+    if (!storageName.equals(name)) {
+      records.add(new MetadataRecord.StorageNameSet(id, storageName));
+    }
     if (usesDefaultReplicationFactor) {
       records.add(new MetadataRecord.DefaultReplicationFactorSet(id, true));
     }
@@ -49,5 +94,6 @@ public record TopicImage(
         .forEach((key, value) ->
             records.add(new MetadataRecord.TopicConfigured(id, key, Optional.of(value))));
     partitions.forEach(partition -> partition.addRecords(records));
+    deletedMs.ifPresent(atMs -> records.add(new MetadataRecord.TopicRetained(id, atMs)));
   }
 }

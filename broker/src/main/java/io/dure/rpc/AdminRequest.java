@@ -1,6 +1,7 @@
 package io.dure.rpc;
 
 import io.dure.base.NodeId;
+import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +134,44 @@ public sealed interface AdminRequest<R> extends TypedRequest<R> {
   /** Removes a CA from all nodes. */
   @Id(110)
   record DropAuthority(String name) implements AdminRequest<Authorities> {}
+
+  /** A request that requires permissions on a deleted topic instead of the cluster. */
+  sealed interface DeletedTopicRequest<R> extends AdminRequest<R> {}
+
+  /**
+   * Requests the {@value #MAX_TOPICS} most recently deleted topics that can be restored and that
+   * the client may describe, newest first.
+   *
+   * @param name if present, only topics with this name are listed
+   */
+  @Id(120)
+  record ListDeletedTopics(Optional<String> name)
+      implements DeletedTopicRequest<ListDeletedTopics.Response> {
+    public static final int MAX_TOPICS = 10_000;
+
+    /**
+     * @param disabled the reason and the remedy if the cluster does not retain deleted topics
+     */
+    public record Response(List<Topic> topics, Optional<String> disabled) {}
+
+    /**
+     * @param deletedMs milliseconds since the Unix epoch, like {@code expiresMs}
+     */
+    public record Topic(TopicId id, String name, int partitions, long deletedMs, long expiresMs) {}
+  }
+
+  /** Restores a deleted topic under {@code name}. */
+  @Id(121)
+  record RestoreTopic(TopicId topic, String name)
+      implements DeletedTopicRequest<RestoreTopic.Response> {
+    public record Response() {}
+  }
+
+  /** Erases a deleted topic. Succeeds if it has already been erased. */
+  @Id(122)
+  record PurgeTopic(TopicId topic) implements DeletedTopicRequest<PurgeTopic.Response> {
+    public record Response() {}
+  }
 
   /**
    * The CAs that the nodes trust.

@@ -1,6 +1,7 @@
 package io.dure.rpc;
 
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
@@ -119,4 +120,18 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
     /** The encoded response; empty if that node does not respond. */
     public record Response(Optional<ByteBuffer> response) {}
   }
+
+  /** One deletion of a topic, identified by its wall-clock time. */
+  record Deletion(TopicId topic, long deletedMs) {}
+
+  /** Requests that the controller restore a deleted topic under {@code name}. */
+  @Id(20)
+  record RestoreTopic(Deletion deletion, String name) implements PeerRequest<Outcome> {}
+
+  /** Requests that the controller erase deleted topics. */
+  @Id(21)
+  record PurgeTopics(List<Deletion> deletions) implements PeerRequest<Outcome> {}
+
+  /** The result of a controller command. */
+  record Outcome(short errorCode, Optional<String> message) {}
 }

@@ -195,7 +195,19 @@ public final class Node {
           brokerLifecycle.start();
           tickRequests();
           expireStrayDirectories();
+          reclaimDeletedTopics(new DeletedTopicReclaimer(contexts.getFirst(), requests));
         });
+  }
+
+  private void reclaimDeletedTopics(DeletedTopicReclaimer reclaimer) {
+    if (closed) {
+      return;
+    }
+    if (isCurrent()) {
+      reclaimer.check(completeImage(), metadata.controller().isActive());
+    }
+    metadataLoop()
+        .schedule(DeletedTopicReclaimer.INTERVAL_MS, () -> reclaimDeletedTopics(reclaimer));
   }
 
   private void expireStrayDirectories() {
@@ -318,14 +330,19 @@ public final class Node {
     peerEvents.onMetadataLoop(() -> metadata.onProcessKnownToPeer(process));
   }
 
-  /** Returns the latest committed image known to this node. */
+  /** Returns the latest committed image known to this node, as clients see it. */
   public ClusterImage image() {
+    return completeImage().forClients();
+  }
+
+  /** Like {@link #image}, but includes the deleted topics that are still replicated. */
+  public ClusterImage completeImage() {
     return metadata.published().image();
   }
 
-  /** Calls {@code listener} on the metadata loop with each new committed image. */
+  /** Calls {@code listener} on the metadata loop with each new {@link #image}. */
   public void onImage(Consumer<ClusterImage> listener) {
-    images.addListener(listener);
+    images.addListener(image -> listener.accept(image.forClients()));
   }
 
   /** Returns the incarnation of this process, or empty until its registration is committed. */
@@ -373,7 +390,7 @@ public final class Node {
    * leader.
    */
   public Optional<Partitions.Leadership> leaderForClients(PartitionId partition) {
-    return image()
+    return completeImage()
         .partition(partition)
         .flatMap(each -> {
           boolean lost = each.leader().filter(peerLiveness::reachable).isEmpty();

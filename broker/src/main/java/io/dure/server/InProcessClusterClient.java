@@ -6,6 +6,7 @@ import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.console.node.ClusterClient;
+import io.dure.console.node.DeletedTopicAdmin;
 import io.dure.console.node.GroupAdmin;
 import io.dure.console.node.SecurityClient;
 import io.dure.console.node.TopicAdmin;
@@ -64,16 +65,24 @@ final class InProcessClusterClient implements ClusterClient {
   private final Supplier<Optional<NodeClient>> nodes;
   private final Supplier<ClusterImage> image;
   private final SecurityClient security;
+  private final DeletedTopicAdmin deletedTopicAdmin;
 
   InProcessClusterClient(
       NodeId self,
       Supplier<Optional<NodeClient>> nodes,
       Supplier<ClusterImage> image,
-      SecurityClient security) {
+      SecurityClient security,
+      DeletedTopicAdmin deletedTopicAdmin) {
+    this.deletedTopicAdmin = deletedTopicAdmin;
     this.self = self;
     this.nodes = nodes;
     this.image = image;
     this.security = security;
+  }
+
+  @Override
+  public DeletedTopicAdmin deletedTopicAdmin() {
+    return deletedTopicAdmin;
   }
 
   @Override

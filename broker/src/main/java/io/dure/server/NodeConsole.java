@@ -18,6 +18,7 @@ import io.dure.runtime.Node;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.server.config.Config;
 import io.dure.server.console.ConsoleRpcClient;
+import io.dure.server.console.InProcessDeletedTopicAdmin;
 import io.dure.server.console.InProcessNodeView;
 import io.dure.server.console.InProcessRecordReader;
 import io.dure.server.console.InProcessRecordWriter;
@@ -81,7 +82,12 @@ final class NodeConsole {
     console =
         new Console(
             nodeView,
-            new InProcessClusterClient(self, rpcClient::client, nodeView::image, security),
+            new InProcessClusterClient(
+                self,
+                rpcClient::client,
+                nodeView::image,
+                security,
+                new InProcessDeletedTopicAdmin(handlers, threads.loops().getFirst())),
             new InProcessRecords(
                 new InProcessRecordReader(() -> node.get().map(Node::partitions)),
                 new InProcessRecordWriter(rpcClient::client, nodeView::image, clock),

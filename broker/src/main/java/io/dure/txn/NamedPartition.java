@@ -2,7 +2,7 @@ package io.dure.txn;
 
 import java.util.Comparator;
 
-/** A partition identified by topic name, as in Kafka's transaction log. */
+/** A partition identified by the storage name of its topic, which is usually the topic's name. */
 public record NamedPartition(String topic, int partition) implements Comparable<NamedPartition> {
   private static final Comparator<NamedPartition> ORDER =
       Comparator.comparing(NamedPartition::topic).thenComparingInt(NamedPartition::partition);

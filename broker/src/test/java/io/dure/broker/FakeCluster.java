@@ -202,7 +202,7 @@ public final class FakeCluster implements Cluster {
 
   @Override
   public ClusterImage image() {
-    return image;
+    return image.forClients();
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class RealController {
   }
 
   private CommandResult decide(Command command) {
-    step(new ControllerEvent.CommandReceived(0, command));
+    step(new ControllerEvent.CommandReceived(0, command, 0));
     return replies.getLast();
   }
 

@@ -179,7 +179,7 @@ class TxnHandlersTest {
     DescribeTransactionsResponseData response =
         send(
             ApiKeys.DESCRIBE_TRANSACTIONS,
-            new DescribeTransactionsHandler(transactions),
+            new DescribeTransactionsHandler(cluster, transactions),
             new DescribeTransactionsRequestData().setTransactionalIds(List.of(ids)),
             0);
     return response.transactionStates().getFirst();

@@ -7,6 +7,7 @@ import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.txn.TxnMarkerSender;
 import io.dure.broker.txn.WriteTxnMarkersMapper;
 import io.dure.coordinator.ProducerRef;
+import io.dure.metadata.MetadataRecord;
 import io.dure.txn.MarkerRequest;
 import io.dure.txn.NamedPartition;
 import io.dure.txn.TxnCommand;
@@ -110,6 +111,20 @@ class TxnMarkerSenderTest {
     advance(5_000);
     assertThat(notifications).hasSize(1);
     assertThat(written).hasSize(3);
+  }
+
+  @Test
+  void deletedTopicReceivesItsMarker() {
+    cluster.nodes.put(new NodeId(1), this::respond);
+    cluster.write(new MetadataRecord.TopicRetained(cluster.topic("gone", 1), 5));
+    var partition = new NamedPartition("gone", 0);
+
+    sender.enqueue(
+        List.of(new MarkerRequest("pay", PRODUCER, true, (short) 2, List.of(partition))));
+    cluster.loop.turn();
+
+    assertThat(written).hasSize(1);
+    assertThat(notifications).containsExactly(done());
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.console.node.ClusterClient;
+import io.dure.console.node.DeletedTopicAdmin;
 import io.dure.console.node.GroupAdmin;
 import io.dure.console.node.History;
 import io.dure.console.node.NodeMetrics;
@@ -357,6 +358,11 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   public int createTopic(String name, int partitions, int replicas, Map<String, String> settings) {
     operations.add("create " + name + " " + partitions + " " + replicas + " " + settings);
     return partitions < 0 ? 6 : partitions;
+  }
+
+  @Override
+  public DeletedTopicAdmin deletedTopicAdmin() {
+    throw new Rejected("this node does not retain deleted topics");
   }
 
   @Override

@@ -167,7 +167,7 @@ public final class TestCluster {
 
   public CommandResult execute(Command command) {
     long id = ++commands;
-    step(new ControllerEvent.CommandReceived(id, command));
+    step(new ControllerEvent.CommandReceived(id, command, nowMs));
     return Optional.ofNullable(responses.get(id))
         .orElseThrow(() -> new AssertionError("no response"));
   }
@@ -182,6 +182,14 @@ public final class TestCluster {
     return create(
         new Command.NewTopic(
             freshId(), name, partitions, replicationFactor, List.of(), Map.of(), false));
+  }
+
+  public void purgeDeletedTopics() {
+    execute(
+        new Command.PurgeTopics(
+            image.deletedTopics().stream()
+                .map(topic -> new Command.Deletion(topic.id(), topic.deletedMs().orElseThrow()))
+                .toList()));
   }
 
   public TopicId freshId() {

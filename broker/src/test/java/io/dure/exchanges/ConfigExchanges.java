@@ -17,7 +17,8 @@ final class ConfigExchanges {
   private static final String TOPIC = "tuned";
 
   /** Topic settings that exist only in Dure. */
-  private static final Set<String> NOT_RECORDED = Set.of("durability");
+  private static final Set<String> NOT_RECORDED =
+      Set.of("durability", "deletion.protection", "restore.window.ms");
 
   private static final int TOPICS = 2;
   private static final int BROKERS = 4;

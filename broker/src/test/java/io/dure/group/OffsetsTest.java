@@ -115,6 +115,27 @@ class OffsetsTest {
   }
 
   @Test
+  void topicsWithOneNameKeepSeparateOffsetsAcrossFailover() {
+    var deleted = new OffsetKey("t", new TopicId(new UUID(1, 1)), 0, "t");
+    var successor = new OffsetKey("t", new TopicId(new UUID(1, 2)), 0, "t+2");
+    fixture.call(
+        new GroupCommand.CommitOffsets(
+            GroupShardFixture.GROUP,
+            MemberRef.dynamic(""),
+            -1,
+            -1,
+            true,
+            List.of(
+                new GroupCommand.OffsetToCommit(deleted, 9, -1, ""),
+                new GroupCommand.OffsetToCommit(successor, 2, -1, ""))));
+
+    fixture.failOver();
+
+    assertThat(offset(new OffsetKey("restored", deleted.topicId(), 0, "t"))).contains(9L);
+    assertThat(offset(successor)).contains(2L);
+  }
+
+  @Test
   void recreatedTopicDoesNotInheritOffsets() {
     var old = new TopicId(new UUID(1, 1));
     var made = new TopicId(new UUID(1, 2));

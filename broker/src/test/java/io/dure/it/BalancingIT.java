@@ -161,7 +161,8 @@ class BalancingIT {
    */
   private void warmUp() throws Exception {
     String topic = "rehearsal";
-    admin.createTopics(List.of(new NewTopic(topic, 6, (short) 3))).all().get(60, TimeUnit.SECONDS);
+    var erasedAtOnce = new NewTopic(topic, 6, (short) 3).configs(Map.of("restore.window.ms", "0"));
+    admin.createTopics(List.of(erasedAtOnce)).all().get(60, TimeUnit.SECONDS);
     try (var load = new SteadyLoad(cluster.bootstrap(), topic, 6, 2)) {
       for (int turn = 0; turn < 2; turn++) {
         load.awaitMore(1_000);

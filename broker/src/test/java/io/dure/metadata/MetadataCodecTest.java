@@ -128,6 +128,9 @@ class MetadataCodecTest {
           new MetadataRecord.JoinTokenChanged(
               new JoinTokenImage("id", 1L << 41, JoinTokenImage.UNLIMITED, 2, true, "User:ann")),
           new MetadataRecord.JoinTokenRemoved("id"),
+          new MetadataRecord.TopicRetained(TopicId.METADATA, 1L << 41),
+          new MetadataRecord.TopicRestored(TopicId.METADATA, "orders"),
+          new MetadataRecord.StorageNameSet(TopicId.METADATA, "orders+01"),
           new MetadataRecord.VotersChanged(List.of(new NodeId(1), new NodeId(3))));
 
   @Test

@@ -74,6 +74,27 @@ public final class SimClient {
     cluster.runUntil("a response", 2_000, response::isDone);
   }
 
+  /** Executes a command on the controller and returns its result. */
+  public CommandResult execute(Command command) {
+    Pending<Optional<CommandResult>> response = new Pending<>();
+    controller().command(command, Runnable::run, response);
+    awaitResponse(response);
+    return response.get().orElseThrow();
+  }
+
+  /** Waits until the controller has committed the deletion of the topic, and returns it. */
+  public Command.Deletion awaitDeletion(TopicId topic) {
+    Node controller = controller();
+    cluster.runUntil(
+        "the topic is deleted", 5_000, () -> controller.image().deletedTopic(topic).isPresent());
+    return new Command.Deletion(
+        topic, controller.image().deletedTopic(topic).orElseThrow().deletedMs().orElseThrow());
+  }
+
+  public void purge(TopicId topic) {
+    execute(new Command.PurgeTopics(List.of(awaitDeletion(topic))));
+  }
+
   public void awaitServing() {
     cluster.runUntil(
         "all live brokers are serving",

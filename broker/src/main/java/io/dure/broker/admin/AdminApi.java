@@ -16,10 +16,13 @@ import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.rpc.AdminRequest.DropAuthority;
+import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.AdminRequest.ListUnflushedTopics;
 import io.dure.rpc.AdminRequest.NodeRequest;
+import io.dure.rpc.AdminRequest.PurgeTopic;
+import io.dure.rpc.AdminRequest.RestoreTopic;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.rpc.AdminRequest.UseAuthority;
 import io.dure.rpc.RequestCodec;
@@ -47,7 +50,9 @@ public final class AdminApi {
     /** Requires DESCRIBE on the cluster. */
     DESCRIBE,
     /** Requires ALTER on the cluster and, on a secure cluster, an authenticated user. */
-    ALTER
+    ALTER,
+    /** The handler checks the permissions on the topics concerned. */
+    PER_TOPIC
   }
 
   private interface Handler<Q, R> {
@@ -74,6 +79,7 @@ public final class AdminApi {
    */
   public AdminApi(
       ClusterReports reports,
+      DeletedTopicRequests deletedTopics,
       Optional<JoinTokens> joinTokens,
       CertificateAuthorities cas,
       Executor blocking) {
@@ -91,6 +97,20 @@ public final class AdminApi {
             reports.balance(
                 context.loop(),
                 orTimeout("Timed out waiting for the active controller.", done, rejected)));
+    on(
+        ListDeletedTopics.class,
+        Permission.PER_TOPIC,
+        (it, context, done, _) -> done.accept(deletedTopics.list(it, context.access())));
+    on(
+        RestoreTopic.class,
+        Permission.PER_TOPIC,
+        (it, context, done, rejected) ->
+            deletedTopics.restore(it, context, context.actor(), done, rejected));
+    on(
+        PurgeTopic.class,
+        Permission.PER_TOPIC,
+        (it, context, done, rejected) ->
+            deletedTopics.purge(it, context, context.actor(), done, rejected));
     blocking(CreateJoinToken.class, Permission.ALTER, (it, client) -> tokens().create(it, client));
     blocking(ListJoinTokens.class, Permission.ALTER, (_, _) -> tokens().list());
     blocking(RevokeJoinToken.class, Permission.ALTER, (it, client) -> tokens().revoke(it, client));
@@ -172,6 +192,7 @@ public final class AdminApi {
   private Optional<Denial> denial(Permission permission, RequestContext context) {
     return switch (permission) {
       case DESCRIBE -> Denial.onCluster(context.access(), AclOperation.DESCRIBE);
+      case PER_TOPIC -> Optional.empty();
       case ALTER ->
           Denial.onCluster(context.access(), AclOperation.ALTER)
               .or(() -> joinTokens.flatMap(_ -> Denial.ifAnonymous(context)));

@@ -69,11 +69,22 @@ public final class AuditTrail {
     write(actor, Changes.of(request, response));
   }
 
+  /** Writes an entry without blocking the caller, and then runs {@code next} on any thread. */
+  public void writeThen(String actor, String change, Runnable next) {
+    blocking.execute(() -> {
+      try {
+        write(actor, List.of(change));
+      } finally {
+        next.run();
+      }
+    });
+  }
+
   /**
    * Writes entries. The changes have already taken effect, so a failure is only logged; a full disk
    * must not prevent the deletion of a topic. Blocks.
    */
-  public void write(String actor, List<String> changes) {
+  private void write(String actor, List<String> changes) {
     try {
       audit.writeAll(actor, changes);
     } catch (DiskException e) {

@@ -110,7 +110,7 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
   @Override
   public Decision<KeyValue, GroupResponse, Runnable> tick(Moment now, ClusterImage image) {
     if (!Identity.same(image, topicsSeen)) {
-      if (!image.changedSince(topicsSeen).removedTopics().isEmpty()) {
+      if (image.hasErasedTopicsSince(topicsSeen)) {
         nextTopicsCheckMs = now.nowMs();
       }
       topicsSeen = image;
@@ -123,7 +123,7 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
   }
 
   /**
-   * Removes the offsets of deleted topics. This runs as soon as the image shows a deletion. It also
+   * Removes the offsets of erased topics. This runs as soon as the image shows an erasure. It also
    * runs periodically to catch topics deleted while this partition had no leader, and offsets
    * committed after their topic was deleted.
    */
@@ -132,7 +132,8 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
     nextTopicsCheckMs = now.nowMs() + TOPICS_CHECK_MS;
     return decide(
         Decision.OWN_TICKET,
-        new GroupCommand.ForgetMissingTopics(name -> image.topic(name).map(TopicImage::id)),
+        new GroupCommand.ForgetMissingTopics(
+            name -> image.topicByStorageName(name).map(TopicImage::id)),
         now);
   }
 

@@ -1,6 +1,5 @@
 package io.dure.broker.group;
 
-import io.dure.base.TopicId;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
@@ -104,9 +103,8 @@ public final class OffsetCommitHandler
   }
 
   private static OffsetToCommit offset(TopicImage topic, OffsetCommitRequestPartition partition) {
-    TopicId id = topic.id();
     return new OffsetToCommit(
-        new OffsetKey(topic.name(), id, partition.partitionIndex()),
+        OffsetKey.of(topic, partition.partitionIndex()),
         partition.committedOffset(),
         partition.committedLeaderEpoch(),
         Objects.requireNonNullElse(partition.committedMetadata(), ""));

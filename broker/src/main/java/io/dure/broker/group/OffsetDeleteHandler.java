@@ -1,6 +1,5 @@
 package io.dure.broker.group;
 
-import io.dure.base.TopicId;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
@@ -63,7 +62,7 @@ public final class OffsetDeleteHandler
             WireError rejection = known.rejectionOf(p.partitionIndex());
             answer.setErrorCode(rejection.code());
             if (rejection == WireError.NONE) {
-              keys.add(new OffsetKey(topic.name(), TopicId.ZERO, p.partitionIndex()));
+              keys.add(OffsetKey.of(known.image().orElseThrow(), p.partitionIndex()));
               undecided.add(answer);
             }
           });

@@ -9,6 +9,7 @@ import io.dure.group.GroupResponse.FetchedOffset;
 import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.StorageNames;
 import io.dure.metadata.TopicImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -65,7 +66,8 @@ final class OffsetQuery {
     String name = known.map(TopicImage::name).orElse(topic.name());
     if (context.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
       TopicId id = known.map(TopicImage::id).orElse(TopicId.ZERO);
-      topic.partitionIndexes().forEach(p -> keys.add(new OffsetKey(name, id, p)));
+      String storageName = StorageNames.of(image, name);
+      topic.partitionIndexes().forEach(p -> keys.add(new OffsetKey(name, id, p, storageName)));
     } else {
       rejectedTopics.add(rejected(topic, WireError.TOPIC_AUTHORIZATION_FAILED));
     }
@@ -86,7 +88,10 @@ final class OffsetQuery {
     Map<String, OffsetFetchResponseTopics> topics = new LinkedHashMap<>();
     for (FetchedOffset offset : fetched.offsets()) {
       OffsetKey key = offset.key();
-      Optional<TopicImage> existing = image.topic(key.topic());
+      Optional<TopicImage> existing = image.topicByStorageName(key.storageName());
+      if (existing.filter(TopicImage::isDeleted).isPresent()) {
+        continue;
+      }
       boolean gone = existing.map(t -> !t.id().equals(key.topicId())).orElse(true);
       if (isAllTopics() && gone && !key.topicId().equals(TopicId.ZERO)) {
         continue; // the topic was deleted
@@ -94,7 +99,8 @@ final class OffsetQuery {
       Uuid id = existing.map(t -> Ids.wire(t.id())).orElse(Uuid.ZERO_UUID);
       topics
           .computeIfAbsent(
-              key.topic(), name -> new OffsetFetchResponseTopics().setName(name).setTopicId(id))
+              existing.map(TopicImage::name).orElse(key.topic()),
+              name -> new OffsetFetchResponseTopics().setName(name).setTopicId(id))
           .partitions()
           .add(partition(key.partition(), offset));
     }

@@ -132,7 +132,7 @@ public final class TxnOffsetCommitHandler
   private static OffsetToCommit offset(
       TopicImage topic, TxnOffsetCommitRequestPartition partition) {
     return new OffsetToCommit(
-        new OffsetKey(topic.name(), topic.id(), partition.partitionIndex()),
+        OffsetKey.of(topic, partition.partitionIndex()),
         partition.committedOffset(),
         partition.committedLeaderEpoch(),
         Objects.requireNonNullElse(partition.committedMetadata(), ""));

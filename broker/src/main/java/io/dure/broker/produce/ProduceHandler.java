@@ -202,7 +202,8 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
     slot.onCommit(() -> activity.count(topic.id(), client, records, bytes, cluster.nowMs()));
     var partition = new PartitionId(topic.id(), data.index());
     if (BatchValidator.isTransactional(batches)) {
-      transactional.add(partition, new NamedPartition(topic.name(), data.index()), batches, slot);
+      transactional.add(
+          partition, new NamedPartition(topic.storageName(), data.index()), batches, slot);
       return;
     }
     partitions.append(

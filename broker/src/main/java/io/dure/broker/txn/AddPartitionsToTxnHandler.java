@@ -39,7 +39,7 @@ import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartiti
  * request. The leader has already authorized its client, so these versions require CLUSTER_ACTION.
  *
  * <p>Only partitions in this node's image are added. A partition that is missing when the markers
- * are written has therefore been deleted.
+ * are written has therefore been erased.
  */
 public final class AddPartitionsToTxnHandler
     implements Handler<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> {
@@ -128,18 +128,19 @@ public final class AddPartitionsToTxnHandler
       RequestContext context,
       Consumer<Map<NamedPartition, WireError>> done) {
     Set<NamedPartition> partitions = partitions(topics);
-    Map<NamedPartition, WireError> rejected = rejected(partitions, denied);
+    Map<NamedPartition, NamedPartition> stored = stored(partitions, context);
+    Map<NamedPartition, WireError> rejected = rejected(partitions, stored.keySet(), denied);
     if (transactionalId.isEmpty()) {
       done.accept(all(partitions, WireError.INVALID_REQUEST));
     } else if (!rejected.isEmpty()) {
       done.accept(rejected);
     } else {
       boolean fromClient = context.version() <= LAST_CLIENT_VERSION;
+      Set<NamedPartition> targets = Set.copyOf(stored.values());
       TxnCommand command =
           verifyOnly
-              ? new TxnCommand.Verify(transactionalId, producer, partitions)
-              : new TxnCommand.Add(
-                  transactionalId, producer, partitions, fromClient ? 0 : VERSION_2);
+              ? new TxnCommand.Verify(transactionalId, producer, targets)
+              : new TxnCommand.Add(transactionalId, producer, targets, fromClient ? 0 : VERSION_2);
       transactions.submit(
           transactionalId,
           command,
@@ -149,13 +150,40 @@ public final class AddPartitionsToTxnHandler
                   switch (coordinatorReply) {
                     case CoordinatorReply.Answered<TxnResponse>(
                             TxnResponse.Partitions(var errors)) ->
-                        errors;
+                        asRequested(errors, stored);
                     case CoordinatorReply.Answered<TxnResponse> _ ->
                         all(partitions, WireError.UNKNOWN_SERVER_ERROR);
                     case CoordinatorReply.Unavailable<TxnResponse>(WireError error) ->
                         all(partitions, error);
                   }));
     }
+  }
+
+  /**
+   * Maps each requested partition that exists to the partition under its topic's storage name. A
+   * partition leader already sends storage names, because in its image a name may still belong to a
+   * topic that has been deleted.
+   */
+  private Map<NamedPartition, NamedPartition> stored(
+      Set<NamedPartition> partitions, RequestContext context) {
+    ClusterImage image = cluster.image();
+    Map<NamedPartition, NamedPartition> stored = new HashMap<>();
+    for (NamedPartition part : partitions) {
+      (context.isFromNode() ? image.topicByStorageName(part.topic()) : image.topic(part.topic()))
+          .filter(topic -> !topic.isDeleted())
+          .filter(topic -> part.partition() >= 0 && part.partition() < topic.partitions().size())
+          .ifPresent(
+              topic -> stored.put(part, new NamedPartition(topic.storageName(), part.partition())));
+    }
+    return stored;
+  }
+
+  private static Map<NamedPartition, WireError> asRequested(
+      Map<NamedPartition, WireError> errors, Map<NamedPartition, NamedPartition> stored) {
+    Map<NamedPartition, WireError> requested = new HashMap<>();
+    stored.forEach((part, target) ->
+        requested.put(part, errors.getOrDefault(target, WireError.UNKNOWN_SERVER_ERROR)));
+    return requested;
   }
 
   private static Set<NamedPartition> partitions(AddPartitionsToTxnTopicCollection topics) {
@@ -184,21 +212,14 @@ public final class AddPartitionsToTxnHandler
   /**
    * Returns an error for every partition if any of them cannot be added, or an empty map otherwise.
    */
-  private Map<NamedPartition, WireError> rejected(
-      Set<NamedPartition> partitions, Set<String> denied) {
-    ClusterImage image = cluster.image();
+  private static Map<NamedPartition, WireError> rejected(
+      Set<NamedPartition> partitions, Set<NamedPartition> existing, Set<String> denied) {
     Map<NamedPartition, WireError> errors = new HashMap<>();
     for (NamedPartition part : partitions) {
-      boolean exists =
-          part.partition() >= 0
-              && image
-                  .topic(part.topic())
-                  .filter(topic -> part.partition() < topic.partitions().size())
-                  .isPresent();
       WireError error = WireError.OPERATION_NOT_ATTEMPTED;
       if (denied.contains(part.topic())) {
         error = WireError.TOPIC_AUTHORIZATION_FAILED;
-      } else if (!exists) {
+      } else if (!existing.contains(part)) {
         error = WireError.UNKNOWN_TOPIC_OR_PARTITION;
       }
       errors.put(part, error);

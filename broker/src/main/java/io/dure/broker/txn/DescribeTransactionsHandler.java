@@ -2,10 +2,13 @@ package io.dure.broker.txn;
 
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.request.Access;
+import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.TopicImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.txn.Transaction;
@@ -13,6 +16,7 @@ import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
@@ -24,9 +28,11 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData.Transact
  */
 public final class DescribeTransactionsHandler
     implements Handler<DescribeTransactionsRequestData, DescribeTransactionsResponseData> {
+  private final Cluster cluster;
   private final TxnShards transactions;
 
-  public DescribeTransactionsHandler(TxnShards transactions) {
+  public DescribeTransactionsHandler(Cluster cluster, TxnShards transactions) {
+    this.cluster = cluster;
     this.transactions = transactions;
   }
 
@@ -62,7 +68,7 @@ public final class DescribeTransactionsHandler
     completionCounter.close();
   }
 
-  private static void fill(TransactionState state, CoordinatorReply<TxnResponse> coordinatorReply) {
+  private void fill(TransactionState state, CoordinatorReply<TxnResponse> coordinatorReply) {
     switch (coordinatorReply) {
       case CoordinatorReply.Answered<TxnResponse>(TxnResponse.Described described)
           when described.transaction().isPresent() ->
@@ -81,19 +87,25 @@ public final class DescribeTransactionsHandler
             !access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
   }
 
-  private static void fill(TransactionState state, Transaction transaction) {
+  private void fill(TransactionState state, Transaction transaction) {
     state
         .setTransactionState(transaction.state().text())
         .setTransactionTimeoutMs(transaction.timeoutMs())
         .setTransactionStartTimeMs(transaction.startMs())
         .setProducerId(transaction.producerId())
         .setProducerEpoch(transaction.epoch());
+    ClusterImage image = cluster.image();
     transaction.partitions().stream()
         .sorted()
         .forEach(part -> {
-          TopicData topic = state.topics().find(part.topic());
+          Optional<TopicImage> known = image.topicByStorageName(part.topic());
+          if (known.filter(TopicImage::isDeleted).isPresent()) {
+            return;
+          }
+          String name = known.map(TopicImage::name).orElse(part.topic());
+          TopicData topic = state.topics().find(name);
           if (topic == null) {
-            topic = new TopicData().setTopic(part.topic());
+            topic = new TopicData().setTopic(name);
             state.topics().add(topic);
           }
           topic.partitions().add(part.partition());

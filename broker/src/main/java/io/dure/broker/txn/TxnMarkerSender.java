@@ -30,9 +30,10 @@ import org.slf4j.LoggerFactory;
  * batched into one request. Confined to the event loop of the coordinator partition. A closed
  * coordinator no longer calls {@link #tick}, which stops the retries.
  *
- * <p>A partition that does not exist needs no marker. It must have been deleted rather than be
+ * <p>A partition that does not exist needs no marker. It must have been erased rather than be
  * missing from a stale image, because the coordinator adds only partitions that are in its image,
- * and its successor's image is newer.
+ * and its successor's image is newer. A deleted topic that can be restored still receives its
+ * markers.
  */
 public final class TxnMarkerSender {
   private static final Logger LOG = LoggerFactory.getLogger(TxnMarkerSender.class);
@@ -146,7 +147,7 @@ public final class TxnMarkerSender {
     Optional<PartitionId> partition =
         cluster
             .image()
-            .topic(marker.part.topic())
+            .topicByStorageName(marker.part.topic())
             .filter(topic -> marker.part.partition() < topic.partitions().size())
             .map(topic -> new PartitionId(topic.id(), marker.part.partition()));
     if (partition.isEmpty()) {

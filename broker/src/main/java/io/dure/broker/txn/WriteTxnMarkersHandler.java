@@ -74,7 +74,12 @@ public final class WriteTxnMarkersHandler
               requested.transactionVersion());
       for (WritableTxnMarkerTopic topic : requested.topics()) {
         if (allowed) {
-          write(marker, topic, image.topic(topic.name()), context, of, completionCounter);
+          // Coordinators identify a topic by its storage name, and operators by its name.
+          Optional<TopicImage> known =
+              context.isFromNode()
+                  ? image.topicByStorageName(topic.name())
+                  : image.topic(topic.name());
+          write(marker, topic, known, context, of, completionCounter);
         } else {
           of.topics().add(denied(topic));
         }

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 
 /** The result of deleting several resources, which may succeed for some and fail for others. */
 public final class DeletionResult {
@@ -45,6 +46,7 @@ public final class DeletionResult {
                 .apply(cause)
                 .orElseGet(() ->
                     (cause instanceof AuthorizationException
+                                || cause instanceof PolicyViolationException
                             ? "not deleted: %s; "
                             : "deletion not confirmed: %s; ")
                         + FailureText.of(cause, () -> access.apply(name)).replace("%", "%%"));

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -241,7 +242,13 @@ public final class BrokerCommand {
       Progress.await(
           terminalOutput,
           () -> {
-            long left = ClusterView.read(admin, true).replicaCount(broker);
+            // Only the balancer also sees the replicas of deleted topics that can be restored.
+            BalanceReport now = BalanceView.read(cluster.dureAdmin());
+            long moves =
+                Stream.concat(now.plan().stream(), now.moving().stream())
+                    .filter(move -> move.from().contains(broker) && !move.to().contains(broker))
+                    .count();
+            long left = Math.max(moves, ClusterView.read(admin, true).replicaCount(broker));
             boolean isVoter = isVoter(admin);
             return new Progress.Step(
                 left + (isVoter ? 1 : 0),

@@ -29,7 +29,9 @@ import picocli.CommandLine.Parameters;
       AddPartitionsCommand.class,
       ReassignCommand.class,
       TruncateCommand.class,
-      TopicCommand.Delete.class
+      TopicCommand.Delete.class,
+      TopicDeletedCommand.class,
+      TopicRestoreCommand.class
     },
     synopsisSubcommandLabel = "COMMAND")
 public final class TopicCommand {
@@ -38,15 +40,20 @@ public final class TopicCommand {
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
-      description = "Delete topics and all their records.")
+      description = "Delete topics. By default, they can be restored for a day.")
   static final class Delete implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
     @Parameters(paramLabel = "NAME", arity = "1..*", description = "Topics to delete.")
     List<String> names = List.of();
 
+    @Mixin TopicPurge purge = new TopicPurge();
+
     @Override
     public Integer call() throws Exception {
+      if (purge.isRequested()) {
+        return purge.run(cluster, names);
+      }
       try (Admin admin = cluster.majorityAdmin()) {
         new DeletionResult(
                 names,

@@ -72,6 +72,7 @@ public final class Api implements Page {
     var groupActions = new GroupActions(nodeView, clusterClient, lag, visibleGroups);
     var statistics = new TopicStatistics(nodeView, clusterClient.topicAdmin());
     var topicActions = new TopicActions(nodeView, clusterClient, permissions, quotas, statistics);
+    var deleted = new DeletedTopicApi(clusterClient::deletedTopicAdmin, permissions, mayWrite);
     var clients = new ClientApi(nodeView);
     var denials = new DenialApi(nodeView, permissions, permissionsOf);
     reads =
@@ -86,6 +87,7 @@ public final class Api implements Page {
             Map.entry("/api/topics", new TopicList(nodeView, statistics, visibleGroups)::list),
             Map.entry("/api/topic/settings", topicActions::settings),
             Map.entry("/api/topic/truncate", topicActions::previewTruncation),
+            Map.entry("/api/deleted", deleted::list),
             Map.entry("/api/topic", topics::one),
             Map.entry("/api/rights", topics::permissions),
             Map.entry(
@@ -93,6 +95,8 @@ public final class Api implements Page {
             Map.entry("/api/records", ofTopic(AclOperation.READ, quotas.consuming(records::page))),
             Map.entry("/api/record", ofTopic(AclOperation.READ, quotas.consuming(records::one))),
             Map.entry("/api/groups", new GroupList(nodeView, visibleGroups, groups)::list),
+            Map.entry("/api/deleted/restore", deleted::restore),
+            Map.entry("/api/deleted/purge", deleted::purge),
             Map.entry("/api/group/reset", groupActions::preview),
             Map.entry("/api/group", groups::one),
             Map.entry("/api/topic/producers", ofCluster(new ProducerApi(nodeView)::list)),
@@ -115,6 +119,8 @@ public final class Api implements Page {
                 quotas.limiting(Kind.PARTITIONS, topicActions::addPartitions)),
             Map.entry("/api/topic/truncate", topicActions::truncate),
             Map.entry("/api/topic/reassign", topicActions::reassign),
+            Map.entry("/api/deleted/restore", deleted::restore),
+            Map.entry("/api/deleted/purge", deleted::purge),
             Map.entry("/api/group/reset", groupActions::reset),
             Map.entry("/api/group/undo", groupActions::undo),
             Map.entry("/api/group/delete", groupActions::delete));

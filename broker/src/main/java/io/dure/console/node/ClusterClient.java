@@ -100,4 +100,6 @@ public interface ClusterClient {
   int createTopic(String name, int partitions, int replicas, Map<String, String> settings);
 
   void deleteTopic(String name);
+
+  DeletedTopicAdmin deletedTopicAdmin();
 }

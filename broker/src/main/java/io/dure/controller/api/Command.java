@@ -71,6 +71,22 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * One deletion of a topic. The time distinguishes it from a later deletion, so that a delayed
+   * command cannot affect a topic that was restored in the meantime.
+   */
+  record Deletion(TopicId topic, long deletedMs) {}
+
+  /** Makes a deleted topic available to clients again, under {@code name}. */
+  record RestoreTopic(Deletion deletion, String name) implements Command {}
+
+  /** Erases deleted topics. Those that have already been erased or restored are skipped. */
+  record PurgeTopics(List<Deletion> deletions) implements Command {
+    public PurgeTopics {
+      deletions = List.copyOf(deletions);
+    }
+  }
+
   /** A reference to a topic, by name or ID. */
   sealed interface TopicRef {
     record ByName(String name) implements TopicRef {}

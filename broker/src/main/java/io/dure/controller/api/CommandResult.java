@@ -50,6 +50,9 @@ public sealed interface CommandResult {
    */
   record TopicDeletion(Optional<String> name, TopicId id, Result result) {}
 
+  /** The deleted topics are now restored or erased, as requested. */
+  record DeletedTopicsChanged() implements CommandResult {}
+
   record PartitionsCreated(List<TopicGrowth> topics) implements CommandResult {
     public PartitionsCreated {
       topics = List.copyOf(topics);

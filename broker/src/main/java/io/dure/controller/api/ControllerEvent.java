@@ -40,8 +40,10 @@ public sealed interface ControllerEvent {
   /**
    * A command from a client or a broker. The controller responds with exactly one {@link
    * ControllerEffect.Reply} with the same ID.
+   *
+   * @param wallMs the wall-clock time, which is recorded when a topic is deleted
    */
-  record CommandReceived(long id, Command command) implements ControllerEvent {}
+  record CommandReceived(long id, Command command, long wallMs) implements ControllerEvent {}
 
   /**
    * A broker process requests registration. It retries until its registration is in the metadata

@@ -40,7 +40,7 @@ public final class RequestedElections {
       }
       return new CommandResult.PartitionsDecided(decided);
     }
-    for (TopicImage topic : context.image().topics()) {
+    for (TopicImage topic : context.image().forClients().topics()) {
       for (PartitionImage partition : topic.partitions()) {
         CommandResult.Result result = elect(partition, command.unclean());
         if (result.error() != WireError.ELECTION_NOT_NEEDED) {

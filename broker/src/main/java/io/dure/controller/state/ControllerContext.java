@@ -73,7 +73,9 @@ public final class ControllerContext {
     for (TopicImage topic : image.topics()) {
       topic.partitions().forEach(loads::add);
       topic.partitions().forEach(leaders::add);
-      namesByCanonical.put(TopicNames.canonical(topic.name()), topic.name());
+      if (!topic.isDeleted()) {
+        namesByCanonical.put(TopicNames.canonical(topic.name()), topic.name());
+      }
     }
   }
 
@@ -210,6 +212,14 @@ public final class ControllerContext {
   }
 
   /**
+   * Returns the oldest deleted topics without which the records of new topics or partitions fit.
+   * Empty if they already fit, or would not fit without any deleted topic either.
+   */
+  public List<TopicImage> deletedTopicsToErase(List<MetadataRecord> records) {
+    return admission.deletedTopicsToErase(image, loads, settings.maxPartitions(), records);
+  }
+
+  /**
    * Returns why {@link #append} would reject the records; empty if it would accept them. A command
    * needs this only to validate, or to reject one of several resources.
    */
@@ -303,8 +313,19 @@ public final class ControllerContext {
           .ifPresent(topic -> {
             topic.partitions().forEach(loads::remove);
             topic.partitions().forEach(each -> leaders.remove(each.id()));
-            namesByCanonical.remove(TopicNames.canonical(topic.name()));
+            releaseName(topic);
           });
+    } else if (record instanceof MetadataRecord.TopicRetained retained) {
+      before.topic(retained.topic()).ifPresent(this::releaseName);
+    } else if (record instanceof MetadataRecord.TopicRestored restored) {
+      namesByCanonical.put(TopicNames.canonical(restored.name()), restored.name());
+    }
+  }
+
+  /** The name of a deleted topic was released earlier, and may belong to another topic by now. */
+  private void releaseName(TopicImage topic) {
+    if (!topic.isDeleted()) {
+      namesByCanonical.remove(TopicNames.canonical(topic.name()));
     }
   }
 

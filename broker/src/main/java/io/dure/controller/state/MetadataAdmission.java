@@ -7,6 +7,8 @@ import io.dure.base.NodeId;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;
@@ -69,13 +71,7 @@ public final class MetadataAdmission {
                   + " configurations, or increase the heap size of all brokers.")
               .formatted(memory.usedBytes() >> 10, memory.limitBytes() >> 10));
     }
-    Map<NodeId, Integer> added = new TreeMap<>();
-    for (MetadataRecord record : records) {
-      if (record instanceof MetadataRecord.PartitionCreated created) {
-        created.replicas().forEach(node -> added.merge(node, 1, Integer::sum));
-      }
-    }
-    for (Map.Entry<NodeId, Integer> each : added.entrySet()) {
+    for (Map.Entry<NodeId, Integer> each : addedReplicas(records).entrySet()) {
       long replicas = (long) loads.replicaCount(each.getKey()) + each.getValue();
       if (replicas > maxReplicas) {
         memory.countRejection();
@@ -86,6 +82,58 @@ public final class MetadataAdmission {
       }
     }
     return Optional.empty();
+  }
+
+  private static Map<NodeId, Integer> addedReplicas(List<MetadataRecord> records) {
+    Map<NodeId, Integer> added = new TreeMap<>();
+    for (MetadataRecord record : records) {
+      if (record instanceof MetadataRecord.PartitionCreated created) {
+        created.replicas().forEach(node -> added.merge(node, 1, Integer::sum));
+      }
+    }
+    return added;
+  }
+
+  /** See {@link ControllerContext#deletedTopicsToErase}. */
+  List<TopicImage> deletedTopicsToErase(
+      ClusterImage image, BrokerLoads loads, int maxPartitions, List<MetadataRecord> records) {
+    if (image.partitionCount() == image.forClients().partitionCount()) {
+      return List.of();
+    }
+    long bytes = MetadataSize.growth(image, records);
+    if (!memory.fits(MemoryAllowance.Growth.NEW, bytes) && measuredEnd != image.endOffset()) {
+      measure(image);
+    }
+    long partitions =
+        image.partitionCount()
+            + records.stream().filter(MetadataRecord.PartitionCreated.class::isInstance).count();
+    Map<NodeId, Integer> replicas = addedReplicas(records);
+    replicas.replaceAll((node, added) -> added + loads.replicaCount(node));
+    if (fits(bytes, 0, partitions <= maxPartitions, replicas)) {
+      return List.of();
+    }
+    List<TopicImage> deleted = image.deletedTopics();
+    long freedBytes = 0;
+    for (int i = 0; i < deleted.size(); i++) {
+      TopicImage topic = deleted.get(i);
+      freedBytes += MetadataSize.of(topic);
+      partitions -= topic.partitions().size();
+      for (PartitionImage partition : topic.partitions()) {
+        partition.members().forEach(node -> replicas.computeIfPresent(node, (_, n) -> n - 1));
+      }
+      if (fits(bytes, freedBytes, partitions <= maxPartitions, replicas)) {
+        return deleted.subList(0, i + 1);
+      }
+    }
+    return List.of();
+  }
+
+  private boolean fits(
+      long bytes, long freedBytes, boolean partitionsFit, Map<NodeId, Integer> replicas) {
+    memory.add(-freedBytes);
+    boolean bytesFit = memory.fits(MemoryAllowance.Growth.NEW, bytes);
+    memory.add(freedBytes);
+    return bytesFit && partitionsFit && replicas.values().stream().allMatch(n -> n <= maxReplicas);
   }
 
   private static Optional<CommandResult.Result> rejected(String message) {

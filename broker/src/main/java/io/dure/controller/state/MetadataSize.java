@@ -32,9 +32,9 @@ public final class MetadataSize {
    * other entries.
    */
   public static long of(ClusterImage image) {
-    long bytes = (long) image.partitionCount() * PARTITION_BYTES;
+    long bytes = 0;
     for (TopicImage topic : image.topics()) {
-      bytes += TOPIC_BYTES + ofText(topic.name()) + ofConfigs("", topic.configs());
+      bytes += of(topic);
     }
     for (ConfigResource.Kind kind : ConfigResource.Kind.values()) {
       for (String name : image.configs().names(kind)) {
@@ -54,6 +54,14 @@ public final class MetadataSize {
     return bytes + aclBytes[0];
   }
 
+  static long of(TopicImage topic) {
+    return TOPIC_BYTES
+        + (long) topic.partitions().size() * PARTITION_BYTES
+        + ofText(topic.name())
+        + (topic.storageName().equals(topic.name()) ? 0 : ofText(topic.storageName()))
+        + ofConfigs("", topic.configs());
+  }
+
   /**
    * Returns an upper bound on how much these records increase the size of the image; negative if it
    * shrinks.
@@ -65,6 +73,7 @@ public final class MetadataSize {
   private static long growth(ClusterImage image, MetadataRecord record) {
     return switch (record) {
       case MetadataRecord.TopicCreated r -> TOPIC_BYTES + ofText(r.name());
+      case MetadataRecord.StorageNameSet r -> ofText(r.storageName());
       case MetadataRecord.PartitionCreated _ -> PARTITION_BYTES;
       case MetadataRecord.TopicConfigured r ->
           ofConfig("", r.key(), r.value())

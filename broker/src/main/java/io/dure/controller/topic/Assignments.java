@@ -144,15 +144,19 @@ public final class Assignments {
         : Optional.empty();
   }
 
-  /** Returns why the cluster cannot have that many more partitions; empty if it can. */
+  /**
+   * Returns why the cluster cannot have that many more partitions; empty if it can. Deleted topics
+   * are not counted, because they are erased to make room.
+   */
   Optional<CommandResult.Result> checkPartitionLimit(int partitions) {
     int bound = context.settings().maxPartitions();
-    return (long) context.image().partitionCount() + partitions > bound
+    int live = context.image().forClients().partitionCount();
+    return (long) live + partitions > bound
         ? Optional.of(
             CommandResult.Result.rejected(
                 WireError.POLICY_VIOLATION,
                 "The cluster has "
-                    + context.image().partitionCount()
+                    + live
                     + " partitions, and the request would exceed the limit of "
                     + bound
                     + "."))

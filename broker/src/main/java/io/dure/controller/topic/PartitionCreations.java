@@ -1,6 +1,5 @@
 package io.dure.controller.topic;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
@@ -85,7 +84,7 @@ public final class PartitionCreations {
       case Assignments.Outcome.Placed(List<List<NodeId>> replicas) -> {
         List<MetadataRecord> records = records(topic, replicas, growth.assignments().isPresent());
         Optional<CommandResult.Result> noMemory =
-            context.memoryRejection(MemoryAllowance.Growth.NEW, records);
+            new DeletedTopics(context).admit(records, validateOnly);
         if (noMemory.isEmpty() && !validateOnly) {
           context.append(records);
         }

@@ -1,7 +1,6 @@
 package io.dure.controller.topic;
 
 import io.dure.balance.Layout;
-import io.dure.base.MemoryAllowance.Growth;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
@@ -10,6 +9,7 @@ import io.dure.controller.election.PartitionElections;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.StorageNames;
 import io.dure.metadata.TopicSettings;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -101,7 +101,7 @@ public final class TopicCreations {
             .or(() ->
                 isInternal(topic)
                     ? Optional.empty()
-                    : context.memoryRejection(Growth.NEW, records));
+                    : new DeletedTopics(context).admit(records, validateOnly));
     if (rejection.isPresent()) {
       return CommandResult.TopicCreation.rejected(topic.name(), rejection.get());
     }
@@ -196,6 +196,10 @@ public final class TopicCreations {
     Map<String, String> overrides = overrides(topic);
     boolean internal = isInternal(topic);
     records.add(new MetadataRecord.TopicCreated(topic.id(), topic.name(), internal));
+    String storageName = StorageNames.forNewTopic(context.image(), topic.name(), topic.id());
+    if (!storageName.equals(topic.name())) {
+      records.add(new MetadataRecord.StorageNameSet(topic.id(), storageName));
+    }
     boolean manual = !topic.assignments().isEmpty();
     if (!manual && (internal || topic.replicationFactor() == -1)) {
       records.add(new MetadataRecord.DefaultReplicationFactorSet(topic.id(), true));

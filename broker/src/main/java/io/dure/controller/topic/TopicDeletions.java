@@ -1,11 +1,14 @@
 package io.dure.controller.topic;
 
 import io.dure.base.TopicId;
+import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicSettings;
 import io.dure.wire.WireError;
 import java.util.HashSet;
 import java.util.List;
@@ -15,12 +18,17 @@ import java.util.Set;
 /**
  * Deletes topics by name or ID. A topic that one request specifies in both ways is not deleted,
  * because the client may mean two different topics.
+ *
+ * <p>A topic is retained for {@link DeletedTopics} if the feature level and its settings allow it.
+ * Internal topics are always erased, because the coordinators recreate them immediately.
  */
 public final class TopicDeletions {
   private final ControllerContext context;
+  private final long wallMs;
 
-  public TopicDeletions(ControllerContext context) {
+  public TopicDeletions(ControllerContext context, long wallMs) {
     this.context = context;
+    this.wallMs = wallMs;
   }
 
   public CommandResult.TopicsDeleted delete(Command.DeleteTopics command) {
@@ -49,7 +57,7 @@ public final class TopicDeletions {
   private Optional<TopicImage> topic(Command.TopicRef ref) {
     return switch (ref) {
       case Command.TopicRef.ByName(String name) -> context.image().topic(name);
-      case Command.TopicRef.ById(TopicId id) -> context.image().topic(id);
+      case Command.TopicRef.ById(TopicId id) -> context.image().forClients().topic(id);
     };
   }
 
@@ -85,7 +93,25 @@ public final class TopicDeletions {
   }
 
   private CommandResult.TopicDeletion delete(TopicImage topic) {
-    context.append(List.of(new MetadataRecord.TopicDeleted(topic.id())));
+    TopicSettings settings = context.effectiveSettings(topic.configs());
+    if (settings.get(TopicKeys.DELETION_PROTECTION)) {
+      return new CommandResult.TopicDeletion(
+          Optional.of(topic.name()),
+          topic.id(),
+          CommandResult.Result.rejected(
+              WireError.POLICY_VIOLATION,
+              "Topic '%s' is protected against deletion. To delete it, first set %s=false."
+                  .formatted(topic.name(), TopicKeys.DELETION_PROTECTION.key())));
+    }
+    boolean retain =
+        FeatureLevel.TOPIC_RESTORE.isReached(context.image())
+            && !topic.internal()
+            && settings.get(TopicKeys.RESTORE_WINDOW_MS) > 0;
+    context.append(
+        List.of(
+            retain
+                ? new MetadataRecord.TopicRetained(topic.id(), wallMs)
+                : new MetadataRecord.TopicDeleted(topic.id())));
     return new CommandResult.TopicDeletion(
         Optional.of(topic.name()), topic.id(), CommandResult.Result.DONE);
   }

@@ -53,12 +53,13 @@ public final class Topics {
     return image.topics();
   }
 
-  /** Returns the topics that are not in the earlier image. */
+  /** Returns the topics that are not in the earlier image, or were restored under another name. */
   List<TopicImage> createdSince(ClusterImage earlier) {
     if (created.isEmpty() || !Identity.same(created.get().since(), earlier)) {
       List<TopicImage> topics =
           image.changedSince(earlier).changedTopics().stream()
-              .filter(topic -> earlier.topic(topic.id()).isEmpty())
+              .filter(topic ->
+                  earlier.topic(topic.id()).filter(it -> it.name().equals(topic.name())).isEmpty())
               .toList();
       created = Optional.of(new Created(earlier, topics));
     }

@@ -133,7 +133,7 @@ public final class ControllerHost {
     }
     long id = nextId++;
     pending.put(id, new Pending(caller, done));
-    on(new ControllerEvent.CommandReceived(id, command));
+    on(new ControllerEvent.CommandReceived(id, command, context.clock().plausibleWallMs()));
   }
 
   void onCommitted(long highWatermark) {

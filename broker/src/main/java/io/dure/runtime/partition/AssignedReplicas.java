@@ -151,6 +151,7 @@ final class AssignedReplicas {
         older
             .topic(topic.id())
             .filter(old -> old.configs().equals(topic.configs()))
+            .filter(old -> old.isDeleted() == topic.isDeleted())
             .map(TopicImage::partitions)
             .orElse(List.of());
     LogSettings settings = settingsOf(topic);
@@ -181,7 +182,7 @@ final class AssignedReplicas {
     for (TopicImage topic : newer.topics()) {
       for (PartitionImage partition : topic.partitions()) {
         if (partition.hasMember(context.settings().self())) {
-          wanted.add(PartitionDirectories.name(topic.name(), partition.id().index()));
+          wanted.add(PartitionDirectories.name(topic.storageName(), partition.id().index()));
         }
       }
     }
@@ -239,6 +240,9 @@ final class AssignedReplicas {
         .ifPresent(host -> {
           host.onSettings(settings);
           host.onImage(partition);
+          if (topic.isDeleted()) {
+            host.clients().commitWatchers().wakeAll();
+          }
         });
   }
 
@@ -287,7 +291,7 @@ final class AssignedReplicas {
     if (existing.isPresent() || failed.contains(partition.id())) {
       return existing;
     }
-    String directory = PartitionDirectories.name(topic.name(), partition.id().index());
+    String directory = PartitionDirectories.name(topic.storageName(), partition.id().index());
     if (!openQueue.admitOrEnqueue(partition.id(), directory, settings)) {
       return existing;
     }

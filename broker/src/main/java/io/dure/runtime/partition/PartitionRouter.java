@@ -13,7 +13,6 @@ import io.dure.runtime.partition.append.TransactionalAppends;
 import io.dure.runtime.partition.read.PartitionReads;
 import io.dure.runtime.partition.replica.CommitWatchers;
 import io.dure.runtime.partition.replica.ReplicaHost;
-import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -64,6 +63,20 @@ public final class PartitionRouter implements Partitions {
         .run(() -> loop.host(partition).ifPresentOrElse(host -> found.accept(loop, host), absent));
   }
 
+  /**
+   * Like {@link #onReplica}, for a client request, to which the replica of a deleted topic is
+   * absent. Transaction markers still reach it, so that no transaction is left open when it is
+   * restored.
+   */
+  private void onServedReplica(
+      PartitionId partition, BiConsumer<LoopReplicas, ReplicaHost> found, Runnable absent) {
+    if (metadata.image().deletedTopic(partition.topic()).isPresent()) {
+      absent.run();
+    } else {
+      onReplica(partition, found, absent);
+    }
+  }
+
   private static TransactionalAppends transactions(LoopReplicas loop, ReplicaHost host) {
     return new TransactionalAppends(host, loop.producerAdmission());
   }
@@ -72,13 +85,14 @@ public final class PartitionRouter implements Partitions {
   private Optional<Leadership> leaderOf(PartitionId partition) {
     return metadata
         .image()
+        .forClients()
         .partition(partition)
         .flatMap(p -> p.leader().map(leader -> new Leadership(leader, p.epoch())));
   }
 
   /** Returns the error for a partition that has no open replica on this node. */
   private WireError absent(PartitionId partition) {
-    return metadata.image().partition(partition).isPresent()
+    return metadata.image().forClients().partition(partition).isPresent()
         ? WireError.NOT_LEADER_OR_FOLLOWER
         : WireError.UNKNOWN_TOPIC_OR_PARTITION;
   }
@@ -92,7 +106,7 @@ public final class PartitionRouter implements Partitions {
       long deadlineMs,
       Executor caller,
       Consumer<AppendOutcome> done) {
-    onReplica(
+    onServedReplica(
         partition,
         (loop, host) ->
             host.clients()
@@ -114,7 +128,7 @@ public final class PartitionRouter implements Partitions {
   @Override
   public void prepareTransactional(
       PartitionId partition, TxnWriter writer, Executor caller, Consumer<Preparation> done) {
-    onReplica(
+    onServedReplica(
         partition,
         (loop, host) ->
             host.clients()
@@ -156,7 +170,7 @@ public final class PartitionRouter implements Partitions {
   @Override
   public void describeProducers(
       PartitionId partition, Executor caller, Consumer<ProducersOutcome> done) {
-    onReplica(
+    onServedReplica(
         partition,
         (loop, host) -> {
           long wallMs = loop.context().clock().plausibleWallMs();
@@ -207,9 +221,8 @@ public final class PartitionRouter implements Partitions {
   private static void addFailures(LoopReplicas loop, List<Failure> found) {
     loop.failed().all().forEach(found::add);
     for (ReplicaHost host : loop.hosts()) {
-      String directory = PartitionDirectories.name(host.topicName(), host.id().index());
       missingRecordsReason(host)
-          .ifPresent(why -> found.add(new Failure(host.id(), directory, why)));
+          .ifPresent(why -> found.add(new Failure(host.id(), host.directory(), why)));
     }
   }
 
@@ -257,7 +270,7 @@ public final class PartitionRouter implements Partitions {
   @Override
   public void read(
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
-    onReplica(
+    onServedReplica(
         partition,
         (loop, host) ->
             PartitionReads.read(
@@ -282,7 +295,7 @@ public final class PartitionRouter implements Partitions {
       PartitionId partition, long offset, Isolation isolation, Executor caller, Runnable wake) {
     var entry =
         new CommitWatchers.Entry(offset, isolation == Isolation.READ_COMMITTED, caller, wake);
-    onReplica(partition, (_, host) -> watch(host, entry), entry::wake);
+    onServedReplica(partition, (_, host) -> watch(host, entry), entry::wake);
     return () ->
         onReplica(partition, (_, host) -> host.clients().commitWatchers().remove(entry), () -> {});
   }
@@ -305,7 +318,7 @@ public final class PartitionRouter implements Partitions {
       long deadlineMs,
       Executor caller,
       Consumer<DeleteOutcome> done) {
-    onReplica(
+    onServedReplica(
         partition,
         (loop, host) -> {
           if (host.partition().leads()) {
@@ -325,7 +338,7 @@ public final class PartitionRouter implements Partitions {
       int leaderEpoch,
       Executor caller,
       Consumer<LocateOutcome> done) {
-    onReplica(
+    onServedReplica(
         partition,
         (loop, host) ->
             PartitionReads.locate(

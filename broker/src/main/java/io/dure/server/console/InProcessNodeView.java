@@ -122,7 +122,7 @@ public final class InProcessNodeView implements NodeView {
           "%d committed metadata records have not been applied yet"
               .formatted(status.highWatermark() - applied));
     }
-    long assignedReplicas = assignedReplicas(here.get().image());
+    long assignedReplicas = assignedReplicas(here.get().completeImage());
     // If an event loop does not respond in time, the state of its replicas is unknown.
     queryPartitions(here.get())
         .map(numbers -> numbers.replicas() + failures().size())

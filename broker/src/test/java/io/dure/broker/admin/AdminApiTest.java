@@ -88,7 +88,11 @@ class AdminApiTest {
   @Test
   void permissionOfEveryRequestIsTested() {
     assertThat(Stream.concat(READING.stream(), PRIVILEGED.stream()).<Class<?>>map(Object::getClass))
-        .containsExactlyInAnyOrderElementsOf(records(AdminRequest.class).toList());
+        .containsExactlyInAnyOrderElementsOf(
+            records(AdminRequest.class)
+                // DeletedTopicRequestsTest tests the permissions on topics.
+                .filter(type -> !AdminRequest.DeletedTopicRequest.class.isAssignableFrom(type))
+                .toList());
   }
 
   @Test

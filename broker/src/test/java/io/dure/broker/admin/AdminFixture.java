@@ -10,6 +10,8 @@ import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
 import io.dure.broker.FakeRng;
+import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.JoinTokens;
 import io.dure.controller.api.CommandResult;
@@ -47,6 +49,12 @@ public final class AdminFixture {
   /** The operations on join tokens and CAs that were executed. */
   public final List<String> executed = new ArrayList<>();
 
+  /** The entries of the audit log. */
+  public final List<String> audited = new ArrayList<>();
+
+  private final AuditTrail auditTrail =
+      new AuditTrail((_, changes) -> audited.addAll(changes), Runnable::run, cluster::nowMs);
+
   /**
    * Creates the fixture. The topic {@code my-topic} has two partitions, and node 1 has a replica of
    * partition 0.
@@ -70,7 +78,12 @@ public final class AdminFixture {
   }
 
   public AdminApi openApi() {
-    return new AdminApi(reports, Optional.empty(), CertificateAuthorities.NONE, Runnable::run);
+    return new AdminApi(
+        reports,
+        new DeletedTopicRequests(cluster, BrokerSettings.DEFAULT, auditTrail),
+        Optional.empty(),
+        CertificateAuthorities.NONE,
+        Runnable::run);
   }
 
   public AdminApi secureApi() {
@@ -79,7 +92,12 @@ public final class AdminFixture {
           executed.add(step + name);
           return new Authorities(Map.of(1, List.of("new", "old")), "PEM");
         };
-    return new AdminApi(reports, Optional.of(new Tokens()), authorities, Runnable::run);
+    return new AdminApi(
+        reports,
+        new DeletedTopicRequests(cluster, BrokerSettings.DEFAULT, auditTrail),
+        Optional.of(new Tokens()),
+        authorities,
+        Runnable::run);
   }
 
   private final class Tokens implements JoinTokens {

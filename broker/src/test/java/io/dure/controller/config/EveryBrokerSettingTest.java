@@ -182,6 +182,7 @@ class EveryBrokerSettingTest {
             name.startsWith("balance.")
                 || name.startsWith("brokers.")
                 || name.equals(TopicKeys.DURABILITY.key())
+                || name.equals(TopicKeys.RESTORE_WINDOW_MS.key())
                 || name.equals(BalanceKeys.COPY_RATE.key()));
   }
 }

@@ -116,7 +116,8 @@ final class ElectionsUnderFaults {
                         List.of(),
                         Map.of("min.insync.replicas", Optional.of(Integer.toString(commitQuorum))),
                         false)),
-                false)));
+                false),
+            0));
     committedBatches = batches.size();
   }
 

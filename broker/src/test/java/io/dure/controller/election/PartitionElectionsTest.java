@@ -583,6 +583,7 @@ class PartitionElectionsTest {
     PartitionId id = ledByTwo();
     cluster.disconnect(2);
     cluster.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ByName("t"))));
+    cluster.purgeDeletedTopics();
 
     cluster.respondToFence(1, id, 1, 0, 10);
     cluster.respondToFence(3, id, 1, 0, 10);

@@ -268,6 +268,7 @@ class VotingSetChangesTest {
     cluster.reportInSync("t", 0, 1, 2, 3, 4, 5);
     advanceTime(600);
     cluster.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ByName("t"))));
+    cluster.purgeDeletedTopics();
     advanceTime(600);
 
     assertThat(cluster.image.topic("t")).isEmpty();

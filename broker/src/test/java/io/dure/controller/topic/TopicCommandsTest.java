@@ -307,8 +307,8 @@ class TopicCommandsTest {
             WireError.UNKNOWN_TOPIC_OR_PARTITION,
             WireError.UNKNOWN_TOPIC_ID);
     assertThat(deletions.getFirst().name()).contains("a");
-    assertThat(cluster.image.topics()).isEmpty();
-    assertThat(cluster.image.partitionCount()).isZero();
+    assertThat(cluster.image.forClients().topics()).isEmpty();
+    assertThat(cluster.image.forClients().partitionCount()).isZero();
   }
 
   @Test
@@ -331,13 +331,14 @@ class TopicCommandsTest {
   }
 
   @Test
-  void deletedTopicNoLongerCountsForPlacement() {
+  void erasedTopicNoLongerCountsForPlacement() {
     for (int i = 0; i < 3; i++) {
       cluster.create("t" + i, 1, 1);
     }
     NodeId freed = cluster.partition("t1", 0).preferredLeader();
 
     delete(new Command.TopicRef.ByName("t1"));
+    cluster.purgeDeletedTopics();
     cluster.create("u", 1, 1);
 
     assertThat(cluster.partition("u", 0).preferredLeader()).isEqualTo(freed);

@@ -48,7 +48,7 @@ class ReplicaMemoryTest {
   }
 
   @Test
-  void leadersAndFollowersCountProducersUntilTheTopicIsDeleted() {
+  void leadersAndFollowersCountProducersUntilTheTopicIsErased() {
     for (int id = 0; id < 10; id++) {
       produce(id, 0);
     }
@@ -63,6 +63,7 @@ class ReplicaMemoryTest {
 
     var delete = new Command.DeleteTopics(List.of(new Command.TopicRef.ById(partition.topic())));
     cluster.alive().forEach(sim -> sim.node().command(delete, Runnable::run, _ -> {}));
+    client.purge(partition.topic());
     assertEachNodeCounts(0);
     assertThat(first.used(MemoryShare.METADATA)).isZero();
   }

@@ -71,6 +71,8 @@ class EveryTopicSettingTest {
               "higherCompressionLevelProducesSmallerBatch"),
           log("delete.retention.ms", "5", "tombstonesAreRetainedForDeleteRetention"),
           rejected("errors.deadletterqueue.group.enable", "true"),
+          tested("deletion.protection", "DeletedTopicsTest", "protectedTopicCannotBeDeleted"),
+          tested("restore.window.ms", "TopicRestoreTest", "deletedTopicIsErasedWhenItsWindowEnds"),
           tested(DURABILITY, "UnflushedRecordsTest", "recordsAreCommittedBeforeFlush"),
           noEffect("file.delete.delay.ms"),
           noEffect("flush.messages"),
@@ -149,14 +151,16 @@ class EveryTopicSettingTest {
   }
 
   @Test
-  void topicSettingsAreKafkaSettingsPlusDurability() {
+  void topicSettingsAreKafkaSettingsPlusThoseOfDure() {
     Set<String> expected =
         Stream.concat(
                 Arrays.stream(TopicConfig.class.getFields())
                     .filter(field -> field.getName().endsWith("_CONFIG"))
                     .map(EveryTopicSettingTest::valueOf)
                     .filter(name -> !name.equals(REMOVED_SETTING)),
-                Stream.concat(WITHOUT_CONSTANT.stream(), Stream.of(DURABILITY)))
+                Stream.concat(
+                    WITHOUT_CONSTANT.stream(),
+                    Stream.of(DURABILITY, "deletion.protection", "restore.window.ms")))
             .collect(Collectors.toSet());
 
     assertThat(Settings.of(Scope.TOPIC).stream().map(Setting::key))

@@ -150,7 +150,7 @@ class NodeServicesTest {
   @Test
   void deletedTopicIsRemovedEvenFromOfflineNode() {
     start();
-    TopicId topic = client.createTopic("t", 2, 3);
+    TopicId topic = client.createTopic("t", 2, 3, Map.of("restore.window.ms", Optional.of("0")));
     client.produceUntilCommitted(new PartitionId(topic, 0), "a");
     NodeId offline =
         cluster.voters().stream()

@@ -76,7 +76,7 @@ final class Clients {
     if (any != null && !any.isDead()) {
       for (TopicImage topic : any.node().image().topics()) {
         if (world.topics().exists(topic.id())) {
-          topic.partitions().forEach(this::register);
+          topic.partitions().forEach(partition -> register(topic, partition));
         }
       }
     }
@@ -96,10 +96,10 @@ final class Clients {
     scheduler.afterUs(rng.between(1_000, 12_000), this::drive);
   }
 
-  private void register(PartitionImage partition) {
+  private void register(TopicImage topic, PartitionImage partition) {
     if (!producers.containsKey(partition.id())) {
       int copies = partition.replicas().size();
-      String directory = world.topics().directoryOf(partition.id());
+      String directory = topic.storageName() + "-" + partition.id().index();
       boolean isCompacted = world.topics().isCompacted(partition.id().topic());
       durability.register(partition.id(), directory, copies / 2 + 1, isCompacted);
       if (memoryLosses.isInMemory(partition.id())) {
@@ -157,6 +157,7 @@ final class Clients {
       BiConsumer<NodeIncarnation, AppendOutcome> done) {
     if (world.isUp(to)) {
       NodeIncarnation incarnation = world.incarnation(to);
+      Runnable served = world.restores().checkOfRequest(to, partition);
       world
           .sim(to)
           .node()
@@ -167,7 +168,12 @@ final class Clients {
               -1,
               world.nowMs() + 1_000,
               Runnable::run,
-              outcome -> done.accept(incarnation, outcome));
+              outcome -> {
+                if (outcome instanceof AppendOutcome.Committed) {
+                  served.run();
+                }
+                done.accept(incarnation, outcome);
+              });
     }
   }
 
@@ -218,6 +224,7 @@ final class Clients {
       return;
     }
     NodeIncarnation incarnation = world.incarnation(from);
+    Runnable served = world.restores().checkOfRequest(from, partition);
     long end = committed.of(partition).end();
     long offset = committed.of(partition).floor(rng.between(0, Math.max(0, end)));
     world
@@ -238,6 +245,7 @@ final class Clients {
             Runnable::run,
             outcome -> {
               if (outcome instanceof ReadOutcome.Found found && found.slice().sizeBytes() > 0) {
+                served.run();
                 world.counts().reads++;
                 world
                     .observer()

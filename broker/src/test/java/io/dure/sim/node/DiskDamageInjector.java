@@ -352,7 +352,7 @@ final class DiskDamageInjector {
     return voters.settled()
         && voters.nodes().size() >= 3
         && condition.isMet(node, PartitionId.METADATA, List.of(metadata))
-        && partitions(controller.get().node().image()).stream()
+        && partitions(controller.get().node().completeImage()).stream()
             .filter(each -> each.hasMember(node))
             .allMatch(each -> condition.isMet(node, each.id(), each.votingSets()));
   }

@@ -25,6 +25,7 @@ final class FullDiskInjector {
   private final SimRng rng;
   private final BiConsumer<NodeId, String> trace;
   private boolean stopped;
+  private boolean filled;
 
   FullDiskInjector(
       Map<NodeId, SimDisk> disks,
@@ -59,6 +60,7 @@ final class FullDiskInjector {
 
   private void fill(NodeId node) {
     SimDisk disk = disks.get(node);
+    filled = true;
     long left = rng.below((int) RESERVE_BYTES * 5 / 4);
     disk.capacity(disk.usedBytes() + left);
     trace.accept(node, "has " + left + " bytes left on its disk");
@@ -68,6 +70,10 @@ final class FullDiskInjector {
           disk.capacity(Long.MAX_VALUE);
           trace.accept(node, "has free disk space again");
         });
+  }
+
+  boolean hasFilledAnyDisk() {
+    return filled;
   }
 
   void end() {

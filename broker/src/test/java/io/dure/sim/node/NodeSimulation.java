@@ -35,6 +35,7 @@ public final class NodeSimulation implements Simulation {
     others.put("metadata voter changes", counts.voterChanges);
     others.put("reassignment requests", counts.reassignments);
     others.put("nodes drained or decommissioned", counts.brokerStateChanges);
+    others.put("deleted topics restored", counts.restores);
     others.put("ACL changes", counts.aclChanges);
     others.put("controlled shutdowns", counts.shutdowns);
     others.put("address changes", (long) world.moves());

@@ -60,6 +60,7 @@ final class NodeWorld {
   private final LongPartitions longPartitions;
   private final EndOffsetReaders ends;
   private final Operators operators;
+  private final RestoreWorkload restores;
   private final AclWorkload acls;
   private final Addresses addresses;
   private final PermittedLosses losses;
@@ -103,6 +104,7 @@ final class NodeWorld {
     long reassignments;
     long brokerStateChanges;
     long aclChanges;
+    long restores;
     long compactions;
     long voterChanges;
     long damagedDisks;
@@ -138,6 +140,7 @@ final class NodeWorld {
     this.longPartitions = new LongPartitions(this, scheduler, new SimRng(seed ^ 0x10C07L));
     this.ends = new EndOffsetReaders(this, scheduler, new SimRng(seed ^ 0xE4D5L));
     this.operators = new Operators(this, scheduler, new SimRng(seed ^ 0x09E2A702L));
+    this.restores = new RestoreWorkload(this, scheduler, new SimRng(seed ^ 0x2E5702EL), fullDisks);
     this.acls = new AclWorkload(this, scheduler, new SimRng(seed ^ 0xACCE551157L));
     this.losses = new PermittedLosses(committed);
     this.lostReplicas =
@@ -168,6 +171,10 @@ final class NodeWorld {
 
   TopicWorkload topics() {
     return topics;
+  }
+
+  RestoreWorkload restores() {
+    return restores;
   }
 
   Clients clients() {
@@ -208,9 +215,11 @@ final class NodeWorld {
     damagedDisks.begin();
     ends.begin();
     operators.begin();
+    restores.begin();
     acls.begin();
     scheduler.runForMs(FAULT_PHASE_MS);
     endFaults();
+    restores.end();
     longPartitions.run();
     new ConvergenceCheck(this, committed).check();
     acls.check();
@@ -233,13 +242,13 @@ final class NodeWorld {
   }
 
   ClusterImage image() {
-    return sims.get(nodes.getFirst()).node().image();
+    return sims.get(nodes.getFirst()).node().completeImage();
   }
 
   /** Returns the newest committed metadata known to any node, including stopped nodes. */
   ClusterImage newestImage() {
     return sims.values().stream()
-        .map(sim -> sim.node().image())
+        .map(sim -> sim.node().completeImage())
         .max(Comparator.comparingLong(ClusterImage::endOffset))
         .orElseThrow();
   }
@@ -436,6 +445,7 @@ final class NodeWorld {
                       .withUncleanRestartWaitMs(400)
                       .withJournal(JOURNAL)
                       .withStarted("log.segment.bytes", operators.segmentBytes())
+                      .withStarted(RestoreWorkload.WINDOW, restores.windowMs())
                       .withDiskReserveBytes(FullDiskInjector.RESERVE_BYTES)
                       .withRetentionCheckMs(100)
                       .withCompactionCheckMs(50)
@@ -450,6 +460,7 @@ final class NodeWorld {
     log(node, "listens on " + addresses.addressOf(node));
     addresses.onImage(node, sim.node().image());
     sim.node().onImage(image -> addresses.onImage(node, image));
+    sim.node().onImage(_ -> restores.onImage(sim.node().completeImage()));
     clusters.put(
         node,
         NodeCluster.of(
@@ -613,7 +624,7 @@ final class NodeWorld {
 
   /** Returns the committed metadata known to a controller, or empty if there is no controller. */
   Optional<ClusterImage> committedImage() {
-    return controller().map(sim -> sim.node().image());
+    return controller().map(sim -> sim.node().completeImage());
   }
 
   Optional<SimNode> controller() {

@@ -60,8 +60,16 @@ final class TopicWorkload {
     return compacted.contains(topic);
   }
 
-  String directoryOf(PartitionId partition) {
-    return topics.get(partition.topic()) + "-" + partition.index();
+  /**
+   * Returns the topics that may be deleted. The first topic is kept, so that there is always one.
+   */
+  List<TopicId> deletable() {
+    return topics.keySet().stream().skip(1).toList();
+  }
+
+  /** Records the current name of a topic, which changes if it is restored under another name. */
+  void onNamed(TopicId topic, String name) {
+    topics.replace(topic, name);
   }
 
   /** Creates or deletes a topic. The names of deleted topics are reused. */
@@ -75,8 +83,11 @@ final class TopicWorkload {
   }
 
   void create(int partitions) {
+    create(partitions, "t" + nextName++ % 4);
+  }
+
+  void create(int partitions, String name) {
     TopicId id = new TopicId(new UUID(rng.nextLong(), rng.nextLong()));
-    String name = "t" + nextName++ % 4;
     int some = rng.below(4) == 0 ? 2 + rng.below(4) : 3;
     int wanted = Math.min(world.nodes().size(), Math.max(damagedDisks.minReplicas(), some));
     int copies = placementRng.below(3) == 0 ? -1 : wanted;
@@ -140,6 +151,10 @@ final class TopicWorkload {
   }
 
   private void delete(TopicId id) {
+    if (world.restores().isEnabled()) {
+      world.restores().delete(id);
+      return;
+    }
     world
         .controller()
         .ifPresent(sim -> {
@@ -165,7 +180,8 @@ final class TopicWorkload {
         .forEach(this::forget);
   }
 
-  private void forget(TopicId topic) {
+  /** Records that the topic may be erased at any time. */
+  void forget(TopicId topic) {
     topics.remove(topic);
     for (int i = 0; i < MAX_PARTITIONS; i++) {
       PartitionId partition = new PartitionId(topic, i);

@@ -11,12 +11,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -116,7 +120,7 @@ final class Clients {
 
   void deleteTopic(String topic) throws ExecutionException, InterruptedException {
     try (Admin admin = admin()) {
-      admin.deleteTopics(List.of(topic)).all().get();
+      erase(admin, topic);
     }
   }
 
@@ -167,5 +171,21 @@ final class Clients {
     try (Admin admin = admin()) {
       return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions();
     }
+  }
+
+  /** Deletes a topic without retaining it for a restore, so that it does not affect later runs. */
+  static void erase(Admin admin, String topic) throws ExecutionException, InterruptedException {
+    var noRestore =
+        new AlterConfigOp(new ConfigEntry("restore.window.ms", "0"), AlterConfigOp.OpType.SET);
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    try {
+      admin.incrementalAlterConfigs(Map.of(resource, List.of(noRestore))).all().get();
+    } catch (ExecutionException e) {
+      // Kafka and earlier releases do not have the setting, and always erase a deleted topic.
+      if (!(e.getCause() instanceof InvalidConfigurationException)) {
+        throw e;
+      }
+    }
+    admin.deleteTopics(List.of(topic)).all().get();
   }
 }

@@ -145,7 +145,7 @@ final class ManyPartitions {
   private void delete(String topic) throws ExecutionException, InterruptedException {
     try (Admin admin =
         clients.admin(Map.of(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MS))) {
-      admin.deleteTopics(List.of(topic)).all().get();
+      Clients.erase(admin, topic);
     }
   }
 

@@ -1,0 +1,195 @@
+package io.dure.broker.admin;
+
+import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.forward.ControllerForwarder;
+import io.dure.broker.request.Access;
+import io.dure.broker.request.BrokerSettings;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.Denial;
+import io.dure.broker.request.MetadataLag;
+import io.dure.broker.request.RequestContext;
+import io.dure.config.TopicKeys;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicSettings;
+import io.dure.rpc.AdminRequest.ListDeletedTopics;
+import io.dure.rpc.AdminRequest.PurgeTopic;
+import io.dure.rpc.AdminRequest.RestoreTopic;
+import io.dure.rpc.PeerRequest;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import io.dure.wire.WireError;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Lists, restores and erases deleted topics. Permissions are checked on the name that a topic had
+ * when it was deleted. The actor is the client as the audit log names it. Stateless.
+ */
+public final class DeletedTopicRequests {
+  private final Cluster cluster;
+  private final BrokerSettings settings;
+  private final AuditTrail audit;
+
+  public DeletedTopicRequests(Cluster cluster, BrokerSettings settings, AuditTrail audit) {
+    this.audit = audit;
+    this.cluster = cluster;
+    this.settings = settings;
+  }
+
+  /** Lists the topics on which the client has DESCRIBE. */
+  public ListDeletedTopics.Response list(ListDeletedTopics request, Access access) {
+    ClusterImage image = cluster.image();
+    return new ListDeletedTopics.Response(
+        image.deletedTopics().reversed().stream()
+            .filter(topic -> request.name().map(topic.name()::equals).orElse(true))
+            .filter(
+                it -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, it.name()))
+            .limit(ListDeletedTopics.MAX_TOPICS)
+            .map(topic -> describe(topic, image))
+            .toList(),
+        FeatureLevel.TOPIC_RESTORE.rejection(image));
+  }
+
+  private ListDeletedTopics.Topic describe(TopicImage topic, ClusterImage image) {
+    long deletedMs = topic.deletedMs().orElseThrow();
+    long windowMs =
+        TopicSettings.effective(topic, image, cluster.self(), settings.staticDefaults())
+            .get(TopicKeys.RESTORE_WINDOW_MS);
+    return new ListDeletedTopics.Topic(
+        topic.id(), topic.name(), topic.partitions().size(), deletedMs, deletedMs + windowMs);
+  }
+
+  /**
+   * Restores a topic. This requires READ and DELETE on the old name, because the records become
+   * readable under the new name, and CREATE on the new name or on the cluster.
+   */
+  public void restore(
+      RestoreTopic request,
+      RequestContext context,
+      String actor,
+      Consumer<RestoreTopic.Response> done,
+      Consumer<Denial> rejected) {
+    Optional<TopicImage> topic = cluster.image().deletedTopic(request.topic());
+    if (topic.isEmpty()) {
+      rejected.accept(
+          new Denial(
+              WireError.UNKNOWN_TOPIC_ID,
+              "The deleted topic has already been erased or restored."));
+      return;
+    }
+    Access access = context.access();
+    Optional<Denial> denial =
+        denial(access, AclOperation.READ, topic.get().name())
+            .or(() -> denial(access, AclOperation.DELETE, topic.get().name()))
+            .or(() ->
+                access.allowsQuietlyOnCluster(AclOperation.CREATE)
+                    ? Optional.empty()
+                    : denial(access, AclOperation.CREATE, request.name()));
+    if (denial.isPresent()) {
+      rejected.accept(denial.get());
+      return;
+    }
+    change(
+        new PeerRequest.RestoreTopic(deletion(topic.get()), request.name()),
+        topic.get(),
+        context,
+        () ->
+            audit.writeThen(
+                actor,
+                "restored topic %s as %s".formatted(topic.get().name(), request.name()),
+                () -> done.accept(new RestoreTopic.Response())),
+        rejected);
+  }
+
+  /**
+   * Erases a topic, which requires DELETE. It may just have been deleted through another broker.
+   */
+  public void purge(
+      PurgeTopic request,
+      RequestContext context,
+      String actor,
+      Consumer<PurgeTopic.Response> done,
+      Consumer<Denial> rejected) {
+    MetadataLag.await(
+        cluster,
+        context.loop(),
+        image -> image.topic(request.topic()).isEmpty(),
+        () ->
+            purgeNow(
+                request, context, actor, () -> done.accept(new PurgeTopic.Response()), rejected));
+  }
+
+  private void purgeNow(
+      PurgeTopic request,
+      RequestContext context,
+      String actor,
+      Runnable done,
+      Consumer<Denial> rejected) {
+    ClusterImage image = cluster.image();
+    Optional<TopicImage> topic = image.deletedTopic(request.topic());
+    if (!settings.deleteTopics()) {
+      rejected.accept(new Denial(WireError.TOPIC_DELETION_DISABLED, "Topic deletion is disabled."));
+    } else if (!cluster.isCurrent()) {
+      rejected.accept(
+          new Denial(
+              WireError.REQUEST_TIMED_OUT, "This broker is not in contact with the controller."));
+    } else if (image.topic(request.topic()).isPresent()) {
+      rejected.accept(
+          new Denial(
+              WireError.INVALID_REQUEST, "Only a deleted topic can be erased. Delete it first."));
+    } else if (topic.isEmpty()) {
+      done.run();
+    } else {
+      var purge = new PeerRequest.PurgeTopics(List.of(deletion(topic.get())));
+      Runnable erased =
+          () -> audit.writeThen(actor, "erased the deleted topic " + topic.get().name(), done);
+      denial(context.access(), AclOperation.DELETE, topic.get().name())
+          .ifPresentOrElse(rejected, () -> change(purge, topic.get(), context, erased, rejected));
+    }
+  }
+
+  private static Optional<Denial> denial(Access access, AclOperation operation, String topic) {
+    return Denial.of(access, operation, ResourceType.TOPIC, topic);
+  }
+
+  private static PeerRequest.Deletion deletion(TopicImage topic) {
+    return new PeerRequest.Deletion(topic.id(), topic.deletedMs().orElseThrow());
+  }
+
+  /** Sends a change to the controller, and waits briefly until this node's image reflects it. */
+  private void change(
+      PeerRequest<PeerRequest.Outcome> request,
+      TopicImage topic,
+      RequestContext context,
+      Runnable done,
+      Consumer<Denial> rejected) {
+    cluster
+        .requests()
+        .requestController(
+            request,
+            cluster.nowMs() + ControllerForwarder.MIN_WAIT_MS,
+            context.loop(),
+            outcome -> {
+              WireError error =
+                  outcome
+                      .map(it -> WireError.of(it.errorCode()))
+                      .orElse(WireError.REQUEST_TIMED_OUT);
+              if (error == WireError.NONE) {
+                MetadataLag.await(
+                    cluster,
+                    context.loop(),
+                    image -> image.deletedTopic(topic.id()).isEmpty(),
+                    done);
+              } else {
+                String message =
+                    outcome
+                        .flatMap(PeerRequest.Outcome::message)
+                        .orElse("Timed out waiting for the active controller.");
+                rejected.accept(new Denial(error, message));
+              }
+            });
+  }
+}

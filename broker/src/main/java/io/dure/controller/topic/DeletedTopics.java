@@ -1,0 +1,89 @@
+package io.dure.controller.topic;
+
+import io.dure.base.MemoryAllowance;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.TopicNames;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.TopicImage;
+import io.dure.wire.WireError;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Restores and erases the topics that {@link TopicDeletions} has retained. */
+public final class DeletedTopics {
+  private final ControllerContext context;
+
+  public DeletedTopics(ControllerContext context) {
+    this.context = context;
+  }
+
+  /** Restores a topic. Repeating a command that has taken effect succeeds. */
+  public CommandResult restore(Command.RestoreTopic command) {
+    Command.Deletion deletion = command.deletion();
+    String name = command.name();
+    if (context.image().topic(name).filter(it -> it.id().equals(deletion.topic())).isPresent()) {
+      return new CommandResult.DeletedTopicsChanged();
+    }
+    if (!isCurrent(deletion)) {
+      return rejected(
+          WireError.UNKNOWN_TOPIC_ID, "The deleted topic has already been erased or restored.");
+    }
+    if (TopicNames.isInternal(name)) {
+      return rejected(
+          WireError.INVALID_TOPIC_EXCEPTION, "'" + name + "' is the name of an internal topic.");
+    }
+    Optional<CommandResult.Result> rejection = TopicNames.rejection(name, context);
+    if (rejection.isPresent()) {
+      return new CommandResult.Rejected(rejection.get());
+    }
+    context.append(List.of(new MetadataRecord.TopicRestored(deletion.topic(), name)));
+    return new CommandResult.DeletedTopicsChanged();
+  }
+
+  private static CommandResult rejected(WireError error, String message) {
+    return new CommandResult.Rejected(CommandResult.Result.rejected(error, message));
+  }
+
+  /** Erases topics. If one of them has been restored, it is skipped and an error is returned. */
+  public CommandResult purge(Command.PurgeTopics command) {
+    boolean skipped = false;
+    for (Command.Deletion deletion : command.deletions()) {
+      if (isCurrent(deletion)) {
+        context.append(List.of(new MetadataRecord.TopicDeleted(deletion.topic())));
+      } else {
+        skipped |= context.image().topic(deletion.topic()).isPresent();
+      }
+    }
+    return skipped
+        ? rejected(WireError.INVALID_REQUEST, "The topic was restored before it could be erased.")
+        : new CommandResult.DeletedTopicsChanged();
+  }
+
+  private boolean isCurrent(Command.Deletion deletion) {
+    return context
+        .image()
+        .topic(deletion.topic())
+        .filter(topic -> topic.deletedMs().equals(OptionalLong.of(deletion.deletedMs())))
+        .isPresent();
+  }
+
+  /**
+   * Admits the records of new topics or partitions, erasing the oldest deleted topics if that is
+   * necessary and sufficient. Nothing is erased for a request that fails anyway or is only
+   * validated.
+   */
+  Optional<CommandResult.Result> admit(List<MetadataRecord> records, boolean validateOnly) {
+    List<TopicImage> obstacles = context.deletedTopicsToErase(records);
+    if (obstacles.isEmpty()) {
+      return context.memoryRejection(MemoryAllowance.Growth.NEW, records);
+    }
+    if (!validateOnly) {
+      obstacles.forEach(
+          topic -> context.append(List.of(new MetadataRecord.TopicDeleted(topic.id()))));
+    }
+    return Optional.empty();
+  }
+}

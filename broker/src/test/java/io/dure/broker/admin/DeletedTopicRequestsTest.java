@@ -1,0 +1,109 @@
+package io.dure.broker.admin;
+
+import static io.dure.security.AclOperation.CREATE;
+import static io.dure.security.AclOperation.DELETE;
+import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.READ;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.TopicId;
+import io.dure.broker.ControllerRequestHandler;
+import io.dure.broker.FakeCluster;
+import io.dure.broker.request.FakeAccess;
+import io.dure.broker.request.ResourcePermission;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.metadata.MetadataRecord;
+import io.dure.rpc.AdminRequest;
+import io.dure.rpc.AdminRequest.ListDeletedTopics;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import io.dure.sim.SimRng;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests the permissions of the requests for deleted topics. */
+class DeletedTopicRequestsTest {
+  private final AdminFixture fixture = new AdminFixture();
+  private final FakeCluster cluster = fixture.cluster;
+  private final TopicId secret = cluster.topic("secret", 2);
+  private final List<Command> commands = new ArrayList<>();
+
+  DeletedTopicRequestsTest() {
+    cluster.write(new MetadataRecord.TopicRetained(secret, 5));
+    cluster.controllerRequests =
+        new ControllerRequestHandler(
+            (command, done) -> {
+              commands.add(command);
+              cluster.write(new MetadataRecord.TopicDeleted(secret));
+              done.accept(Optional.of(new CommandResult.DeletedTopicsChanged()));
+            },
+            new SimRng(0));
+  }
+
+  private static ResourcePermission on(AclOperation operation, String topic) {
+    return new ResourcePermission(operation, ResourceType.TOPIC, topic);
+  }
+
+  /** Returns the response, or the error. */
+  private Object call(AdminRequest<?> request, Set<ResourcePermission> permissions) {
+    List<Object> results = new ArrayList<>();
+    cluster.access = FakeAccess.of(permissions);
+    fixture
+        .openApi()
+        .handle(request, cluster.request(0), results::add, it -> results.add(it.error()));
+    cluster.loop.advance(100);
+    assertThat(results).hasSize(1);
+    return results.getFirst();
+  }
+
+  @Test
+  void restoreRequiresReadAndDeleteOnOldNameAndCreateOnNewName() {
+    var request = new AdminRequest.RestoreTopic(secret, "mine");
+    var required = Set.of(on(READ, "secret"), on(DELETE, "secret"), on(CREATE, "mine"));
+
+    for (ResourcePermission missing : required) {
+      var others = new HashSet<>(required);
+      others.addAll(List.of(on(READ, "mine"), on(DELETE, "mine"), on(CREATE, "secret")));
+      others.remove(missing);
+      assertThat(call(request, others))
+          .as("%s", missing)
+          .isEqualTo(WireError.TOPIC_AUTHORIZATION_FAILED);
+    }
+    assertThat(commands).isEmpty();
+
+    assertThat(call(request, required)).isInstanceOf(AdminRequest.RestoreTopic.Response.class);
+    assertThat(commands)
+        .containsExactly(new Command.RestoreTopic(new Command.Deletion(secret, 5), "mine"));
+    assertThat(fixture.audited).containsExactly("restored topic secret as mine");
+  }
+
+  @Test
+  void purgeRequiresDelete() {
+    var request = new AdminRequest.PurgeTopic(secret);
+
+    assertThat(call(request, Set.of(on(READ, "secret"))))
+        .isEqualTo(WireError.TOPIC_AUTHORIZATION_FAILED);
+    assertThat(commands).isEmpty();
+
+    assertThat(call(request, Set.of(on(DELETE, "secret"))))
+        .isInstanceOf(AdminRequest.PurgeTopic.Response.class);
+    assertThat(commands).hasSize(1);
+    assertThat(fixture.audited).containsExactly("erased the deleted topic secret");
+  }
+
+  @Test
+  void listContainsOnlyTopicsThatClientMayDescribe() {
+    var request = new ListDeletedTopics(Optional.empty());
+
+    assertThat(((ListDeletedTopics.Response) call(request, Set.of())).topics()).isEmpty();
+    assertThat(
+            ((ListDeletedTopics.Response) call(request, Set.of(on(DESCRIBE, "secret")))).topics())
+        .containsExactly(new ListDeletedTopics.Topic(secret, "secret", 2, 5, 86_400_005));
+  }
+}
