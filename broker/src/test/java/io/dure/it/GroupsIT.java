@@ -42,14 +42,18 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests classic consumer groups with unmodified clients and three broker processes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GroupsIT {
   private static final long WAIT_S = 30;
 
@@ -262,7 +266,12 @@ class GroupsIT {
     again.consumer.close(CloseOptions.timeout(Duration.ofSeconds(1)));
   }
 
+  /**
+   * Runs last, because coordinators move back to the restarted broker, and a consumer that closes
+   * without a known coordinator does not leave its group.
+   */
   @Test
+  @Order(Integer.MAX_VALUE)
   void coordinatorFailureDoesNotTriggerRebalance() throws Exception {
     create("surviving", 4);
     produce("surviving", 0, 40);
