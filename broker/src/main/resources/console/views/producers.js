@@ -1,9 +1,10 @@
 // The Producers tab of a topic: the clients that write to it.
 
-import {h, renew, table, count, bytes, moment} from '../dom.js';
+import {h, renew, count, bytes, moment} from '../dom.js';
 import {commandLine} from '../dialog.js';
 import {get, inTurn} from '../net.js';
 import {t, addWords} from '../words.js';
+import {listTable} from './listing.js';
 
 addWords({
   en: {
@@ -34,7 +35,7 @@ export function producersOf(body, topic) {
     loadedAt = Date.now();
     try {
       const {producers, missingBrokers, truncated} = await get('topic/producers', {topic});
-      renew(list, producers.length > 0 ? table(heads, producers.map(row)) : h('p', {class: 'empty'}, t('pr_none')),
+      renew(list, producers.length > 0 ? listTable(heads, producers.map(row)) : h('p', {class: 'empty'}, t('pr_none')),
         truncated && h('p', {class: 'soft'}, t('pr_truncated')),
         missingBrokers.length > 0 && h('p', {class: 'warntext'}, t('pr_missing', {brokers: missingBrokers.join(', ')})));
     } catch (failure) {

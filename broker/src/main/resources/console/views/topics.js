@@ -9,6 +9,7 @@ import {deletedLink, openDeleted} from './deleted.js';
 import {messages} from './messages.js';
 import {pager} from './pager.js';
 import {addPartitions, createTopic, deleteRecords, deleteTopic, moveReplicas} from './topic-actions.js';
+import {chartOf} from './topic-chart.js';
 import {settingsOf} from './topic-settings.js';
 import {producersOf} from './producers.js';
 
@@ -59,7 +60,7 @@ function stateOf(topic) {
 }
 
 /** The tabs of a topic's page. Each has its own URL, #/topics/NAME/PART. */
-const PARTS = {messages: messagesOf, partitions: partitionsOf, producers: producersOf, groups: groupsOf, settings: settingsOf};
+const PARTS = {messages: messagesOf, partitions: partitionsOf, producers: producersOf, groups: groupsOf, charts: chartOf, settings: settingsOf};
 
 function one(main, {argument, values, state}) {
   const [name, asked] = argument.split('/');

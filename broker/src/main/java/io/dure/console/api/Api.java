@@ -99,6 +99,8 @@ public final class Api implements Page {
             Map.entry("/api/deleted/purge", deleted::purge),
             Map.entry("/api/group/reset", groupActions::preview),
             Map.entry("/api/group", groups::one),
+            Map.entry(
+                "/api/topic/rates", new TopicRateApi(nodeView, clusterClient.topicAdmin())::list),
             Map.entry("/api/topic/producers", ofCluster(new ProducerApi(nodeView)::list)),
             Map.entry("/api/clients", ofCluster(clients::list)));
     changes =
