@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.test.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -78,7 +79,7 @@ class StateBudgetIT {
         transact(steady, 1);
         flood();
         transact(steady, 2);
-        assertThat(broker.logTail())
+        assertThat(Files.readString(directory.resolve("node1.log")))
             .contains("\"producers\"", "\"groups\"", "\"transactions\"", "\"metadata\"");
 
         broker.kill();

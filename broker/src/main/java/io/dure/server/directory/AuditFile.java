@@ -47,6 +47,11 @@ public final class AuditFile implements Audit {
     if (messages.isEmpty()) {
       return;
     }
+    // One line per request, so that a bulk change does not flood the broker's log.
+    log.info(
+        "audit: {}{}",
+        entry(client, messages.getFirst()),
+        messages.size() == 1 ? "" : " (and %d more)".formatted(messages.size() - 1));
     var lines = new StringBuilder();
     messages.stream().limit(MAX_LINES_PER_WRITE).forEach(it -> lines.append(line(client, it)));
     if (messages.size() > MAX_LINES_PER_WRITE) {
@@ -57,12 +62,13 @@ public final class AuditFile implements Audit {
   }
 
   private String line(String client, String message) {
+    return "%s %s\n".formatted(Instant.ofEpochMilli(clock.wallMs()), entry(client, message));
+  }
+
+  private static String entry(String client, String message) {
     // Client IDs are arbitrary text, so their control characters must not start a new line.
-    String entry =
-        PrintableText.escape(
-            shorten(client, MAX_CLIENT_LENGTH) + ": " + shorten(message, MAX_MESSAGE_LENGTH));
-    log.info("audit: {}", entry);
-    return "%s %s\n".formatted(Instant.ofEpochMilli(clock.wallMs()), entry);
+    return PrintableText.escape(
+        shorten(client, MAX_CLIENT_LENGTH) + ": " + shorten(message, MAX_MESSAGE_LENGTH));
   }
 
   /** Removes the middle of a long text, so that a client's address remains. */
