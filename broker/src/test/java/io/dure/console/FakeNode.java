@@ -100,6 +100,11 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
     return new TopicId(UUID.nameUUIDFromBytes(topic.getBytes(StandardCharsets.UTF_8)));
   }
 
+  /** Advances the wall clock. */
+  public synchronized void advance(long ms) {
+    wallMs += ms;
+  }
+
   public ClusterImage apply(MetadataRecord... records) {
     offset += records.length;
     image = image.apply(List.of(records), offset);

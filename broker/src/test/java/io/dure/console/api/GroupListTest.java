@@ -33,7 +33,7 @@ class GroupListTest {
   private String observe(String offsets) {
     String list = "";
     for (String offset : offsets.split(" ", -1)) {
-      node.wallMs += 30_000;
+      node.advance(30_000);
       node.committed = List.of(new Committed("orders", 0, Long.parseLong(offset)));
       list = api.get("groups", "");
     }

@@ -36,7 +36,7 @@ class TopicActionsTest {
     assertThat(api.get("topics", ""))
         .containsSubsequence("audit", "orders", "\"records\":180,\"bytes\":700,\"groups\":1");
 
-    node.wallMs += 10_000;
+    node.advance(10_000);
     node.admin.ends.put("orders", 150L);
 
     assertThat(api.get("topics", "sort=rate&descending=true"))

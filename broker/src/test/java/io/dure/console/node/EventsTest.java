@@ -76,10 +76,10 @@ class EventsTest {
   @Test
   void everyIsrShrinkIsPairedWithExpandEvent() {
     events.onImage(node.apply(inSync(1, 2)));
-    node.wallMs += 5_000;
+    node.advance(5_000);
     events.onImage(node.apply(inSync(1, 2, 3)));
     events.onImage(node.apply(inSync(1, 2)));
-    node.wallMs += 100;
+    node.advance(100);
     events.onImage(node.apply(inSync(1, 2, 3)));
 
     assertThat(allEvents())
@@ -106,9 +106,9 @@ class EventsTest {
   void replicasOfNewPartitionThatCatchUpWithinGracePeriodAreNotReported() {
     events.onImage(node.topic("new", 1, 3));
     events.onImage(node.apply(inSync("new", 0, 1)));
-    node.wallMs += NewPartitions.GRACE_MS - 1;
+    node.advance(NewPartitions.GRACE_MS - 1);
     events.onImage(node.apply(inSync("new", 0, 1, 2, 3)));
-    node.wallMs += 1;
+    node.advance(1);
     assertThat(allEvents()).extracting(Event::kind).containsExactly(Event.Kind.TOPIC_CREATED);
 
     events.onImage(node.apply(inSync("new", 0, 1, 2)));
@@ -120,7 +120,7 @@ class EventsTest {
     events.onImage(node.topic("new", 2, 3));
     long endMs = node.wallMs + NewPartitions.GRACE_MS;
     events.onImage(node.apply(inSync("new", 0, 1, 2), inSync("new", 1, 1, 2)));
-    node.wallMs += 60_000;
+    node.advance(60_000);
 
     Event behind = allEvents().getLast();
     assertThat(behind.atMs()).isEqualTo(endMs);
@@ -135,11 +135,11 @@ class EventsTest {
   void gracePeriodOfAddedPartitionStartsWithItsFirstLeaderAndSparesNoOtherPartition() {
     List<NodeId> replicas = List.of(new NodeId(1), new NodeId(2));
     events.onImage(node.apply(new PartitionCreated(partition("orders", 6), replicas)));
-    node.wallMs += 60_000;
+    node.advance(60_000);
     events.onImage(node.apply(node.appointed("orders", 6, 0, 1), inSync(1, 2)));
     assertThat(allEvents()).map(it -> it.facts().get("partitions")).containsExactly("orders-0");
 
-    node.wallMs += NewPartitions.GRACE_MS;
+    node.advance(NewPartitions.GRACE_MS);
     assertThat(allEvents())
         .map(it -> it.facts().get("partitions"))
         .containsExactly("orders-0", "orders-6");
@@ -150,7 +150,7 @@ class EventsTest {
     events.onImage(node.topic("new", 1, 3));
     events.onImage(node.apply(inSync("new", 0, 1)));
     events.onImage(node.apply(new TopicDeleted(FakeNode.topicId("new"))));
-    node.wallMs += NewPartitions.GRACE_MS;
+    node.advance(NewPartitions.GRACE_MS);
     assertThat(allEvents()).extracting(Event::kind).doesNotContain(Event.Kind.COPY_BEHIND);
   }
 
