@@ -100,7 +100,7 @@ public final class BatchRecords {
       var batch =
           (DefaultRecordBatch) MemoryRecords.readableRecords(one).batches().iterator().next();
       return extent.withContent()
-          ? batch.streamingIterator(BufferSupplier.NO_CACHING, extent.recordBytes())
+          ? new WholeRecords(batch, one, extent.recordBytes())
           : batch.skipKeyValueIterator(BufferSupplier.NO_CACHING, extent.recordBytes());
     } catch (RuntimeException e) {
       throw new Unreadable(e);
