@@ -71,3 +71,16 @@ groups:
         annotations:
           summary: "group {{ $labels.group }} is not making progress: its oldest unconsumed record is {{ $value }} s old"
           what_to_do: "The group has no active members, or a member is stuck on a record. ./dure group describe {{ $labels.group }} shows the assignments."
+      - alert: DureDeadLettersStuck
+        expr: max by (group) (dure_queue_archiving_records) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} dead letters of share group {{ $labels.group }} have not been written"
+          what_to_do: "The records are kept until their dead letters are committed. Check that the dead-letter topic exists and has leaders; ./dure doctor shows the cause."
+      - alert: DureQueueRecordsDeleted
+        expr: max by (group) (dure_queue_deleted_records_total) - max by (group) (max_over_time(dure_queue_deleted_records_total[15m] offset 15m)) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} records were deleted before share group {{ $labels.group }} completed them"
+          what_to_do: "Increase the retention of the group's topics, or add consumers so that the group keeps up."

@@ -337,3 +337,32 @@ tests:
         eval_time: 10m30s
         exp_samples:
           - {labels: '{alertname="DureGroupStuck"}', value: 1}
+  - name: dead letters cannot be written
+    interval: 1m
+    input_series:
+      - {series: 'dure_queue_archiving_records{instance="a", group="stuck"}', values: '2x20'}
+      - {series: 'dure_queue_archiving_records{instance="a", group="brief"}', values: '2x4 0x15'}
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="DureDeadLettersStuck", group="stuck"}', value: 1}
+  - name: records of a share group are deleted after its coordinator has moved
+    interval: 1m
+    input_series:
+      - {series: 'dure_queue_deleted_records_total{instance="a", group="workers"}', values: '3x19 stale'}
+      - {series: 'dure_queue_deleted_records_total{instance="b", group="workers"}', values: '_x20 3x9 8x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 28m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 32m
+        exp_samples:
+          - {labels: '{alertname="DureQueueRecordsDeleted"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples: []

@@ -4,7 +4,7 @@ import {h, renew, count} from '../dom.js';
 import {get, inTurn} from '../net.js';
 import {t} from '../words.js';
 import {blockTable} from './blocks.js';
-import {age} from './groups.js';
+import {age} from './lag.js';
 
 const EVERY_MS = 3000;
 const MS = (n) => n === undefined ? '–' : t('ms', {n: n < 10 ? n.toFixed(1) : Math.round(n)});

@@ -4,20 +4,12 @@ import {h, fill, count} from '../dom.js';
 import {get} from '../net.js';
 import {t} from '../words.js';
 import {deleteGroup, resetOffsets, undoReset} from './group-actions.js';
-import {diagnosisOf, lagOf, trendOf, trendText} from './lag.js';
+import {age, diagnosisOf, lagOf, trendOf, trendText} from './lag.js';
 import {listState, listTable, reloading} from './listing.js';
 import {pager} from './pager.js';
+import {queueView} from './queue.js';
 
 const EVERY_MS = 3000;
-
-export function age(seconds) {
-  if (seconds < 0) return t('unknown');
-  if (seconds < 1) return seconds === 0 ? '–' : '< ' + t('s', {n: 1});
-  if (seconds < 120) return t('s', {n: Math.round(seconds)});
-  if (seconds < 7200) return t('min', {n: Math.round(seconds / 60)});
-  if (seconds < 172800) return t('h', {n: Math.round(seconds / 3600)});
-  return t('d', {n: Math.round(seconds / 86400)});
-}
 
 export function open(main, {argument, values}) {
   if (argument) return one(main, argument);
@@ -38,7 +30,7 @@ export function groupsOf(body, topic, values) {
 function list(body, path, values, topic) {
   const listing = listState(path, values, () => load());
   const row = (g) => [g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id,
-    g.described ? h('b', {}, lagOf(g)) : '–', age(g.seconds), trendOf(g.trend), diagnosisOf(g), g.state, g.commits === undefined ? '–' : count(g.topics), g.type, String(g.coordinator)];
+    g.described ? h('b', {}, lagOf(g)) : '–', g.type === 'share' ? '–' : age(g.seconds), trendOf(g.trend), diagnosisOf(g), g.state, g.unmeasured === undefined ? '–' : count(g.topics), g.type, String(g.coordinator)];
   const {load, beat} = reloading(body, EVERY_MS, () => get('groups', {...listing.values(), topic}), (page) => [
     page.groups.length ? listTable(
       [[t('group'), null, 'name'], [t('lag'), 'num', 'lag'], [t('seconds'), 'num'], [t('lag_trend')], [t('lag_diagnosis')], [t('state'), 'minor', 'state'],
@@ -63,11 +55,13 @@ function one(main, group) {
     load();
   }
 
+  const queue = queueView(group, () => load());
   const paged = (page, name) => pager(page, (to) => { pages[name] = to; load(); });
   const {load, beat} = reloading(body, EVERY_MS, () => get('group', {group, ...pages}), (g) => {
     known = g;
     reset.hidden = !g.may.reset;
     erase.hidden = !g.may.delete;
+    if (g.type === 'share') return queue(g, paged(g, 'from'));
     return [summary(g),
       g.total > 0 && h('section', {class: 'card', id: 'lags'}, h('h2', {}, t('partitions')), g.total > g.page && h('p', {class: 'soft'}, t('mostunread')), listTable(
         [[t('partition')], [t('lag'), 'num'], [t('seconds'), 'num'], [t('member')], [t('committed'), 'num'], [t('end'), 'num']],

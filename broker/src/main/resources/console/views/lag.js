@@ -6,6 +6,7 @@ import {t, tn, addWords} from '../words.js';
 addWords({
   en: {
     lag_trend: 'Trend', lag_diagnosis: 'Diagnosis', lag_change: 'From {first} at {since} to {last} now. Maximum: {most}.',
+    lag_PROBLEM: 'needs attention', laghint_PROBLEM: 'Records cannot be delivered, or dead letters cannot be written. The page of the group shows the cause.',
     lag_NO_MEMBERS: 'no members', lag_REBALANCING: 'rebalancing', lag_NO_COMMITS: 'not committing', lag_UNKNOWN: 'partly unknown', lag_UP_TO_DATE: 'up to date',
     lag_STUCK_1: 'stuck on partition {list}', lag_STUCK: 'stuck on partitions {list}', lag_UNASSIGNED_1: 'no member for partition {list}', lag_UNASSIGNED: 'no member for partitions {list}',
     lag_FALLING_BEHIND: 'falling behind', lag_CATCHING_UP: 'catching up', lag_CONSUMING: 'consuming', lag_more: '{list} and {n} more',
@@ -22,6 +23,7 @@ addWords({
   },
   ko: {
     lag_trend: '추이', lag_diagnosis: '진단', lag_change: '{since}에 {first}, 현재 {last}입니다. 최댓값: {most}.',
+    lag_PROBLEM: '확인 필요', laghint_PROBLEM: '레코드를 전달할 수 없거나 데드 레터를 기록할 수 없습니다. 원인은 그룹 페이지에 표시됩니다.',
     lag_NO_MEMBERS: '멤버 없음', lag_REBALANCING: '리밸런싱 중', lag_NO_COMMITS: '커밋하지 않음', lag_UNKNOWN: '일부 알 수 없음', lag_UP_TO_DATE: '지연 없음',
     lag_STUCK_1: '파티션 {list}에서 멈춤', lag_STUCK: '파티션 {list}에서 멈춤', lag_UNASSIGNED_1: '파티션 {list}에 멤버 없음', lag_UNASSIGNED: '파티션 {list}에 멤버 없음',
     lag_FALLING_BEHIND: '지연 증가 중', lag_CATCHING_UP: '따라잡는 중', lag_CONSUMING: '소비 중', lag_more: '{list} 외 {n}개',
@@ -38,12 +40,21 @@ addWords({
   },
 });
 
-const SEVERITY = {STUCK: 'badtext', UNASSIGNED: 'warntext', FALLING_BEHIND: 'warntext', REBALANCING: 'warntext', UP_TO_DATE: 'goodtext', CATCHING_UP: 'goodtext'};
+const SEVERITY = {PROBLEM: 'badtext', STUCK: 'badtext', UNASSIGNED: 'warntext', FALLING_BEHIND: 'warntext', REBALANCING: 'warntext', UP_TO_DATE: 'goodtext', CATCHING_UP: 'goodtext'};
+
+export function age(seconds) {
+  if (seconds < 0) return t('unknown');
+  if (seconds < 1) return seconds === 0 ? '–' : '< ' + t('s', {n: 1});
+  if (seconds < 120) return t('s', {n: Math.round(seconds)});
+  if (seconds < 7200) return t('min', {n: Math.round(seconds / 60)});
+  if (seconds < 172800) return t('h', {n: Math.round(seconds / 3600)});
+  return t('d', {n: Math.round(seconds / 86400)});
+}
 
 /** Formats a group's lag. It is never "up to date" while the lag of a partition is unknown. */
 export function lagOf(g) {
-  if (g.commits === undefined) return t('unknown');
-  if (!g.commits) return t('nocommits');
+  if (g.unmeasured === undefined) return t('unknown');
+  if (g.commits === 0) return t('nocommits');
   if (g.unmeasured) return g.lag ? t('atleast', {n: count(g.lag)}) : t('unknown');
   return count(g.lag);
 }

@@ -12,7 +12,7 @@ export const KOREAN_DESCRIPTIONS = {
   'delete.retention.ms': '컴팩션 토픽에서 툼스톤을 보존하는 기간입니다.',
   'deletion.protection': '토픽 삭제 요청을 거부합니다.',
   'durability': '복제본이 레코드를 확인 응답하는 시점입니다. flushed는 디스크에 기록된 뒤, replicated는 Apache Kafka처럼 메모리에 기록된 뒤입니다.',
-  'errors.deadletterqueue.group.enable': '토픽을 공유 그룹의 데드 레터 큐로 사용합니다. 지원하지 않습니다.',
+  'errors.deadletterqueue.group.enable': '토픽을 공유 그룹의 데드 레터 토픽으로 사용할 수 있게 합니다. 컴팩션 토픽에는 사용할 수 없습니다.',
   'file.delete.delay.ms': '세그먼트 파일을 즉시 삭제하므로 효과가 없습니다.',
   'flush.messages': NO_FLUSH,
   'flush.ms': NO_FLUSH,
@@ -43,5 +43,6 @@ export const KOREAN_DESCRIPTIONS = {
   'segment.index.bytes': '세그먼트 인덱스의 최대 크기입니다.',
   'segment.jitter.ms': '세그먼트 전환 시간에 적용하는 무작위 편차의 최댓값입니다.',
   'segment.ms': '새 세그먼트로 전환하기까지의 기간입니다.',
+  'share.deliver.later.enable': 'dure-deliver-at 헤더에 지정된 시각까지 공유 컨슈머에게 레코드를 숨깁니다. 컴팩션 토픽에는 사용할 수 없습니다.',
   'unclean.leader.election.enable': '효과가 없습니다. 리더에 확인 응답된 레코드가 없을 수 있는 경우는 durability=replicated뿐입니다.',
 };

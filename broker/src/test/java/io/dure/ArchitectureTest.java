@@ -44,6 +44,7 @@ class ArchitectureTest {
           "controller",
           "balance",
           "coordinator",
+          "share",
           "group",
           "txn");
   private static final Set<String> SHELL = Set.of("runtime", "broker", "net");
@@ -67,6 +68,7 @@ class ArchitectureTest {
               "topic",
               "group",
               "records",
+              "queue",
               "security",
               "config",
               "demo"),
@@ -98,6 +100,9 @@ class ArchitectureTest {
               "fetch",
               "produce",
               "group",
+              "share",
+              "sharefetch",
+              "queue",
               "txn",
               "replica",
               "telemetry"));
@@ -130,7 +135,9 @@ class ArchitectureTest {
     allowedDependencies.put("balance", Set.of("base", "metadata"));
     allowedDependencies.put("controller", union(DATA, Set.of("security", "metadata", "balance")));
     allowedDependencies.put("coordinator", Set.of());
-    allowedDependencies.put("group", union(DATA, Set.of("security", "metadata", "coordinator")));
+    allowedDependencies.put("share", union(DATA, Set.of("metadata", "rpc")));
+    allowedDependencies.put(
+        "group", union(DATA, Set.of("security", "metadata", "coordinator", "rpc", "share")));
     allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
     allowedDependencies.put("runtime", union(DATA, PROTOCOL));
     allowedDependencies.put("broker", union(DATA, PROTOCOL, Set.of("runtime")));

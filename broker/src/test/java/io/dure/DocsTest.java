@@ -2,8 +2,6 @@ package io.dure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.config.Scope;
-import io.dure.config.Setting;
 import io.dure.config.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -379,14 +376,7 @@ class DocsTest {
 
   private static Set<String> declared() {
     Set<String> names = new HashSet<>(OTHERS);
-    Stream.of(
-            Settings.of(Scope.BROKER),
-            Settings.of(Scope.TOPIC),
-            Settings.of(Scope.GROUP),
-            Settings.of(Scope.CLIENT_METRICS))
-        .flatMap(Collection::stream)
-        .map(Setting::key)
-        .forEach(names::add);
+    Settings.ALL.forEach(setting -> names.add(setting.key()));
     names.addAll(ProducerConfig.configNames());
     names.addAll(ConsumerConfig.configNames());
     names.addAll(AdminClientConfig.configNames());

@@ -12,6 +12,8 @@ public enum MemoryShare {
   PRODUCERS(9),
   /** Consumer groups, their members and their offsets. */
   GROUPS(30),
+  /** The pending records of share groups, on the leaders of their partitions. */
+  QUEUES(6),
   /** Transactional IDs and their transactions. */
   TRANSACTIONS(4),
   /** Incremental fetch sessions. */

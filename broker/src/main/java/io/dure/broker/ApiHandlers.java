@@ -5,6 +5,7 @@ import io.dure.broker.admin.AdminApi;
 import io.dure.broker.admin.ClusterReports;
 import io.dure.broker.admin.DeletedTopicRequests;
 import io.dure.broker.admin.EarlierAdminRequests;
+import io.dure.broker.admin.QueueRequests;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.config.AlterConfigsApi;
 import io.dure.broker.config.DescribeConfigsHandler;
@@ -31,9 +32,14 @@ import io.dure.broker.group.ListGroupsHandler;
 import io.dure.broker.group.OffsetCommitHandler;
 import io.dure.broker.group.OffsetDeleteHandler;
 import io.dure.broker.group.OffsetFetchHandler;
+import io.dure.broker.group.ShareGroupApis;
 import io.dure.broker.group.SyncGroupHandler;
 import io.dure.broker.group.TxnOffsetCommitHandler;
 import io.dure.broker.produce.ProduceHandler;
+import io.dure.broker.queue.DescribeShareGroupOffsetsHandler;
+import io.dure.broker.queue.QueueAdminRequests;
+import io.dure.broker.queue.QueueProblems;
+import io.dure.broker.queue.QueueReports;
 import io.dure.broker.quota.ClientQuotas;
 import io.dure.broker.replica.AlterPartitionReassignmentsApi;
 import io.dure.broker.replica.AlterReplicaLogDirsHandler;
@@ -58,6 +64,8 @@ import io.dure.broker.security.DescribeQuotasHandler;
 import io.dure.broker.security.SaslApis;
 import io.dure.broker.security.WithAuthentication;
 import io.dure.broker.security.WithAuthorizer;
+import io.dure.broker.share.SharePartitions;
+import io.dure.broker.sharefetch.ShareFetchApis;
 import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteRecordsHandler;
@@ -78,6 +86,8 @@ import io.dure.broker.txn.RemoteTransactionVerifier;
 import io.dure.broker.txn.TxnShards;
 import io.dure.broker.txn.WriteTxnMarkersHandler;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.peer.RequestHandlers;
+import io.dure.share.ShareDefaults;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -97,7 +107,19 @@ public record ApiHandlers(
     Authorization authorization,
     AccessLog accessLog,
     ClientQuotas quotas,
-    DeletedTopicRequests deletedTopics) {
+    DeletedTopicRequests deletedTopics,
+    ShareGroupApis shareGroups,
+    SharePartitions sharePartitions,
+    QueueRequests queues,
+    QueueProblems queueProblems) {
+
+  /** Registers the handlers for the typed requests of other nodes. */
+  public void registerWith(RequestHandlers handlers) {
+    reports.registerWith(handlers);
+    shareGroups.registerWith(handlers);
+    sharePartitions.registerWith(handlers);
+  }
+
   /**
    * Builds the table. Call it before the node starts: the coordinators must be notified of every
    * partition that this node leads.
@@ -110,6 +132,11 @@ public record ApiHandlers(
     var creation = new TopicCreation(cluster, settings, rng);
     var groups = new GroupShards(cluster, broker.groupSettings(), broker.memory(), broker.clock());
     partitions.listen(InternalTopics.OFFSETS, groups);
+    var shareGroups = new ShareGroupApis(cluster, groups, broker.home());
+    ShareDefaults shareDefaults = broker.groupSettings().share();
+    var sharePartitions =
+        new SharePartitions(
+            cluster, partitions, shareDefaults, settings, broker.memory(), broker.clock(), rng);
     var ids = new ProducerIds(cluster, broker.home());
     var transactions =
         new TxnShards(cluster, broker.txnSettings(), ids, broker.memory(), broker.clock());
@@ -125,9 +152,16 @@ public record ApiHandlers(
         new ClusterReports(cluster, partitions, broker.status(), broker.home(), broker.blocking());
     var audit = new AuditTrail(broker.audit(), broker.blocking(), cluster::nowMs);
     var deletedTopics = new DeletedTopicRequests(cluster, settings, audit);
+    var queueReports = new QueueReports(cluster, shareDefaults);
+    var queues = new QueueAdminRequests(cluster, queueReports, audit);
     var admin =
         new AdminApi(
-            reports, deletedTopics, broker.joinTokens(), broker.authorities(), broker.blocking());
+            reports,
+            deletedTopics,
+            queues,
+            broker.joinTokens(),
+            broker.authorities(),
+            broker.blocking());
     Dispatcher.Builder table = Dispatcher.builder(broker.blocking()).admin(admin);
     // Records
     table
@@ -166,6 +200,15 @@ public record ApiHandlers(
         .on(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(cluster, groups, verifier))
         .on(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(cluster, groups))
         .on(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(cluster, groups));
+    // Share groups
+    shareGroups.handlers().forEach(table::on);
+    new ShareFetchApis(
+            cluster, sharePartitions, shareDefaults, settings, broker.memory(), broker.home())
+        .handlers()
+        .forEach(table::on);
+    table.on(
+        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+        new DescribeShareGroupOffsetsHandler(cluster, queueReports));
     // Transactions
     table
         .on(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(transactions, ids))
@@ -250,6 +293,10 @@ public record ApiHandlers(
         authorization,
         accessLog,
         quotas,
-        deletedTopics);
+        deletedTopics,
+        shareGroups,
+        sharePartitions,
+        queues,
+        new QueueProblems(shareGroups::localSummaries, queueReports, broker.home()));
   }
 }

@@ -14,6 +14,7 @@ import io.dure.cli.local.RecoverMetadataCommand;
 import io.dure.cli.local.StartCommand;
 import io.dure.cli.local.UpCommand;
 import io.dure.cli.profile.ProfileCommand;
+import io.dure.cli.queue.QueueCommand;
 import io.dure.cli.records.ConsumeCommand;
 import io.dure.cli.records.ProduceCommand;
 import io.dure.cli.security.AclCommand;
@@ -52,6 +53,7 @@ public final class DureCommand {
     COMMANDS.put("produce", ProduceCommand.class);
     COMMANDS.put("consume", ConsumeCommand.class);
     COMMANDS.put("group", GroupCommand.class);
+    COMMANDS.put("queue", QueueCommand.class);
     COMMANDS.put("user", UserCommand.class);
     COMMANDS.put("acl", AclCommand.class);
     COMMANDS.put("ca", CaCommand.class);

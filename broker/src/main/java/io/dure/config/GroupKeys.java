@@ -4,9 +4,8 @@ import static io.dure.config.ValueType.int32;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
 
-/** The settings of a single group. Settings of share and streams groups are not supported. */
+/** The settings of a single consumer group, and the validation of all group settings. */
 public final class GroupKeys {
   public static final Section KEYS = new Section("Group settings");
 
@@ -34,6 +33,7 @@ public final class GroupKeys {
    * The brokers' startup settings, which limit the overrides of a group.
    *
    * @param minSessionMs inclusive, as are all other bounds
+   * @param share the values of {@link ShareKeys}
    */
   public record Brokers(
       int sessionMs,
@@ -41,17 +41,19 @@ public final class GroupKeys {
       int maxSessionMs,
       int heartbeatMs,
       int minHeartbeatMs,
-      int maxHeartbeatMs) {
+      int maxHeartbeatMs,
+      Map<String, String> share) {
     public static final Brokers DEFAULTS = of(Setting::parsedDefault);
 
-    public static Brokers of(ToIntFunction<Setting<Integer>> values) {
+    public static Brokers of(Setting.Values values) {
       return new Brokers(
-          values.applyAsInt(CoordinatorKeys.CONSUMER_SESSION_MS),
-          values.applyAsInt(CoordinatorKeys.CONSUMER_MIN_SESSION_MS),
-          values.applyAsInt(CoordinatorKeys.CONSUMER_MAX_SESSION_MS),
-          values.applyAsInt(CoordinatorKeys.CONSUMER_HEARTBEAT_MS),
-          values.applyAsInt(CoordinatorKeys.CONSUMER_MIN_HEARTBEAT_MS),
-          values.applyAsInt(CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS));
+          values.get(CoordinatorKeys.CONSUMER_SESSION_MS),
+          values.get(CoordinatorKeys.CONSUMER_MIN_SESSION_MS),
+          values.get(CoordinatorKeys.CONSUMER_MAX_SESSION_MS),
+          values.get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS),
+          values.get(CoordinatorKeys.CONSUMER_MIN_HEARTBEAT_MS),
+          values.get(CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS),
+          ShareKeys.valuesOf(values));
     }
   }
 
@@ -62,19 +64,18 @@ public final class GroupKeys {
     for (Map.Entry<String, String> config : own.entrySet()) {
       Optional<Setting<?>> key = Settings.find(Scope.GROUP, config.getKey());
       if (key.isEmpty()) {
-        boolean later =
-            config.getKey().startsWith("share.") || config.getKey().startsWith("streams.");
+        boolean streams = config.getKey().startsWith("streams.");
         return Optional.of(
             "Unknown group config name: "
                 + config.getKey()
-                + (later ? " (share groups and streams groups are not supported)" : ""));
+                + (streams ? " (streams groups are not supported)" : ""));
       }
       Optional<String> rejection = key.get().rejection(config.getValue());
       if (rejection.isPresent()) {
         return rejection;
       }
     }
-    return rejectionOfTimes(own, brokers);
+    return rejectionOfTimes(own, brokers).or(() -> ShareGroupKeys.conflict(own, brokers.share()));
   }
 
   private static Optional<String> rejectionOfTimes(Map<String, String> own, Brokers brokers) {

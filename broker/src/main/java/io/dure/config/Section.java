@@ -61,6 +61,10 @@ public final class Section {
     return builder;
   }
 
+  <T> Builder<T> group(String key, ValueType<T> type, String defaultValue) {
+    return new Builder<>(key, Scope.GROUP, type, defaultValue);
+  }
+
   <T> Builder<T> clientMetrics(String key, ValueType<T> type, Object defaultValue) {
     return new Builder<>(key, Scope.CLIENT_METRICS, type, defaultValue);
   }

@@ -32,10 +32,15 @@ public record Setting<T>(
     CLUSTER_WIDE,
     /** DescribeConfigs omits the broker setting unless it is set; Kafka's tools rely on that. */
     DESCRIBED_IF_SET,
-    /** An undocumented topic setting, which DescribeConfigs omits unless the topic overrides it. */
+    /** An undocumented topic or group setting, which DescribeConfigs omits unless it is set. */
     INTERNAL,
     /** A broker synonym without a separate description. It is not listed in the help. */
     DERIVED
+  }
+
+  /** A source of the values of settings, such as a node's startup configuration. */
+  public interface Values {
+    <V> V get(Setting<V> setting);
   }
 
   public boolean is(Trait trait) {

@@ -17,6 +17,7 @@ public final class Settings {
           StorageKeys.KEYS,
           NetworkKeys.KEYS,
           CoordinatorKeys.KEYS,
+          ShareKeys.KEYS,
           BalanceKeys.KEYS,
           SecurityKeys.KEYS,
           TlsKeys.KEYS,
@@ -24,6 +25,7 @@ public final class Settings {
           OAuthKeys.KEYS,
           TopicKeys.KEYS,
           GroupKeys.KEYS,
+          ShareGroupKeys.KEYS,
           ClientMetricsKeys.KEYS);
 
   public static final List<Setting<?>> ALL =

@@ -61,7 +61,8 @@ public final class TopicKeys {
   public static final Setting<Boolean> DEAD_LETTER_QUEUE =
       KEYS.topic("errors.deadletterqueue.group.enable", BOOLEAN, "false")
           .withoutSynonym()
-          .text("Enables the topic as a dead-letter queue for share groups. Not supported.");
+          .text(
+              "Allows share groups to write dead letters to the topic, which must not be compacted.");
   public static final Setting<Boolean> DELETION_PROTECTION =
       KEYS.topic("deletion.protection", BOOLEAN, "false")
           .withoutSynonym()
@@ -202,6 +203,12 @@ public final class TopicKeys {
       KEYS.topic("segment.ms", int64(1), 604_800_000)
           .synonym("log.roll.ms")
           .text("The time after which a new segment is rolled.");
+  public static final Setting<Boolean> DELIVER_LATER =
+      KEYS.topic("share.deliver.later.enable", BOOLEAN, "false")
+          .withoutSynonym()
+          .text(
+              "Hides a record from share consumers until the time in its dure-deliver-at header."
+                  + " The topic must not be compacted.");
   public static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
       KEYS.topic("unclean.leader.election.enable", BOOLEAN, "false")
           .synonym("unclean.leader.election.enable")

@@ -84,6 +84,7 @@ public final class Checkup {
     checkup.unflushed();
     checkup.openAccess();
     checkup.findings.addAll(MemoryCheck.of(observations.memory()));
+    checkup.findings.addAll(QueueCheck.of(observations.queues()));
     return sorted(checkup.findings);
   }
 

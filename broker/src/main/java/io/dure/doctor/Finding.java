@@ -60,7 +60,9 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     OPEN_TO_ALL,
     CLIENT_THROTTLED,
     MEMORY_NEARLY_FULL,
-    MEMORY_BUSY
+    MEMORY_BUSY,
+    QUEUE_PROBLEM,
+    QUEUE_RECORDS_DELETED
   }
 
   public Finding {

@@ -324,6 +324,14 @@ public enum FindingTexts {
                   + " {evictions:eviction|evictions} since startup).",
               "The broker frees memory by delaying clients or evicting idle entries. If this"
                   + " persists, increase its heap with -Xmx in DURE_JVM_OPTS: see docs/sizing.md.");
+      case QUEUE_PROBLEM ->
+          new Text("Share group {group} has a problem on partition {partition}.", "{problem}");
+      case QUEUE_RECORDS_DELETED ->
+          new Text(
+              "{count} {count:record was|records were} deleted before share group {group} completed"
+                  + " {count:it|them}.",
+              "Increase the retention of the group's topics, or add consumers so that the group"
+                  + " keeps up.");
       case CLIENT_THROTTLED ->
           new Text(
               "{client} exceeded its quota: its connections were throttled for a total of"
@@ -553,6 +561,11 @@ public enum FindingTexts {
               "브로커가 클라이언트를 대기시키거나 유휴 항목을 제거해 공간을 확보합니다. 이 상태가"
                   + " 계속되면 DURE_JVM_OPTS의 -Xmx로 힙을 늘리세요."
                   + " docs/sizing.md를 참고하세요.");
+      case QUEUE_PROBLEM -> new Text("공유 그룹 {group}의 파티션 {partition}에 문제가 있습니다.", "{problem}");
+      case QUEUE_RECORDS_DELETED ->
+          new Text(
+              "공유 그룹 {group}이(가) 처리를 완료하기 전에 레코드 {count}개가 삭제되었습니다.",
+              "그룹이 읽는 토픽의 보존 기간을 늘리거나, 그룹이 뒤처지지 않도록 컨슈머를 추가하세요.");
       case CLIENT_THROTTLED ->
           new Text(
               "쿼터를 초과한 클라이언트가 있습니다: {client}. 지난 10분 동안 브로커"

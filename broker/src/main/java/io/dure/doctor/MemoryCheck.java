@@ -63,7 +63,7 @@ final class MemoryCheck {
   private static boolean rejectsWhenFull(MemoryShare share) {
     return switch (share) {
       case GROUPS, TRANSACTIONS, METADATA -> true;
-      case REQUESTS, RESPONSES, PRODUCERS, FETCH_SESSIONS -> false;
+      case REQUESTS, RESPONSES, PRODUCERS, FETCH_SESSIONS, QUEUES -> false;
     };
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.doctor;
 
 import io.dure.base.MemoryUse;
+import io.dure.base.QueueProblem;
 import io.dure.base.QuotaWait;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.Set;
  * @param memory the heap shares, by broker
  * @param fromOutside whether the observer connects over a network instead of running on a broker's
  *     machine
+ * @param queues the problems of share groups
  */
 public record Observations(
     List<Broker> brokers,
@@ -23,12 +25,25 @@ public record Observations(
     Optional<Quorum> quorum,
     Map<Integer, List<QuotaWait>> waits,
     Map<Integer, List<MemoryUse>> memory,
-    boolean fromOutside) {
+    boolean fromOutside,
+    List<QueueProblem> queues) {
   public Observations {
     brokers = List.copyOf(brokers);
     partitions = List.copyOf(partitions);
     waits = Map.copyOf(waits);
     memory = Map.copyOf(memory);
+    queues = List.copyOf(queues);
+  }
+
+  /** Creates observations without share groups. */
+  public Observations(
+      List<Broker> brokers,
+      List<Partition> partitions,
+      Optional<Quorum> quorum,
+      Map<Integer, List<QuotaWait>> waits,
+      Map<Integer, List<MemoryUse>> memory,
+      boolean fromOutside) {
+    this(brokers, partitions, quorum, waits, memory, fromOutside, List.of());
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Handles DescribeGroups, ListGroups and DeleteGroups. */
 final class GroupAdminRules {
@@ -15,9 +16,11 @@ final class GroupAdminRules {
   private static final String CONSUMER_TYPE = "consumer";
 
   private final GroupTable table;
+  private final ShareBridge shares;
 
-  GroupAdminRules(GroupTable table) {
+  GroupAdminRules(GroupTable table, ShareBridge shares) {
     this.table = table;
+    this.shares = shares;
   }
 
   void describe(long ticket, GroupCommand.Describe describe, GroupDecisionBuilder decision) {
@@ -71,8 +74,7 @@ final class GroupAdminRules {
     decision.reply(
         ticket,
         new GroupResponse.Listed(
-            table.all().stream()
-                .map(GroupAdminRules::listed)
+            Stream.concat(table.all().stream().map(GroupAdminRules::listed), shares.list().stream())
                 .filter(g -> types.isEmpty() || types.contains(g.type()))
                 .filter(
                     g -> states.isEmpty() || states.contains(g.state().toLowerCase(Locale.ROOT)))

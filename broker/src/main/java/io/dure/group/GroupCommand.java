@@ -5,6 +5,8 @@ import io.dure.codec.Blob;
 import io.dure.coordinator.CoordinatorCommand;
 import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.HeartbeatRequest;
+import io.dure.group.share.ShareCommand;
+import io.dure.metadata.ClusterImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,6 +148,14 @@ public sealed interface GroupCommand<A extends GroupResponse> extends Coordinato
   record ConsumerDescribe(String groupId)
       implements GroupCommand<GroupResponse.ConsumerDescribed> {}
 
+  /**
+   * A command that concerns share groups.
+   *
+   * @param image the sender's image, which may contain topics that the shard has not seen yet
+   */
+  record OfShare<R>(ShareCommand<R> command, ClusterImage image)
+      implements GroupCommand<GroupResponse.OfShare<R>> {}
+
   record Describe(String groupId) implements GroupCommand<GroupResponse.Described> {}
 
   /**
@@ -163,7 +173,8 @@ public sealed interface GroupCommand<A extends GroupResponse> extends Coordinato
   record DeleteGroup(String groupId) implements GroupCommand<GroupResponse.Deleted> {}
 
   /**
-   * Deletes the offsets of topics that no longer exist or have a different ID.
+   * Deletes the offsets and the delivery state of topics that no longer exist or have a different
+   * ID.
    *
    * @param existing maps a storage name to the ID of its topic, live or deleted, or to empty if
    *     there is no such topic

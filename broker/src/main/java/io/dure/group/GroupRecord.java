@@ -3,6 +3,7 @@ package io.dure.group;
 import io.dure.codec.Blob;
 import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerRecord;
+import io.dure.group.share.ShareRecord;
 import java.util.List;
 import java.util.Optional;
 
@@ -64,6 +65,14 @@ public sealed interface GroupRecord {
 
   /** A change to a KIP-848 group. */
   record OfConsumer(ConsumerRecord change) implements GroupRecord {
+    @Override
+    public String groupId() {
+      return change.groupId();
+    }
+  }
+
+  /** A change to a share group. */
+  record OfShare(ShareRecord change) implements GroupRecord {
     @Override
     public String groupId() {
       return change.groupId();

@@ -167,6 +167,8 @@ public sealed interface GroupResponse {
 
   record ListedGroup(String groupId, String protocolType, String state, String type) {}
 
+  record OfShare<R>(R response) implements GroupResponse {}
+
   record Deleted(WireError error) implements GroupResponse {}
 
   /** The response to {@link GroupCommand.ConnectionLost}, regardless of the outcome. */

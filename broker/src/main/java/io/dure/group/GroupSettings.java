@@ -1,6 +1,7 @@
 package io.dure.group;
 
 import io.dure.group.consumer.ConsumerSettings;
+import io.dure.share.ShareDefaults;
 
 /**
  * Group settings and limits. Times are in milliseconds.
@@ -23,6 +24,7 @@ import io.dure.group.consumer.ConsumerSettings;
  * @param offsetRetentionMs how long offsets are retained after their group was last used
  * @param expiryCheckMs the interval between checks for expired offsets
  * @param consumer the default settings of KIP-848 groups
+ * @param share the default settings of share groups
  */
 public record GroupSettings(
     int minSessionMs,
@@ -36,7 +38,8 @@ public record GroupSettings(
     int maxOffsetMetadataChars,
     long offsetRetentionMs,
     long expiryCheckMs,
-    ConsumerSettings consumer) {
+    ConsumerSettings consumer,
+    ShareDefaults share) {
 
   public static final GroupSettings DEFAULTS =
       new GroupSettings(
@@ -51,7 +54,8 @@ public record GroupSettings(
           4_096,
           7L * 24 * 3_600_000,
           600_000,
-          ConsumerSettings.DEFAULTS);
+          ConsumerSettings.DEFAULTS,
+          ShareDefaults.DEFAULTS);
 
   public GroupSettings withInitialDelayMs(int delayMs) {
     return new GroupSettings(
@@ -66,7 +70,8 @@ public record GroupSettings(
         maxOffsetMetadataChars,
         offsetRetentionMs,
         expiryCheckMs,
-        consumer);
+        consumer,
+        share);
   }
 
   public GroupSettings withMaxMembers(int members) {
@@ -82,7 +87,8 @@ public record GroupSettings(
         maxOffsetMetadataChars,
         offsetRetentionMs,
         expiryCheckMs,
-        consumer);
+        consumer,
+        share);
   }
 
   public GroupSettings withConsumer(ConsumerSettings settings) {
@@ -98,6 +104,7 @@ public record GroupSettings(
         maxOffsetMetadataChars,
         offsetRetentionMs,
         expiryCheckMs,
-        settings);
+        settings,
+        share);
   }
 }

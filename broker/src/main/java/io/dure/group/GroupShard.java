@@ -27,6 +27,7 @@ public final class GroupShard {
   private final GroupClusterView groupClusterView;
   private final ConsumerGroups consumers;
   private final ClassicBridge bridge;
+  private final ShareBridge shares;
   private final JoinGroupRules joinGroupRules;
   private final SyncGroupRules syncGroupRules;
   private final LeaveGroupRules leaveGroupRules;
@@ -60,7 +61,8 @@ public final class GroupShard {
     syncGroupRules = new SyncGroupRules(table, settings, rebalance);
     leaveGroupRules = new LeaveGroupRules(table, rebalance);
     offsets = new Offsets(table, settings);
-    groupAdminRules = new GroupAdminRules(table);
+    shares = new ShareBridge(table, settings);
+    groupAdminRules = new GroupAdminRules(table, shares);
     offsetExpiry = new OffsetExpiry(table, settings, groupClusterView);
   }
 
@@ -91,6 +93,8 @@ public final class GroupShard {
     memory.markLoaded();
     groupClusterView.update(image);
     consumers.onResume(decision);
+    shares.onImage(image);
+    shares.onResume(decision);
     for (Group group : table.all()) {
       group.members().forEach(m -> decision.expect(group, m, m.sessionTimeoutMs()));
       if (group.size() > settings.maxMembers() || group.lacksLeader()) {
@@ -108,6 +112,7 @@ public final class GroupShard {
   public Decision<GroupRecord, GroupResponse, Void> onImage(ClusterImage image, Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     if (groupClusterView.update(image)) {
+      shares.onImage(image);
       consumers.onTopics();
       consumers.refreshTopics(decision);
     }
@@ -121,7 +126,18 @@ public final class GroupShard {
     if (isDeletion(command)) {
       onTime(decision);
     }
+    shares
+        .intercept(command, decision)
+        .ifPresentOrElse(
+            response -> decision.reply(ticket, response),
+            () -> dispatch(ticket, command, decision));
+    changedMembership(command).ifPresent(table::recountMembers);
+    return decision.done();
+  }
+
+  private void dispatch(long ticket, GroupCommand<?> command, GroupDecisionBuilder decision) {
     switch (command) {
+      case GroupCommand.OfShare<?> c -> shares.decide(ticket, c, decision);
       case GroupCommand.ConsumerHeartbeat c -> consumers.heartbeat(ticket, c, decision);
       case GroupCommand.ConnectionLost c -> consumers.connectionLost(ticket, c, decision);
       case GroupCommand.ConsumerDescribe c -> consumers.describe(ticket, c, decision);
@@ -149,14 +165,14 @@ public final class GroupShard {
       case GroupCommand.FetchOffsets c -> offsets.fetch(ticket, c, decision);
       case GroupCommand.FetchAllOffsets c -> offsets.fetchAll(ticket, c, decision);
       case GroupCommand.DeleteOffsets c -> offsets.delete(ticket, c, decision);
-      case GroupCommand.ForgetMissingTopics c ->
-          offsets.deleteForMissingTopics(ticket, c, decision);
+      case GroupCommand.ForgetMissingTopics c -> {
+        shares.forgetErasedTopics(decision);
+        offsets.deleteForMissingTopics(ticket, c, decision);
+      }
       case GroupCommand.Describe c -> groupAdminRules.describe(ticket, c, decision);
       case GroupCommand.ListGroups c -> groupAdminRules.list(ticket, c, decision);
       case GroupCommand.DeleteGroup c -> groupAdminRules.delete(ticket, c, decision);
     }
-    changedMembership(command).ifPresent(table::recountMembers);
-    return decision.done();
   }
 
   /** Returns the group whose classic members the command may change without writing a record. */
@@ -194,6 +210,7 @@ public final class GroupShard {
   }
 
   private void onTime(GroupDecisionBuilder decision) {
+    shares.onTime(decision);
     for (Group group : table.due(decision.nowMs())) {
       leaveGroupRules.onTime(group, decision);
       group.consumer().ifPresent(g -> consumers.onTime(g, decision));

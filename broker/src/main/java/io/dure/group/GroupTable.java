@@ -1,6 +1,7 @@
 package io.dure.group;
 
 import io.dure.base.MemoryAllowance;
+import io.dure.group.share.ShareTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,10 +24,17 @@ final class GroupTable {
   private final NavigableSet<Alarm> alarms =
       new TreeSet<>(Comparator.comparingLong(Alarm::atMs).thenComparing(Alarm::groupId));
   private final MemoryAllowance memory;
+  private final ShareTable shares;
   private long applied;
 
   GroupTable(MemoryAllowance memory) {
     this.memory = memory;
+    this.shares = new ShareTable(memory);
+  }
+
+  /** Returns the share groups, which {@link #find} and {@link #all} do not include. */
+  ShareTable shares() {
+    return shares;
   }
 
   GroupAdmission admission() {
@@ -70,8 +78,9 @@ final class GroupTable {
     return List.copyOf(groups.values());
   }
 
+  /** Returns the number of groups of all types. */
   int size() {
-    return groups.size();
+    return groups.size() + shares.size();
   }
 
   /**
@@ -110,6 +119,7 @@ final class GroupTable {
         group.apply(r.change());
         dropIfUnused(group);
       }
+      case GroupRecord.OfShare r -> shares.apply(r.change());
     }
     recount(record.groupId());
   }

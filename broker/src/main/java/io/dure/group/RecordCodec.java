@@ -7,6 +7,7 @@ import io.dure.codec.FieldWriter;
 import io.dure.codec.MalformedData;
 import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerCodec;
+import io.dure.group.share.ShareCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,9 +25,9 @@ import java.util.Optional;
  *   group value  3: type, generation, protocol, leader, settled at, members
  * </pre>
  *
- * <p>Keys of version 3 and above belong to {@link ConsumerCodec}. This class writes offset values
- * of version 1 (with an expiry), 3 and 4 (with a topic ID) and group values of version 3, and reads
- * all of Kafka's versions. A null value is a tombstone.
+ * <p>Keys of version 3 and above belong to {@link ConsumerCodec} and {@link ShareCodec}. This class
+ * writes offset values of version 1 (with an expiry), 3 and 4 (with a topic ID) and group values of
+ * version 3, and reads all of Kafka's versions. A null value is a tombstone.
  */
 public final class RecordCodec {
   private static final short OFFSET_KEY_OLD = 0;
@@ -44,6 +45,7 @@ public final class RecordCodec {
       case GroupRecord.GroupStored r -> groupKey(r.groupId());
       case GroupRecord.GroupForgotten r -> groupKey(r.groupId());
       case GroupRecord.OfConsumer r -> ConsumerCodec.key(r.change());
+      case GroupRecord.OfShare r -> ShareCodec.key(r.change());
     };
   }
 
@@ -54,18 +56,22 @@ public final class RecordCodec {
       case GroupRecord.OffsetPending r -> value(r.offset());
       case GroupRecord.GroupStored r -> Optional.of(groupValue(r));
       case GroupRecord.OfConsumer r -> ConsumerCodec.value(r.change());
+      case GroupRecord.OfShare r -> ShareCodec.value(r.change());
       case GroupRecord.OffsetForgotten _, GroupRecord.GroupForgotten _ -> Optional.empty();
     };
   }
 
-  /** Decodes a record. Returns empty for other record types, such as those of share groups. */
+  /** Decodes a record. Returns empty if its type is unknown. */
   public static Optional<GroupRecord> decode(byte[] key, Optional<byte[]> value) {
     var in = new FieldReader(key);
     return switch (in.int16()) {
       case OFFSET_KEY_OLD, OFFSET_KEY ->
           Optional.of(offsetRecord(in.string(), in.string(), in.int32(), value));
       case GROUP_KEY -> Optional.of(groupRecord(in.string(), value));
-      default -> ConsumerCodec.decode(key, value).map(GroupRecord.OfConsumer::new);
+      default ->
+          ConsumerCodec.decode(key, value)
+              .<GroupRecord>map(GroupRecord.OfConsumer::new)
+              .or(() -> ShareCodec.decode(key, value).map(GroupRecord.OfShare::new));
     };
   }
 

@@ -25,8 +25,12 @@ public enum Feature {
   GROUP_VERSION("group.version", 0, 1),
   /** Not needed: leader eligibility follows from majority commits. */
   ELIGIBLE_LEADER_REPLICAS_VERSION("eligible.leader.replicas.version", 0, 0),
-  /** Not supported yet (KIP-932). */
-  SHARE_VERSION("share.version", 0, 0),
+  /**
+   * 1: share groups (KIP-932). 2: also dead letters (KIP-1191). An upgraded cluster stays at 0
+   * until an operator raises it. It can be lowered, because earlier releases skip the records of
+   * share groups.
+   */
+  SHARE_VERSION("share.version", 0, 2),
   /** Not supported yet (KIP-1071). */
   STREAMS_VERSION("streams.version", 0, 0),
   /**

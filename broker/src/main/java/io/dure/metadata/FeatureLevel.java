@@ -14,7 +14,8 @@ import java.util.function.BinaryOperator;
 /**
  * A level of a {@link Feature} that metadata records {@linkplain MetadataRecord#requiredLevel
  * require}. The controller raises it with the first such record, provided that every registered
- * broker supports it. The levels of one feature are declared in ascending order.
+ * broker supports it and the level is not reserved for an operator. The levels of one feature are
+ * declared in ascending order.
  */
 public enum FeatureLevel {
   /**
@@ -37,7 +38,10 @@ public enum FeatureLevel {
       Feature.RESTORE_VERSION,
       1,
       WireError.INVALID_CONFIG,
-      "restoring deleted topics and deletion protection");
+      "restoring deleted topics and deletion protection"),
+  /** Earlier releases would reject every change to a resource that has a share setting. */
+  SHARE_GROUPS(Feature.SHARE_VERSION, 1, WireError.INVALID_CONFIG, "share groups"),
+  DEAD_LETTERS(Feature.SHARE_VERSION, 2, WireError.INVALID_CONFIG, "dead letters");
 
   private final Feature feature;
   private final int number;
@@ -57,12 +61,22 @@ public enum FeatureLevel {
   }
 
   public static FeatureLevel ofSetting(String key, Optional<String> value) {
-    boolean concernsDeletion =
-        key.equals(TopicKeys.DELETION_PROTECTION.key())
-            || key.equals(TopicKeys.RESTORE_WINDOW_MS.key());
-    return value
-        .map(text -> concernsDeletion ? TOPIC_RESTORE : ofSettings(Map.of(key, text)))
-        .orElse(BASE);
+    return value.map(text -> ofValue(key, text)).orElse(BASE);
+  }
+
+  private static FeatureLevel ofValue(String key, String value) {
+    if (key.equals(TopicKeys.DELETION_PROTECTION.key())
+        || key.equals(TopicKeys.RESTORE_WINDOW_MS.key())) {
+      return TOPIC_RESTORE;
+    }
+    if (key.equals(TopicKeys.DEAD_LETTER_QUEUE.key())) {
+      // Earlier releases accept the value false.
+      return TopicKeys.DEAD_LETTER_QUEUE.get(Map.of(key, value)) ? DEAD_LETTERS : BASE;
+    }
+    if (key.startsWith("errors.deadletterqueue.")) {
+      return DEAD_LETTERS;
+    }
+    return key.startsWith("share.") ? SHARE_GROUPS : ofSettings(Map.of(key, value));
   }
 
   /**
@@ -77,6 +91,11 @@ public enum FeatureLevel {
       }
     }
     return highest.values();
+  }
+
+  /** Returns whether this is a level of the feature that is higher than {@code level}. */
+  public boolean exceeds(Feature other, int level) {
+    return feature == other && number > level;
   }
 
   public boolean isReached(ClusterImage image) {
@@ -101,11 +120,11 @@ public enum FeatureLevel {
     if (isReached(image)) {
       return Optional.empty();
     }
-    if (this == TOPIC_RESTORE) {
+    if (this == TOPIC_RESTORE || feature == Feature.SHARE_VERSION) {
       return Optional.of(
           ("This cluster has not enabled %s. After all brokers are upgraded, run: kafka-features.sh"
                   + " --bootstrap-server HOST:PORT upgrade --feature %s=%d")
-              .formatted(enables, feature.featureName(), number));
+              .formatted(enables, feature.featureName(), feature.max()));
     }
     return image.brokers().stream()
         .filter(it -> !FeatureMismatch.range(it.features(), feature.featureName()).has(number))

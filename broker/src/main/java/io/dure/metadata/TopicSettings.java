@@ -208,12 +208,6 @@ public final class TopicSettings {
           "Tiered storage functionality is disabled in the broker. "
               + "Topic cannot be configured with remote log storage.");
     }
-    if (get(TopicKeys.DEAD_LETTER_QUEUE)) {
-      return Optional.of(
-          TopicKeys.DEAD_LETTER_QUEUE.key()
-              + " cannot be true: this cluster does not support share groups or dead letter"
-              + " queues.");
-    }
     if (get(TopicKeys.MIN_INSYNC_REPLICAS) > replicas) {
       return Optional.of(
           "Invalid value "

@@ -54,16 +54,24 @@ public final class RequestMetrics {
   private static Kind kindOf(ApiKeys api) {
     return switch (api) {
       case PRODUCE -> Kind.PRODUCE;
-      case FETCH -> Kind.FETCH;
+      case FETCH, SHARE_FETCH -> Kind.FETCH;
       case METADATA, API_VERSIONS, FIND_COORDINATOR, DESCRIBE_CLUSTER, DESCRIBE_TOPIC_PARTITIONS ->
           Kind.METADATA;
-      case LIST_OFFSETS, OFFSET_COMMIT, OFFSET_FETCH, OFFSET_FOR_LEADER_EPOCH -> Kind.OFFSETS;
+      case LIST_OFFSETS,
+          OFFSET_COMMIT,
+          OFFSET_FETCH,
+          OFFSET_FOR_LEADER_EPOCH,
+          SHARE_ACKNOWLEDGE,
+          DESCRIBE_SHARE_GROUP_OFFSETS ->
+          Kind.OFFSETS;
       case JOIN_GROUP,
           SYNC_GROUP,
           HEARTBEAT,
           LEAVE_GROUP,
           CONSUMER_GROUP_HEARTBEAT,
-          CONSUMER_GROUP_DESCRIBE ->
+          CONSUMER_GROUP_DESCRIBE,
+          SHARE_GROUP_HEARTBEAT,
+          SHARE_GROUP_DESCRIBE ->
           Kind.GROUP;
       case INIT_PRODUCER_ID,
           ADD_PARTITIONS_TO_TXN,

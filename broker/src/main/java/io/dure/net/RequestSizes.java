@@ -11,6 +11,7 @@ final class RequestSizes {
       List.of(
           MemoryShare.PRODUCERS,
           MemoryShare.GROUPS,
+          MemoryShare.QUEUES,
           MemoryShare.TRANSACTIONS,
           MemoryShare.FETCH_SESSIONS,
           MemoryShare.METADATA);

@@ -56,6 +56,27 @@ public sealed interface AdminRequest<R> extends TypedRequest<R> {
     public record Response(List<TopicProducer> producers, boolean truncated) {}
   }
 
+  /** Requests the state of a share group's partitions whose topics the client may describe. */
+  @Id(140)
+  record DescribeQueue(String groupId) implements AdminRequest<QueueReport> {}
+
+  /** Delivers completed records to a share group again; see {@link ShareRequest.Redrive}. */
+  @Id(141)
+  record RedriveRecords(String groupId, String topic, int partition, List<Long> offsets)
+      implements AdminRequest<RedriveRecords.Response> {
+    public RedriveRecords {
+      if (offsets.size() > ShareRequest.Redrive.MAX_OFFSETS) {
+        throw new IllegalArgumentException(
+            "more than " + ShareRequest.Redrive.MAX_OFFSETS + " offsets");
+      }
+    }
+
+    /**
+     * @param redriven the number of records that were not pending before
+     */
+    public record Response(int redriven) {}
+  }
+
   /** Requests the state of the controller's balancer. */
   @Id(103)
   record DescribeBalance() implements AdminRequest<BalanceReport> {}

@@ -2,7 +2,9 @@ package io.dure.rpc;
 
 import io.dure.base.MemoryShare;
 import io.dure.base.MemoryUse;
+import io.dure.base.QueueProblem;
 import io.dure.base.QuotaWait;
+import io.dure.codec.Tag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
  * @param failedReplicas the directories of replicas that are offline because the disk failed
  * @param flushP99Ms the recent p99 of its flush latency
  * @param certificateLeftMs the time until its certificate expires; empty without TLS
+ * @param queues the problems of the share groups that it coordinates
  */
 public record NodeStatus(
     Map<Integer, Long> unheard,
@@ -30,7 +33,33 @@ public record NodeStatus(
     Optional<Disk> disk,
     List<String> failedReplicas,
     Optional<Double> flushP99Ms,
-    Optional<Long> certificateLeftMs) {
+    Optional<Long> certificateLeftMs,
+    @Tag(0) List<QueueProblem> queues) {
+
+  /** Creates the status of a node without share groups. */
+  public NodeStatus(
+      Map<Integer, Long> unheard,
+      List<QuotaWait> waits,
+      List<String> openAddresses,
+      List<Share> shares,
+      Optional<Long> wallMs,
+      Optional<Disk> disk,
+      List<String> failedReplicas,
+      Optional<Double> flushP99Ms,
+      Optional<Long> certificateLeftMs) {
+    this(
+        unheard,
+        waits,
+        openAddresses,
+        shares,
+        wallMs,
+        disk,
+        failedReplicas,
+        flushP99Ms,
+        certificateLeftMs,
+        List.of());
+  }
+
   /**
    * The volume of the data directory.
    *

@@ -5,4 +5,5 @@ package io.dure.rpc;
  * that is unique among all requests, and is encoded by its {@link io.dure.codec.Schema}. A node
  * that does not know a request, or has no handler for it, sends an empty response.
  */
-public sealed interface TypedRequest<R> permits AdminRequest, ConsoleRequest, PeerRequest {}
+public sealed interface TypedRequest<R>
+    permits AdminRequest, ConsoleRequest, PeerRequest, ShareRequest {}

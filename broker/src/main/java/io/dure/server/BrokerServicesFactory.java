@@ -17,6 +17,7 @@ import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
+import io.dure.config.ShareKeys;
 import io.dure.config.StorageKeys;
 import io.dure.group.GroupSettings;
 import io.dure.group.consumer.ConsumerSettings;
@@ -25,9 +26,11 @@ import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
 import io.dure.runtime.loop.Loop;
 import io.dure.server.config.Config;
+import io.dure.share.ShareDefaults;
 import io.dure.txn.TxnSettings;
 import java.io.File;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -149,7 +152,14 @@ final class BrokerServicesFactory {
                 config.get(CoordinatorKeys.CONSUMER_MIN_SESSION_MS),
                 config.get(CoordinatorKeys.CONSUMER_MAX_SESSION_MS),
                 config.get(CoordinatorKeys.CONSUMER_MIN_HEARTBEAT_MS),
-                config.get(CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS))));
+                config.get(CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS))),
+        shareDefaults(config));
+  }
+
+  private static ShareDefaults shareDefaults(Config config) {
+    var startup = new HashMap<>(config.topicDefaults());
+    startup.putAll(ShareKeys.valuesOf(config::get));
+    return new ShareDefaults(startup);
   }
 
   /** Returns the settings in the form that DescribeConfigs reports. */

@@ -8,6 +8,7 @@ import io.dure.config.Settings;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.DeletedTopicAdmin;
 import io.dure.console.node.GroupAdmin;
+import io.dure.console.node.QueueAdmin;
 import io.dure.console.node.SecurityClient;
 import io.dure.console.node.TopicAdmin;
 import io.dure.doctor.MoveTexts;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -47,6 +49,8 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -60,19 +64,23 @@ final class InProcessClusterClient implements ClusterClient {
   static final long READ_TIMEOUT_MS = 2_000;
   static final int CHANGE_TIMEOUT_MS = 10_000;
   static final byte TOPIC = 2;
+  private static final byte GROUP = 32;
 
   private final NodeId self;
   private final Supplier<Optional<NodeClient>> nodes;
   private final Supplier<ClusterImage> image;
   private final SecurityClient security;
   private final DeletedTopicAdmin deletedTopicAdmin;
+  private final QueueAdmin queueAdmin;
 
   InProcessClusterClient(
       NodeId self,
       Supplier<Optional<NodeClient>> nodes,
       Supplier<ClusterImage> image,
       SecurityClient security,
-      DeletedTopicAdmin deletedTopicAdmin) {
+      DeletedTopicAdmin deletedTopicAdmin,
+      QueueAdmin queueAdmin) {
+    this.queueAdmin = queueAdmin;
     this.deletedTopicAdmin = deletedTopicAdmin;
     this.self = self;
     this.nodes = nodes;
@@ -83,6 +91,11 @@ final class InProcessClusterClient implements ClusterClient {
   @Override
   public DeletedTopicAdmin deletedTopicAdmin() {
     return deletedTopicAdmin;
+  }
+
+  @Override
+  public QueueAdmin queueAdmin() {
+    return queueAdmin;
   }
 
   @Override
@@ -107,7 +120,7 @@ final class InProcessClusterClient implements ClusterClient {
                   groups.add(
                       new Group(
                           group.groupId(),
-                          group.groupType().equalsIgnoreCase("consumer") ? "consumer" : "classic",
+                          type(group.groupType()),
                           group.groupState(),
                           group.protocolType(),
                           node))));
@@ -115,9 +128,37 @@ final class InProcessClusterClient implements ClusterClient {
     return groups;
   }
 
+  private static String type(String listed) {
+    String type = listed.toLowerCase(Locale.ROOT);
+    return type.equals("consumer") || type.equals("share") ? type : "classic";
+  }
+
   @Override
   public List<Member> members(Group group) {
-    return group.type().equals("consumer") ? consumerMembers(group) : classicMembers(group);
+    return switch (group.type()) {
+      case "consumer" -> consumerMembers(group);
+      case "share" -> shareMembers(group);
+      default -> classicMembers(group);
+    };
+  }
+
+  private List<Member> shareMembers(Group group) {
+    var request = new ShareGroupDescribeRequestData().setGroupIds(List.of(group.id()));
+    ShareGroupDescribeResponseData response =
+        send(group.coordinator(), ApiKeys.SHARE_GROUP_DESCRIBE, 1, request, READ_TIMEOUT_MS);
+    var described = response.groups().getFirst();
+    check(described.errorCode(), described.errorMessage(), "group " + group.id());
+    List<Member> members = new ArrayList<>();
+    for (var member : described.members()) {
+      Map<String, List<Integer>> partitions = new HashMap<>();
+      member
+          .assignment()
+          .topicPartitions()
+          .forEach(it -> partitions.put(it.topicName(), it.partitions()));
+      members.add(
+          new Member(member.memberId(), member.clientId(), member.clientHost(), partitions));
+    }
+    return members;
   }
 
   private List<Member> consumerMembers(Group group) {
@@ -197,10 +238,19 @@ final class InProcessClusterClient implements ClusterClient {
 
   @Override
   public List<Setting> settings(String topic) {
+    return settings(TOPIC, Scope.TOPIC, topic);
+  }
+
+  @Override
+  public List<Setting> groupSettings(String group) {
+    return settings(GROUP, Scope.GROUP, group);
+  }
+
+  private List<Setting> settings(byte type, Scope scope, String name) {
     var resource =
         new DescribeConfigsResource()
-            .setResourceType(TOPIC)
-            .setResourceName(topic)
+            .setResourceType(type)
+            .setResourceName(name)
             .setConfigurationKeys(null);
     DescribeConfigsResponseData response =
         send(
@@ -212,16 +262,16 @@ final class InProcessClusterClient implements ClusterClient {
                 .setIncludeSynonyms(true),
             READ_TIMEOUT_MS);
     var result = response.results().getFirst();
-    check(result.errorCode(), result.errorMessage(), topic);
-    return result.configs().stream().map(InProcessClusterClient::setting).toList();
+    check(result.errorCode(), result.errorMessage(), name);
+    return result.configs().stream().map(config -> setting(scope, config)).toList();
   }
 
-  private static Setting setting(DescribeConfigsResourceResult config) {
-    var declared = Settings.find(Scope.TOPIC, config.name());
+  private static Setting setting(Scope scope, DescribeConfigsResourceResult config) {
+    var declared = Settings.find(scope, config.name());
     String description = declared.map(it -> it.text()).orElse("");
     String defaultValue =
         config.synonyms().stream()
-            .filter(synonym -> !source(synonym.source()).equals("TOPIC"))
+            .filter(synonym -> !source(synonym.source()).equals(scope.name()))
             .findFirst()
             .map(DescribeConfigsSynonym::value)
             .or(() -> declared.map(it -> it.defaultValue()))
@@ -243,6 +293,7 @@ final class InProcessClusterClient implements ClusterClient {
       case 2 -> "BROKER";
       case 3 -> "CLUSTER";
       case 4 -> "START";
+      case 8 -> "GROUP";
       default -> "DEFAULT";
     };
   }

@@ -20,6 +20,7 @@ import io.dure.server.config.Config;
 import io.dure.server.console.ConsoleRpcClient;
 import io.dure.server.console.InProcessDeletedTopicAdmin;
 import io.dure.server.console.InProcessNodeView;
+import io.dure.server.console.InProcessQueueAdmin;
 import io.dure.server.console.InProcessRecordReader;
 import io.dure.server.console.InProcessRecordWriter;
 import io.dure.server.console.InProcessRecords;
@@ -87,7 +88,8 @@ final class NodeConsole {
                 rpcClient::client,
                 nodeView::image,
                 security,
-                new InProcessDeletedTopicAdmin(handlers, threads.loops().getFirst())),
+                new InProcessDeletedTopicAdmin(handlers, threads.loops().getFirst()),
+                new InProcessQueueAdmin(handlers, threads.loops().getFirst())),
             new InProcessRecords(
                 new InProcessRecordReader(() -> node.get().map(Node::partitions)),
                 new InProcessRecordWriter(rpcClient::client, nodeView::image, clock),

@@ -1,6 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.Clock;
+import io.dure.base.QueueProblem;
 import io.dure.broker.ApiHandlers;
 import io.dure.net.tls.Tls;
 import io.dure.rpc.NodeStatus;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -33,6 +35,15 @@ record NodeStatusReader(
 
   @Override
   public NodeStatus get() {
+    var queues = new ConcurrentLinkedQueue<QueueProblem>();
+    var queuesChecked =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(false, LOOPS_WAIT_MS, TimeUnit.MILLISECONDS);
+    handlers
+        .get()
+        .ifPresentOrElse(
+            apis -> apis.queueProblems().find(queues::add, () -> queuesChecked.complete(true)),
+            () -> queuesChecked.complete(true));
     var failures = new CompletableFuture<List<Partitions.Failure>>();
     node.partitions().failures(Runnable::run, failures::complete);
     List<String> failed =
@@ -40,6 +51,7 @@ record NodeStatusReader(
             .map(Partitions.Failure::directory)
             .sorted()
             .toList();
+    var _ = queuesChecked.join();
     Map<Integer, Long> unheard = new LinkedHashMap<>();
     node.silentPeers().forEach((other, silentMs) -> unheard.put(other.value(), silentMs));
     long wallMs = clock.wallMs();
@@ -57,6 +69,7 @@ record NodeStatusReader(
                 node.diskIsLow())),
         failed,
         flushP99Ms.get(),
-        tls.map(certificates -> certificates.expiresMs() - wallMs));
+        tls.map(certificates -> certificates.expiresMs() - wallMs),
+        List.copyOf(queues));
   }
 }

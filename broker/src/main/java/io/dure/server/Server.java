@@ -7,6 +7,7 @@ import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.queue.DeadLetterResumer;
 import io.dure.config.ConfigException;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
@@ -360,7 +361,8 @@ final class Server {
                 security.joinTokens(),
                 new ListenerStores(listeners.secured(), console::refreshCertificates),
                 security.certificateAuthorities(nodes, cluster)));
-    apis.reports().registerWith(fresh.brokerHandlers());
+    apis.registerWith(fresh.brokerHandlers());
+    new DeadLetterResumer(cluster, apis.shareGroups()::localSummaries, home).start();
     apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());
     console.connect(nodes, fresh.brokerHandlers());
     security.registerWith(fresh.brokerHandlers(), this::reloadCertificates);

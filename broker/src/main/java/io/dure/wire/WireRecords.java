@@ -2,13 +2,17 @@ package io.dure.wire;
 
 import io.dure.base.DiskFile;
 import io.dure.base.FileSink;
+import io.dure.base.Identity;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.network.TransferableChannel;
 import org.apache.kafka.common.record.internal.DefaultRecordsSend;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -20,6 +24,9 @@ import org.apache.kafka.common.record.internal.TransferableRecords;
  * do not depend on Kafka's record classes.
  */
 public final class WireRecords {
+  /** Complete batches in a file. */
+  public record Region(DiskFile file, long position, int sizeBytes) {}
+
   private WireRecords() {}
 
   /**
@@ -55,6 +62,31 @@ public final class WireRecords {
   }
 
   /**
+   * Sets file regions as the records of a share fetch response. The bytes are sent to the socket
+   * without being copied through the heap, and adjacent regions are sent together.
+   */
+  public static void put(ShareFetchResponseData.PartitionData into, List<Region> regions) {
+    var merged = new ArrayList<FileRegion>(regions.size());
+    int sizeBytes = 0;
+    for (Region next : regions) {
+      sizeBytes = Math.addExact(sizeBytes, next.sizeBytes());
+      if (!merged.isEmpty() && merged.getLast().isFollowedBy(next)) {
+        FileRegion last = merged.removeLast();
+        merged.add(
+            new FileRegion(last.file(), last.position(), last.sizeInBytes() + next.sizeBytes()));
+      } else {
+        merged.add(new FileRegion(next.file(), next.position(), next.sizeBytes()));
+      }
+    }
+    into.setRecords(new FileRegions(merged, sizeBytes));
+  }
+
+  /** Sets the records of a share fetch response, which must not be null, to an empty field. */
+  public static void putNone(ShareFetchResponseData.PartitionData into) {
+    into.setRecords(MemoryRecords.EMPTY);
+  }
+
+  /**
    * Returns the batches in a fetch response, reading them from the file if necessary. For tests and
    * tools.
    */
@@ -83,10 +115,41 @@ public final class WireRecords {
       return (int) sent;
     }
 
+    private boolean isFollowedBy(Region next) {
+      return Identity.same(file, next.file()) && position + sizeInBytes == next.position();
+    }
+
     private ByteBuffer bytes() {
       ByteBuffer bytes = ByteBuffer.allocate(sizeInBytes);
       file.read(position, bytes);
       return bytes.flip();
+    }
+  }
+
+  private record FileRegions(List<FileRegion> regions, int sizeInBytes)
+      implements TransferableRecords {
+    @Override
+    public RecordsSend<FileRegions> toSend() {
+      return new DefaultRecordsSend<>(this);
+    }
+
+    /** Continues after the first {@code written} bytes until the channel accepts no more. */
+    @Override
+    public int writeTo(TransferableChannel target, int written, int remaining) throws IOException {
+      int skip = written;
+      int total = 0;
+      for (FileRegion region : regions) {
+        int wanted = region.sizeInBytes() - skip;
+        if (wanted > 0) {
+          int sent = region.writeTo(target, skip, wanted);
+          total += sent;
+          if (sent < wanted) {
+            break;
+          }
+        }
+        skip = Math.max(0, -wanted);
+      }
+      return total;
     }
   }
 

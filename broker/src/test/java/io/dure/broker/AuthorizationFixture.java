@@ -20,6 +20,7 @@ import io.dure.broker.request.TlsStores;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.group.GroupSettings;
+import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.security.Authorizer;
@@ -77,6 +78,7 @@ final class AuthorizationFixture {
 
   AuthorizationFixture() {
     topic = cluster.topic(TOPIC, 2);
+    partitions.loop = cluster.loop;
     partitions.lead(new PartitionId(topic, 0), 5);
     cluster.controllerRequests =
         new ControllerRequestHandler(
@@ -85,7 +87,10 @@ final class AuthorizationFixture {
               response.accept(Optional.of(resultOf(command)));
             },
             new FakeRng());
-    dispatcher = ApiHandlers.of(services()).dispatcher();
+    cluster.write(new MetadataRecord.FeatureLevelSet("share.version", 2));
+    ApiHandlers handlers = ApiHandlers.of(services());
+    handlers.registerWith(cluster.handlersOf(cluster.self()));
+    dispatcher = handlers.dispatcher();
     for (String name : List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS)) {
       var partition = new PartitionId(cluster.topic(name, 1), 0);
       coordinators.put(name, partition);

@@ -8,6 +8,8 @@ import io.dure.log.producer.ProducerState;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -64,6 +66,19 @@ public class FakePartitions implements Partitions {
 
   private record FakeWatch(
       PartitionId partition, long offset, Isolation isolation, Executor caller, Runnable wake) {}
+
+  /** The event loop of all partitions. */
+  FakeLoop loop = new FakeLoop();
+
+  @Override
+  public Loop loopOf(PartitionId partition) {
+    return loop;
+  }
+
+  @Override
+  public Optional<LeaderLog> leaderLog(PartitionId partition) {
+    return Optional.empty();
+  }
 
   public void lead(PartitionId partition, long records) {
     ends.put(partition, records);

@@ -275,7 +275,7 @@ class GroupHandlersTest {
 
     var rejected = response.coordinators().getFirst();
     assertThat(rejected.errorCode()).isEqualTo(WireError.INVALID_REQUEST.code());
-    assertThat(rejected.errorMessage()).contains("share groups are not supported");
+    assertThat(rejected.errorMessage()).contains("request key type 0 with the group ID");
   }
 
   @Test

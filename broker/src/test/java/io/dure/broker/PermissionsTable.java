@@ -21,6 +21,7 @@ public final class PermissionsTable {
             RecordPermissions.rules(),
             TopicPermissions.rules(),
             GroupPermissions.rules(),
+            SharePermissions.rules(),
             TransactionPermissions.rules(),
             ConfigPermissions.rules(),
             ClusterPermissions.rules(),

@@ -14,10 +14,13 @@ import io.dure.broker.request.RequestContext;
 import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.host.ProducerActivity;
 import io.dure.wire.WireError;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -187,6 +190,25 @@ class ProduceHandlerTest {
 
     assertThat(response.errorCode()).isEqualTo(WireError.MESSAGE_TOO_LARGE.code());
     assertThat(response.errorMessage()).contains("max.message.bytes");
+    assertThat(partitions.appended).isEmpty();
+  }
+
+  @Test
+  void malformedDeliveryTimeIsRejectedWithRecordError() {
+    cluster.write(
+        new MetadataRecord.TopicConfigured(
+            topic, "share.deliver.later.enable", Optional.of("true")));
+    Header[] headers = {
+      new RecordHeader("dure-deliver-at", "soon".getBytes(StandardCharsets.UTF_8))
+    };
+    var records =
+        MemoryRecords.withRecords(
+            Compression.NONE, new SimpleRecord(-1, new byte[0], new byte[0], headers));
+
+    PartitionProduceResponse response = send(produce(9, 0, records), 9);
+
+    assertThat(response.errorCode()).isEqualTo(WireError.INVALID_RECORD.code());
+    assertThat(response.recordErrors().getFirst().batchIndexErrorMessage()).contains("malformed");
     assertThat(partitions.appended).isEmpty();
   }
 

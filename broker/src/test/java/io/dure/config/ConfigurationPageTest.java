@@ -98,6 +98,7 @@ class ConfigurationPageTest {
     exempt.remove(TlsKeys.ALLOW_PLAINTEXT);
     exempt.addAll(SaslKeys.KEYS.settings());
     exempt.addAll(OAuthKeys.KEYS.settings());
+    exempt.addAll(ShareKeys.KEYS.settings());
     Collections.addAll(
         exempt,
         SecurityKeys.AUTHORIZER,
@@ -142,8 +143,7 @@ class ConfigurationPageTest {
       case NODE, BROKER -> "";
       case TOPIC -> TOPICS;
       case GROUP ->
-          "Use `kafka-configs --entity-type groups` to override these settings for a consumer"
-              + " group.\n\n";
+          "Use `kafka-configs --entity-type groups` to override these settings for a group.\n\n";
       case CLIENT_METRICS ->
           "Use `kafka-configs --entity-type client-metrics` to configure a subscription. The"
               + " console shows the metrics that clients push.\n\n";

@@ -19,6 +19,7 @@ final class RequestCases {
     ClusterRequestCases.addTo(ALL);
     SecurityRequestCases.addTo(ALL);
     GroupRequestCases.addTo(ALL);
+    ShareRequestCases.addTo(ALL);
     TransactionRequestCases.addTo(ALL);
   }
 

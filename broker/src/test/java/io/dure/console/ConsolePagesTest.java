@@ -284,6 +284,8 @@ class ConsolePagesTest {
   void dashboardAndAlertRulesUseExistingMetrics() throws Exception {
     node.brokers(3);
     node.topic("orders", 6, 3);
+    var queue = new ClusterClient.Group("workers", "share", "Empty", "share", node.self());
+    node.groups = List.of(node.groups.getFirst(), queue);
     String page = get("/metrics").body();
 
     for (String file : List.of("grafana.json", "alerts.yml")) {

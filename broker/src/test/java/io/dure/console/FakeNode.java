@@ -14,6 +14,7 @@ import io.dure.console.node.GroupAdmin;
 import io.dure.console.node.History;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
+import io.dure.console.node.QueueAdmin;
 import io.dure.console.node.TopicAdmin;
 import io.dure.console.node.UserQuotas;
 import io.dure.console.records.LocalRecordReader;
@@ -38,6 +39,7 @@ import io.dure.rpc.Denial;
 import io.dure.rpc.NodeStatus;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Range;
+import io.dure.rpc.QueueReport;
 import io.dure.rpc.RequestCodec;
 import io.dure.rpc.TypedRequest;
 import io.dure.schema.SchemaDecoder;
@@ -71,6 +73,7 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   public volatile List<Member> members =
       List.of(new Member("m-1", "app", "/127.0.0.1", Map.of("orders", List.of(4, 0, 1, 2))));
   public final FakeAdmin admin = new FakeAdmin(this);
+  public volatile List<QueueReport.Partition> queue = List.of();
   public final FakeQuotas quotas = new FakeQuotas();
   public volatile List<LocalReplica> replicas = List.of();
   public final FakeSecurityClient security = new FakeSecurityClient(this);
@@ -333,6 +336,29 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   @Override
   public GroupAdmin groupAdmin() {
     return admin;
+  }
+
+  @Override
+  public QueueAdmin queueAdmin() {
+    return new QueueAdmin() {
+      @Override
+      public QueueReport describe(String group) {
+        return new QueueReport(group, queue, Optional.of("dlq.orders"), wallMs);
+      }
+
+      @Override
+      public boolean redrive(String group, ConsoleRequest.TopicPartition partition, long at) {
+        return operations.add(
+            "redrive %s %s-%d %d".formatted(group, partition.topic(), partition.partition(), at));
+      }
+    };
+  }
+
+  @Override
+  public List<Setting> groupSettings(String group) {
+    return List.of(
+        new Setting("share.ordering", "key", "GROUP", false, "none", "The order.", true),
+        new Setting("consumer.session.timeout.ms", "1", "DEFAULT", true, "1", "A timeout.", true));
   }
 
   @Override

@@ -18,7 +18,8 @@ final class ConfigExchanges {
 
   /** Topic settings that exist only in Dure. */
   private static final Set<String> NOT_RECORDED =
-      Set.of("durability", "deletion.protection", "restore.window.ms");
+      Set.of(
+          "durability", "deletion.protection", "restore.window.ms", "share.deliver.later.enable");
 
   private static final int TOPICS = 2;
   private static final int BROKERS = 4;

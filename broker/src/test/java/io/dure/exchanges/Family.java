@@ -20,7 +20,9 @@ public enum Family {
   GROUPS(GroupExchanges::run),
   TXN_OFFSETS(TxnOffsetExchanges::run),
   TRANSACTIONS(TransactionExchanges::run),
-  REQUESTS(WrittenRequests::sendAll);
+  REQUESTS(WrittenRequests::sendAll),
+  SHARE_CONFIGS(ShareConfigExchanges::run),
+  SHARE_FETCH(ShareFetchExchanges::run);
 
   static final Path DIRECTORY = Path.of("src", "test", "resources", "exchanges");
 

@@ -49,6 +49,18 @@ final class ResponseFormatter {
           "DESCRIBE_GROUPS.members",
           "CONSUMER_GROUP_DESCRIBE.subscribed_topic_names",
           "CONSUMER_GROUP_DESCRIBE.topic_partitions",
+          "SHARE_GROUP_HEARTBEAT.topic_partitions",
+          "SHARE_GROUP_DESCRIBE.groups",
+          "SHARE_GROUP_DESCRIBE.members",
+          "SHARE_GROUP_DESCRIBE.subscribed_topic_names",
+          "SHARE_GROUP_DESCRIBE.topic_partitions",
+          "SHARE_FETCH.responses",
+          "SHARE_ACKNOWLEDGE.responses",
+          "DESCRIBE_SHARE_GROUP_OFFSETS.topics",
+          "DESCRIBE_SHARE_GROUP_OFFSETS.partitions",
+          "ALTER_SHARE_GROUP_OFFSETS.responses",
+          "ALTER_SHARE_GROUP_OFFSETS.partitions",
+          "DELETE_SHARE_GROUP_OFFSETS.responses",
           "JOIN_GROUP.members",
           "DELETE_GROUPS.results",
           "LIST_GROUPS.groups",
@@ -124,7 +136,7 @@ final class ResponseFormatter {
       boolean unthrottled =
           each.name().equals("throttle_time_ms") && each.value() instanceof Integer ms && ms == 0;
       if (!unthrottled) {
-        boolean words = each.name().endsWith("error_message") && !succeeded(fields);
+        boolean words = each.name().endsWith("error_message") && !succeeded(fields, each.name());
         shown.add(
             each.name()
                 + ": "
@@ -135,13 +147,14 @@ final class ResponseFormatter {
   }
 
   /**
-   * Returns true if the fields contain an error code of 0. A structure without an error code is
-   * treated as part of an error.
+   * Returns true if the error code that belongs to a message field is 0. A structure without an
+   * error code is treated as part of an error.
    */
-  private static boolean succeeded(Fields fields) {
+  private static boolean succeeded(Fields fields, String messageField) {
+    String codeField = messageField.replace("error_message", "error_code");
     return fields.named().stream()
         .anyMatch(each ->
-            each.name().endsWith("error_code") && each.value() instanceof Short code && code == 0);
+            each.name().equals(codeField) && each.value() instanceof Short code && code == 0);
   }
 
   /**

@@ -45,6 +45,9 @@ final class Settling {
           ApiKeys.CONSUMER_GROUP_DESCRIBE,
           ApiKeys.SHARE_GROUP_HEARTBEAT,
           ApiKeys.SHARE_GROUP_DESCRIBE,
+          ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+          ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
           ApiKeys.STREAMS_GROUP_HEARTBEAT,
           ApiKeys.STREAMS_GROUP_DESCRIBE,
           ApiKeys.TXN_OFFSET_COMMIT);

@@ -61,28 +61,26 @@ final class Topics {
   /** Writes one single-record batch for each timestamp. */
   static void write(Exchange exchange, String topic, int partition, long... timestamps) {
     for (long timestamp : timestamps) {
-      var data = new TopicProduceDataCollection();
-      data.add(
-          new TopicProduceData()
-              .setName(topic)
-              .setPartitionData(
-                  List.of(
-                      new PartitionProduceData()
-                          .setIndex(partition)
-                          .setRecords(
-                              MemoryRecords.withRecords(
-                                  Compression.NONE,
-                                  new SimpleRecord(
-                                      timestamp, "key".getBytes(), "v".getBytes()))))));
-      ProduceResponseData response =
-          exchange.send(
-              ApiKeys.PRODUCE,
-              9,
-              new ProduceRequestData().setAcks((short) -1).setTimeoutMs(10_000).setTopicData(data));
-      if (response.responses().stream()
-          .anyMatch(of -> of.partitionResponses().getFirst().errorCode() != 0)) {
-        throw new AssertionError("failed to produce: " + response);
-      }
+      var record = new SimpleRecord(timestamp, "key".getBytes(), "v".getBytes());
+      write(exchange, topic, partition, MemoryRecords.withRecords(Compression.NONE, record));
+    }
+  }
+
+  static void write(Exchange exchange, String topic, int partition, MemoryRecords records) {
+    var data = new TopicProduceDataCollection();
+    data.add(
+        new TopicProduceData()
+            .setName(topic)
+            .setPartitionData(
+                List.of(new PartitionProduceData().setIndex(partition).setRecords(records))));
+    ProduceResponseData response =
+        exchange.send(
+            ApiKeys.PRODUCE,
+            9,
+            new ProduceRequestData().setAcks((short) -1).setTimeoutMs(10_000).setTopicData(data));
+    if (response.responses().stream()
+        .anyMatch(of -> of.partitionResponses().getFirst().errorCode() != 0)) {
+      throw new AssertionError("failed to produce: " + response);
     }
   }
 }

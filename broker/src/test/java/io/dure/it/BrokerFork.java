@@ -38,6 +38,9 @@ public final class BrokerFork {
   static BrokerFork start(
       List<String> flags, String name, int port, Path directory, List<String> arguments) {
     List<String> program = new ArrayList<>(Launcher.broker());
+    if (flags.stream().anyMatch(flag -> flag.startsWith("-Xmx"))) {
+      program.removeIf(flag -> flag.startsWith("-Xmx"));
+    }
     program.addAll(1, flags);
     BrokerCommand command = BrokerCommand.of(program, "127.0.0.1:" + port, directory.resolve(name));
     return new BrokerFork(command.withArguments(arguments), directory.resolve(name + ".log"));

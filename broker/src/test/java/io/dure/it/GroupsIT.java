@@ -51,10 +51,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests classic consumer groups with unmodified clients and three broker processes. */
+/**
+ * Tests classic consumer groups and share groups with unmodified clients and three broker
+ * processes.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class GroupsIT {
+class GroupsIT implements ShareConsumerTests {
   private static final long WAIT_S = 30;
 
   @SuppressWarnings("NullAway.Init")
@@ -75,6 +78,11 @@ class GroupsIT {
   void stopCluster() {
     admin.close(Duration.ofSeconds(1));
     cluster.close();
+  }
+
+  @Override
+  public String bootstrap() {
+    return cluster.bootstrap();
   }
 
   @AfterEach

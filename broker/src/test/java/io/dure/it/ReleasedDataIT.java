@@ -1,6 +1,7 @@
 package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dure.test.FreePorts;
@@ -11,7 +12,11 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,13 +36,7 @@ class ReleasedDataIT {
   @ParameterizedTest
   @ValueSource(strings = {"bcba24b", "e4e672d3"})
   void dataOfEarlierReleaseIsReadable(String release) throws Exception {
-    Path archive = Path.of("src/test/resources/released", release + ".tar.gz").toAbsolutePath();
-    assertThat(
-            new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", directory.toString())
-                .inheritIO()
-                .start()
-                .waitFor())
-        .isZero();
+    extract(release);
     int port = FreePorts.next();
     String address = "127.0.0.1:" + port;
     BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
@@ -49,7 +48,7 @@ class ReleasedDataIT {
       Path copy = directory.resolve("data/replica-states.copy");
       assertThat(copy).as("the version 2 file before the feature upgrade").doesNotExist();
 
-      upgradeStorageVersion(address);
+      upgrade(address, "dure.storage.version", 1);
       await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(copy));
       assertThat(directory.resolve("data/meta.properties")).content().startsWith("version=2\n");
       broker.kill();
@@ -65,6 +64,44 @@ class ReleasedDataIT {
     }
   }
 
+  @Test
+  @Tag("soak")
+  void upgradedClusterRejectsShareConsumersUntilFeatureIsRaised() throws Exception {
+    extract("e4e672d3");
+    int port = FreePorts.next();
+    String address = "127.0.0.1:" + port;
+    BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
+    try (var queue = new ShareQueue(address, "jobs")) {
+      broker.awaitReady();
+      queue.admin.createTopics(List.of(new NewTopic("jobs", 1, (short) 1))).all().get();
+      queue.send("first");
+      assertThatThrownBy(() -> ShareQueue.take(queue.consumer()))
+          .isInstanceOf(UnsupportedVersionException.class);
+      // The client replaces the broker's error message with its own, so the broker logs the remedy.
+      ShareQueue.until(
+          "the remedy",
+          () -> Files.readString(directory.resolve("data.log")).contains("share.version=2"));
+
+      upgrade(address, "share.version", 2);
+      queue.configure("share.auto.offset.reset=earliest");
+
+      assertThat(ShareQueue.accept(queue.consumer(), 1)).hasToString("[first#1]");
+      check(broker, address, "e4e672d3");
+    } finally {
+      broker.kill();
+    }
+  }
+
+  private void extract(String release) throws Exception {
+    Path archive = Path.of("src/test/resources/released", release + ".tar.gz").toAbsolutePath();
+    assertThat(
+            new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", directory.toString())
+                .inheritIO()
+                .start()
+                .waitFor())
+        .isZero();
+  }
+
   private static void check(BrokerFork broker, String address, String release) throws Exception {
     broker.awaitReady();
     SampleData.check(address);
@@ -73,13 +110,10 @@ class ReleasedDataIT {
     }
   }
 
-  private static void upgradeStorageVersion(String address) throws Exception {
-    var update = new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE);
+  private static void upgrade(String address, String feature, int level) throws Exception {
+    var update = new FeatureUpdate((short) level, FeatureUpdate.UpgradeType.UPGRADE);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
-      admin
-          .updateFeatures(Map.of("dure.storage.version", update), new UpdateFeaturesOptions())
-          .all()
-          .get();
+      admin.updateFeatures(Map.of(feature, update), new UpdateFeaturesOptions()).all().get();
     }
   }
 

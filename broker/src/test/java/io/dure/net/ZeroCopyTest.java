@@ -18,8 +18,11 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +70,44 @@ class ZeroCopyTest {
     }
   }
 
+  /** The large response is written in parts that end within its regions. */
+  @ParameterizedTest
+  @ValueSource(ints = {2_000_000, 1_000})
+  void regionsOfShareFetchArriveAsOneField(int bytes) throws Exception {
+    byte[] content = new byte[FILE_BYTES];
+    new Random(3).nextBytes(content);
+    try (FileDisk disk = FileDisk.open(directory);
+        DiskFile file = disk.open("f");
+        DiskFile other = disk.open("g");
+        var server = new ToyServer(1, 0, 1, NetSettings.defaults());
+        var client = new RawClient(server.port())) {
+      file.write(0, ByteBuffer.wrap(content));
+      other.write(0, ByteBuffer.wrap(content, 1, FILE_BYTES - 1));
+      server.open(
+          new ShareFetches(
+              List.of(
+                  new WireRecords.Region(file, 10, bytes),
+                  new WireRecords.Region(file, 10 + bytes, 70),
+                  new WireRecords.Region(file, 100 + bytes, bytes),
+                  new WireRecords.Region(other, 100 + 2L * bytes, bytes),
+                  new WireRecords.Region(file, 0, bytes))));
+      client.send(ApiKeys.SHARE_FETCH, 2, 1, new ShareFetchRequestData());
+
+      ByteBuffer frame = client.receive();
+      var body = new ShareFetchResponseData(new ByteBufferAccessor(frame.position(5)), (short) 2);
+      var records =
+          (MemoryRecords) body.responses().iterator().next().partitions().getFirst().records();
+      assertThat(records.buffer())
+          .isEqualTo(
+              ByteBuffer.allocate(4 * bytes + 70)
+                  .put(content, 10, bytes + 70)
+                  .put(content, 100 + bytes, bytes)
+                  .put(content, 101 + 2 * bytes, bytes)
+                  .put(content, 0, bytes)
+                  .flip());
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {5_000_000, 120_000})
   void truncatedFileClosesConnection(int bytes) throws Exception {
@@ -100,6 +141,26 @@ class ZeroCopyTest {
           .during(Duration.ofMillis(300))
           .until(() -> fetches.taken().get() >= NetSettings.IN_FLIGHT);
       assertThat(fetches.taken().get()).isLessThan(2 * NetSettings.IN_FLIGHT);
+    }
+  }
+
+  private record ShareFetches(List<WireRecords.Region> regions) implements RequestSink {
+    @Override
+    public Set<ApiKeys> served() {
+      return Set.of(ApiKeys.SHARE_FETCH);
+    }
+
+    @Override
+    public void dispatch(Request request, Responder responder) {
+      var partition = new ShareFetchResponseData.PartitionData();
+      WireRecords.put(partition, regions);
+      var response = new ShareFetchResponseData();
+      response
+          .responses()
+          .add(
+              new ShareFetchResponseData.ShareFetchableTopicResponse()
+                  .setPartitions(List.of(partition)));
+      responder.respond(response);
     }
   }
 

@@ -11,7 +11,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +31,8 @@ import javax.tools.ToolProvider;
  * that make its fault more likely ({@code With: sim.memory=true}). If random schedules rarely reach
  * the fault, it specifies a test with a scripted schedule ({@code Test: io.dure.SomeTest#method}).
  *
- * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|nodes] [--only PART-OF-A-NAME]}.
- * The module root is {@code -Ddure.root}, or the current directory.
+ * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|queues|nodes] [--only
+ * PART-OF-A-NAME]}. The module root is {@code -Ddure.root}, or the current directory.
  */
 public final class SabotageMain {
   private static final int SEEDS = 20_000;
@@ -52,6 +51,7 @@ public final class SabotageMain {
     GROUPS("groups", "io.dure.sim.group.GroupSimulation"),
     COMPACTION("compaction", "io.dure.sim.compaction.CompactionSimulation"),
     TXN("txn", "io.dure.sim.txn.TxnSimulation"),
+    QUEUES("queues", "io.dure.sim.queue.QueueSimulation"),
     NODES("nodes", "io.dure.sim.node.NodeSimulation");
 
     private final String directory;
@@ -100,8 +100,11 @@ public final class SabotageMain {
           loader -> {
             Constructor<?> make = loader.loadClass(parts[0]).getDeclaredConstructor();
             Object[] numbers = Stream.of(parts).skip(2).map(Integer::valueOf).toArray();
-            Class<?>[] types = Collections.nCopies(numbers.length, int.class).toArray(Class[]::new);
-            Method method = make.getDeclaringClass().getDeclaredMethod(parts[1], types);
+            Method method =
+                Stream.of(make.getDeclaringClass().getDeclaredMethods())
+                    .filter(each -> each.getName().equals(parts[1]))
+                    .findFirst()
+                    .orElseThrow(() -> new NoSuchMethodException(test));
             make.setAccessible(true);
             method.setAccessible(true);
             method.invoke(make.newInstance(), numbers);
@@ -179,7 +182,7 @@ public final class SabotageMain {
           switch (level) {
             case CORES -> seeds;
             case TXN -> Math.min(seeds, TXN_SEEDS);
-            case OFFSETS, GROUPS, COMPACTION, NODES -> Math.min(seeds, NODE_SEEDS);
+            case OFFSETS, GROUPS, COMPACTION, QUEUES, NODES -> Math.min(seeds, NODE_SEEDS);
           };
       header(patch, "With: ")
           .map(each -> each.split("="))

@@ -14,6 +14,7 @@ import io.dure.rpc.AdminRequest.CreateJoinToken;
 import io.dure.rpc.AdminRequest.DescribeAuthorities;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.DescribeNode;
+import io.dure.rpc.AdminRequest.DescribeQueue;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.rpc.AdminRequest.DropAuthority;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
@@ -22,6 +23,7 @@ import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.AdminRequest.ListUnflushedTopics;
 import io.dure.rpc.AdminRequest.NodeRequest;
 import io.dure.rpc.AdminRequest.PurgeTopic;
+import io.dure.rpc.AdminRequest.RedriveRecords;
 import io.dure.rpc.AdminRequest.RestoreTopic;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.rpc.AdminRequest.UseAuthority;
@@ -51,8 +53,8 @@ public final class AdminApi {
     DESCRIBE,
     /** Requires ALTER on the cluster and, on a secure cluster, an authenticated user. */
     ALTER,
-    /** The handler checks the permissions on the topics concerned. */
-    PER_TOPIC
+    /** The handler checks the permissions on the topics and groups concerned. */
+    PER_RESOURCE
   }
 
   private interface Handler<Q, R> {
@@ -80,6 +82,7 @@ public final class AdminApi {
   public AdminApi(
       ClusterReports reports,
       DeletedTopicRequests deletedTopics,
+      QueueRequests queues,
       Optional<JoinTokens> joinTokens,
       CertificateAuthorities cas,
       Executor blocking) {
@@ -99,18 +102,24 @@ public final class AdminApi {
                 orTimeout("Timed out waiting for the active controller.", done, rejected)));
     on(
         ListDeletedTopics.class,
-        Permission.PER_TOPIC,
+        Permission.PER_RESOURCE,
         (it, context, done, _) -> done.accept(deletedTopics.list(it, context.access())));
     on(
         RestoreTopic.class,
-        Permission.PER_TOPIC,
+        Permission.PER_RESOURCE,
         (it, context, done, rejected) ->
             deletedTopics.restore(it, context, context.actor(), done, rejected));
     on(
         PurgeTopic.class,
-        Permission.PER_TOPIC,
+        Permission.PER_RESOURCE,
         (it, context, done, rejected) ->
             deletedTopics.purge(it, context, context.actor(), done, rejected));
+    on(DescribeQueue.class, Permission.PER_RESOURCE, queues::describe);
+    on(
+        RedriveRecords.class,
+        Permission.PER_RESOURCE,
+        (it, context, done, rejected) ->
+            queues.redrive(it, context, context.actor(), done, rejected));
     blocking(CreateJoinToken.class, Permission.ALTER, (it, client) -> tokens().create(it, client));
     blocking(ListJoinTokens.class, Permission.ALTER, (_, _) -> tokens().list());
     blocking(RevokeJoinToken.class, Permission.ALTER, (it, client) -> tokens().revoke(it, client));
@@ -192,7 +201,7 @@ public final class AdminApi {
   private Optional<Denial> denial(Permission permission, RequestContext context) {
     return switch (permission) {
       case DESCRIBE -> Denial.onCluster(context.access(), AclOperation.DESCRIBE);
-      case PER_TOPIC -> Optional.empty();
+      case PER_RESOURCE -> Optional.empty();
       case ALTER ->
           Denial.onCluster(context.access(), AclOperation.ALTER)
               .or(() -> joinTokens.flatMap(_ -> Denial.ifAnonymous(context)));

@@ -20,6 +20,8 @@ final class Changes {
           ApiKeys.DELETE_GROUPS,
           ApiKeys.OFFSET_DELETE,
           ApiKeys.OFFSET_COMMIT,
+          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+          ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
           ApiKeys.ALTER_CONFIGS,
           ApiKeys.INCREMENTAL_ALTER_CONFIGS,
           ApiKeys.UPDATE_FEATURES,

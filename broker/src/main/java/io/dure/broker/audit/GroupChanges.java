@@ -4,7 +4,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -35,6 +39,17 @@ final class GroupChanges {
       }
       case OffsetCommitResponseData committed ->
           reset(entries, (OffsetCommitRequestData) request, committed);
+      case AlterShareGroupOffsetsResponseData altered ->
+          reset(entries, (AlterShareGroupOffsetsRequestData) request, altered);
+      case DeleteShareGroupOffsetsResponseData deleted -> {
+        String group = ((DeleteShareGroupOffsetsRequestData) request).groupId();
+        for (var topic : deleted.responses()) {
+          entries.add(
+              topic.errorCode(),
+              "deleted the offsets of share group %s for topic %s"
+                  .formatted(group, topic.topicName()));
+        }
+      }
       default -> {}
     }
   }
@@ -63,6 +78,28 @@ final class GroupChanges {
               error,
               "set the offsets of group %s for topic %s to %s"
                   .formatted(request.groupId(), name, set)));
+    }
+  }
+
+  /** Adds one entry for each topic. The response lists topics and partitions in request order. */
+  private static void reset(
+      Entries entries,
+      AlterShareGroupOffsetsRequestData request,
+      AlterShareGroupOffsetsResponseData response) {
+    var requested = request.topics().iterator();
+    for (var topic : response.responses()) {
+      var partitions = requested.next().partitions().iterator();
+      Map<Short, Map<Integer, Long>> byError = new TreeMap<>();
+      for (var each : topic.partitions()) {
+        byError
+            .computeIfAbsent(each.errorCode(), _ -> new TreeMap<>())
+            .put(each.partitionIndex(), partitions.next().startOffset());
+      }
+      byError.forEach((error, set) ->
+          entries.add(
+              error,
+              "set the offsets of share group %s for topic %s to %s"
+                  .formatted(request.groupId(), topic.topicName(), set)));
     }
   }
 

@@ -22,7 +22,6 @@ import io.dure.metadata.TopicSettings;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,11 +134,10 @@ public final class DescribeConfigsHandler
               resource,
               request,
               ConfigResource.Kind.CLIENT_METRICS,
-              Settings.of(Scope.CLIENT_METRICS),
+              Scope.CLIENT_METRICS,
               CLIENT_METRICS_SOURCE);
       case ConfigTypes.GROUP ->
-          describeNamed(
-              resource, request, ConfigResource.Kind.GROUP, Settings.of(Scope.GROUP), GROUP_SOURCE);
+          describeNamed(resource, request, ConfigResource.Kind.GROUP, Scope.GROUP, GROUP_SOURCE);
       default ->
           rejected(
               resource,
@@ -344,7 +342,7 @@ public final class DescribeConfigsHandler
       DescribeConfigsResource resource,
       DescribeConfigsRequestData request,
       ConfigResource.Kind kind,
-      Collection<Setting<?>> keys,
+      Scope scope,
       byte source) {
     if (resource.resourceName().isEmpty()) {
       return rejected(
@@ -357,7 +355,7 @@ public final class DescribeConfigsHandler
     Map<String, String> own =
         cluster.image().configs().of(new ConfigResource(kind, resource.resourceName()));
     DescribeConfigsResult result = resultFor(resource);
-    for (Setting<?> key : keys) {
+    for (Setting<?> key : withInternal(scope, own)) {
       if (isRequested(resource, key.key())) {
         List<DescribeConfigsSynonym> layers = new ArrayList<>();
         String value = own.get(key.key());
@@ -369,13 +367,24 @@ public final class DescribeConfigsHandler
         layers.add(synonym(brokerKey, key.defaultValue(), TopicSettings.Source.DEFAULT.code()));
         DescribeConfigsResourceResult config =
             describe(key.key(), layers, key.type().code().id(), key.text(), false, request);
-        if (request.includeSynonyms() && key.synonym().isEmpty()) {
+        if (request.includeSynonyms() && key.synonym().isEmpty() && scope != Scope.GROUP) {
           config.setSynonyms(withoutDefault(layers));
         }
         result.configs().add(config);
       }
     }
     return result;
+  }
+
+  /** Returns the documented settings of the scope, and the internal settings that are set. */
+  private static List<Setting<?>> withInternal(Scope scope, Map<String, String> own) {
+    List<Setting<?>> settings = new ArrayList<>(Settings.of(scope));
+    for (String key : own.keySet()) {
+      Settings.find(scope, key)
+          .filter(it -> it.is(Setting.Trait.INTERNAL))
+          .ifPresent(settings::add);
+    }
+    return settings;
   }
 
   private static DescribeConfigsResourceResult describe(

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,7 +88,7 @@ public final class CoordinatorHost<C, A> {
     CLOSED
   }
 
-  private record Waiter<A>(Loop caller, Consumer<CoordinatorReply<A>> done) {}
+  private record Waiter<A>(Executor caller, Consumer<CoordinatorReply<A>> done) {}
 
   /** A reply or effect to release once {@code batches} batches are committed. */
   private record Held(long batches, Runnable release) {}
@@ -240,7 +241,7 @@ public final class CoordinatorHost<C, A> {
   // ---- commands
 
   /** Submits a command. May be called from any thread. The reply is delivered on {@code caller}. */
-  void submit(C command, Loop caller, Consumer<CoordinatorReply<A>> done) {
+  void submit(C command, Executor caller, Consumer<CoordinatorReply<A>> done) {
     var waiter = new Waiter<>(caller, done);
     log.loop()
         .execute(() -> {
@@ -354,7 +355,7 @@ public final class CoordinatorHost<C, A> {
   }
 
   private static <A> void fail(Waiter<A> waiter, WireError error) {
-    waiter.caller().run(() -> waiter.done().accept(new CoordinatorReply.Unavailable<>(error)));
+    Loop.reply(waiter.caller(), waiter.done(), new CoordinatorReply.Unavailable<>(error));
   }
 
   /**
@@ -502,7 +503,7 @@ public final class CoordinatorHost<C, A> {
   }
 
   private static <A> void send(Waiter<A> waiter, A response) {
-    waiter.caller().run(() -> waiter.done().accept(new CoordinatorReply.Answered<>(response)));
+    Loop.reply(waiter.caller(), waiter.done(), new CoordinatorReply.Answered<>(response));
   }
 
   /**

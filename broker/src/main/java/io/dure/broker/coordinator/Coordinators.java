@@ -84,6 +84,20 @@ public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
     hostOf(id, caller, done, host -> host.submit(cast(command), transaction, caller, typed(done)));
   }
 
+  /**
+   * Like {@link #submit}, but the reply is delivered on any thread, which saves a switch to another
+   * event loop. {@code done} must return quickly.
+   */
+  public <T extends A> void submitDirectly(
+      String id, CoordinatorCommand<T> command, Consumer<CoordinatorReply<T>> done) {
+    coordinatorOf(id)
+        .map(PartitionId::index)
+        .map(hosts::get)
+        .ifPresentOrElse(
+            host -> host.submit(cast(command), Runnable::run, typed(done)),
+            () -> done.accept(new CoordinatorReply.Unavailable<>(WireError.NOT_COORDINATOR)));
+  }
+
   @SuppressWarnings("unchecked") // only commands of type C have responses of type A
   private C cast(CoordinatorCommand<? extends A> command) {
     return (C) command;

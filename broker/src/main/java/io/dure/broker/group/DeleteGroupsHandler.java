@@ -17,7 +17,9 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 
-/** DeleteGroups (API key 42): deletes empty groups and their committed offsets. */
+/**
+ * DeleteGroups (API key 42): deletes empty groups and their committed offsets or delivery state.
+ */
 public final class DeleteGroupsHandler
     implements Handler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
   private static final short FIRST_WITH_ERROR_MESSAGE = 3;

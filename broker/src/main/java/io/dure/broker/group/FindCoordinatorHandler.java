@@ -36,6 +36,7 @@ public final class FindCoordinatorHandler
   private static final short FIRST_BATCHED_VERSION = 4;
   private static final byte GROUP = 0;
   private static final byte TRANSACTION = 1;
+  private static final byte SHARE = 2;
 
   private final Cluster cluster;
   private final TopicCreation creation;
@@ -117,8 +118,13 @@ public final class FindCoordinatorHandler
     }
     Optional<String> topic = topic(keyType);
     if (topic.isEmpty()) {
-      String kind = keyType == 2 ? "share groups are" : "coordinators of type " + keyType + " are";
-      return rejected(key, WireError.INVALID_REQUEST, kind + " not supported by this cluster");
+      return rejected(
+          key,
+          WireError.INVALID_REQUEST,
+          keyType == SHARE
+              ? "this cluster has no share coordinators because the group coordinator stores the"
+                  + " state of a share group; request key type 0 with the group ID"
+              : "coordinators of type " + keyType + " are not supported by this cluster");
     }
     Optional<BrokerImage> leader = leader(topic.get(), key);
     if (leader.isEmpty()) {

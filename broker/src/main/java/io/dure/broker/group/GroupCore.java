@@ -14,6 +14,8 @@ import io.dure.group.GroupResponse;
 import io.dure.group.GroupSettings;
 import io.dure.group.GroupShard;
 import io.dure.group.RecordCodec;
+import io.dure.group.share.ShareCommand;
+import io.dure.group.share.ShareGroups;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.TxnMarker;
 import io.dure.metadata.ClusterImage;
@@ -83,7 +85,9 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
   @Override
   public boolean requiresLeadershipCheck(GroupCommand<?> command) {
     return command instanceof GroupCommand.FetchOffsets
-        || command instanceof GroupCommand.FetchAllOffsets;
+        || command instanceof GroupCommand.FetchAllOffsets
+        || (command instanceof GroupCommand.OfShare<?> share
+            && share.command() instanceof ShareCommand.ListSummaries);
   }
 
   @Override
@@ -97,6 +101,7 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
           MEMBER_REJECTIONS.contains(heartbeat.error());
       case GroupResponse.ConsumerHeartbeatAccepted heartbeat ->
           MEMBER_REJECTIONS.contains(heartbeat.response().error());
+      case GroupResponse.OfShare<?> share -> ShareGroups.fences(share.response());
       default -> false;
     };
   }

@@ -19,6 +19,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -75,6 +77,17 @@ public final class LeaveForwarding<Q extends ApiMessage, R extends ApiMessage>
         beat -> beat.memberEpoch() < 0,
         ConsumerGroupHeartbeatRequestData::groupId,
         ConsumerGroupHeartbeatResponseData::errorCode);
+  }
+
+  static Handler<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData> of(
+      Cluster cluster, ShareGroupHeartbeatHandler local) {
+    return new LeaveForwarding<>(
+        ApiKeys.SHARE_GROUP_HEARTBEAT,
+        local,
+        cluster,
+        beat -> beat.memberEpoch() < 0,
+        ShareGroupHeartbeatRequestData::groupId,
+        ShareGroupHeartbeatResponseData::errorCode);
   }
 
   /**

@@ -188,6 +188,14 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
       slot.rejected(invalid.get().error(), invalid.get().reason(), Optional.empty());
       return;
     }
+    if (rules.deliveryTimes().isPresent()) {
+      Optional<RecordValidator.Rejection> rejection =
+          rules.deliveryTimes().get().check(batches, cluster.wallMs());
+      if (rejection.isPresent()) {
+        slot.rejectedRecords(rejection.get());
+        return;
+      }
+    }
     RecordValidator.Outcome validated =
         RecordValidator.apply(batches, rules, limits, topic.name(), data.index());
     if (validated.rejection().isPresent()) {

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param compression the compression used to store batches; empty to retain the producer's
  *     compression
  * @param maxDecompressedBytes the maximum size of a record in a compressed batch
+ * @param deliveryTimes present if records may specify a delivery time
  */
 record ProduceSettings(
     int maxBatchBytes,
@@ -25,7 +26,8 @@ record ProduceSettings(
     long afterMaxMs,
     boolean requiresKeys,
     Optional<Recompression.Target> compression,
-    int maxDecompressedBytes) {
+    int maxDecompressedBytes,
+    Optional<DeliveryTimeValidator> deliveryTimes) {
   /** The codec names, indexed by the codec number in the batch attributes. */
   static final List<String> CODECS = List.of("uncompressed", "gzip", "snappy", "lz4", "zstd");
 
@@ -33,16 +35,18 @@ record ProduceSettings(
 
   static ProduceSettings of(TopicSettings topic) {
     int codec = CODECS.indexOf(topic.get(TopicKeys.COMPRESSION_TYPE));
+    boolean appendTime = topic.get(TopicKeys.TIMESTAMP_TYPE).equals("LogAppendTime");
     return new ProduceSettings(
         topic.get(TopicKeys.MAX_MESSAGE_BYTES),
-        topic.get(TopicKeys.TIMESTAMP_TYPE).equals("LogAppendTime"),
+        appendTime,
         topic.get(TopicKeys.TIMESTAMP_BEFORE_MAX_MS),
         topic.get(TopicKeys.TIMESTAMP_AFTER_MAX_MS),
         topic.get(TopicKeys.CLEANUP_POLICY).contains("compact"),
         codec < 0
             ? Optional.empty()
             : Optional.of(new Recompression.Target(codec, level(topic, codec))),
-        topic.get(TopicKeys.MAX_DECOMPRESSED_BYTES));
+        topic.get(TopicKeys.MAX_DECOMPRESSED_BYTES),
+        DeliveryTimeValidator.of(topic, appendTime));
   }
 
   private static int level(TopicSettings topic, int codec) {

@@ -59,6 +59,17 @@ final class ClientAllowance implements Allowance {
   }
 
   @Override
+  public boolean tryStartFetch() {
+    Optional<ClientQuota.Limit> limit = all.fetch().of(quotas, client);
+    if (limit.isEmpty()) {
+      return true;
+    }
+    long overMs = all.fetch().waitMs(limit.get());
+    throttle(QuotaKind.FETCH, limit.get(), overMs);
+    return overMs == 0;
+  }
+
+  @Override
   public boolean tryCountFetch(long bytes) {
     Optional<ClientQuota.Limit> limit = all.fetch().of(quotas, client);
     if (limit.isEmpty() || bytes == 0) {

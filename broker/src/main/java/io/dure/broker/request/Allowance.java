@@ -23,6 +23,11 @@ public interface Allowance {
         }
 
         @Override
+        public boolean tryStartFetch() {
+          return true;
+        }
+
+        @Override
         public boolean tryCountFetch(long bytes) {
           return true;
         }
@@ -57,6 +62,12 @@ public interface Allowance {
    * Returns the largest fetch size that does not cause a previously idle client to be throttled.
    */
   int fetchBytes();
+
+  /**
+   * Throttles the client and returns false if it has exceeded its fetch quota. For a fetch that
+   * locks the records that it reads.
+   */
+  boolean tryStartFetch();
 
   /**
    * Records the bytes of a fetch response. Returns false without recording them if the client has

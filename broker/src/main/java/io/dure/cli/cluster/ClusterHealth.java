@@ -117,7 +117,8 @@ final class ClusterHealth {
         Optional.of(quorum),
         NodeReports.each(statuses, NodeStatus::waits),
         NodeReports.each(statuses, it -> it.memory().stream().sorted(BY_LABEL).toList()),
-        fromOutside);
+        fromOutside,
+        statuses.values().stream().flatMap(it -> it.queues().stream()).toList());
   }
 
   /**

@@ -34,9 +34,13 @@ final class DemoScript {
       setupSteps.threeBrokers();
       setupSteps.createTopic();
       try (var load = new Load(demoBrokers.bootstrap(), DemoContext.TOPIC, ledger)) {
-        setupSteps.produceAndConsume(load);
-        setupSteps.readLoadIsSpread();
-        setupSteps.onlyLeadersServe();
+        try (var queueSteps = new QueueSteps(demoContext)) {
+          queueSteps.start();
+          setupSteps.produceAndConsume(load);
+          setupSteps.readLoadIsSpread();
+          setupSteps.onlyLeadersServe();
+          queueSteps.finish();
+        }
         var failureSteps = new FailureSteps(demoContext, load);
         failureSteps.leaderKilled();
         failureSteps.followerFrozen();

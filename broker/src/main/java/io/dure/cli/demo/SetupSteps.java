@@ -269,7 +269,7 @@ final class SetupSteps {
             summary);
   }
 
-  private static KafkaProducer<String, String> stringProducer(String bootstrap) {
+  static KafkaProducer<String, String> stringProducer(String bootstrap) {
     var settings = new HashMap<String, Object>();
     settings.put("bootstrap.servers", bootstrap);
     settings.put("acks", "all");

@@ -7,7 +7,9 @@ import io.dure.base.Json;
 import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DeletionResult;
+import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -83,6 +85,15 @@ public final class GroupCommand {
         } else {
           terminalOutput.table(
               List.of("GROUP", "STATE", "TYPE", "MEMBERS", "PARTITIONS", "LAG"), rows(groups));
+        }
+        if (!cluster.json()) {
+          int queues = ShareGroups.availableNames(admin, OptionalDetails.timeoutMs(cluster)).size();
+          if (queues > 0) {
+            TerminalOutput.standardError()
+                .line(
+                    "%s not shown; see %s queue list"
+                        .formatted(Plural.count(queues, "queue"), DURE));
+          }
         }
         return 0;
       }

@@ -197,6 +197,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
           admin.describeConsumerGroups(List.of(group)).all().get().get(group));
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof GroupIdNotFoundException) {
+        GroupView.requireNoQueue(admin, group);
         return Optional.empty();
       }
       throw failure;

@@ -4,7 +4,9 @@ import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.SimilarName;
+import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.CommandWords;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -88,14 +90,15 @@ record GroupView(
         admin.describeConsumerGroups(names).describedGroups();
     var specs = new HashMap<String, ListConsumerGroupOffsetsSpec>();
     names.forEach(name -> specs.put(name, new ListConsumerGroupOffsetsSpec()));
-    Map<String, Map<TopicPartition, OffsetAndMetadata>> committed =
-        admin.listConsumerGroupOffsets(specs).all().get();
+    var offsets = admin.listConsumerGroupOffsets(specs);
     var groups = new ArrayList<ConsumerGroupDescription>();
-    Set<TopicPartition> all = new HashSet<>();
     for (String name : names) {
-      ConsumerGroupDescription group = found(admin, name, described);
-      groups.add(group);
-      all.addAll(committed.getOrDefault(name, Map.of()).keySet());
+      groups.add(found(admin, name, described));
+    }
+    Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = offsets.all().get();
+    Set<TopicPartition> all = new HashSet<>();
+    for (ConsumerGroupDescription group : groups) {
+      all.addAll(committed.getOrDefault(group.groupId(), Map.of()).keySet());
       group.members().forEach(m -> all.addAll(m.assignment().topicPartitions()));
     }
     Map<TopicPartition, Long> ends = ends(admin, all);
@@ -111,9 +114,19 @@ record GroupView(
       return Objects.requireNonNull(described.get(name)).get();
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof GroupIdNotFoundException) {
+        requireNoQueue(admin, name);
         throw missing(admin, name);
       }
       throw failure;
+    }
+  }
+
+  /** Fails if the name belongs to a share group. */
+  static void requireNoQueue(Admin admin, String name) throws InterruptedException {
+    if (OptionalDetails.await(admin.describeShareGroups(List.of(name)).all()).isPresent()) {
+      throw new CommandException(
+          "%s is a queue (share group), not a consumer group; see %s queue describe %s"
+              .formatted(name, DURE, CommandWords.last(name)));
     }
   }
 

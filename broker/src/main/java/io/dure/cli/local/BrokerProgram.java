@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The command that starts a broker. The options of {@code dure start} are appended to it. */
-final class BrokerProgram {
+public final class BrokerProgram {
   private static final List<String> JVM_FLAGS =
       List.of(
           "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "--enable-native-access=ALL-UNNAMED");
@@ -20,16 +20,23 @@ final class BrokerProgram {
    */
   static List<String> of(Map<String, String> environment) {
     String launcher = environment.get("DURE_LAUNCHER");
-    if (launcher != null) {
-      return List.of(launcher, "start");
-    }
+    return launcher != null ? List.of(launcher, "start") : java(environment, "io.dure.server.Main");
+  }
+
+  /** Like {@link #of}, but returns the command that runs the command line. */
+  public static List<String> commandLine(Map<String, String> environment) {
+    String launcher = environment.get("DURE_LAUNCHER");
+    return launcher != null ? List.of(launcher) : java(environment, "io.dure.cli.Main");
+  }
+
+  private static List<String> java(Map<String, String> environment, String mainClass) {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_FLAGS);
     Stream.of(environment.getOrDefault("DURE_JVM_OPTS", "").split("\\s+", -1))
         .filter(option -> !option.isEmpty())
         .forEach(command::add);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.dure.server.Main"));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
     return command;
   }
 }

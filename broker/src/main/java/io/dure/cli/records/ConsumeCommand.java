@@ -1,16 +1,21 @@
 package io.dure.cli.records;
 
+import static io.dure.base.ProgramName.DURE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dure.base.RecordFilter;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.schema.SchemaDecoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -22,11 +27,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dure consume}: prints the records of topics, with or without a consumer group. */
+/** {@code dure consume}: prints the records of topics, alone or as a member of a group. */
 @Command(
     name = "consume",
     mixinStandardHelpOptions = true,
-    description = "Read or search the records of topics, optionally as a member of a group.")
+    description =
+        "Read or search the records of topics, optionally as a member of a group or a queue.")
 public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.Known {
   /** A fetch that waits at the end of a partition delays the next read from the same broker. */
   private static final int TAIL_FETCH_WAIT_MS = 10;
@@ -43,6 +49,21 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
       paramLabel = "NAME",
       description = "Join this consumer group and commit offsets.")
   Optional<String> group = Optional.empty();
+
+  @Option(
+      names = "--queue",
+      paramLabel = "GROUP",
+      description = "Join this queue (share group) and acknowledge each record.")
+  Optional<String> queue = Optional.empty();
+
+  @Option(
+      names = "--exec",
+      paramLabel = "COMMAND",
+      description =
+          "With --queue, run this shell command for each record, with the value on standard input."
+              + " Exit status 0 accepts the record, 65 rejects it, and any other releases it for a"
+              + " retry.")
+  Optional<String> exec = Optional.empty();
 
   @Option(
       names = {"-n", "--max"},
@@ -75,16 +96,27 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
 
   @Override
   public RequiredAccess requiredAccess() {
-    String inGroup = group.map(name -> " " + RequiredAccess.grant("--group", name)).orElse("");
+    String inGroup =
+        group.or(() -> queue).map(name -> " " + RequiredAccess.grant("--group", name)).orElse("");
     return new RequiredAccess(
         cluster,
         topics.stream().map(topic -> RequiredAccess.grant("--read", topic) + inGroup).toList());
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws ExecutionException, InterruptedException {
     range.validate();
     RecordFilter filter = filters.filter();
+    if (queue.isPresent()) {
+      checkQueueOptions(filter);
+      return new QueueSession(cluster, queue.get(), topics.stream().distinct().toList(), range)
+              .run(queueTask(), max.orElse(Long.MAX_VALUE))
+          ? 0
+          : 1;
+    }
+    if (exec.isPresent()) {
+      throw new CommandException("--exec requires --queue, which retries the records that fail");
+    }
     if (group.isPresent() && (range.choosesPosition() || !filter.isEmpty())) {
       throw new CommandException(
           "--group cannot be combined with --partition, --offset, --last, --since or a filter,"
@@ -102,6 +134,39 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     } finally {
       done.countDown();
     }
+  }
+
+  private void checkQueueOptions(RecordFilter filter) {
+    if (group.isPresent()) {
+      throw new CommandException("use only one of --group and --queue");
+    }
+    if (range.choosesPosition() || range.until.isPresent()) {
+      throw new CommandException(
+          "--queue cannot be combined with --partition, --offset, --last, --since or --until,"
+              + " because the broker chooses the records; %s queue reset moves the queue's start"
+                  .formatted(DURE));
+    }
+    if (!filter.isEmpty()) {
+      throw new CommandException(
+          "--queue cannot be combined with a filter, because records that do not match would be"
+              + " taken from the other workers; remove --queue to search the topic");
+    }
+    if (queue.filter(String::isBlank).isPresent() || exec.filter(String::isBlank).isPresent()) {
+      throw new CommandException("--queue and --exec must not be empty");
+    }
+  }
+
+  private QueueTask queueTask() {
+    SchemaDecoder decoder = filters.decoder(cluster.connection());
+    if (exec.isEmpty()) {
+      return new QueuePrint(decoder, printer());
+    }
+    ConsumeFormat format = format(false);
+    return new QueueExec(
+        exec.get(),
+        decoder,
+        record -> cluster.json() ? RecordJson.of(record).getBytes(UTF_8) : format.format(record),
+        QueueSession::warn);
   }
 
   private Map<String, Object> settings() {
@@ -144,14 +209,16 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     return loop.run(ends);
   }
 
-  private ConsumeLoop.Printer printer() {
+  private ConsumeFormat format(boolean terminal) {
     if (template.isPresent() && (keys || cluster.json())) {
       throw new CommandException("--format cannot be combined with --keys or -o json");
     }
+    return new ConsumeFormat(template.orElse(keys ? "%k\\t%v" : "%v"), terminal, nullAs);
+  }
+
+  private ConsumeLoop.Printer printer() {
     TerminalOutput output = TerminalOutput.standard();
-    var format =
-        new ConsumeFormat(
-            template.orElse(keys ? "%k\\t%v" : "%v"), StandardStreams.isOutputTerminal(), nullAs);
+    ConsumeFormat format = format(StandardStreams.isOutputTerminal());
     return record -> {
       if (cluster.json()) {
         output.line(RecordJson.of(record));

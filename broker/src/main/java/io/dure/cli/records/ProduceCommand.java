@@ -11,6 +11,7 @@ import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -30,6 +32,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -61,6 +64,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin ProduceInputOptions input = new ProduceInputOptions();
+  @Mixin ProduceDelayOptions delay = new ProduceDelayOptions();
 
   @Parameters(paramLabel = "TOPIC", description = "Topic to write to.")
   String topic = "";
@@ -96,6 +100,9 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   private final ProduceTally tally = new ProduceTally();
   private int deliveryMs;
 
+  /** Adds the delivery time to the headers of a record. */
+  private UnaryOperator<List<Header>> withDeliveryTime = UnaryOperator.identity();
+
   /** Empty if the client settings name a partitioner. Used by the input thread. */
   private Optional<ProduceRotation> rotation = Optional.empty();
 
@@ -127,6 +134,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   @Override
   public Integer call() throws Exception {
     input.validate();
+    withDeliveryTime = delay.headers(InstantSource.system());
     if (partition.isPresent() && input.keepPartitions) {
       throw new CommandException("use only one of --partition and --keep-partitions");
     }
@@ -135,7 +143,9 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     try (Admin admin = Admin.create(settings)) {
       var target = new ProduceTopic(admin, topic);
       topicMissing = target.isMissing();
-      if (topicMissing) {
+      if (delay.isGiven()) {
+        target.requireDeliveryTimes(topicMissing, create);
+      } else if (topicMissing) {
         target.createOrWarn(create);
       }
     }
@@ -208,7 +218,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
                   record.timestampMs(),
                   record.key(),
                   record.value(),
-                  record.headers()),
+                  withDeliveryTime.apply(record.headers())),
               (at, failure) -> {
                 if (failure == null) {
                   result.complete(at);

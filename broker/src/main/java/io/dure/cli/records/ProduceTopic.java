@@ -1,14 +1,24 @@
 package io.dure.cli.records;
 
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.MissingName;
 import io.dure.cli.terminal.StandardStreams;
+import io.dure.cli.terminal.TerminalOutput;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -63,9 +73,51 @@ record ProduceTopic(Admin admin, String name) {
       }
       missing.confirm();
     }
+    create(Map.of());
+  }
+
+  /**
+   * Fails if the topic would ignore delivery times, and creates a missing topic so that it does
+   * not. A user who may not read the topic's settings is only warned.
+   */
+  void requireDeliveryTimes(boolean isMissing, boolean create)
+      throws ExecutionException, InterruptedException {
+    String setting = ProduceDelayOptions.TOPIC_SETTING;
+    if (isMissing) {
+      if (!create) {
+        throw new CommandException(
+            MissingName.among("topic", name, Topics.names(admin)).description()
+                + " Add --create to create it with %s=true.".formatted(setting));
+      }
+      create(Map.of(setting, "true"));
+      return;
+    }
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+    Optional<Config> config =
+        OptionalDetails.await(admin.describeConfigs(List.of(resource)).all())
+            .map(configs -> configs.get(resource));
+    if (config.isEmpty()) {
+      TerminalOutput.standardError()
+          .line(
+              "warning: cannot read the settings of %s; the delivery time requires %s=true"
+                  .formatted(name, setting));
+    } else if (!config
+        .map(it -> it.get(setting))
+        .map(ConfigEntry::value)
+        .map(Boolean::valueOf)
+        .orElse(false)) {
+      throw new CommandException(
+          "topic %s ignores delivery times; enable them with %s config set topic %s %s=true"
+              .formatted(name, DURE, CommandWords.last(name), setting));
+    }
+  }
+
+  private void create(Map<String, String> settings)
+      throws ExecutionException, InterruptedException {
     try {
       admin
-          .createTopics(List.of(new NewTopic(name, Optional.empty(), Optional.empty())))
+          .createTopics(
+              List.of(new NewTopic(name, Optional.empty(), Optional.empty()).configs(settings)))
           .all()
           .get();
     } catch (ExecutionException failure) {

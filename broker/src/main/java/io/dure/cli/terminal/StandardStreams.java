@@ -13,6 +13,8 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * Detects whether the standard streams of this process are terminals or pipes. The launcher lists
@@ -58,11 +60,50 @@ public final class StandardStreams {
     return false;
   }
 
+  /**
+   * Waits until the reader of standard output has read all of it. Returns false if the reader
+   * closes the pipe first. The wait ends only with one of these events or an interrupt.
+   */
+  public static boolean awaitOutputRead() throws InterruptedException {
+    if (!Pipe.IS_OUTPUT) {
+      return true;
+    }
+    for (int waitMs = 1;
+        hasUnreadOutput();
+        waitMs = Math.min(waitMs + 1, DRAIN_CHECK_INTERVAL_MS)) {
+      if (Poll.reportsError(waitMs)) {
+        return !hasUnreadOutput();
+      }
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+    }
+    return true;
+  }
+
   private static boolean hasUnreadOutput() {
     try {
       return !isOutputTerminal() && OUTPUT.available() > 0;
     } catch (IOException noPipe) {
       return false;
+    }
+  }
+
+  /** The type of standard output. In a file or a socket, available bytes are not unread output. */
+  private static final class Pipe {
+    private static final int TYPE_MASK = 0xf000;
+    private static final int FIFO = 0x1000;
+    static final boolean IS_OUTPUT = isOutput();
+
+    private Pipe() {}
+
+    private static boolean isOutput() {
+      try {
+        return Files.getAttribute(Path.of("/dev/fd/1"), "unix:mode") instanceof Integer mode
+            && (mode & TYPE_MASK) == FIFO;
+      } catch (IOException | UnsupportedOperationException unknown) {
+        return false;
+      }
     }
   }
 

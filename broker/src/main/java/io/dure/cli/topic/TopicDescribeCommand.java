@@ -168,5 +168,8 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
     for (TopicGroups.Group group : topic.groups()) {
       output.line("  group " + group.id() + "  lag " + TopicView.text(group.lag()));
     }
+    for (TopicGroups.Group queue : topic.queues()) {
+      output.line("  queue " + queue.id() + "  lag " + TopicView.text(queue.lag()));
+    }
   }
 }

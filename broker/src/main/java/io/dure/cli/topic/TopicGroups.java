@@ -1,6 +1,7 @@
 package io.dure.cli.topic;
 
 import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.ShareGroups;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,8 @@ import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -64,6 +67,29 @@ final class TopicGroups {
           });
     }
     return groups;
+  }
+
+  /** Like {@link #read}, but for the share groups that have start offsets. */
+  static TopicGroups readQueues(Admin admin, int timeoutMs) throws InterruptedException {
+    var queues = new TopicGroups();
+    List<String> ids = ShareGroups.availableNames(admin, timeoutMs);
+    if (ids.isEmpty()) {
+      return queues;
+    }
+    var offsets =
+        admin.listShareGroupOffsets(
+            ids.stream().collect(Collectors.toMap(id -> id, _ -> new ListShareGroupOffsetsSpec())),
+            new ListShareGroupOffsetsOptions().timeoutMs(timeoutMs));
+    for (String id : ids) {
+      OptionalDetails.await(offsets.partitionsToOffsetInfo(id))
+          .orElse(Map.of())
+          .forEach((partition, offset) -> {
+            if (offset != null) {
+              queues.add(partition, id, offset.lag());
+            }
+          });
+    }
+    return queues;
   }
 
   private void add(TopicPartition partition, String group, Optional<Long> lag) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import picocli.CommandLine.Command;
@@ -81,9 +82,11 @@ final class TopicListCommand implements Callable<Integer> {
   }
 
   private static List<Cell> asRow(TopicView topic) {
-    int omitted = topic.groups().size() - MAX_GROUPS_SHOWN;
+    List<TopicGroups.Group> readers =
+        Stream.concat(topic.groups().stream(), topic.queues().stream()).toList();
+    int omitted = readers.size() - MAX_GROUPS_SHOWN;
     String groups =
-        topic.groups().stream()
+        readers.stream()
             .limit(MAX_GROUPS_SHOWN)
             .map(TopicGroups.Group::id)
             .collect(Collectors.joining(", ", "", omitted > 0 ? " and " + omitted + " more" : ""));

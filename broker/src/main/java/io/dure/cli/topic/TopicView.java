@@ -20,12 +20,13 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** A snapshot of a topic with the statistics of its partitions and its consumer groups. */
+/** A snapshot of a topic with the statistics of its partitions and its groups and queues. */
 record TopicView(
     String name,
     List<ClusterView.Partition> partitions,
     Map<TopicPartition, PartitionStats> stats,
-    List<TopicGroups.Group> groups) {
+    List<TopicGroups.Group> groups,
+    List<TopicGroups.Group> queues) {
 
   /** Returns the topics in the order of their names. */
   static List<TopicView> read(ClusterOptions cluster, Admin admin, Collection<String> names)
@@ -47,11 +48,17 @@ record TopicView(
     Map<TopicPartition, PartitionStats> stats =
         hasDetails ? PartitionStats.read(admin, partitions, timeoutMs) : Map.of();
     TopicGroups groups = hasDetails ? TopicGroups.read(admin, stats, timeoutMs) : new TopicGroups();
+    TopicGroups queues = hasDetails ? TopicGroups.readQueues(admin, timeoutMs) : new TopicGroups();
     Map<String, List<ClusterView.Partition>> byTopic =
         partitions.stream().collect(Collectors.groupingBy(ClusterView.Partition::topic));
     return names.stream()
         .map(name ->
-            new TopicView(name, byTopic.getOrDefault(name, List.of()), stats, groups.of(name)))
+            new TopicView(
+                name,
+                byTopic.getOrDefault(name, List.of()),
+                stats,
+                groups.of(name),
+                queues.of(name)))
         .toList();
   }
 
@@ -78,7 +85,8 @@ record TopicView(
         "records", total(PartitionStats::records),
         "bytes", total(PartitionStats::bytes),
         "recordsPerSecond", perSecond(total(PartitionStats::recent)),
-        "groups", groups.stream().map(it -> object("id", it.id(), "lag", it.lag())).toList());
+        "groups", groups.stream().map(it -> object("id", it.id(), "lag", it.lag())).toList(),
+        "queues", queues.stream().map(it -> object("id", it.id(), "lag", it.lag())).toList());
   }
 
   /** Converts a count in the rate window to a rate, rounded to two decimal places. */

@@ -69,6 +69,12 @@ public final class Api implements Page {
     var writes = new RecordWriteApi(nodeView, writer, permissions, quotas);
     var visibleGroups = new VisibleGroups(lag.monitor(), permissions);
     var groups = new GroupApi(nodeView, lag, visibleGroups, mayWrite);
+    var queues = new QueueApi(clusterClient, visibleGroups, mayWrite);
+    Page oneGroup =
+        query -> {
+          ClusterClient.Group group = visibleGroups.requested(query, AclOperation.DESCRIBE);
+          return group.isShare() ? queues.one(group, query) : groups.one(group, query);
+        };
     var groupActions = new GroupActions(nodeView, clusterClient, lag, visibleGroups);
     var statistics = new TopicStatistics(nodeView, clusterClient.topicAdmin());
     var topicActions = new TopicActions(nodeView, clusterClient, permissions, quotas, statistics);
@@ -94,11 +100,11 @@ public final class Api implements Page {
                 "/api/messages", ofTopic(AclOperation.READ, quotas.consuming(records::messages))),
             Map.entry("/api/records", ofTopic(AclOperation.READ, quotas.consuming(records::page))),
             Map.entry("/api/record", ofTopic(AclOperation.READ, quotas.consuming(records::one))),
-            Map.entry("/api/groups", new GroupList(nodeView, visibleGroups, groups)::list),
+            Map.entry("/api/groups", new GroupList(nodeView, visibleGroups, groups, queues)::list),
             Map.entry("/api/deleted/restore", deleted::restore),
             Map.entry("/api/deleted/purge", deleted::purge),
             Map.entry("/api/group/reset", groupActions::preview),
-            Map.entry("/api/group", groups::one),
+            Map.entry("/api/group", oneGroup),
             Map.entry(
                 "/api/topic/rates", new TopicRateApi(nodeView, clusterClient.topicAdmin())::list),
             Map.entry("/api/topic/producers", ofCluster(new ProducerApi(nodeView)::list)),
@@ -124,6 +130,7 @@ public final class Api implements Page {
             Map.entry("/api/deleted/restore", deleted::restore),
             Map.entry("/api/deleted/purge", deleted::purge),
             Map.entry("/api/group/reset", groupActions::reset),
+            Map.entry("/api/group/redrive", ofTopic(AclOperation.READ, queues::redrive)),
             Map.entry("/api/group/undo", groupActions::undo),
             Map.entry("/api/group/delete", groupActions::delete));
   }

@@ -100,7 +100,13 @@ final class Doctor {
       memory.put(node.value(), status.memory());
     });
     return new Observations(
-        brokers, partitions(image, nowMs), nodeView.quorum().map(Doctor::of), waits, memory, false);
+        brokers,
+        partitions(image, nowMs),
+        nodeView.quorum().map(Doctor::of),
+        waits,
+        memory,
+        false,
+        statuses.values().stream().flatMap(it -> it.queues().stream()).toList());
   }
 
   private static Observations.Broker observe(

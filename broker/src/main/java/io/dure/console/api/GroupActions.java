@@ -71,14 +71,14 @@ final class GroupActions {
 
   /** Returns the old and new offsets of a reset without committing them. */
   Response preview(Query query) {
-    Group group = groups.requested(query, AclOperation.DESCRIBE);
+    Group group = groups.consumerGroup(query, AclOperation.DESCRIBE);
     JsonWriter json = summary(plan(group, query));
     return Response.json(json.put("members", clusterClient.members(group).size()).end().toString());
   }
 
   /** Resets offsets. The response contains the parameters that revert the reset. */
   Response reset(Query query) {
-    Group group = groups.requested(query, AclOperation.READ);
+    Group group = groups.consumerGroup(query, AclOperation.READ);
     List<Reset> resets = plan(group, query);
     Map<TopicPartition, Long> offsets = new HashMap<>();
     Map<String, StringJoiner> undo = new TreeMap<>();
@@ -136,7 +136,7 @@ final class GroupActions {
 
   /** Reverts a reset, unless the group has committed other offsets since. */
   Response undo(Query query) {
-    Group group = groups.requested(query, AclOperation.READ);
+    Group group = groups.consumerGroup(query, AclOperation.READ);
     Map<TopicPartition, Long> expected = new HashMap<>();
     Map<TopicPartition, Long> restored = new HashMap<>();
     for (var parameter : query.values().entrySet()) {
@@ -188,7 +188,7 @@ final class GroupActions {
 
   /** Deletes a group. {@code confirm} must equal the group ID. */
   Response delete(Query query) {
-    Group group = groups.requested(query, AclOperation.DELETE);
+    Group group = groups.consumerGroup(query, AclOperation.DELETE);
     if (!group.id().equals(query.required("confirm"))) {
       throw new Query.InvalidQueryException("the confirmation does not match the group ID");
     }

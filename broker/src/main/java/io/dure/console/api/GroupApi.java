@@ -29,14 +29,12 @@ final class GroupApi {
 
   private final NodeView nodeView;
   private final GroupLag lag;
-  private final VisibleGroups groups;
   private final UserPermissions permissions;
   private final boolean mayWrite;
 
   GroupApi(NodeView nodeView, GroupLag lag, VisibleGroups groups, boolean mayWrite) {
     this.nodeView = nodeView;
     this.lag = lag;
-    this.groups = groups;
     this.permissions = groups.permissions();
     this.mayWrite = mayWrite;
   }
@@ -80,8 +78,7 @@ final class GroupApi {
     json.object("diagnosis", LagDiagnosis.of(group.state(), progress, trend, waitingMs)::write);
   }
 
-  Response one(Query query) {
-    Group group = groups.requested(query, AclOperation.DESCRIBE);
+  Response one(Group group, Query query) {
     lag.monitor().refresh();
     GroupProgress progress = progress(group, Optional.empty());
     List<GroupLag.Lag> lags = progress.lags();

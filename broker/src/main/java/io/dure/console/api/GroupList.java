@@ -17,9 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 
 /** Serves the list of all groups, or of the groups of one topic, sorted and paginated. */
-record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details) {
+record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details, QueueApi queues) {
   private static final int GROUPS_PER_PAGE = 50;
   private static final int CONCURRENT_GROUPS = 4;
 
@@ -41,7 +42,7 @@ record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details) {
             .sorted(order(query, lags))
             .toList();
     List<Group> page = listed.stream().skip(from).limit(GROUPS_PER_PAGE).toList();
-    List<Optional<GroupProgress>> progress = measure(page, topic);
+    List<Consumer<JsonWriter>> rows = measure(page, topic);
     var json =
         new JsonWriter()
             .begin()
@@ -52,14 +53,14 @@ record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details) {
         "groups",
         into -> {
           for (int i = 0; i < page.size(); i++) {
-            details.write(into, page.get(i), progress.get(i));
+            rows.get(i).accept(into);
             into.put("described", groups.mayDescribe(page.get(i).id())).end();
           }
         });
     return Response.json(json.end().toString());
   }
 
-  /** Returns the lag of the groups that have committed offsets for the topic, or for any topic. */
+  /** Returns the lag of the groups that have stored progress on the topic, or on any topic. */
   private Map<String, Long> lags(Optional<String> topic) {
     Map<String, Long> lags = new HashMap<>();
     for (var group : groups.lags().entrySet()) {
@@ -86,16 +87,17 @@ record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details) {
     return (query.flag("descending") ? order.reversed() : order).thenComparing(byName);
   }
 
-  private List<Optional<GroupProgress>> measure(List<Group> page, Optional<String> topic) {
+  /** Returns for each group an action that opens its JSON object. */
+  private List<Consumer<JsonWriter>> measure(List<Group> page, Optional<String> topic) {
     long deadlineMs = nodeView.wallMs() + MEASURE_TIMEOUT_MS;
-    List<Future<Optional<GroupProgress>>> tasks = new ArrayList<>();
+    List<Future<Consumer<JsonWriter>>> tasks = new ArrayList<>();
     ThreadFactory virtual = Thread.ofVirtual().factory();
     try (var threads = Executors.newFixedThreadPool(CONCURRENT_GROUPS, virtual)) {
       for (Group group : page) {
         if (groups.mayDescribe(group.id())) {
-          tasks.add(threads.submit(() -> progress(group, topic, deadlineMs)));
+          tasks.add(threads.submit(() -> row(group, topic, deadlineMs)));
         } else {
-          tasks.add(CompletableFuture.completedFuture(Optional.empty()));
+          tasks.add(CompletableFuture.completedFuture(unmeasured(group)));
         }
       }
     }
@@ -110,16 +112,26 @@ record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details) {
   }
 
   /**
-   * Returns empty for a group that was deleted or whose coordinator has moved, so that the other
+   * Omits the lag of a group that was deleted or whose coordinator has moved, so that the other
    * groups are still listed.
    */
-  private Optional<GroupProgress> progress(Group group, Optional<String> topic, long deadlineMs) {
-    try {
-      return nodeView.wallMs() > deadlineMs
-          ? Optional.empty()
-          : Optional.of(details.progress(group, topic));
-    } catch (ClusterClient.Rejected moved) {
-      return Optional.empty();
+  private Consumer<JsonWriter> row(Group group, Optional<String> topic, long deadlineMs) {
+    if (nodeView.wallMs() > deadlineMs) {
+      return unmeasured(group);
     }
+    try {
+      if (group.isShare()) {
+        QueueApi.Queue queue = queues.measure(group, topic);
+        return json -> queues.write(json, queue);
+      }
+      GroupProgress progress = details.progress(group, topic);
+      return json -> details.write(json, group, Optional.of(progress));
+    } catch (ClusterClient.Rejected moved) {
+      return unmeasured(group);
+    }
+  }
+
+  private Consumer<JsonWriter> unmeasured(Group group) {
+    return json -> details.write(json, group, Optional.empty());
   }
 }

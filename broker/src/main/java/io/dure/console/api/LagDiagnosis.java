@@ -15,6 +15,8 @@ import java.util.function.ToLongFunction;
 record LagDiagnosis(Kind kind, List<Lag> partitions) {
   /** The explanations. The first one that applies is used. */
   enum Kind {
+    /** The leader of a share-partition reports a problem. */
+    PROBLEM,
     NO_MEMBERS,
     REBALANCING,
     STUCK,
@@ -81,7 +83,7 @@ record LagDiagnosis(Kind kind, List<Lag> partitions) {
    * Compares the two halves of the window. Lag fluctuates between commits, so there is a direction
    * only if their ranges do not overlap and the lag has changed by a tenth.
    */
-  private static Kind direction(List<Point> trend) {
+  static Kind direction(List<Point> trend) {
     List<Long> lags =
         trend.stream()
             .filter(point -> trend.getLast().atMs() - point.atMs() <= WINDOW_MS)

@@ -43,6 +43,16 @@ record VisibleGroups(LagMonitor monitor, UserPermissions permissions) {
     return group;
   }
 
+  /** Like {@link #requested}, but rejects a share group. */
+  Group consumerGroup(Query query, AclOperation operation) {
+    Group group = requested(query, operation);
+    if (group.isShare()) {
+      throw new ClusterClient.Rejected(
+          "group %s is a share group; use the command dure queue instead".formatted(group.id()));
+    }
+    return group;
+  }
+
   /** Returns the lag of the groups that the user may describe, on the visible topics. */
   Map<String, List<TopicLag>> lags() {
     Map<String, List<TopicLag>> lags = new HashMap<>();

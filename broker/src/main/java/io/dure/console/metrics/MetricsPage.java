@@ -30,7 +30,8 @@ import java.util.regex.Pattern;
 /**
  * Serves {@code /metrics}, the metrics of this broker in the Prometheus text format. They are
  * computed on request. The number of series is independent of topics and partitions, and grows with
- * the number of groups up to {@value #MAX_GROUPS}. See docs/monitoring.md for the list.
+ * the number of groups up to {@value #MAX_GROUPS} of each kind. See docs/monitoring.md for the
+ * list.
  */
 public final class MetricsPage implements Page {
   private static final int MAX_GROUPS = 200;
@@ -292,7 +293,8 @@ public final class MetricsPage implements Page {
             "Age of a group's oldest unconsumed record, reported by its coordinator",
             "group");
     long untilMs = nodeView.wallMs() + GROUP_LAG_TIMEOUT_MS;
-    for (ClusterClient.Group group : here.subList(0, Math.min(MAX_GROUPS, here.size()))) {
+    for (ClusterClient.Group group :
+        here.stream().filter(it -> !it.isShare()).limit(MAX_GROUPS).toList()) {
       if (nodeView.wallMs() > untilMs) {
         break; // an unresponsive broker must not fail the whole scrape
       }
@@ -313,5 +315,10 @@ public final class MetricsPage implements Page {
             .ifPresent(oldest -> seconds.set(group.id(), oldest));
       }
     }
+    QueueMetrics.add(
+        page,
+        clusterClient,
+        here.stream().filter(ClusterClient.Group::isShare).limit(MAX_GROUPS).toList(),
+        () -> nodeView.wallMs() <= untilMs);
   }
 }

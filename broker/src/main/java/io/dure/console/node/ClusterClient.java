@@ -24,9 +24,13 @@ public interface ClusterClient {
   List<Group> groups(List<NodeId> nodes);
 
   /**
-   * @param type {@code classic} or {@code consumer}
+   * @param type {@code classic}, {@code consumer} or {@code share}
    */
-  record Group(String id, String type, String state, String protocol, NodeId coordinator) {}
+  record Group(String id, String type, String state, String protocol, NodeId coordinator) {
+    public boolean isShare() {
+      return type.equals("share");
+    }
+  }
 
   /** Returns the members of a group with their partitions. */
   List<Member> members(Group group);
@@ -48,14 +52,19 @@ public interface ClusterClient {
 
   GroupAdmin groupAdmin();
 
+  QueueAdmin queueAdmin();
+
   TopicAdmin topicAdmin();
 
   /** Returns the effective settings of a topic. */
   List<Setting> settings(String topic);
 
+  /** Returns the effective settings of a group. */
+  List<Setting> groupSettings(String group);
+
   /**
    * @param source Kafka's name for the source of the value
-   * @param defaultValue the value that applies if the topic does not override it
+   * @param defaultValue the value that applies if the resource does not override it
    * @param hasEffect false if the setting is accepted only for compatibility with Kafka
    */
   record Setting(

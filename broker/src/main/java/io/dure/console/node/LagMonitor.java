@@ -5,6 +5,7 @@ import io.dure.console.node.ClusterClient.Committed;
 import io.dure.console.node.ClusterClient.Group;
 import io.dure.metadata.BrokerImage;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.rpc.QueueReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +28,9 @@ public final class LagMonitor implements AutoCloseable {
 
   /** The number of committed offsets after which the remaining groups are not measured. */
   private static final int MAX_OFFSETS = 100_000;
+
+  /** The time after which the remaining share groups are not measured. */
+  private static final long QUEUES_TIMEOUT_MS = 2_000;
 
   /** The maximum number of lagging partitions whose progress is tracked. */
   private static final int MAX_WAITING = 20_000;
@@ -79,7 +83,7 @@ public final class LagMonitor implements AutoCloseable {
     }
   }
 
-  /** Returns the lag by group, on the topics for which the group has committed offsets. */
+  /** Returns the lag by group, on the topics for which the group has stored progress. */
   public Map<String, List<TopicLag>> current() {
     return cache.get(this::measure);
   }
@@ -113,7 +117,9 @@ public final class LagMonitor implements AutoCloseable {
   }
 
   private Map<String, List<TopicLag>> measure() {
-    Map<String, List<Committed>> committed = committed();
+    List<Group> groups = groups();
+    Map<String, List<Committed>> committed =
+        committed(groups.stream().filter(it -> !it.isShare()).toList());
     Set<TopicPartition> partitions =
         committed.values().stream()
             .flatMap(List::stream)
@@ -137,14 +143,37 @@ public final class LagMonitor implements AutoCloseable {
       }
       lags.put(group, List.copyOf(topics.values()));
     });
+    lags.putAll(queues(groups.stream().filter(Group::isShare).toList()));
     waitingSinceMs = waiting;
     history.add(nowMs, lags);
     return Map.copyOf(lags);
   }
 
-  private Map<String, List<Committed>> committed() {
+  private Map<String, List<TopicLag>> queues(List<Group> groups) {
+    long deadlineMs = nodeView.wallMs() + QUEUES_TIMEOUT_MS;
+    Map<String, List<TopicLag>> lags = new HashMap<>();
+    for (int i = 0; i < groups.size() && nodeView.wallMs() <= deadlineMs; i++) {
+      String group = groups.get(i).id();
+      try {
+        Map<String, TopicLag> topics = new TreeMap<>();
+        for (QueueReport.Partition each : clusterClient.queueAdmin().describe(group).partitions()) {
+          QueueTotals totals = QueueTotals.of(each);
+          topics.merge(
+              each.topic(),
+              new TopicLag(each.topic(), totals.lag(), totals.unmeasured() == 0),
+              TopicLag::plus);
+        }
+        lags.put(group, List.copyOf(topics.values()));
+      } catch (ClusterClient.Rejected e) {
+        log.debug("the lag of a share group is unknown: {}", e.getMessage());
+      }
+    }
+    return lags;
+  }
+
+  private Map<String, List<Committed>> committed(List<Group> groups) {
     Map<NodeId, List<String>> byCoordinator = new TreeMap<>();
-    for (Group group : groups()) {
+    for (Group group : groups) {
       byCoordinator.computeIfAbsent(group.coordinator(), _ -> new ArrayList<>()).add(group.id());
     }
     Map<String, List<Committed>> committed = new TreeMap<>();

@@ -26,7 +26,7 @@ import java.util.Map;
  * @param maxPartitions the maximum number of partitions in the cluster
  * @param maxRecordsPerBatch the maximum number of leader changes in one batch of metadata records
  * @param balance the settings of the balancer, unless overridden in the metadata log
- * @param groups the limits for consumer group overrides
+ * @param groups the limits for group overrides
  * @param uncleanRestartWaitMs how long an election with a bare majority waits for another replica
  *     after an unclean shutdown; 0 disables the wait
  */

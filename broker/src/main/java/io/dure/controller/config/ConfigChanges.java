@@ -88,7 +88,9 @@ public final class ConfigChanges {
     changed.after().forEach((key, value) -> after.put(key, Optional.of(value)));
     int replicas =
         topic.partitions().stream().mapToInt(each -> each.replicas().size()).min().orElse(1);
-    Optional<String> rejectionReason = TopicSettings.rejection(after, replicas);
+    Optional<String> rejectionReason =
+        TopicSettings.rejection(after, replicas)
+            .or(() -> context.shareTopics().compactionConflict(changed.after()));
     if (rejectionReason.isPresent()) {
       return CommandResult.Result.rejected(WireError.INVALID_CONFIG, rejectionReason.get());
     }
@@ -100,8 +102,11 @@ public final class ConfigChanges {
   }
 
   private CommandResult.Result append(
-      List<MetadataRecord> records, Optional<CommandResult.Result> noMemory, boolean validateOnly) {
-    Optional<CommandResult.Result> rejection = context.levelRejection(records).or(() -> noMemory);
+      List<MetadataRecord> records,
+      Optional<CommandResult.Result> otherRejection,
+      boolean validateOnly) {
+    Optional<CommandResult.Result> rejection =
+        context.levelRejection(records).or(() -> otherRejection);
     if (rejection.isEmpty() && !validateOnly) {
       context.append(records);
     }
@@ -129,7 +134,8 @@ public final class ConfigChanges {
     boolean exempt = resource.kind() == ConfigResource.Kind.BROKER;
     return append(
         records,
-        exempt ? Optional.empty() : context.memoryRejection(Growth.NEW, records),
+        ShareSettingChanges.rejection(context, resource, alteration, changed.after())
+            .or(() -> exempt ? Optional.empty() : context.memoryRejection(Growth.NEW, records)),
         validateOnly);
   }
 

@@ -5,13 +5,18 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.BrokerImage;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ConfigResource;
 import io.dure.metadata.Feature;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.FeatureMismatch;
 import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Changes the requested feature levels atomically, with the error messages of Apache Kafka's
@@ -79,7 +84,35 @@ public final class FeatureLevels {
               + ". Can't downgrade the version of this feature without setting the upgrade type to"
               + " either safe or unsafe downgrade.");
     }
-    return Optional.empty();
+    return feature.get() == Feature.SHARE_VERSION
+        ? findShareSetting(update.level())
+            .map(setting ->
+                "%s. %s requires a higher level. Remove it first.".formatted(start, setting))
+        : Optional.empty();
+  }
+
+  /** Describes the first stored setting that would have no effect at this share.version. */
+  private Optional<String> findShareSetting(int level) {
+    ClusterImage image = context.image();
+    Stream<String> ofTopics =
+        image.topics().stream()
+            .flatMap(topic -> shareSettings(topic.configs(), "topic " + topic.name(), level));
+    Stream<String> ofGroups =
+        image.configs().names(ConfigResource.Kind.GROUP).stream()
+            .flatMap(name ->
+                shareSettings(
+                    image.configs().of(ConfigResource.group(name)), "group " + name, level));
+    Stream<String> ofBrokers = shareSettings(image.configs().ofAllBrokers(), "all brokers", level);
+    return Stream.concat(Stream.concat(ofGroups, ofTopics), ofBrokers).findFirst();
+  }
+
+  private static Stream<String> shareSettings(Map<String, String> stored, String owner, int level) {
+    return stored.entrySet().stream()
+        .filter(each ->
+            FeatureLevel.ofSetting(each.getKey(), Optional.of(each.getValue()))
+                .exceeds(Feature.SHARE_VERSION, level))
+        .map(each -> "The setting %s of %s".formatted(each.getKey(), owner))
+        .sorted();
   }
 
   /**

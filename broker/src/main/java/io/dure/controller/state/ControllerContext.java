@@ -15,6 +15,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.NodeRoles;
+import io.dure.metadata.ShareTopics;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.VotingSet;
@@ -203,6 +204,13 @@ public final class ControllerContext {
   /** Returns the effective settings of a topic with these overrides. */
   public TopicSettings effectiveSettings(Map<String, String> topicConfigs) {
     return TopicSettings.effective(topicConfigs, image, self, settings.staticDefaults());
+  }
+
+  /** Returns the requirements of share groups for topics, in the current image. */
+  public ShareTopics shareTopics() {
+    Map<String, String> startup = new HashMap<>(settings.staticDefaults());
+    startup.putAll(settings.groups().share());
+    return new ShareTopics(image, startup);
   }
 
   /** Returns the rejection if there is not enough memory for the records of a client's request. */

@@ -88,6 +88,7 @@ public final class TopicCreations {
     int replicationFactor = replicas.getFirst().size();
     Optional<CommandResult.Result> refusal =
         TopicSettings.rejection(topic.configs(), replicationFactor)
+            .or(() -> context.shareTopics().compactionConflict(overrides(topic)))
             .map(reason -> CommandResult.Result.rejected(WireError.INVALID_CONFIG, reason))
             .or(() -> assignments.checkPartitionLimit(replicas.size()));
     if (refusal.isPresent()) {

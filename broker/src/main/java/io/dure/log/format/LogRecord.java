@@ -31,6 +31,16 @@ public record LogRecord(
   /** A record header. Names may repeat. */
   public record Header(String key, Optional<byte[]> value) {}
 
+  /** Returns the approximate size of the key, value and headers. */
+  public long contentBytes() {
+    long bytes = key.map(ByteBuffer::remaining).orElse(0);
+    bytes += value.map(ByteBuffer::remaining).orElse(0);
+    for (Header header : headers) {
+      bytes += 2 + header.key().length() + header.value().map(it -> it.length).orElse(0);
+    }
+    return bytes;
+  }
+
   /**
    * Decodes the records of complete batches, including transaction markers. Use only for logs that
    * clients cannot write to, because it keeps all records in memory and fails if they are

@@ -35,7 +35,15 @@ public final class RecordWalk {
     walk(batches, from, ANY_BATCH, false, reader);
   }
 
-  /** Like {@link #walk(ByteBuffer, long, Reader)}, but includes transaction markers. */
+  /**
+   * Like {@link #walk(ByteBuffer, long, Reader)}, but treats the records of a batch beyond {@link
+   * BatchRecords#MAX_BATCH_BYTES} as unreadable, so that an event loop can call it.
+   */
+  public static void walkBounded(ByteBuffer batches, long from, Reader reader) {
+    walk(batches, from, Extent.WHOLE_RECORDS, false, reader);
+  }
+
+  /** Like {@link #walkBounded}, but includes transaction markers. */
   public static void replay(ByteBuffer batches, long from, Reader reader) {
     walk(batches, from, Extent.WHOLE_RECORDS, true, reader);
   }

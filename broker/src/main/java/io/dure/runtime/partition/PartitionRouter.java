@@ -7,9 +7,11 @@ import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.append.PartitionAppends;
 import io.dure.runtime.partition.append.TransactionalAppends;
+import io.dure.runtime.partition.read.HostedLeaderLog;
 import io.dure.runtime.partition.read.PartitionReads;
 import io.dure.runtime.partition.replica.CommitWatchers;
 import io.dure.runtime.partition.replica.ReplicaHost;
@@ -46,6 +48,19 @@ public final class PartitionRouter implements Partitions {
    */
   public static int loopOf(PartitionId partition, int loops) {
     return loops == 1 ? 0 : Math.floorMod((partition.hashCode() * 0x9E3779B9) >>> 7, loops);
+  }
+
+  @Override
+  public Loop loopOf(PartitionId partition) {
+    return ownerOf(partition).loop();
+  }
+
+  @Override
+  public Optional<LeaderLog> leaderLog(PartitionId partition) {
+    return ownerOf(partition)
+        .host(partition)
+        .filter(host -> !host.isClosed() && host.partition().leads() && host.partition().isOpened())
+        .map(HostedLeaderLog::new);
   }
 
   private LoopReplicas ownerOf(PartitionId partition) {

@@ -71,7 +71,9 @@ public final class Config {
   public static Config of(Map<String, String> written) throws ConfigException {
     List<String> notices = new ArrayList<>();
     Map<String, String> asGiven =
-        VoterSettings.prepare(LimitedSettings.limit(written, notices::add));
+        VoterSettings.prepare(
+            ShareStartupSettings.correct(
+                LimitedSettings.limit(written, notices::add), notices::add));
     var values = new HashMap<String, Object>();
     var kafka = new KafkaListeners(asGiven);
     var read = new HashSet<String>();

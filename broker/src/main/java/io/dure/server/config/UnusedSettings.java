@@ -82,6 +82,10 @@ final class UnusedSettings {
               "quota.window.size.seconds applies to all quotas"),
           Map.entry("quota.producer.default", DEFAULT_QUOTAS),
           Map.entry("quota.consumer.default", DEFAULT_QUOTAS),
+          Map.entry(
+              "group.share.assignors",
+              "every member of a share group is assigned all partitions of its topics"),
+          Map.entry("group.share.enable", "the feature share.version enables share groups"),
           Map.entry("remote.log.storage.system.enable", NOT_TIERED),
           Map.entry("metric.reporters", "metrics are served at /metrics on the console port"),
           Map.entry(

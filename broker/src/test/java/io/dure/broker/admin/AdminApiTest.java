@@ -92,6 +92,10 @@ class AdminApiTest {
             records(AdminRequest.class)
                 // DeletedTopicRequestsTest tests the permissions on topics.
                 .filter(type -> !AdminRequest.DeletedTopicRequest.class.isAssignableFrom(type))
+                // QueueRequestsTest tests the permissions on share groups.
+                .filter(type ->
+                    !List.of(AdminRequest.DescribeQueue.class, AdminRequest.RedriveRecords.class)
+                        .contains(type))
                 .toList());
   }
 

@@ -11,6 +11,8 @@ import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
 import io.dure.broker.FakeRng;
 import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.queue.QueueAdminRequests;
+import io.dure.broker.queue.QueueReports;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.JoinTokens;
@@ -20,6 +22,7 @@ import io.dure.rpc.AdminRequest.CreateJoinToken;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.rpc.NodeStatus;
+import io.dure.share.ShareDefaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +84,7 @@ public final class AdminFixture {
     return new AdminApi(
         reports,
         new DeletedTopicRequests(cluster, BrokerSettings.DEFAULT, auditTrail),
+        queues(),
         Optional.empty(),
         CertificateAuthorities.NONE,
         Runnable::run);
@@ -95,9 +99,15 @@ public final class AdminFixture {
     return new AdminApi(
         reports,
         new DeletedTopicRequests(cluster, BrokerSettings.DEFAULT, auditTrail),
+        queues(),
         Optional.of(new Tokens()),
         authorities,
         Runnable::run);
+  }
+
+  private QueueRequests queues() {
+    return new QueueAdminRequests(
+        cluster, new QueueReports(cluster, ShareDefaults.DEFAULTS), auditTrail);
   }
 
   private final class Tokens implements JoinTokens {

@@ -9,9 +9,18 @@ import io.dure.broker.request.RequestContext;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -69,6 +78,41 @@ class AuditTrailTest {
 
     assertThat(log)
         .containsExactly("deleted group a", "deleted group c (timed out; the outcome is unknown)");
+  }
+
+  @Test
+  void changesToShareGroupOffsetsAreRecordedByTopic() {
+    var alter = new AlterShareGroupOffsetsRequestData().setGroupId("g");
+    var altered = new AlterShareGroupOffsetsResponseData();
+    var requested = new AlterShareGroupOffsetsRequestTopic().setTopicName("t");
+    var results = new AlterShareGroupOffsetsResponseTopic().setTopicName("t");
+    for (WireError error : List.of(WireError.UNKNOWN_TOPIC_OR_PARTITION, WireError.NONE)) {
+      int index = requested.partitions().size();
+      requested
+          .partitions()
+          .add(
+              new AlterShareGroupOffsetsRequestPartition()
+                  .setPartitionIndex(index)
+                  .setStartOffset(40L + index));
+      results
+          .partitions()
+          .add(
+              new AlterShareGroupOffsetsResponsePartition()
+                  .setPartitionIndex(index)
+                  .setErrorCode(error.code()));
+    }
+    alter.topics().add(requested);
+    altered.responses().add(results);
+    var deleted = new DeleteShareGroupOffsetsResponseData();
+    deleted.responses().add(new DeleteShareGroupOffsetsResponseTopic().setTopicName("t"));
+
+    exchange(cluster.request(0), alter, altered);
+    exchange(cluster.request(0), new DeleteShareGroupOffsetsRequestData().setGroupId("g"), deleted);
+
+    assertThat(log)
+        .containsExactly(
+            "set the offsets of share group g for topic t to {1=41}",
+            "deleted the offsets of share group g for topic t");
   }
 
   @Test

@@ -34,6 +34,24 @@ class ConsumeOptionsTest {
   }
 
   @Test
+  void queueIsRejectedWithOptionsThatChooseRecords() {
+    Map.of(
+            "--queue=q --until=1h", "the broker chooses",
+            "--queue=q --partition=0", "the broker chooses",
+            "--queue=q --grep=a", "other workers",
+            "--queue=q --group=g", "only one",
+            "--queue=q --exec=", "must not be empty",
+            "--exec=true", "requires --queue")
+        .forEach((options, reason) -> {
+          var command = new ConsumeCommand();
+          new CommandLine(command)
+              .setCaseInsensitiveEnumValuesAllowed(true)
+              .parseArgs(("t " + options).split(" ", -1));
+          assertThatThrownBy(command::call).hasMessageContaining(reason);
+        });
+  }
+
+  @Test
   void contradictoryRangesAreRejected() {
     assertThatThrownBy(range("--since", "-1h", "--until", "2h")::validate)
         .hasMessageContaining("earlier than");

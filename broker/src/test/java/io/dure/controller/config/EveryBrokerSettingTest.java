@@ -63,11 +63,13 @@ class EveryBrokerSettingTest {
           "unclean.leader.election.enable");
 
   /**
-   * Settings that apply to the broker itself. ConfigsIT, RunningNodeTest and ConsumerGroupTest test
-   * their effects.
+   * Settings that apply to the broker itself. ConfigsIT, RunningNodeTest, ConsumerGroupTest and
+   * ShareSettingChangesTest test their effects.
    */
   private static final List<String> BROKER_SETTINGS =
       List.of(
+          "errors.deadletterqueue.auto.create.topics.enable",
+          "errors.deadletterqueue.topic.name.prefix",
           "group.consumer.assignment.interval.ms",
           "log.cleaner.backoff.ms",
           "max.connections",

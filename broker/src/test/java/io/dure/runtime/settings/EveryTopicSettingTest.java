@@ -70,7 +70,10 @@ class EveryTopicSettingTest {
               "RecordValidatorTest",
               "higherCompressionLevelProducesSmallerBatch"),
           log("delete.retention.ms", "5", "tombstonesAreRetainedForDeleteRetention"),
-          rejected("errors.deadletterqueue.group.enable", "true"),
+          tested(
+              "errors.deadletterqueue.group.enable",
+              "ShareSettingChangesTest",
+              "deadLetterTopicMustExistAndAcceptDeadLetters"),
           tested("deletion.protection", "DeletedTopicsTest", "protectedTopicCannotBeDeleted"),
           tested("restore.window.ms", "TopicRestoreTest", "deletedTopicIsErasedWhenItsWindowEnds"),
           tested(DURABILITY, "UnflushedRecordsTest", "recordsAreCommittedBeforeFlush"),
@@ -120,6 +123,10 @@ class EveryTopicSettingTest {
           log("segment.index.bytes", "5000", "segmentRollsWhenIndexIsFull"),
           log("segment.jitter.ms", "5", "segmentJitterSpreadsRollTimes"),
           log("segment.ms", "5", "segmentRollsAfterSegmentMs"),
+          tested(
+              "share.deliver.later.enable",
+              "DeliveryTimeValidatorTest",
+              "headerIsCheckedOnlyIfTheTopicEnablesIt"),
           noEffect("unclean.leader.election.enable"));
 
   /**
@@ -160,7 +167,11 @@ class EveryTopicSettingTest {
                     .filter(name -> !name.equals(REMOVED_SETTING)),
                 Stream.concat(
                     WITHOUT_CONSTANT.stream(),
-                    Stream.of(DURABILITY, "deletion.protection", "restore.window.ms")))
+                    Stream.of(
+                        DURABILITY,
+                        "deletion.protection",
+                        "restore.window.ms",
+                        "share.deliver.later.enable")))
             .collect(Collectors.toSet());
 
     assertThat(Settings.of(Scope.TOPIC).stream().map(Setting::key))

@@ -98,21 +98,25 @@ final class Clients {
 
   private void register(TopicImage topic, PartitionImage partition) {
     if (!producers.containsKey(partition.id())) {
-      int copies = partition.replicas().size();
-      String directory = topic.storageName() + "-" + partition.id().index();
-      boolean isCompacted = world.topics().isCompacted(partition.id().topic());
-      durability.register(partition.id(), directory, copies / 2 + 1, isCompacted);
-      if (memoryLosses.isInMemory(partition.id())) {
-        durability.markInMemory(partition.id());
-      }
-      if (isCompacted) {
-        committed.of(partition.id()).compacted();
-      }
+      observe(topic, partition, world.topics().isCompacted(partition.id().topic()));
       var producer = new Producer(world, partition.id(), nextProducer++, rng.split());
       producers.put(partition.id(), producer);
       if (draining) {
         producer.drain();
       }
+    }
+  }
+
+  /** Subjects a partition to the invariants on durability. */
+  void observe(TopicImage topic, PartitionImage partition, boolean isCompacted) {
+    int copies = partition.replicas().size();
+    String directory = topic.storageName() + "-" + partition.id().index();
+    durability.register(partition.id(), directory, copies / 2 + 1, isCompacted);
+    if (memoryLosses.isInMemory(partition.id())) {
+      durability.markInMemory(partition.id());
+    }
+    if (isCompacted) {
+      committed.of(partition.id()).compacted();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.dure.sim.node;
 
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
@@ -22,18 +23,33 @@ final class NodeFaultInjector {
   }
 
   void begin() {
-    every(faults.killMs(), () -> bringDown(false));
-    every(faults.powerLossMs(), () -> bringDown(true));
-    every(faults.blackoutMs(), this::blackOut);
+    beginFailures(1);
+    every(faults.churnMs(), world.topics()::churn);
+    every(faults.reassignMs(), world.topics()::reassign);
+    every(2 * faults.reassignMs(), world.topics()::changeBrokerStates);
+  }
+
+  /**
+   * Like {@link #begin()}, but reassigns these partitions, and creates and deletes no topics. In
+   * most runs nodes go down less often, so that clients that need several leaders make progress.
+   */
+  void begin(List<PartitionId> partitions) {
+    beginFailures(rng.pick(List.of(1, 3, 3, 8)));
+    every(faults.reassignMs(), () -> world.topics().reassign(partitions));
+    every(2 * faults.reassignMs(), world.topics()::changeBrokerStates);
+  }
+
+  private void beginFailures(int uptimeFactor) {
+    every(uptimeFactor * faults.killMs(), () -> bringDown(false));
+    every(uptimeFactor * faults.powerLossMs(), () -> bringDown(true));
+    every(uptimeFactor * faults.blackoutMs(), this::blackOut);
     every(faults.freezeMs(), this::freeze);
     every(faults.partitionMs(), this::blockLink);
     every(faults.breakMs(), () -> world.breakStream(randomNode(), randomNode()));
     every(
         faults.pauseMs(), () -> world.pause(randomNode(), randomNode(), rng.between(1, pauseMs())));
-    every(faults.flushFailureMs(), () -> world.failFlush(randomNode(), rng.below(4)));
-    every(faults.churnMs(), world.topics()::churn);
-    every(faults.reassignMs(), world.topics()::reassign);
-    every(2 * faults.reassignMs(), world.topics()::changeBrokerStates);
+    every(
+        uptimeFactor * faults.flushFailureMs(), () -> world.failFlush(randomNode(), rng.below(4)));
   }
 
   void end() {

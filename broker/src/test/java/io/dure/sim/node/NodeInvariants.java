@@ -393,7 +393,8 @@ final class NodeInvariants {
       }
       long from = seen.getOrDefault(partition, 0L);
       for (Batch batch : all) {
-        if (batch.base() < from || batch.producer() < 0) {
+        // Transaction markers have a producer, but no sequence number.
+        if (batch.base() < from || batch.producer() < 0 || batch.sequence() < 0) {
           continue;
         }
         Producer producer = new Producer(partition, batch.producer());

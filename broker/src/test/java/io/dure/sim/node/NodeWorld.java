@@ -80,6 +80,7 @@ final class NodeWorld {
   private final TopicWorkload topics;
   private final Clients clients;
   private final Counts counts = new Counts();
+  private FaultyCluster.Listener listener = FaultyCluster.Listener.NONE;
   private boolean founded;
   private boolean faultsEnded;
   private final int loops;
@@ -201,11 +202,28 @@ final class NodeWorld {
     return faults;
   }
 
-  void run() {
+  /** Starts all nodes and waits for a controller. */
+  void start(FaultyCluster.Listener ofNodes) {
+    listener = ofNodes;
     log("%d nodes with %d loops each, %s".formatted(nodes.size(), loops, faults));
     nodes.forEach(this::bringUp);
     await("a controller", 5_000, () -> controller().isPresent());
     founded = true;
+  }
+
+  /** Runs the faults for a workload that has its own clients and keeps its topics. */
+  void runFaults(List<PartitionId> partitions) {
+    faultInjector.begin(partitions);
+    fullDisks.begin();
+    shutdowns.begin();
+    damagedDisks.begin();
+    scheduler.runForMs(FAULT_PHASE_MS);
+    endFaults();
+    longPartitions.run();
+  }
+
+  void run() {
+    start(FaultyCluster.Listener.NONE);
     topics.create(2);
     topics.create(1);
     scheduler.afterMs(1, clients::drive);
@@ -467,9 +485,11 @@ final class NodeWorld {
             node, sim.node(), sim.clock(), new SimRng(0), ClientAddresses.SINGLE_LISTENER));
     observer.started(node);
     acls.started(incarnation, clusters.get(node));
+    listener.onStart(sim, clusters.get(node));
     sim.maxFlushUs(faults.maxFlushMs() * 1000L);
     sim.afterEachTurn(() -> {
       disks.get(node).inspect(() -> observer.inspect(incarnation, sim));
+      disks.get(node).inspect(() -> listener.afterTurn(sim));
       acls.checkBroker(incarnation);
     });
     sim.onFatal(() -> {

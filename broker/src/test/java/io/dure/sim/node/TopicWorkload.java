@@ -3,8 +3,10 @@ package io.dure.sim.node;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.broker.request.TopicNames;
 import io.dure.config.BalanceKeys;
 import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.TopicImage;
@@ -18,12 +20,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Admin requests to the controller for topics, partitions and replica placement. */
 final class TopicWorkload {
   /** The maximum number of partitions of a topic. */
   private static final int MAX_PARTITIONS = 4;
+
+  private static final long CREATION_TIMEOUT_MS = 5_000;
 
   private final NodeWorld world;
   private final SimRng rng;
@@ -115,6 +121,30 @@ final class TopicWorkload {
         });
   }
 
+  /** Creates a topic with three replicas while there are no faults, and waits for it. */
+  TopicImage createAndAwait(String name, int partitions, Map<String, String> settings) {
+    TopicId id = new TopicId(new UUID(rng.nextLong(), rng.nextLong()));
+    topics.put(id, name);
+    names.put(id, name);
+    var configs = new TreeMap<String, Optional<String>>();
+    settings.forEach((key, value) -> configs.put(key, Optional.of(value)));
+    Map<String, Optional<String>> all =
+        TopicNames.internal(name) ? configs : pageCacheLosses.configured(id, configs);
+    var topic = new Command.NewTopic(id, name, partitions, 3, List.of(), all, false);
+    var command = new Command.CreateTopics(List.of(topic), false);
+    var result = new AtomicReference<Optional<CommandResult>>(Optional.empty());
+    world.await(
+        () -> "topic " + name + " is created: " + result,
+        CREATION_TIMEOUT_MS,
+        () -> {
+          world
+              .controller()
+              .ifPresent(sim -> sim.node().command(command, Runnable::run, result::set));
+          return world.newestImage().topic(id).isPresent();
+        });
+    return world.newestImage().topic(id).orElseThrow();
+  }
+
   /**
    * Returns the topic's settings. Some topics have a small retention, so that their log start
    * offsets advance.
@@ -192,10 +222,14 @@ final class TopicWorkload {
 
   /** Requests or cancels the reassignment of a partition. */
   void reassign() {
-    List<PartitionId> known =
+    reassign(
         world.clients().partitions().stream()
             .filter(each -> topics.containsKey(each.topic()))
-            .toList();
+            .toList());
+  }
+
+  /** Requests or cancels the reassignment of one of these partitions. */
+  void reassign(List<PartitionId> known) {
     Optional<SimNode> controller = world.controller();
     if (known.isEmpty() || controller.isEmpty()) {
       return;

@@ -8,6 +8,7 @@ import io.dure.log.producer.ProducerState;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
+import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -183,6 +184,15 @@ public interface Partitions {
 
   /** A leader and its epoch, as known to this node. */
   record Leadership(NodeId leader, int epoch) {}
+
+  /** Returns the event loop that owns a partition, whether or not this node has a replica. */
+  Loop loopOf(PartitionId partition);
+
+  /**
+   * Returns the log of a partition that this node leads in an open epoch. Unlike the other methods,
+   * it must be called on the partition's event loop.
+   */
+  Optional<LeaderLog> leaderLog(PartitionId partition);
 
   /** Reads complete committed batches starting at {@code offset}. */
   void read(

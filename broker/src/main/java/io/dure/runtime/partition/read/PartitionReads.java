@@ -69,16 +69,16 @@ public final class PartitionReads {
     try {
       return readNow(host, minority, request);
     } catch (DiskException e) {
-      if (e.isCorrupt()) {
-        host.requestScrub(request.offset());
-      }
-      LOG.error(
-          "failed to read partition {} at offset {}: {}",
-          host.id(),
-          request.offset(),
-          e.getMessage());
+      onReadFailure(host, request.offset(), e);
       return rejected(host, WireError.KAFKA_STORAGE_ERROR);
     }
+  }
+
+  static void onReadFailure(ReplicaHost host, long offset, DiskException e) {
+    if (e.isCorrupt()) {
+      host.requestScrub(offset);
+    }
+    LOG.error("failed to read partition {} at offset {}: {}", host.id(), offset, e.getMessage());
   }
 
   private static ReadOutcome readNow(ReplicaHost host, boolean minority, ReadRequest request) {
@@ -129,7 +129,7 @@ public final class PartitionReads {
         common, host.partition().highWatermark(), host.log().startOffset(), host.lastStable());
   }
 
-  private static ReadOutcome.Found found(ReplicaHost host, ReadRequest request) {
+  static ReadOutcome.Found found(ReplicaHost host, ReadRequest request) {
     PartitionLog log = host.log();
     long lastStable = host.lastStable();
     LogSlice slice =
@@ -144,7 +144,7 @@ public final class PartitionReads {
   }
 
   /** Returns the end offset (exclusive) of the records visible to a reader. */
-  private static long visibleEnd(ReplicaHost host, Isolation isolation) {
+  static long visibleEnd(ReplicaHost host, Isolation isolation) {
     return switch (isolation) {
       case READ_UNCOMMITTED -> host.partition().highWatermark();
       case READ_COMMITTED -> host.lastStable();

@@ -1,0 +1,197 @@
+package io.dure.cli.queue;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.Json;
+import io.dure.base.ShellWord;
+import io.dure.base.Units;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.Position;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.ShareGroups;
+import io.dure.cli.client.Topics;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.TerminalOutput;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicExistsException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dure queue create}: sets up a share group with its settings and its dead-letter topic. */
+@Command(
+    name = "create",
+    mixinStandardHelpOptions = true,
+    description = "Create a queue with a dead-letter topic, or change the settings of a queue.")
+final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Known {
+  private static final String ENABLE = "errors.deadletterqueue.group.enable";
+  private static final String PREFIX = "errors.deadletterqueue.topic.name.prefix";
+  private static final String DEFAULT_PREFIX = "dlq.";
+
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+  @Mixin QueueSettingOptions options = new QueueSettingOptions();
+
+  @Parameters(paramLabel = "GROUP", description = QueueCommand.GROUP)
+  String group = "";
+
+  @Option(
+      names = "--topic",
+      paramLabel = "NAME",
+      split = ",",
+      description = "Topics that the queue reads. Required for a new queue.")
+  List<String> topics = List.of();
+
+  /** The dead-letter topic to set up, once it is known. */
+  private Optional<String> deadLetterTopic = Optional.empty();
+
+  @Override
+  public RequiredAccess requiredAccess() {
+    var grants = new ArrayList<String>();
+    grants.add(RequiredAccess.grant("alter-configs group", group));
+    grants.add(RequiredAccess.grant("read group", group));
+    topics.forEach(topic -> grants.add(RequiredAccess.grant("read topic", topic)));
+    if (!options.noDeadLetters) {
+      String topic =
+          deadLetterTopic.or(() -> options.deadLetterTopic).orElse(DEFAULT_PREFIX + group);
+      grants.add(RequiredAccess.grant("create topic", topic));
+      grants.add(RequiredAccess.grant("alter-configs topic", topic));
+    }
+    return new RequiredAccess(cluster, grants);
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    try (Admin admin = cluster.majorityAdmin()) {
+      boolean isNew = ShareGroups.find(admin, group).isEmpty();
+      if (isNew) {
+        ShareGroups.requireNoConsumerGroup(admin, group);
+        if (topics.isEmpty()) {
+          throw new CommandException(
+              "queue " + group + " does not exist yet; name the topics that it reads with --topic");
+        }
+      }
+      List<TopicPartition> fresh =
+          ShareGroups.partitions(admin, ShareGroups.newTopics(admin, group, topics));
+      Map<String, String> settings = configure(admin);
+      if (!fresh.isEmpty()) {
+        Position start =
+            QueueSettingOptions.position(
+                settings.getOrDefault(ShareGroups.OFFSET_RESET, "earliest"),
+                System.currentTimeMillis());
+        // If the group has members, the setting determines the start when they first fetch.
+        ShareGroups.start(admin, group, start.resolve(admin, fresh));
+      }
+      show(isNew, settings);
+      return 0;
+    }
+  }
+
+  /** Stores the settings, and returns all of the group's own settings. */
+  private Map<String, String> configure(Admin admin)
+      throws ExecutionException, InterruptedException {
+    Map<String, String> settings = new TreeMap<>(ShareGroups.overrides(admin, group));
+    Map<String, String> changes = options.changes(group, settings, prefix(admin));
+    settings.putAll(changes);
+    deadLetterTopic =
+        Optional.ofNullable(settings.get(QueueSettingOptions.DEAD_LETTER_TOPIC))
+            .filter(name -> !name.isEmpty());
+    var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+    if (deadLetterTopic.isPresent()) {
+      if (topics.contains(deadLetterTopic.get())) {
+        throw new CommandException(
+            "a queue cannot read its own dead-letter topic; choose another --dead-letter-topic");
+      }
+      // An invalid setting must not leave a topic behind.
+      Map<String, String> others = new TreeMap<>(changes);
+      others.remove(QueueSettingOptions.DEAD_LETTER_TOPIC);
+      alter(admin, resource, others, true);
+      enable(admin, deadLetterTopic.get());
+    }
+    alter(admin, resource, changes, false);
+    return settings;
+  }
+
+  /** Returns the brokers' prefix, or the default if the user may not read it. */
+  private String prefix(Admin admin) throws ExecutionException, InterruptedException {
+    var controller = admin.describeCluster().controller().get();
+    if (controller == null) {
+      return DEFAULT_PREFIX;
+    }
+    var broker = new ConfigResource(ConfigResource.Type.BROKER, controller.idString());
+    return OptionalDetails.await(admin.describeConfigs(List.of(broker)).all())
+        .map(configs -> configs.get(broker))
+        .map(config -> config.get(PREFIX))
+        .map(ConfigEntry::value)
+        .orElse(DEFAULT_PREFIX);
+  }
+
+  private static void enable(Admin admin, String topic)
+      throws ExecutionException, InterruptedException {
+    Map<String, String> enabled = Map.of(ENABLE, "true");
+    if (!Topics.names(admin).contains(topic)) {
+      try {
+        var created = new NewTopic(topic, Optional.empty(), Optional.empty()).configs(enabled);
+        admin.createTopics(List.of(created)).all().get();
+        return;
+      } catch (ExecutionException failure) {
+        if (!(failure.getCause() instanceof TopicExistsException)) {
+          throw failure;
+        }
+      }
+    }
+    alter(admin, new ConfigResource(ConfigResource.Type.TOPIC, topic), enabled, false);
+  }
+
+  private static void alter(
+      Admin admin, ConfigResource resource, Map<String, String> settings, boolean validateOnly)
+      throws ExecutionException, InterruptedException {
+    if (settings.isEmpty()) {
+      return;
+    }
+    List<AlterConfigOp> changes =
+        settings.entrySet().stream()
+            .map(it -> new ConfigEntry(it.getKey(), it.getValue()))
+            .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+            .toList();
+    admin
+        .incrementalAlterConfigs(
+            Map.of(resource, changes), new AlterConfigsOptions().validateOnly(validateOnly))
+        .all()
+        .get();
+  }
+
+  private void show(boolean isNew, Map<String, String> settings) {
+    TerminalOutput output = TerminalOutput.standard();
+    if (cluster.json()) {
+      output.line(Json.write(object("id", group, "created", isNew, "settings", settings)));
+      return;
+    }
+    output.line((isNew ? "created queue " : "updated queue ") + group);
+    settings.forEach((key, value) -> output.line("  " + key + "=" + Units.format(key, value)));
+    if (isNew) {
+      output.line(
+          "To start a worker: %s consume %s%s --queue=%s --exec COMMAND"
+              .formatted(
+                  DURE,
+                  cluster.selectionOptions(),
+                  String.join(" ", topics),
+                  ShellWord.quote(group)));
+    }
+  }
+}

@@ -1,0 +1,268 @@
+package io.dure.cli.queue;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.Json;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Position;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.ShareGroups;
+import io.dure.cli.client.Topics;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.rpc.AdminRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code dure queue redrive}: delivers dead records to their share group again.
+ *
+ * <p>A dead letter stays in its topic after a redrive. So that {@code --all} does not repeat
+ * records that have succeeded since, it commits its position in that topic as the offsets of a
+ * consumer group.
+ */
+@Command(
+    name = "redrive",
+    mixinStandardHelpOptions = true,
+    description = "Deliver dead records to a queue again. Other groups are not affected.")
+final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Known {
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "GROUP", description = QueueCommand.GROUP)
+  String group = "";
+
+  @Option(names = "--topic", paramLabel = "NAME", description = "Topic of a single record.")
+  Optional<String> topic = Optional.empty();
+
+  @Option(names = "--partition", paramLabel = "N", description = "Partition of a single record.")
+  Optional<Integer> partition = Optional.empty();
+
+  @Option(names = "--offset", paramLabel = "N", description = "Offset of a single record.")
+  Optional<Long> offset = Optional.empty();
+
+  @Option(names = "--all", description = "Redrive all dead letters since the last --all.")
+  boolean all;
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description = "Redrive the dead letters written since this time, such as 1h or 2026-01-31.")
+  Optional<String> since = Optional.empty();
+
+  @Option(names = "--last", paramLabel = "N", description = "Redrive the last N dead letters.")
+  Optional<Integer> last = Optional.empty();
+
+  @Option(names = "--again", description = "Include dead letters that an earlier --all redrove.")
+  boolean again;
+
+  @Option(names = "--yes", description = "Confirm --all, --since or --last.")
+  boolean yes;
+
+  @Option(names = "--dry-run", description = "Show what would be redriven.")
+  boolean dryRun;
+
+  private final Redrive redrive = new Redrive();
+  private Optional<String> deadLetterTopic = Optional.empty();
+
+  /** The number of dead letters that were skipped because an earlier {@code --all} covered them. */
+  private long earlier;
+
+  private record Source(TopicPartition partition, long offset) {}
+
+  private String progressGroup() {
+    return group + ".redrive";
+  }
+
+  @Override
+  public RequiredAccess requiredAccess() {
+    var grants = new ArrayList<String>();
+    grants.add(RequiredAccess.grant("read group", group));
+    if (offset.isEmpty()) {
+      grants.add(RequiredAccess.grant("read group", progressGroup()));
+    }
+    Stream.of(
+            topic.stream(),
+            deadLetterTopic.stream(),
+            redrive.partitions().stream().map(TopicPartition::topic))
+        .flatMap(names -> names)
+        .distinct()
+        .forEach(name -> grants.add(RequiredAccess.grant("read topic", name)));
+    return new RequiredAccess(cluster, grants);
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    checkOptions();
+    long sinceMs = DeadLetters.sinceMs(since);
+    boolean runs = !dryRun && (yes || offset.isPresent());
+    try (Admin admin = cluster.majorityAdmin()) {
+      Map<TopicPartition, OffsetAndMetadata> progress = new HashMap<>();
+      if (offset.isPresent()) {
+        selectOne(admin);
+      } else {
+        select(admin, sinceMs).forEach((at, end) -> progress.put(at, new OffsetAndMetadata(end)));
+      }
+      redrive.keepWithin(new Position.Earliest().resolve(admin, existingPartitions(admin)));
+      try {
+        if (runs) {
+          redrive.run(this::send);
+        }
+      } finally {
+        show(runs);
+      }
+      if (runs && all && !redrive.partitions().isEmpty()) {
+        admin.alterConsumerGroupOffsets(progressGroup(), progress).all().get();
+      }
+    }
+    if (!runs && !dryRun && redrive.available() > 0) {
+      throw new CommandException(
+          "no records were redriven; add --yes to confirm. A record that was redriven in another"
+              + " way and has succeeded since is processed again.");
+    }
+    if (runs && redrive.deleted() > 0) {
+      throw new CommandException(
+          ("%s not redriven because of deletion from the log; to resend the copy in a dead letter,"
+                  + " use %s consume -o json and %s produce --input json")
+              .formatted(Plural.count(redrive.deleted(), "record"), DURE, DURE));
+    }
+    return 0;
+  }
+
+  private void checkOptions() {
+    long single = Stream.of(topic, partition, offset).filter(Optional::isPresent).count();
+    long bulk = Stream.of(all, since.isPresent(), last.isPresent()).filter(it -> it).count();
+    if (single == 0 ? bulk != 1 : (single != 3 || bulk != 0 || again)) {
+      throw new ParameterException(
+          Objects.requireNonNull(cluster.command).commandLine(),
+          "Select one record with --topic, --partition and --offset, or dead letters with one of"
+              + " --all, --since and --last");
+    }
+    if (last.filter(count -> count < 1 || count > Redrive.MAX_RECORDS).isPresent()) {
+      throw new CommandException("--last must be between 1 and " + Redrive.MAX_RECORDS);
+    }
+  }
+
+  private void selectOne(Admin admin) throws ExecutionException, InterruptedException {
+    ShareGroups.describe(admin, group);
+    List<TopicPartition> one =
+        Topics.partitions(
+            Topics.describe(admin, topic.orElseThrow()), List.of(partition.orElseThrow()));
+    Position.Resolved log = new Position.Latest().resolve(admin, one).getFirst();
+    long wanted = offset.orElseThrow();
+    if (wanted < 0 || wanted >= log.end()) {
+      throw new CommandException(
+          "%s has no record at offset %d; it ends before offset %d"
+              .formatted(log.partition(), wanted, log.end()));
+    }
+    redrive.add(log.partition(), wanted);
+  }
+
+  /** Selects dead letters, and returns the offsets up to which their topic was read. */
+  private Map<TopicPartition, Long> select(Admin admin, long sinceMs)
+      throws ExecutionException, InterruptedException {
+    String name = DeadLetters.topicOf(cluster, admin, group);
+    deadLetterTopic = Optional.of(name);
+    Map<TopicPartition, OffsetAndMetadata> done =
+        admin.listConsumerGroupOffsets(progressGroup()).partitionsToOffsetAndMetadata().get();
+    var recent = new MostRecent<Source>(last.orElse(0));
+    try (var letters = new DeadLetters(cluster, admin, group, name, sinceMs)) {
+      letters.forEach(letter -> {
+        OffsetAndMetadata end = done.get(new TopicPartition(name, letter.record().partition()));
+        if (!again && end != null && letter.record().offset() < end.offset()) {
+          earlier++;
+        } else if (last.isPresent()) {
+          recent.add(letter.record().timestamp(), new Source(letter.source(), letter.offset()));
+        } else {
+          redrive.add(letter.source(), letter.offset());
+        }
+      });
+      recent.values().forEach(source -> redrive.add(source.partition(), source.offset()));
+      return letters.ends();
+    }
+  }
+
+  /** Returns the selected partitions that exist. Fails if the user may not describe a topic. */
+  private List<TopicPartition> existingPartitions(Admin admin)
+      throws ExecutionException, InterruptedException {
+    List<TopicPartition> selected = redrive.partitions();
+    List<String> names = selected.stream().map(TopicPartition::topic).distinct().toList();
+    Map<String, Integer> counts = new HashMap<>();
+    for (var each : admin.describeTopics(names).topicNameValues().entrySet()) {
+      try {
+        counts.put(each.getKey(), each.getValue().get().partitions().size());
+      } catch (ExecutionException failure) {
+        if (!(failure.getCause() instanceof UnknownTopicOrPartitionException
+            || failure.getCause() instanceof InvalidTopicException)) {
+          throw failure;
+        }
+      }
+    }
+    return selected.stream()
+        .filter(it -> it.partition() < counts.getOrDefault(it.topic(), 0))
+        .toList();
+  }
+
+  private int send(TopicPartition source, List<Long> offsets)
+      throws ExecutionException, InterruptedException {
+    return cluster
+        .dureAdmin()
+        .call(new AdminRequest.RedriveRecords(group, source.topic(), source.partition(), offsets))
+        .redriven();
+  }
+
+  private void show(boolean ran) {
+    TerminalOutput output = TerminalOutput.standard();
+    if (cluster.json()) {
+      output.line(
+          Json.write(
+              object(
+                  "group",
+                  group,
+                  "dryRun",
+                  !ran,
+                  "records",
+                  redrive.available() + redrive.deleted(),
+                  "redriven",
+                  redrive.redriven(),
+                  "pending",
+                  redrive.pending(),
+                  "deleted",
+                  redrive.deleted(),
+                  "redrivenEarlier",
+                  earlier,
+                  "partitions",
+                  redrive.asMaps())));
+      return;
+    }
+    output.line(
+        ran
+            ? "redrove %s to %s".formatted(Plural.count(redrive.redriven(), "record"), group)
+            : "would redrive %s to %s"
+                .formatted(Plural.count(redrive.available(), "record"), group));
+    redrive.printTable(output);
+    if (earlier > 0) {
+      output.line(
+          "skipped %s that an earlier --all redrove; --again includes such dead letters"
+              .formatted(Plural.count(earlier, "dead letter")));
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package io.dure.cli.queue;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.Json;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Position;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.ShareGroups;
+import io.dure.cli.client.Topics;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.CommandWords;
+import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Style;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.common.TopicPartition;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dure queue reset}: sets the start offsets of a share group without active members. */
+@Command(
+    name = "reset",
+    mixinStandardHelpOptions = true,
+    description =
+        "Restart a queue at a position, discarding its delivery state. The queue must have no"
+            + " active members.")
+final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known {
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "GROUP", description = QueueCommand.GROUP)
+  String group = "";
+
+  @Option(
+      names = "--topic",
+      paramLabel = "NAME",
+      split = ",",
+      description = "Topics to reset (default: those in which the queue has start offsets).")
+  List<String> topics = List.of();
+
+  @Option(
+      names = "--partition",
+      paramLabel = "N",
+      split = ",",
+      description = "Comma-separated partitions to reset (default: all).")
+  List<Integer> partitions = List.of();
+
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "POSITION",
+      description = "New position: earliest, latest, an offset, or a time (-1h, 2026-01-31).")
+  String to = "";
+
+  @Option(names = "--yes", description = "Confirm the reset, which cannot be undone.")
+  boolean yes;
+
+  @Option(names = "--dry-run", description = "Show the old and new start offsets.")
+  boolean dryRun;
+
+  @Override
+  public RequiredAccess requiredAccess() {
+    String inGroup = " " + RequiredAccess.grant("--group", group);
+    return new RequiredAccess(
+        cluster,
+        (topics.isEmpty() ? List.of("TOPIC") : topics)
+            .stream().map(topic -> RequiredAccess.grant("--read", topic) + inGroup).toList());
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Position position = Position.of(to);
+    try (Admin admin = cluster.majorityAdmin()) {
+      boolean isActive = !ShareGroups.describe(admin, group).members().isEmpty();
+      Map<TopicPartition, SharePartitionOffsetInfo> previous = ShareGroups.offsets(admin, group);
+      List<Position.Resolved> plan = plan(admin, position, previous.keySet());
+      boolean resets = yes && !dryRun;
+      if (resets ? !ShareGroups.start(admin, group, plan) : (isActive && !dryRun)) {
+        throw new CommandException("the queue was not reset: " + activeMembers());
+      }
+      show(plan, previous, resets);
+      if (!yes && !dryRun) {
+        throw new CommandException(
+            "the queue was not reset; add --yes to confirm. Every record from the new start is"
+                + " delivered, even if it was completed, and every earlier record is skipped.");
+      }
+      if (dryRun && isActive) {
+        TerminalOutput.standardError()
+            .line("warning: the reset would be rejected: " + activeMembers());
+      }
+      return 0;
+    }
+  }
+
+  private String activeMembers() {
+    return "queue %s has active members; stop its workers first (%s queue describe %s shows them)"
+        .formatted(group, DURE, CommandWords.last(group));
+  }
+
+  private List<Position.Resolved> plan(Admin admin, Position position, Set<TopicPartition> started)
+      throws ExecutionException, InterruptedException {
+    topics =
+        (topics.isEmpty() ? started.stream().map(TopicPartition::topic) : topics.stream())
+            .distinct()
+            .sorted()
+            .toList();
+    if (topics.isEmpty()) {
+      throw new CommandException(
+          "queue " + group + " has no start offsets; specify a topic with --topic");
+    }
+    if (topics.size() > 1 && (!partitions.isEmpty() || position instanceof Position.Exactly)) {
+      throw new CommandException(
+          "%s applies to a single topic; select one of the %s with --topic"
+              .formatted(
+                  partitions.isEmpty() ? "an offset" : "--partition",
+                  Plural.list("topic", topics)));
+    }
+    var plan = new ArrayList<Position.Resolved>();
+    for (String topic : topics) {
+      plan.addAll(
+          position.resolve(admin, Topics.partitions(Topics.describe(admin, topic), partitions)));
+    }
+    for (Position.Resolved each : plan) {
+      if (each.offset() < each.start() || each.offset() > each.end()) {
+        throw each.outOfRange();
+      }
+    }
+    return plan;
+  }
+
+  private void show(
+      List<Position.Resolved> plan,
+      Map<TopicPartition, SharePartitionOffsetInfo> previous,
+      boolean isDone) {
+    var maps = new ArrayList<Map<String, Object>>();
+    var rows = new ArrayList<List<Cell>>();
+    for (Position.Resolved each : plan) {
+      Optional<SharePartitionOffsetInfo> before =
+          Optional.ofNullable(previous.get(each.partition()));
+      Optional<Long> start = before.map(SharePartitionOffsetInfo::startOffset);
+      Optional<Long> lag = before.flatMap(SharePartitionOffsetInfo::lag);
+      maps.add(
+          object(
+              "topic",
+              each.partition().topic(),
+              "partition",
+              each.partition().partition(),
+              "offset",
+              each.offset(),
+              "previous",
+              start,
+              "lag",
+              each.end() - each.offset(),
+              "previousLag",
+              lag));
+      rows.add(
+          List.of(
+              new Cell(each.partition().toString(), Style.NAME),
+              Cell.of(each.offset()),
+              Cell.of(start.map(String::valueOf).orElse("-")),
+              Cell.of(each.end() - each.offset()),
+              Cell.of(lag.map(String::valueOf).orElse("-"))));
+    }
+    TerminalOutput output = TerminalOutput.standard();
+    if (cluster.json()) {
+      output.line(Json.write(object("group", group, "dryRun", !isDone, "partitions", maps)));
+      return;
+    }
+    output.line((isDone ? "reset queue " : "would reset queue ") + group);
+    output.table(List.of("PARTITION", "START", "PREVIOUS", "LAG", "PREVIOUS LAG"), rows);
+  }
+}

@@ -1,0 +1,129 @@
+package io.dure.cli.queue;
+
+import io.dure.base.Units;
+import io.dure.cli.client.Position;
+import io.dure.cli.client.ShareGroups;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.SettingText;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import picocli.CommandLine.Option;
+
+/** The options of {@code dure queue create} that are stored as group settings. */
+final class QueueSettingOptions {
+  static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
+  private static final String COPY_RECORD = "errors.deadletterqueue.copy.record.enable";
+  private static final String BY_DURATION = "by_duration:";
+  private static final String TOPIC_NAME = "[a-zA-Z0-9._-]{1,249}";
+
+  enum Ordering {
+    NONE,
+    KEY
+  }
+
+  @Option(
+      names = "--retry-delay",
+      paramLabel = "DURATION",
+      description = "Delay before the first retry, such as 1s. It doubles with each retry.")
+  Optional<String> retryDelay = Optional.empty();
+
+  @Option(
+      names = "--max-retry-delay",
+      paramLabel = "DURATION",
+      description = "Maximum delay before a retry.")
+  Optional<String> maxRetryDelay = Optional.empty();
+
+  @Option(
+      names = "--delivery-limit",
+      paramLabel = "N",
+      description = "Number of deliveries after which a record becomes a dead letter.")
+  Optional<Integer> deliveryLimit = Optional.empty();
+
+  @Option(
+      names = "--ordering",
+      paramLabel = "MODE",
+      description = "none, or key to deliver the records of each key one at a time, in order.")
+  Optional<Ordering> ordering = Optional.empty();
+
+  @Option(
+      names = "--start",
+      paramLabel = "POSITION",
+      description =
+          "Start in topics that are new to the queue: earliest, latest, or an age such as 1h"
+              + " (default: earliest).")
+  Optional<String> start = Optional.empty();
+
+  @Option(
+      names = "--dead-letter-topic",
+      paramLabel = "NAME",
+      description = "Topic for dead letters, which is created if necessary (default: dlq.GROUP).")
+  Optional<String> deadLetterTopic = Optional.empty();
+
+  @Option(
+      names = "--no-dead-letters",
+      description = "Skip failed records without writing dead letters.")
+  boolean noDeadLetters;
+
+  /**
+   * Returns the settings to change: those of the options, and defaults for those that are not set.
+   *
+   * @param current the group's own settings
+   * @param prefix the required prefix of a dead-letter topic
+   */
+  Map<String, String> changes(String group, Map<String, String> current, String prefix) {
+    if (noDeadLetters && deadLetterTopic.isPresent()) {
+      throw new CommandException("use only one of --dead-letter-topic and --no-dead-letters");
+    }
+    Map<String, String> changes = new TreeMap<>();
+    BiConsumer<String, String> set = (key, text) -> changes.put(key, SettingText.parse(key, text));
+    retryDelay.ifPresent(it -> set.accept("share.retry.delay.ms", it));
+    maxRetryDelay.ifPresent(it -> set.accept("share.retry.delay.max.ms", it));
+    deliveryLimit.ifPresent(it -> changes.put("share.delivery.count.limit", it.toString()));
+    ordering.ifPresent(it -> changes.put("share.ordering", it.name().toLowerCase(Locale.ROOT)));
+    if (start.isPresent() || !current.containsKey(ShareGroups.OFFSET_RESET)) {
+      changes.put(ShareGroups.OFFSET_RESET, offsetReset(start.orElse("earliest")));
+    }
+    if (noDeadLetters) {
+      changes.put(DEAD_LETTER_TOPIC, "");
+    } else if (deadLetterTopic.isPresent() || !current.containsKey(DEAD_LETTER_TOPIC)) {
+      String topic = deadLetterTopic.orElse((prefix.isEmpty() ? "dlq." : prefix) + group);
+      if (!topic.matches(TOPIC_NAME) || !topic.startsWith(prefix) || topic.startsWith("__")) {
+        throw new CommandException(
+            ("%s cannot be a dead-letter topic; use --dead-letter-topic with a name of letters,"
+                    + " digits, '.', '_' and '-' that %s")
+                .formatted(
+                    topic, prefix.isEmpty() ? "does not start with __" : "starts with " + prefix));
+      }
+      changes.put(DEAD_LETTER_TOPIC, topic);
+      if (!current.containsKey(COPY_RECORD)) {
+        changes.put(COPY_RECORD, "true");
+      }
+    }
+    return changes;
+  }
+
+  private static String offsetReset(String text) {
+    if (text.equals("earliest") || text.equals("latest")) {
+      return text;
+    }
+    try {
+      return BY_DURATION + Duration.ofMillis(Units.parseDurationMs(text.replaceFirst("^-", "")));
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(
+          "--start expects earliest, latest or an age such as 1h, but got " + text);
+    }
+  }
+
+  /** Returns the position that a value of {@code share.auto.offset.reset} selects. */
+  static Position position(String offsetReset, long nowMs) {
+    if (offsetReset.startsWith(BY_DURATION)) {
+      long ageMs = Duration.parse(offsetReset.substring(BY_DURATION.length())).toMillis();
+      return new Position.Since(Math.max(0, nowMs - ageMs));
+    }
+    return Position.of(offsetReset);
+  }
+}

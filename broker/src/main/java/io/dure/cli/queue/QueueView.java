@@ -1,0 +1,122 @@
+package io.dure.cli.queue;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.cli.client.DureAdmin;
+import io.dure.rpc.AdminRequest;
+import io.dure.rpc.QueueReport;
+import io.dure.rpc.ShareStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.ShareGroupDescription;
+
+/** A snapshot of a share group's members and partitions. */
+record QueueView(String state, List<Member> members, QueueReport report) {
+  record Member(String id, String clientId, String host) {}
+
+  static QueueView read(DureAdmin dure, ShareGroupDescription group)
+      throws ExecutionException, InterruptedException {
+    return new QueueView(
+        group.groupState().toString(),
+        group.members().stream()
+            .map(it -> new Member(it.consumerId(), it.clientId(), it.host().replaceFirst("^/", "")))
+            .sorted(Comparator.comparing(Member::id))
+            .toList(),
+        dure.call(new AdminRequest.DescribeQueue(group.groupId())));
+  }
+
+  String id() {
+    return report.groupId();
+  }
+
+  static String name(QueueReport.Partition partition) {
+    return partition.topic() + "-" + partition.index();
+  }
+
+  /** Returns the sum of the known counts, or empty if there are partitions but no counts. */
+  Optional<QueueCounts> total() {
+    return report.partitions().isEmpty()
+        ? Optional.of(QueueCounts.ZERO)
+        : report.partitions().stream()
+            .flatMap(partition -> QueueCounts.of(partition).stream())
+            .reduce(QueueCounts::plus);
+  }
+
+  /** Returns the time until the next delayed record of the partition is due. */
+  Optional<Long> dueInMs(QueueReport.Partition partition) {
+    return partition
+        .status()
+        .flatMap(status -> status.summary().nextDueMs())
+        .map(dueMs -> Math.max(0, dueMs - report.wallMs()));
+  }
+
+  static List<ShareStatus.Holder> holders(QueueReport.Partition partition) {
+    return partition.status().map(ShareStatus::holders).orElse(List.of());
+  }
+
+  /** Returns the problems, each with the partitions that have it. */
+  List<String> problems() {
+    Map<String, List<String>> partitions = new LinkedHashMap<>();
+    for (QueueReport.Partition partition : report.partitions()) {
+      problem(partition)
+          .ifPresent(text ->
+              partitions.computeIfAbsent(text, _ -> new ArrayList<>()).add(name(partition)));
+    }
+    return partitions.entrySet().stream()
+        .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
+        .toList();
+  }
+
+  private static Optional<String> problem(QueueReport.Partition partition) {
+    return partition.logEnd().isEmpty()
+        ? Optional.of("the leader did not respond; run " + DURE + " doctor")
+        : partition.status().flatMap(ShareStatus::problem);
+  }
+
+  /** Returns the JSON fields that {@code list} and {@code describe} have in common. */
+  Map<String, Object> summary() {
+    Map<String, Object> map = object("id", id(), "state", state, "members", members.size());
+    map.putAll(QueueCounts.asMap(total()));
+    map.putAll(object("deadLetterTopic", report.deadLetterTopic(), "problems", problems()));
+    return map;
+  }
+
+  Map<String, Object> asMap() {
+    Map<String, Object> map = summary();
+    map.put("partitions", report.partitions().stream().map(this::partitionMap).toList());
+    map.put(
+        "workers",
+        members.stream()
+            .map(it -> object("member", it.id(), "client", it.clientId(), "host", it.host()))
+            .toList());
+    return map;
+  }
+
+  private Map<String, Object> partitionMap(QueueReport.Partition partition) {
+    Map<String, Object> map =
+        object(
+            "topic", partition.topic(),
+            "partition", partition.index(),
+            "start", partition.status().map(status -> status.summary().start()),
+            "end", partition.logEnd());
+    map.putAll(QueueCounts.asMap(QueueCounts.of(partition)));
+    map.put("nextDueInMs", dueInMs(partition));
+    map.put(
+        "holders",
+        holders(partition).stream()
+            .map(it ->
+                object(
+                    "member", it.memberId(),
+                    "records", it.records(),
+                    "firstOffset", it.firstOffset(),
+                    "lockRemainingMs", it.lockRemainingMs()))
+            .toList());
+    return map;
+  }
+}

@@ -1,0 +1,5 @@
+/** The {@code queue} commands. */
+@NullMarked
+package io.dure.cli.queue;
+
+import org.jspecify.annotations.NullMarked;

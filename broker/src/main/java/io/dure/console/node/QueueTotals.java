@@ -1,0 +1,65 @@
+package io.dure.console.node;
+
+import io.dure.rpc.QueueReport;
+import io.dure.rpc.ShareStatus;
+import io.dure.rpc.ShareSummary;
+import java.util.List;
+
+/**
+ * The sums over partitions of a share group.
+ *
+ * @param lag of the partitions whose lag is known
+ * @param waiting the records that can be delivered now, or have not been examined yet
+ * @param unmeasured the number of partitions whose leader did not respond
+ */
+public record QueueTotals(
+    long lag,
+    long waiting,
+    long inFlight,
+    long delayed,
+    long blocked,
+    long archiving,
+    long failed,
+    long deleted,
+    int unmeasured) {
+
+  private static final QueueTotals NONE = new QueueTotals(0, 0, 0, 0, 0, 0, 0, 0, 0);
+
+  public static QueueTotals of(List<QueueReport.Partition> partitions) {
+    return partitions.stream().map(QueueTotals::of).reduce(NONE, QueueTotals::plus);
+  }
+
+  public static QueueTotals of(QueueReport.Partition partition) {
+    if (partition.status().isEmpty()) {
+      return NONE;
+    }
+    ShareStatus status = partition.status().get();
+    ShareSummary summary = status.summary();
+    long lag = partition.lag().orElse(0L);
+    long waiting =
+        lag - status.inFlight() - summary.delayed() - status.blocked() - summary.archiving();
+    return new QueueTotals(
+        lag,
+        Math.max(0, waiting),
+        status.inFlight(),
+        summary.delayed(),
+        status.blocked(),
+        summary.archiving(),
+        summary.failed(),
+        summary.deleted(),
+        partition.logEnd().isEmpty() ? 1 : 0);
+  }
+
+  private QueueTotals plus(QueueTotals other) {
+    return new QueueTotals(
+        lag + other.lag,
+        waiting + other.waiting,
+        inFlight + other.inFlight,
+        delayed + other.delayed,
+        blocked + other.blocked,
+        archiving + other.archiving,
+        failed + other.failed,
+        deleted + other.deleted,
+        unmeasured + other.unmeasured);
+  }
+}

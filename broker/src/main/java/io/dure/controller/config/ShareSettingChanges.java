@@ -1,0 +1,60 @@
+package io.dure.controller.config;
+
+import io.dure.config.Setting;
+import io.dure.config.ShareGroupKeys;
+import io.dure.config.TopicKeys;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.TopicNames;
+import io.dure.metadata.ConfigResource;
+import io.dure.metadata.ShareTopics;
+import io.dure.wire.WireError;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks changes to group and broker settings against the topics that share groups use. Only the
+ * settings in the request are checked, so that a deleted dead-letter topic does not prevent other
+ * changes to its group.
+ */
+final class ShareSettingChanges {
+  private ShareSettingChanges() {}
+
+  /** Returns why the resource cannot have the settings {@code after}; empty if it can. */
+  static Optional<CommandResult.Result> rejection(
+      ControllerContext context,
+      ConfigResource resource,
+      Command.Alteration alteration,
+      Map<String, String> after) {
+    Optional<String> reason =
+        switch (resource.kind()) {
+          case GROUP ->
+              requested(ShareGroupKeys.DEAD_LETTER_TOPIC, alteration, after)
+                  .filter(name -> !name.isEmpty())
+                  .flatMap(name -> deadLetterProblem(context, name));
+          case BROKER ->
+              requested(TopicKeys.CLEANUP_POLICY.synonym().orElseThrow(), alteration, after)
+                  .filter(policy -> policy.contains("compact"))
+                  .flatMap(_ -> context.shareTopics().defaultCompactionConflict());
+          case CLIENT_METRICS -> Optional.empty();
+        };
+    return reason.map(text -> CommandResult.Result.rejected(WireError.INVALID_CONFIG, text));
+  }
+
+  private static <T> Optional<T> requested(
+      Setting<T> setting, Command.Alteration alteration, Map<String, String> after) {
+    return alteration.changes().stream().anyMatch(change -> change.key().equals(setting.key()))
+        ? setting.in(after)
+        : Optional.empty();
+  }
+
+  private static Optional<String> deadLetterProblem(ControllerContext context, String name) {
+    ShareTopics topics = context.shareTopics();
+    return topics.createsDeadLetterTopic(name)
+        ? TopicNames.rejection(name, context)
+            .flatMap(CommandResult.Result::message)
+            .map(why -> "The dead-letter topic cannot be created. " + why + ". Use another name.")
+        : topics.deadLetterProblem(name);
+  }
+}

@@ -1,0 +1,88 @@
+package io.dure.group.share;
+
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.rpc.SharePage;
+import io.dure.rpc.ShareRequest;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A request that concerns share groups. Its response is always part of the same decision.
+ *
+ * @param <R> the response type
+ */
+@SuppressWarnings("UnusedTypeParameter") // it pairs each command with its response
+public sealed interface ShareCommand<R> {
+
+  /**
+   * A member joins, stays or leaves.
+   *
+   * @param connectionId distinguishes the member's connections
+   * @param rackId empty if unchanged
+   * @param topics the subscription, sorted and without duplicates; empty if unchanged
+   */
+  record Heartbeat(
+      String groupId,
+      String memberId,
+      int memberEpoch,
+      long connectionId,
+      Optional<String> rackId,
+      String clientId,
+      String clientHost,
+      Optional<List<String>> topics)
+      implements ShareCommand<ShareResponse.Heartbeat> {
+    public static final int JOIN = 0;
+    public static final int LEAVE = -1;
+  }
+
+  /**
+   * Reports that the connection on which a member sent a heartbeat was closed. This is only a hint,
+   * because live clients also lose connections.
+   */
+  record ConnectionLost(String groupId, String memberId, long connectionId)
+      implements ShareCommand<ShareResponse.Noted> {}
+
+  record Describe(String groupId) implements ShareCommand<ShareResponse.Description> {}
+
+  /**
+   * Discards the state of partitions and sets their start offsets. After a negative offset, {@code
+   * share.auto.offset.reset} determines the start.
+   */
+  record AlterOffsets(String groupId, Map<PartitionId, Long> offsets)
+      implements ShareCommand<ShareResponse.OffsetChange> {}
+
+  record DeleteOffsets(String groupId, Set<TopicId> topics)
+      implements ShareCommand<ShareResponse.OffsetChange> {}
+
+  record Open(ShareRequest.Open request) implements ShareCommand<ShareRequest.Stored> {}
+
+  record ReadPages(ShareRequest.ReadPages request) implements ShareCommand<ShareRequest.Stored> {}
+
+  /** Copies the pages, so that the stored state does not refer to the buffer of the request. */
+  record Write(ShareRequest.Write request) implements ShareCommand<ShareRequest.Written> {
+    public Write {
+      var pages = new ArrayList<SharePage>(request.pages().size());
+      for (SharePage page : request.pages()) {
+        byte[] entries = new byte[page.entries().remaining()];
+        page.entries().get(page.entries().position(), entries);
+        pages.add(new SharePage(page.from(), page.to(), ByteBuffer.wrap(entries)));
+      }
+      request =
+          new ShareRequest.Write(
+              request.key(), request.owner(), request.sequence(), pages, request.summary());
+    }
+  }
+
+  record Verify(ShareRequest.Verify request) implements ShareCommand<ShareRequest.Written> {}
+
+  record ListSummaries(String groupId)
+      implements ShareCommand<ShareRequest.ListSummaries.Response> {}
+
+  /** Lists the stored summaries of all groups of the shard. */
+  record ListAllSummaries() implements ShareCommand<ShareResponse.Summaries> {}
+}

@@ -1,0 +1,153 @@
+package io.dure.group.share;
+
+import io.dure.base.MemoryAllowance.Growth;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.metadata.ClusterImage;
+import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest;
+import io.dure.rpc.ShareSummary;
+import io.dure.wire.WireError;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Lists, resets and deletes the delivery state on behalf of operators. */
+final class ShareOffsets {
+  private final ShareTable table;
+  private final DeliveryStore store;
+
+  ShareOffsets(ShareTable table, DeliveryStore store) {
+    this.table = table;
+    this.store = store;
+  }
+
+  /** Omits deleted topics, although their state is kept while they can be restored. */
+  ShareRequest.ListSummaries.Response list(String groupId, ClusterImage image) {
+    Optional<ShareGroup> group = table.find(groupId);
+    if (group.isEmpty()) {
+      return new ShareRequest.ListSummaries.Response(WireError.GROUP_ID_NOT_FOUND.code(), Map.of());
+    }
+    var partitions = new LinkedHashMap<PartitionId, Optional<ShareSummary>>();
+    for (AssignedTopic topic : AssignedTopic.of(group.get().subscribedTopics(), image)) {
+      for (int index : topic.partitions()) {
+        partitions.put(new PartitionId(topic.id(), index), Optional.empty());
+      }
+    }
+    partitions.putAll(stored(group.get(), image));
+    return new ShareRequest.ListSummaries.Response(WireError.NONE.code(), partitions);
+  }
+
+  ShareResponse.Summaries listAll(ClusterImage image) {
+    var summaries = new LinkedHashMap<ShareKey, ShareSummary>();
+    for (ShareGroup group : table.all()) {
+      stored(group, image)
+          .forEach((partition, summary) ->
+              summary.ifPresent(it -> summaries.put(new ShareKey(group.id(), partition), it)));
+    }
+    return new ShareResponse.Summaries(summaries);
+  }
+
+  private static Map<PartitionId, Optional<ShareSummary>> stored(
+      ShareGroup group, ClusterImage image) {
+    var summaries = new LinkedHashMap<PartitionId, Optional<ShareSummary>>();
+    for (PartitionId partition : group.storedPartitions()) {
+      if (image.partition(partition).isPresent()) {
+        group
+            .partition(partition)
+            .flatMap(StoredPartition::header)
+            .ifPresent(header -> summaries.put(partition, header.summary()));
+      }
+    }
+    return summaries;
+  }
+
+  /** Resets start offsets. As in Kafka, this creates a missing group. */
+  ShareResponse.OffsetChange alter(ShareCommand.AlterOffsets command, ShareContext context) {
+    String groupId = command.groupId();
+    Optional<ShareRejection> rejection = rejection(command, context);
+    if (rejection.isPresent()) {
+      return new ShareResponse.Rejected(rejection.get());
+    }
+    if (!table.contains(groupId)) {
+      context.store(new ShareRecord.GroupStored(groupId, ShareGroup.INITIAL_EPOCH, 0));
+    }
+    var offsets = new TreeMap<PartitionId, Long>(ShareGroup.PARTITION_ORDER);
+    offsets.putAll(command.offsets());
+    var topics = new HashSet<TopicId>();
+    offsets.forEach((partition, offset) -> {
+      store.reset(new ShareKey(groupId, partition), offset, context);
+      topics.add(partition.topic());
+    });
+    return new ShareResponse.OffsetsChanged(topics);
+  }
+
+  private Optional<ShareRejection> rejection(
+      ShareCommand.AlterOffsets command, ShareContext context) {
+    String groupId = command.groupId();
+    long added =
+        command.offsets().keySet().stream()
+            .filter(partition -> table.find(new ShareKey(groupId, partition)).isEmpty())
+            .count();
+    long bytes = added * ShareSize.ofPartition(groupId);
+    Optional<ShareGroup> group = table.find(groupId);
+    if (group.isEmpty()) {
+      return ShareRejection.ofNewGroup(groupId, bytes, table, context);
+    }
+    if (!group.get().isEmpty()) {
+      return Optional.of(ShareRejection.NOT_EMPTY);
+    }
+    return table.memory().admit(Growth.EXTENSION, bytes)
+        ? Optional.empty()
+        : Optional.of(ShareRejection.NO_MEMORY);
+  }
+
+  ShareResponse.OffsetChange delete(ShareCommand.DeleteOffsets command, ShareContext context) {
+    Optional<ShareGroup> group = table.find(command.groupId());
+    if (group.isEmpty()) {
+      return new ShareResponse.Rejected(ShareRejection.notFound(command.groupId(), context));
+    }
+    if (!group.get().isEmpty()) {
+      return new ShareResponse.Rejected(ShareRejection.NOT_EMPTY);
+    }
+    return new ShareResponse.OffsetsChanged(
+        delete(group.get(), command.topics()::contains, context));
+  }
+
+  /** Deletes a group. Its own record is the last to go, so that no state outlives the group. */
+  WireError deleteGroup(String groupId, ShareContext context) {
+    Optional<ShareGroup> group = table.find(groupId);
+    if (group.isEmpty() || !group.get().isEmpty()) {
+      return group.isEmpty() ? WireError.GROUP_ID_NOT_FOUND : WireError.NON_EMPTY_GROUP;
+    }
+    delete(group.get(), _ -> true, context);
+    context.store(new ShareRecord.GroupForgotten(groupId));
+    return WireError.NONE;
+  }
+
+  /** Deletes the state of the topics that neither exist nor can be restored. */
+  void forgetErasedTopics(ShareContext context) {
+    ClusterImage image = context.image();
+    for (ShareGroup group : table.all()) {
+      delete(group, id -> image.topic(id).isEmpty() && image.deletedTopic(id).isEmpty(), context);
+    }
+  }
+
+  /** Returns the topics that had state. */
+  private Set<TopicId> delete(ShareGroup group, Predicate<TopicId> topics, ShareContext context) {
+    var deleted = new HashSet<TopicId>();
+    List<PartitionId> partitions = group.storedPartitions();
+    for (PartitionId partition : partitions) {
+      if (topics.test(partition.topic())) {
+        store.delete(new ShareKey(group.id(), partition), context);
+        deleted.add(partition.topic());
+      }
+    }
+    return deleted;
+  }
+}

@@ -1,0 +1,49 @@
+package io.dure.group.share;
+
+import io.dure.base.HeapSize;
+import io.dure.group.consumer.ConsumerSize;
+import io.dure.rpc.SharePage;
+
+/** Estimates the heap usage of share groups. */
+final class ShareSize {
+  private static final int GROUP_BYTES = 400;
+
+  /** Includes the member's session. */
+  private static final int MEMBER_BYTES = 240;
+
+  /** Includes the topic's entry in the group's table of subscriptions. */
+  private static final int SUBSCRIPTION_BYTES = 56;
+
+  private static final int PARTITION_BYTES = 360;
+  private static final int PAGE_BYTES = 160;
+
+  private ShareSize() {}
+
+  /** Returns the charge for a long group ID, which the key of every record repeats. */
+  static long ofKey(String groupId) {
+    return ConsumerSize.ofKey(groupId);
+  }
+
+  static long ofGroup(String groupId) {
+    return GROUP_BYTES + HeapSize.of(groupId);
+  }
+
+  static long ofMember(String groupId, ShareMember member) {
+    long bytes = MEMBER_BYTES + ofKey(groupId) + 2 * HeapSize.of(member.id());
+    bytes += HeapSize.of(member.clientId()) + HeapSize.of(member.clientHost());
+    bytes += member.rackId().map(HeapSize::of).orElse(0L);
+    for (String topic : member.topics()) {
+      bytes += SUBSCRIPTION_BYTES + HeapSize.of(topic);
+    }
+    return bytes;
+  }
+
+  /** Returns the size of a share-partition without pages. */
+  static long ofPartition(String groupId) {
+    return PARTITION_BYTES + ofKey(groupId);
+  }
+
+  static long ofPage(SharePage page) {
+    return PAGE_BYTES + (long) page.entries().remaining();
+  }
+}

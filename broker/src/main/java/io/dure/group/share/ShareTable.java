@@ -1,0 +1,54 @@
+package io.dure.group.share;
+
+import io.dure.base.MemoryAllowance;
+import io.dure.rpc.ShareKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The share groups of a shard, and their memory accounting. */
+public final class ShareTable {
+  private final Map<String, ShareGroup> groups = new TreeMap<>();
+  private final MemoryAllowance memory;
+
+  public ShareTable(MemoryAllowance memory) {
+    this.memory = memory;
+  }
+
+  /** Applies a record: once when it is produced, and again on every replay. */
+  public void apply(ShareRecord record) {
+    ShareGroup group = groups.computeIfAbsent(record.groupId(), ShareGroup::new);
+    long before = group.sizeBytes();
+    group.apply(record);
+    long after = group.sizeBytes();
+    memory.add(after - before);
+    if (after == 0) {
+      groups.remove(record.groupId());
+    }
+  }
+
+  public boolean contains(String groupId) {
+    return groups.containsKey(groupId);
+  }
+
+  public int size() {
+    return groups.size();
+  }
+
+  Optional<ShareGroup> find(String groupId) {
+    return Optional.ofNullable(groups.get(groupId));
+  }
+
+  Optional<StoredPartition> find(ShareKey key) {
+    return find(key.groupId()).flatMap(group -> group.partition(key.partition()));
+  }
+
+  List<ShareGroup> all() {
+    return List.copyOf(groups.values());
+  }
+
+  MemoryAllowance memory() {
+    return memory;
+  }
+}

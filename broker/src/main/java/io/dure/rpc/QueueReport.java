@@ -1,0 +1,37 @@
+package io.dure.rpc;
+
+import io.dure.base.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of a share group's partitions, sorted by topic and index.
+ *
+ * @param deadLetterTopic the group's dead-letter topic
+ * @param wallMs the broker's time, for comparison with {@link ShareSummary#nextDueMs}
+ */
+public record QueueReport(
+    String groupId, List<Partition> partitions, Optional<String> deadLetterTopic, long wallMs) {
+
+  /**
+   * One share-partition.
+   *
+   * @param logEnd the high watermark; empty if the leader did not respond
+   * @param status empty if the partition has no start offset yet. If the leader has not loaded the
+   *     share-partition, it contains the stored summary and no holders
+   * @param isLoaded whether the leader has loaded the share-partition
+   */
+  public record Partition(
+      String topic,
+      int index,
+      Optional<NodeId> leader,
+      Optional<Long> logEnd,
+      Optional<ShareStatus> status,
+      boolean isLoaded) {
+
+    /** Returns the number of offsets that are not completed, or empty if that is unknown. */
+    public Optional<Long> lag() {
+      return logEnd.flatMap(end -> status.map(it -> it.summary().lag(end)));
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.dure.rpc;
+
+import io.dure.base.PartitionId;
+import io.dure.codec.Id;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The requests between nodes for share groups. Their IDs are 30 to 49.
+ *
+ * <p>The leader of a partition decides on deliveries, and stores its decisions with the group's
+ * coordinator. Each time a leader loads a share-partition, it chooses a random <em>owner</em> ID.
+ * The coordinator rejects the requests of all other owners with FENCED_STATE_EPOCH, also after the
+ * state has been reset or deleted. A node that cannot serve the group responds with
+ * NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS or COORDINATOR_NOT_AVAILABLE.
+ */
+public sealed interface ShareRequest<R> extends TypedRequest<R> {
+  /** The size at which pages are divided among several requests or responses. */
+  int CHUNK_BYTES = 128 << 10;
+
+  /**
+   * Makes {@code owner} the owner of a share-partition, and requests the first pages of its state.
+   * Rejected with GROUP_ID_NOT_FOUND if there is no such share group, with FENCED_LEADER_EPOCH if
+   * the coordinator knows a later leader epoch, with UNKNOWN_TOPIC_OR_PARTITION if it does not know
+   * the partition, and with POLICY_VIOLATION if it has no memory for another share-partition.
+   */
+  @Id(30)
+  record Open(ShareKey key, int leaderEpoch, long owner) implements ShareRequest<Stored> {}
+
+  /** Requests the next pages, starting with the first whose start is after {@code after}. */
+  @Id(31)
+  record ReadPages(ShareKey key, long owner, long after) implements ShareRequest<Stored> {}
+
+  /**
+   * Stored state.
+   *
+   * @param summary empty until a leader or an operator has chosen the start offset
+   * @param pages in ascending order. They overlap after an interrupted write
+   * @param hasMore whether further pages follow
+   */
+  record Stored(
+      short errorCode, Optional<ShareSummary> summary, List<SharePage> pages, boolean hasMore) {}
+
+  /**
+   * Stores pages and then the summary. Each page replaces all stored pages that start within its
+   * range. The coordinator appends the records in this order, so that every prefix of them is a
+   * valid state: for each page, the page and then the deletions of the pages that it replaces; and
+   * finally the summary. It responds when they are committed.
+   *
+   * @param sequence increases with each write of the owner, and is repeated by a retry. A lower
+   *     sequence than the stored one is rejected with FENCED_STATE_EPOCH
+   * @param pages in descending order
+   * @param summary empty to keep the stored summary, because further pages follow
+   */
+  @Id(32)
+  record Write(
+      ShareKey key,
+      long owner,
+      long sequence,
+      List<SharePage> pages,
+      Optional<ShareSummary> summary)
+      implements ShareRequest<Written> {}
+
+  /** Asks whether {@code owner} still owns the share-partition. Stores nothing. */
+  @Id(33)
+  record Verify(ShareKey key, long owner) implements ShareRequest<Written> {}
+
+  /**
+   * The result of a write. A write is never rejected for its size.
+   *
+   * @param isFull whether the coordinator is short of memory, so that the owner must not let the
+   *     state grow further
+   */
+  record Written(short errorCode, boolean isFull) {}
+
+  /**
+   * Requests the stored summaries of a group from its coordinator. Rejected with GROUP_ID_NOT_FOUND
+   * if there is no such share group.
+   */
+  @Id(34)
+  record ListSummaries(String groupId) implements ShareRequest<ListSummaries.Response> {
+    /** Includes the subscribed partitions that have no start offset yet, without a summary. */
+    public record Response(short errorCode, Map<PartitionId, Optional<ShareSummary>> partitions) {}
+  }
+
+  /** Requests the state of share-partitions from their leader. Does not load them. */
+  @Id(35)
+  record DescribePartitions(String groupId, List<PartitionId> partitions)
+      implements ShareRequest<DescribePartitions.Response> {
+    /** Omits the partitions that the node does not lead. */
+    public record Response(Map<PartitionId, Partition> partitions) {}
+
+    /**
+     * @param logEnd the high watermark
+     * @param status empty if the share-partition is not loaded
+     */
+    public record Partition(long logStart, long logEnd, Optional<ShareStatus> status) {}
+  }
+
+  /** Requests that the leader load a share-partition and write its outstanding dead letters. */
+  @Id(36)
+  record Resume(ShareKey key) implements ShareRequest<PeerRequest.Outcome> {}
+
+  /**
+   * Requests that the leader deliver completed records again, with a delivery count of 1. Records
+   * that are still pending are left unchanged. Rejected as a whole with OFFSET_OUT_OF_RANGE if an
+   * offset is no longer in the log.
+   */
+  @Id(37)
+  record Redrive(ShareKey key, List<Long> offsets) implements ShareRequest<Redrive.Response> {
+    public static final int MAX_OFFSETS = 1_000;
+
+    /**
+     * @param redriven the number of records that were not pending before
+     */
+    public record Response(short errorCode, Optional<String> message, int redriven) {}
+  }
+
+  /** Requests that the leader of a dead-letter partition append a batch and commit it. */
+  @Id(38)
+  record AppendDeadLetters(PartitionId partition, ByteBuffer batch)
+      implements ShareRequest<PeerRequest.Outcome> {}
+}

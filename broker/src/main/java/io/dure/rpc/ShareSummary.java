@@ -1,0 +1,51 @@
+package io.dure.rpc;
+
+import java.util.Optional;
+
+/**
+ * The progress of a share-partition. A record is <em>pending</em> if it is below {@code end} and is
+ * neither acknowledged nor archived. The pending records are listed in {@link SharePage}s.
+ *
+ * @param start the offset of the first pending record, or {@code end} if there is none
+ * @param end the offset (exclusive) up to which the leader has scanned the log
+ * @param pending the number of pending records
+ * @param delayed the pending records that wait for a retry or for their delivery time
+ * @param archiving the pending records whose dead letters are not committed yet
+ * @param nextDueMs the wall-clock time at which the next delayed record is due
+ * @param failed the total number of records that were rejected or reached the delivery limit
+ * @param deleted the total number of offsets that were deleted from the log before they were
+ *     acknowledged or archived
+ */
+public record ShareSummary(
+    long start,
+    long end,
+    int pending,
+    int delayed,
+    int archiving,
+    Optional<Long> nextDueMs,
+    long failed,
+    long deleted) {
+
+  /** Returns the state of a share-partition that starts at {@code offset}. */
+  public static ShareSummary at(long offset) {
+    return new ShareSummary(offset, offset, 0, 0, 0, Optional.empty(), 0, 0);
+  }
+
+  /** Returns this summary for a log that ends at {@code logEnd}, without updating the counts. */
+  public ShareSummary truncatedTo(long logEnd) {
+    return new ShareSummary(
+        Math.min(start, logEnd),
+        Math.min(end, logEnd),
+        pending,
+        delayed,
+        archiving,
+        nextDueMs,
+        failed,
+        deleted);
+  }
+
+  /** Returns the number of offsets below {@code logEnd} that are pending or not scanned yet. */
+  public long lag(long logEnd) {
+    return pending + Math.max(0, logEnd - end);
+  }
+}

@@ -1,0 +1,31 @@
+package io.dure.runtime.partition.read;
+
+import io.dure.base.DiskException;
+import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadRequest;
+import io.dure.runtime.partition.replica.ReplicaHost;
+
+/** The {@link LeaderLog} of a local replica. */
+public record HostedLeaderLog(ReplicaHost host) implements LeaderLog {
+  @Override
+  public long startOffset() {
+    return host.log().startOffset();
+  }
+
+  @Override
+  public long visibleEnd(Isolation isolation) {
+    return PartitionReads.visibleEnd(host, isolation);
+  }
+
+  @Override
+  public ReadOutcome.Found read(long offset, int maxBytes, Isolation isolation) {
+    try {
+      return PartitionReads.found(host, new ReadRequest(offset, maxBytes, -1, -1, isolation));
+    } catch (DiskException e) {
+      PartitionReads.onReadFailure(host, offset, e);
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.dure.cli.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.cli.client.Position;
+import io.dure.cli.client.ShareGroups;
+import io.dure.config.GroupKeys;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class QueueSettingOptionsTest {
+  private static Map<String, String> changes(
+      String group, Map<String, String> current, String... args) {
+    var options = new QueueSettingOptions();
+    new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(args);
+    return options.changes(group, current, "dlq.");
+  }
+
+  @Test
+  void allOptionsYieldValidSettings() {
+    Map<String, String> settings =
+        changes(
+            "g",
+            Map.of(),
+            "--retry-delay=1s",
+            "--max-retry-delay=1m",
+            "--delivery-limit=4",
+            "--ordering=key",
+            "--start=1h");
+
+    assertThat(settings).hasSize(7).containsEntry(QueueSettingOptions.DEAD_LETTER_TOPIC, "dlq.g");
+    assertThat(GroupKeys.rejection(settings, GroupKeys.Brokers.DEFAULTS)).isEmpty();
+    assertThat(QueueSettingOptions.position(settings.get(ShareGroups.OFFSET_RESET), 3_600_005))
+        .isEqualTo(new Position.Since(5));
+  }
+
+  @Test
+  void defaultsDoNotReplaceEarlierChoices() {
+    Map<String, String> first = changes("g", Map.of(), "--no-dead-letters", "--start=latest");
+
+    assertThat(changes("g", first, "--ordering=key")).containsOnlyKeys("share.ordering");
+  }
+
+  @Test
+  void unusableDeadLetterTopicIsRejected() {
+    assertThatThrownBy(() -> changes("a b", Map.of())).hasMessageContaining("--dead-letter-topic");
+    assertThatThrownBy(() -> changes("g", Map.of(), "--dead-letter-topic=orders"))
+        .hasMessageContaining("starts with dlq.");
+  }
+}

@@ -1,0 +1,82 @@
+package io.dure.cli.queue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.cli.client.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.junit.jupiter.api.Test;
+
+class RedriveTest {
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+  private final Redrive redrive = new Redrive();
+  private final List<List<Long>> batches = new ArrayList<>();
+
+  @Test
+  void duplicatesAreSentOnceInBatches() throws Exception {
+    for (int i = 0; i < 5_000; i++) {
+      redrive.add(ORDERS, i % 2_500);
+    }
+
+    redrive.run((_, offsets) -> {
+      batches.add(offsets);
+      return offsets.size() - 1;
+    });
+
+    assertThat(batches).extracting(List::size).containsExactly(1_000, 1_000, 500);
+    assertThat(List.of(redrive.redriven(), redrive.pending())).containsExactly(2_497L, 3L);
+  }
+
+  @Test
+  void deletedRecordsDoNotStopTheOthers() throws Exception {
+    for (int i = 0; i < 10; i++) {
+      redrive.add(ORDERS, i);
+    }
+    redrive.add(new TopicPartition("deleted", 0), 0);
+    redrive.keepWithin(List.of(new Position.Resolved(ORDERS, 2, 9, 2)));
+
+    redrive.run((_, offsets) -> {
+      if (offsets.contains(5L)) {
+        throw new OffsetOutOfRangeException("deleted");
+      }
+      batches.add(offsets);
+      return offsets.size();
+    });
+
+    assertThat(batches.stream().flatMap(List::stream)).containsExactly(2L, 3L, 4L, 6L, 7L, 8L);
+    assertThat(redrive.deleted()).isEqualTo(5);
+  }
+
+  @Test
+  void onlyWellFormedDeadLettersOfTheGroupAreSelected() {
+    assertThat(DeadLetter.of(letter("billing", "7"), "billing"))
+        .map(it -> it.source() + "@" + it.offset())
+        .contains("orders-0@7");
+    assertThat(DeadLetter.of(letter("other", "7"), "billing")).isEmpty();
+    assertThat(DeadLetter.of(letter("billing", "-7"), "billing")).isEmpty();
+  }
+
+  @Test
+  void mostRecentKeepsTheLatestTimesAcrossPartitions() {
+    var recent = new MostRecent<String>(2);
+    recent.add(3, "c");
+    recent.add(3, "d");
+    recent.add(1, "a");
+
+    assertThat(recent.values()).containsExactly("c", "d");
+  }
+
+  private static ConsumerRecord<byte[], byte[]> letter(String group, String offset) {
+    var record = new ConsumerRecord<>("dlq.billing", 0, 0, new byte[0], new byte[0]);
+    Map.of("group", group, "topic", "orders", "partition", "0", "offset", offset)
+        .forEach(
+            (name, text) -> record.headers().add("__dlq.errors." + name, text.getBytes(UTF_8)));
+    return record;
+  }
+}

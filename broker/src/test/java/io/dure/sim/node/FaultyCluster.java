@@ -1,0 +1,132 @@
+package io.dure.sim.node;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.broker.request.Cluster;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
+import io.dure.sim.SimNode;
+import io.dure.sim.SimScheduler;
+import io.dure.sim.Simulation.Stats;
+import io.dure.sim.Trace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The nodes, faults and invariants of the node simulation, for a workload that has its own topics
+ * and clients.
+ */
+public final class FaultyCluster {
+  private static final long TIMEOUT_MS = 20_000;
+
+  /** Extends the nodes. */
+  public interface Listener {
+    Listener NONE =
+        new Listener() {
+          @Override
+          public void onStart(SimNode sim, Cluster cluster) {}
+
+          @Override
+          public void afterTurn(SimNode sim) {}
+        };
+
+    /** Called for each new process, before it starts. */
+    void onStart(SimNode sim, Cluster cluster);
+
+    /** Called after each turn of a node's event loops. May read the node's logs. */
+    void afterTurn(SimNode sim);
+  }
+
+  private final NodeWorld world;
+  private final List<PartitionId> partitions = new ArrayList<>();
+
+  public FaultyCluster(long seed, Trace.Sink sink) {
+    world = new NodeWorld(seed, sink);
+  }
+
+  /** Starts all nodes and waits until they serve. */
+  public void start(Listener listener) {
+    world.start(listener);
+    awaitServing();
+  }
+
+  /** Creates a topic, whose partitions are then checked and reassigned like any others. */
+  public List<PartitionId> createTopic(String name, int count, Map<String, String> settings) {
+    TopicImage topic = world.topics().createAndAwait(name, count, settings);
+    boolean isCompacted = "compact".equals(settings.get("cleanup.policy"));
+    topic.partitions().forEach(each -> world.clients().observe(topic, each, isCompacted));
+    List<PartitionId> ids = topic.partitions().stream().map(PartitionImage::id).toList();
+    partitions.addAll(ids);
+    return ids;
+  }
+
+  /** Runs the phase with faults. Afterward all nodes are running and connected. */
+  public void runFaults() {
+    world.runFaults(List.copyOf(partitions));
+    awaitServing();
+  }
+
+  /**
+   * Restarts all nodes, once no disk is damaged. They lose power unless a topic has {@code
+   * durability=replicated}.
+   */
+  public void restartAll() {
+    world.await(
+        () -> "all disks have recovered: " + world.describeMissingData(),
+        TIMEOUT_MS,
+        world::areAllDisksRecovered);
+    world.log("all nodes restart");
+    nodes().stream().filter(world::isUp).forEach(node -> world.bringDown(node, true));
+    nodes().forEach(world::bringUp);
+    awaitServing();
+  }
+
+  private void awaitServing() {
+    world.await("all nodes are serving", TIMEOUT_MS, world::allServe);
+  }
+
+  public List<NodeId> nodes() {
+    return world.nodes();
+  }
+
+  /** Returns the process of a node, if one is running or frozen. */
+  public Optional<SimNode> process(NodeId node) {
+    return world.isUp(node) ? Optional.of(world.sim(node)) : Optional.empty();
+  }
+
+  public Optional<SimNode> controller() {
+    return world.controller();
+  }
+
+  public SimScheduler scheduler() {
+    return world.scheduler();
+  }
+
+  /** Runs until the condition is met. Throws a violation if that takes longer than {@code ms}. */
+  public void await(Supplier<String> description, long ms, BooleanSupplier condition) {
+    world.await(description, ms, condition);
+  }
+
+  /** Returns the statistics of the run so far, with the workload's own counters. */
+  public Stats stats(Map<String, Long> ofWorkload) {
+    NodeWorld.Counts counts = world.counts();
+    var others = new TreeMap<>(ofWorkload);
+    others.put("nodes killed", counts.kills);
+    others.put("power losses", counts.powerLosses);
+    others.put("freezes", counts.freezes);
+    others.put("disks damaged", counts.damagedDisks);
+    others.put("reassignment requests", counts.reassignments);
+    return new Stats(
+        scheduler().steps(),
+        counts.committed,
+        counts.elections,
+        world.messages(),
+        world.nowMs(),
+        others);
+  }
+}

@@ -1,0 +1,103 @@
+package io.dure.sim.queue;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.broker.group.GroupShards;
+import io.dure.broker.group.ShareGroupApis;
+import io.dure.broker.queue.DeadLetterResumer;
+import io.dure.broker.request.BrokerSettings;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.InternalTopics;
+import io.dure.broker.share.SharePartitions;
+import io.dure.group.GroupSettings;
+import io.dure.runtime.Node;
+import io.dure.share.ShareDefaults;
+import io.dure.sim.SimNode;
+import io.dure.sim.SimRng;
+import io.dure.sim.node.FaultyCluster;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs the production classes of share groups on every node, and lets clients find them. */
+final class Brokers implements FaultyCluster.Listener {
+  /** One process. Clients keep talking to it until they notice that it is gone. */
+  record Broker(SimNode sim, ShareGroupApis groups, SharePartitions deliveries) {}
+
+  private final FaultyCluster cluster;
+  private final QueueProfile profile;
+  private final CommittedRecords logs;
+  private final SimRng rng;
+  private final Map<NodeId, Broker> brokers = new HashMap<>();
+  private final Map<NodeId, Long> skewsMs = new HashMap<>();
+
+  Brokers(FaultyCluster cluster, QueueProfile profile, CommittedRecords logs, SimRng rng) {
+    this.cluster = cluster;
+    this.profile = profile;
+    this.logs = logs;
+    this.rng = rng;
+  }
+
+  @Override
+  public void onStart(SimNode sim, Cluster view) {
+    long maxSkewMs = profile.maxSkewMs();
+    sim.setClockSkewMs(skewsMs.computeIfAbsent(sim.id(), _ -> rng.between(-maxSkewMs, maxSkewMs)));
+    Node node = sim.node();
+    var shards = new GroupShards(view, GroupSettings.DEFAULTS, node.memory(), sim.clock());
+    node.partitions().listen(InternalTopics.OFFSETS, shards);
+    var groups = new ShareGroupApis(view, shards, sim.loop());
+    var deliveries =
+        new SharePartitions(
+            view,
+            node.partitions(),
+            defaults(),
+            BrokerSettings.DEFAULT,
+            node.memory(),
+            sim.clock(),
+            rng.split());
+    groups.registerWith(node.brokerHandlers());
+    deliveries.registerWith(node.brokerHandlers());
+    new DeadLetterResumer(view, groups::localSummaries, sim.loop()).start();
+    brokers.put(sim.id(), new Broker(sim, groups, deliveries));
+  }
+
+  private ShareDefaults defaults() {
+    return new ShareDefaults(
+        Map.of(
+            "group.share.min.record.lock.duration.ms",
+            "1000",
+            "group.share.record.lock.duration.ms",
+            Integer.toString(profile.lockMs())));
+  }
+
+  @Override
+  public void afterTurn(SimNode sim) {
+    logs.inspect(sim);
+  }
+
+  /** Returns the leader according to a random node, whose metadata may be stale. */
+  Optional<Broker> leaderOf(PartitionId partition) {
+    return cluster
+        .process(rng.pick(cluster.nodes()))
+        .filter(asked -> !asked.isFrozen())
+        .flatMap(asked -> asked.node().leaderForClients(partition))
+        .flatMap(leadership -> cluster.process(leadership.leader()))
+        .map(leader -> brokers.get(leader.id()));
+  }
+
+  /** Runs a request on a broker's event loop, after a network delay. */
+  void send(Broker to, Runnable request) {
+    cluster.scheduler().afterUs(delayUs(), () -> to.sim().loop().execute(request));
+  }
+
+  /** Passes a response to a client after a network delay, unless it is lost. */
+  void respond(Runnable response) {
+    if (!rng.chance(10)) {
+      cluster.scheduler().afterUs(delayUs(), response);
+    }
+  }
+
+  private long delayUs() {
+    return rng.between(100, rng.chance(10) ? 600_000 : 2_000);
+  }
+}

@@ -1,0 +1,112 @@
+package io.dure.sim.queue;
+
+import io.dure.base.PartitionId;
+import io.dure.broker.request.Handler;
+import io.dure.broker.request.Reply;
+import io.dure.broker.request.RequestContext;
+import io.dure.sim.SimScheduler;
+import io.dure.sim.Violation;
+import io.dure.sim.queue.Brokers.Broker;
+import io.dure.wire.WireError;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The heartbeats of one worker. */
+final class Membership {
+  private final Brokers brokers;
+  private final SimScheduler scheduler;
+  private final PartitionId coordinatorPartition;
+  private final String name;
+  private int incarnation = 1;
+  private int epoch;
+  private boolean hasJoined;
+  private boolean isSilent;
+
+  Membership(
+      Brokers brokers, SimScheduler scheduler, PartitionId coordinatorPartition, String name) {
+    this.brokers = brokers;
+    this.scheduler = scheduler;
+    this.coordinatorPartition = coordinatorPartition;
+    this.name = name;
+  }
+
+  String memberId() {
+    return name + "." + incarnation;
+  }
+
+  boolean hasJoined() {
+    return hasJoined;
+  }
+
+  void setSilent(boolean silent) {
+    isSilent = silent;
+  }
+
+  /** Joins as a new member, without leaving. */
+  void restart() {
+    incarnation++;
+    epoch = 0;
+    hasJoined = false;
+  }
+
+  void start() {
+    heartbeatAfter(0);
+  }
+
+  private void heartbeatAfter(int ticks) {
+    if (!isSilent && (epoch == 0 || ticks % 20 == 0)) {
+      brokers.leaderOf(coordinatorPartition).ifPresent(this::heartbeat);
+    }
+    scheduler.afterMs(100, () -> heartbeatAfter(ticks + 1));
+  }
+
+  @SuppressWarnings("unchecked") // the table pairs each API with its handler
+  private void heartbeat(Broker coordinator) {
+    var handler =
+        (Handler<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData>)
+            Objects.requireNonNull(
+                coordinator.groups().handlers().get(ApiKeys.SHARE_GROUP_HEARTBEAT));
+    String member = memberId();
+    var request =
+        new ShareGroupHeartbeatRequestData()
+            .setGroupId(QueueProfile.GROUP)
+            .setMemberId(member)
+            .setMemberEpoch(epoch)
+            .setSubscribedTopicNames(List.of(QueueProfile.TOPIC));
+    var reply =
+        new Reply<ShareGroupHeartbeatResponseData>() {
+          @Override
+          public void send(ShareGroupHeartbeatResponseData response) {
+            brokers.respond(() -> onResponse(member, response));
+          }
+
+          @Override
+          public void completeWithoutResponse() {
+            throw new Violation("a heartbeat has no response");
+          }
+
+          @Override
+          public void closeConnection(String reason) {
+            throw new Violation("a heartbeat closes the connection: " + reason);
+          }
+        };
+    var context = RequestContext.ofNode((short) 1, coordinator.sim().loop());
+    brokers.send(coordinator, () -> handler.handle(request, context, reply));
+  }
+
+  private void onResponse(String member, ShareGroupHeartbeatResponseData response) {
+    if (!member.equals(memberId())) {
+      return;
+    }
+    if (response.errorCode() == WireError.NONE.code()) {
+      epoch = response.memberEpoch();
+      hasJoined = true;
+    } else if (response.errorCode() == WireError.UNKNOWN_MEMBER_ID.code()
+        || response.errorCode() == WireError.FENCED_MEMBER_EPOCH.code()) {
+      epoch = 0;
+    }
+  }
+}

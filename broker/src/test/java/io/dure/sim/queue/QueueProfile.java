@@ -1,0 +1,85 @@
+package io.dure.sim.queue;
+
+import io.dure.sim.SimRng;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The settings and the workload of one run.
+ *
+ * @param breaksDeadLetters whether the dead-letter topic rejects records from time to time
+ * @param hasBacklog whether producers write so fast that the pending records fill several pages
+ * @param maxSkewMs the maximum difference between a node's wall clock and the true time
+ */
+record QueueProfile(
+    int partitions,
+    int workersPerPartition,
+    boolean keyOrder,
+    int lockMs,
+    int deliveryLimit,
+    int maxLocks,
+    long retryDelayMs,
+    boolean readCommitted,
+    boolean hasDeadLetters,
+    boolean copiesRecord,
+    boolean breaksDeadLetters,
+    boolean deliversLater,
+    boolean hasTransactions,
+    boolean hasBacklog,
+    boolean redrives,
+    boolean deletesRecords,
+    long maxSkewMs) {
+  static final String GROUP = "workers";
+  static final String TOPIC = "jobs";
+  static final String DEAD_LETTER_TOPIC = "dlq.jobs";
+
+  static QueueProfile pick(SimRng rng) {
+    boolean hasDeadLetters = rng.below(4) > 0;
+    return new QueueProfile(
+        1 + rng.below(2),
+        2 + rng.below(3),
+        rng.below(2) == 0,
+        rng.pick(List.of(1_000, 1_000, 3_000)),
+        rng.pick(List.of(2, 3, 5)),
+        rng.pick(List.of(100, 2_000)),
+        rng.pick(List.of(0L, 50L, 700L)),
+        rng.below(2) == 0,
+        hasDeadLetters,
+        hasDeadLetters && rng.below(3) > 0,
+        hasDeadLetters && rng.below(2) == 0,
+        rng.below(2) == 0,
+        rng.below(3) == 0,
+        rng.below(3) == 0,
+        rng.below(3) == 0,
+        rng.below(4) == 0,
+        rng.pick(List.of(0L, 0L, 100L)));
+  }
+
+  long retryDelayMaxMs() {
+    return 3 * retryDelayMs;
+  }
+
+  /** Returns the delay that must follow a failed delivery, independently of the broker's code. */
+  long delayAfterMs(int deliveryCount) {
+    return Math.min(retryDelayMs << (deliveryCount - 1), retryDelayMaxMs());
+  }
+
+  Map<String, String> groupSettings() {
+    var settings = new TreeMap<String, String>();
+    settings.put("share.auto.offset.reset", "earliest");
+    settings.put("share.ordering", keyOrder ? "key" : "none");
+    settings.put("share.delivery.count.limit", Integer.toString(deliveryLimit));
+    settings.put("share.partition.max.record.locks", Integer.toString(maxLocks));
+    settings.put("share.isolation.level", readCommitted ? "read_committed" : "read_uncommitted");
+    if (retryDelayMs > 0) {
+      settings.put("share.retry.delay.ms", Long.toString(retryDelayMs));
+      settings.put("share.retry.delay.max.ms", Long.toString(retryDelayMaxMs()));
+    }
+    if (hasDeadLetters) {
+      settings.put("errors.deadletterqueue.topic.name", DEAD_LETTER_TOPIC);
+      settings.put("errors.deadletterqueue.copy.record.enable", Boolean.toString(copiesRecord));
+    }
+    return settings;
+  }
+}

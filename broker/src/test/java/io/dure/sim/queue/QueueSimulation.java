@@ -1,0 +1,23 @@
+package io.dure.sim.queue;
+
+import io.dure.sim.Simulation;
+import io.dure.sim.Simulation.Stats;
+import io.dure.sim.Trace;
+
+/** The simulation of a share group, used by the command line, the tests and the mutation runner. */
+public final class QueueSimulation implements Simulation {
+  @Override
+  public String name() {
+    return "queues";
+  }
+
+  @Override
+  public Stats run(long seed, Trace.Sink sink) {
+    return new QueueWorld(seed, sink).run();
+  }
+
+  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
+  public static void check(long seed) {
+    new QueueSimulation().run(seed, Trace.DISCARD);
+  }
+}

@@ -1,0 +1,39 @@
+package io.dure.sim.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.dure.sim.Seeds;
+import io.dure.sim.Trace;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Under any faults of complete nodes, a share group completes every record, in key order. */
+class QueueSimulationTest {
+  private static final int SOAK_SEEDS = 20;
+
+  private final QueueSimulation simulation = new QueueSimulation();
+
+  @Test
+  void shareGroupKeepsItsGuaranteesForEverySeed() {
+    Seeds.fromProperties(SOAK_SEEDS)
+        .limit(Seeds.scaled(SOAK_SEEDS))
+        .forEach(seed ->
+            assertThatCode(() -> simulation.run(seed, Trace.DISCARD))
+                .as("./dev sim --level queues --seed %d", seed)
+                .doesNotThrowAnyException());
+  }
+
+  @Test
+  @Tag("soak")
+  void sameSeedProducesSameTrace() {
+    for (long seed = 0; seed < 2; seed++) {
+      var first = new ArrayList<String>();
+      var second = new ArrayList<String>();
+      simulation.run(seed, first::add);
+      simulation.run(seed, second::add);
+      assertThat(second).hasSizeGreaterThan(100).isEqualTo(first);
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package io.dure.sim.queue;
+
+import io.dure.base.PartitionId;
+import io.dure.broker.request.InternalTopics;
+import io.dure.log.format.LogRecord;
+import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareSummary;
+import io.dure.sim.SimRng;
+import io.dure.sim.SimScheduler;
+import io.dure.sim.Simulation.Stats;
+import io.dure.sim.Trace;
+import io.dure.sim.node.FaultyCluster;
+import io.dure.sim.queue.History.RecordId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * One run with a share group. Producers, workers and an operator run during the faults. Afterward
+ * the outstanding dead letters must be written without any worker, and then reliable workers must
+ * complete all records. Finally the rules are checked against the clients' history and the logs.
+ */
+final class QueueWorld {
+  private static final long PRODUCE_MS = 6_000;
+  private static final long TIMEOUT_MS = 60_000;
+
+  private final SimRng rng;
+  private final QueueProfile profile;
+  private final FaultyCluster cluster;
+  private final Trace trace;
+  private final History history;
+  private final CommittedRecords logs;
+  private final Brokers brokers;
+  private final QueueOperator operator;
+  private final List<Worker> workers = new ArrayList<>();
+
+  QueueWorld(long seed, Trace.Sink sink) {
+    rng = new SimRng(seed ^ 0x5A4E9E0EL);
+    profile = QueueProfile.pick(rng);
+    cluster = new FaultyCluster(seed, sink);
+    trace = new Trace(cluster.scheduler(), sink);
+    history = new History(cluster.scheduler());
+    logs = new CommittedRecords(history);
+    brokers = new Brokers(cluster, profile, logs, rng.split());
+    operator = new QueueOperator(this, cluster, profile, logs, rng.split());
+  }
+
+  Brokers brokers() {
+    return brokers;
+  }
+
+  History history() {
+    return history;
+  }
+
+  SimScheduler scheduler() {
+    return cluster.scheduler();
+  }
+
+  /** Returns true for a transaction marker, which is acquired like a record, as in Kafka. */
+  boolean isMarker(RecordId id) {
+    List<LogRecord> log = logs.of(id.partition());
+    return id.offset() < log.size() && log.get((int) id.offset()).marker().isPresent();
+  }
+
+  void log(Supplier<String> event) {
+    trace.log("queue", event);
+  }
+
+  void log(ShareKey key, Supplier<String> event) {
+    trace.log("p" + key.partition().index(), event);
+  }
+
+  Stats run() {
+    log(profile::toString);
+    cluster.start(brokers);
+    PartitionId offsets =
+        cluster
+            .createTopic(InternalTopics.OFFSETS, 1, Map.of("cleanup.policy", "compact"))
+            .getFirst();
+    List<PartitionId> sources =
+        createTracked(
+            QueueProfile.TOPIC,
+            profile.partitions(),
+            Map.of("share.deliver.later.enable", Boolean.toString(profile.deliversLater())));
+    List<PartitionId> targets =
+        profile.hasDeadLetters()
+            ? createTracked(
+                QueueProfile.DEAD_LETTER_TOPIC,
+                1 + rng.below(2),
+                QueueOperator.acceptsDeadLetters(true))
+            : List.of();
+    operator.configureGroup();
+    var deadLetters = new DeadLetters(profile, history, logs, sources, targets);
+    var completion = new CompletionRules(profile, history, deadLetters);
+    sources.forEach(partition -> startClients(partition, offsets));
+    operator.begin(sources);
+    scheduler().runForMs(rng.between(1, 600));
+    cluster.runFaults();
+    operator.end();
+
+    awaitDeadLettersWithoutWorkers(completion);
+    workers.forEach(worker -> worker.setMode(Worker.Mode.RELIABLE));
+    for (PartitionId partition : sources) {
+      operator.awaitNoLag(partition, TIMEOUT_MS);
+    }
+    // The state that is now stored must be equally complete.
+    scheduler().runForMs(rng.between(1, 1_000));
+    cluster.restartAll();
+    for (PartitionId partition : sources) {
+      ShareSummary summary = operator.awaitNoLag(partition, TIMEOUT_MS);
+      deadLetters.update();
+      check(partition, summary, completion);
+    }
+    return stats(deadLetters);
+  }
+
+  private List<PartitionId> createTracked(String name, int count, Map<String, String> settings) {
+    List<PartitionId> partitions = cluster.createTopic(name, count, settings);
+    partitions.forEach(logs::track);
+    return partitions;
+  }
+
+  private void startClients(PartitionId partition, PartitionId offsets) {
+    new RecordProducer(brokers, scheduler(), rng.split(), profile, logs, partition)
+        .runUntil(scheduler().nowMs() + PRODUCE_MS);
+    for (int i = 0; i < profile.workersPerPartition(); i++) {
+      var membership = new Membership(brokers, scheduler(), offsets, "w" + workers.size());
+      var worker = new Worker(this, rng.split(), partition, membership);
+      workers.add(worker);
+      worker.start();
+    }
+  }
+
+  private void awaitDeadLettersWithoutWorkers(CompletionRules completion) {
+    if (profile.breaksDeadLetters()) {
+      operator.setAcceptsDeadLetters(false);
+      scheduler().runForMs(500);
+    }
+    log(() -> "all workers stop");
+    workers.forEach(worker -> worker.setMode(Worker.Mode.STOPPED));
+    if (profile.breaksDeadLetters()) {
+      cluster.restartAll();
+      operator.setAcceptsDeadLetters(true);
+    }
+    cluster.await(
+        () -> "the rejected records have dead letters: " + completion.missingDeadLetters(),
+        TIMEOUT_MS,
+        () -> completion.missingDeadLetters().isEmpty());
+    log(() -> "all workers resume");
+  }
+
+  private void check(PartitionId partition, ShareSummary summary, CompletionRules completion) {
+    List<LogRecord> visible = logs.visible(partition, profile.readCommitted());
+    new DeliveryRules(profile, history, completion).check(partition, visible);
+    completion.checkNoneForgotten(partition, visible, summary.deleted());
+    if (profile.keyOrder()) {
+      completion.checkKeyOrder(partition, visible);
+    }
+    List<RecordId> missing = completion.missingDeadLetters();
+    if (!missing.isEmpty()) {
+      RecordId id = missing.getFirst();
+      throw DeliveryRules.violation("no dead letter is lost", id, List.of(history.of(id)));
+    }
+  }
+
+  private Stats stats(DeadLetters deadLetters) {
+    List<History.Events> all = history.records().stream().map(history::of).toList();
+    return cluster.stats(
+        Map.of(
+            "deliveries", all.stream().mapToLong(it -> it.confirmedDeliveries().size()).sum(),
+            "acknowledgements", all.stream().mapToLong(it -> it.confirmedAcks().size()).sum(),
+            "redrives",
+                all.stream()
+                    .flatMap(it -> it.redrives().stream())
+                    .filter(History.Call::isConfirmed)
+                    .count(),
+            "dead letters", deadLetters.count()));
+  }
+}
