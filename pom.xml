@@ -275,6 +275,7 @@
       <modules>
         <module>checks/bench/kafka</module>
         <module>checks/acceptance/suites/kafka</module>
+        <module>checks/acceptance/suites/share</module>
       </modules>
     </profile>
     <!-- Modules that require the artifacts of ./dev package maven. The examples are standalone projects and do

@@ -51,6 +51,7 @@ final class BrokerMocks {
                   topic(address, called.getArgument(0))
                       .map(TopicDescription::topicId)
                       .orElse(Uuid.ZERO_UUID);
+              case "getAliveBrokerNodes" -> brokers(address);
               case "getAllTopics" -> topics(address);
               case "contains" -> topic(address, called.getArgument(0)).isPresent();
               default ->
@@ -59,6 +60,12 @@ final class BrokerMocks {
                           + "metadataCache."
                           + called.getMethod().getName());
             });
+  }
+
+  private static List<Node> brokers(String address) throws Exception {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+      return List.copyOf(admin.describeCluster().nodes().get());
+    }
   }
 
   private static Set<String> topics(String address) throws Exception {

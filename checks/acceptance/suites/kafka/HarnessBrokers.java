@@ -73,11 +73,14 @@ public final class HarnessBrokers {
         .saveIn(classes);
   }
 
-  private static DynamicType.Builder<?> redefine(String type) {
-    return new ByteBuddy()
-        .redefine(
-            TypePool.Default.ofSystemLoader().describe(type).resolve(),
-            ClassFileLocator.ForClassLoader.ofSystemLoader());
+  static DynamicType.Builder<?> redefine(String type) {
+    return redefine(new ByteBuddy(), type);
+  }
+
+  static DynamicType.Builder<?> redefine(ByteBuddy rewriter, String type) {
+    return rewriter.redefine(
+        TypePool.Default.ofSystemLoader().describe(type).resolve(),
+        ClassFileLocator.ForClassLoader.ofSystemLoader());
   }
 
   public static KafkaBroker createBroker(@This Object harness, @Argument(0) KafkaConfig config) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import kafka.cluster.Partition;
-import kafka.log.LogManager;
+import kafka.server.KafkaBroker;
 import kafka.server.ReplicaManager;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -19,6 +19,7 @@ import org.apache.kafka.metadata.LeaderAndIsr;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
+import org.junit.platform.commons.support.ReflectionSupport;
 import org.mockito.Mockito;
 import scala.Option;
 
@@ -32,9 +33,10 @@ final class LogMocks {
     this.address = address;
   }
 
-  LogManager manager() {
+  /** Returns a {@code LogManager}, whose package depends on the Kafka release. */
+  Object manager() {
     return Mockito.mock(
-        LogManager.class,
+        ReflectionSupport.findMethod(KafkaBroker.class, "logManager").orElseThrow().getReturnType(),
         called ->
             switch (called.getMethod().getName()) {
               case "getLog" -> log(called.getArgument(0));

@@ -1,9 +1,11 @@
 package org.apache.kafka.common.test.junit;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +68,7 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
                       + config.numBrokers()
                       + config.features()
                       + config.displayTags()
-                      + config.serverProperties()
+                      + withoutStateStore(config.serverProperties())
                       + config.perServerOverrideProperties();
               Assumptions.assumeTrue(STARTED.add(once), "has run");
               if (config.isAutoStart()) {
@@ -75,6 +77,17 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             },
         (AfterTestExecutionCallback) _ -> dure.stop(),
         new ClusterInstanceParameterResolver(dure));
+  }
+
+  /**
+   * Removes the settings that select and size Kafka's store of share state. Tests run once for each
+   * store, but Dure has only one.
+   */
+  private static Map<String, String> withoutStateStore(Map<String, String> settings) {
+    Map<String, String> rest = new TreeMap<>(settings);
+    rest.keySet()
+        .removeIf(key -> key.matches("(group\\.share\\.persister|share\\.coordinator)\\..*"));
+    return rest;
   }
 
   private final class Dure implements ClusterInstance {
@@ -106,6 +119,22 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
     @Override
     public void startBroker(int node) {
       dure.restart(node);
+    }
+
+    /** Implements a method that {@link ClusterInstance} has only since Kafka 4.4. */
+    public void restartBrokersWithSwappedClientListenerPorts(int first, int second) {
+      throw new UnsupportedOperationException(
+          DureProcesses.INTERNAL_ACCESS + "restartBrokersWithSwappedClientListenerPorts");
+    }
+
+    /** Implements a method that {@link ClusterInstance} has only since Kafka 4.4. */
+    public void restartBroker(int node, Map<String, Object> overrides) {
+      throw new UnsupportedOperationException(DureProcesses.INTERNAL_ACCESS + "restartBroker");
+    }
+
+    /** Implements a method that {@link ClusterInstance} has only since Kafka 4.4. */
+    public Map<String, Object> setClientSslConfig(Map<String, Object> settings) {
+      return new HashMap<>(settings);
     }
 
     @Override

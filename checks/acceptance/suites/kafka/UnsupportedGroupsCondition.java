@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Disables the Streams tests that use streams groups (KIP-1071), and the authorizer tests for
- * streams groups and share groups.
+ * streams groups and for the APIs between Kafka's brokers and its share coordinator.
  */
 public final class UnsupportedGroupsCondition implements ExecutionCondition {
   private static final Pattern STREAMS_GROUP =
@@ -15,14 +15,13 @@ public final class UnsupportedGroupsCondition implements ExecutionCondition {
           "\\b(groupProtocol=\"?streams|streamsProtocolEnabled=true|useNewProtocol=true)\\b");
 
   private static final Pattern AUTHORIZER_TESTS =
-      Pattern.compile(
-          "AuthorizerIntegrationTest.*test\\w*(ShareGroup|ShareFetch|ShareAcknowledge|StreamsGroup)");
+      Pattern.compile("AuthorizerIntegrationTest.*test\\w*(ShareGroupState|StreamsGroup)");
 
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
     return STREAMS_GROUP.matcher(context.getDisplayName()).find()
             || AUTHORIZER_TESTS.matcher(context.getUniqueId()).find()
-        ? ConditionEvaluationResult.disabled("not supported yet")
+        ? ConditionEvaluationResult.disabled("not supported")
         : ConditionEvaluationResult.enabled("");
   }
 }

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -55,6 +56,14 @@ public final class Clients {
                 "read_committed"));
     settings.putAll(more);
     return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+  }
+
+  public static KafkaShareConsumer<String, String> shareConsumer(
+      String bootstrap, String group, Map<String, Object> more) {
+    var settings =
+        new HashMap<String, Object>(Map.of("bootstrap.servers", bootstrap, "group.id", group));
+    settings.putAll(more);
+    return new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
   }
 
   /** Creates topics. Ignores TopicExistsException, which a retry after a timeout can cause. */

@@ -47,7 +47,7 @@ final class Main implements Callable<Integer> {
       description = "Number of rounds of the damage scenario (default: ${DEFAULT-VALUE}).")
   int rounds = 40;
 
-  @Option(names = "--seed", description = "Random seed of the damage scenario.")
+  @Option(names = "--seed", description = "Random seed of the damage and queues scenarios.")
   long seed = System.nanoTime() & 0xfffff;
 
   @Option(

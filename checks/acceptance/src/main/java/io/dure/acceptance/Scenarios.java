@@ -4,6 +4,7 @@ import io.dure.acceptance.chain.ChainScenario;
 import io.dure.acceptance.connect.ConnectScenario;
 import io.dure.acceptance.damage.DamageScenario;
 import io.dure.acceptance.hundred.LargeGroupScenario;
+import io.dure.acceptance.queues.QueuesScenario;
 import io.dure.acceptance.streams.StreamsScenario;
 import io.dure.acceptance.tools.ToolsScenario;
 import io.dure.acceptance.upgrade.UpgradeScenario;
@@ -18,6 +19,7 @@ final class Scenarios {
           new ToolsScenario(),
           new ChainScenario(),
           new LargeGroupScenario(),
+          new QueuesScenario(),
           new DamageScenario(),
           new UpgradeScenario());
 

@@ -10,13 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
@@ -76,6 +80,24 @@ final class Clients {
     return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
+  KafkaShareConsumer<byte[], byte[]> shareConsumer(String group, Map<String, Object> more) {
+    var settings = new HashMap<>(connection);
+    settings.putAll(more);
+    settings.put("group.id", group);
+    return new KafkaShareConsumer<>(
+        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /** Sets a group's setting. The group does not have to exist. */
+  void configureGroup(String group, String key, String value)
+      throws ExecutionException, InterruptedException {
+    var set = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+    var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+    try (Admin admin = admin()) {
+      admin.incrementalAlterConfigs(Map.of(resource, List.of(set))).all().get();
+    }
+  }
+
   Admin admin() {
     return admin(Map.of());
   }
@@ -115,6 +137,21 @@ final class Clients {
       if (!(e.getCause() instanceof TopicExistsException)) {
         throw e;
       }
+    }
+  }
+
+  /** Creates a topic and writes the records to it. Throws if a record is not acknowledged. */
+  void fill(String topic, int partitions, Stream<ProducerRecord<byte[], byte[]>> records)
+      throws Exception {
+    createTopic(topic, partitions);
+    var failure = new AtomicReference<Exception>();
+    try (var producer = producer(Map.of())) {
+      records.forEachOrdered(record -> {
+        var _ = producer.send(record, (_, e) -> failure.compareAndSet(null, e));
+      });
+    }
+    if (failure.get() != null) {
+      throw failure.get();
     }
   }
 

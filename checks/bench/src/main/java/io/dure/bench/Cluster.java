@@ -199,6 +199,8 @@ final class Cluster implements AutoCloseable {
         "offsets.topic.replication.factor=" + replicas,
         "transaction.state.log.replication.factor=" + replicas,
         "transaction.state.log.min.isr=" + Math.max(1, replicas - 1),
+        "share.coordinator.state.topic.replication.factor=" + replicas,
+        "share.coordinator.state.topic.min.isr=" + Math.max(1, replicas - 1),
         "min.insync.replicas=" + Math.max(1, replicas - 1),
         // Remove a deleted topic immediately, not during another system's turn.
         "log.segment.delete.delay.ms=0",

@@ -57,8 +57,9 @@ final class Compare implements Callable<Integer> {
       defaultValue =
           "startup,idle,produce,consume,small,latency,growth,partitions,failover,restart",
       description =
-          "Workloads to run (default: ${DEFAULT-VALUE}). Also available: rest, which measures"
-              + " idle partitions and takes ten minutes.")
+          "Workloads to run (default: ${DEFAULT-VALUE}). Also available: queue and keyed, which"
+              + " measure share groups, and rest, which measures idle partitions and takes ten"
+              + " minutes.")
   List<String> what = List.of();
 
   @Option(
@@ -240,7 +241,7 @@ final class Compare implements Callable<Integer> {
 
     /** Whether the load runs for {@code --seconds}, so that its turns can be repeated. */
     boolean isSteady() {
-      return List.of("small", "latency", "produce", "consume").contains(what);
+      return List.of("small", "latency", "produce", "consume", "queue").contains(what);
     }
   }
 
@@ -274,6 +275,20 @@ final class Compare implements Callable<Integer> {
     produce(rows, "lz4", 1_024, "1 KB, acks=all, lz4", LZ4);
     consume(rows, 1_024, "1 KB");
     consume(rows, 100, "100 B");
+    rows.add(
+        new Row(
+            "queue",
+            "share group, backlog of 100 B records",
+            each -> new QueueBacklog(each.cluster(), brief).fill(),
+            each -> new QueueBacklog(each.cluster(), brief).drain("drain-" + turn, seconds),
+            _ -> {}));
+    rows.add(
+        new Row(
+            "keyed",
+            "share group, 1 partition, 1000 keys, 10 ms per record",
+            each -> new KeyedQueue(each.cluster(), seconds).fill(),
+            each -> new KeyedQueue(each.cluster(), seconds).measure("keyed-" + turn),
+            _ -> {}));
     for (int count : brief ? new int[] {10, 500} : new int[] {10, 1_000, 10_000}) {
       rows.add(
           new Row(

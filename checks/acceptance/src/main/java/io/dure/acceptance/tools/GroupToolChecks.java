@@ -2,7 +2,6 @@ package io.dure.acceptance.tools;
 
 import static io.dure.acceptance.tools.Tool.CONSUMER_GROUPS;
 import static io.dure.acceptance.tools.Tool.GROUPS;
-import static io.dure.acceptance.tools.Tool.SHARE_GROUPS;
 import static io.dure.acceptance.tools.Tool.STREAMS_GROUPS;
 
 import io.dure.acceptance.Await;
@@ -28,7 +27,7 @@ final class GroupToolChecks {
     described();
     reset();
     deleted();
-    otherKinds();
+    streamsGroups();
   }
 
   private void listed() throws Exception {
@@ -163,9 +162,8 @@ final class GroupToolChecks {
         .succeedsWith("Error: Deletion", "'nobody'");
   }
 
-  /** Checks that listing the unsupported group types succeeds. */
-  private void otherKinds() throws Exception {
-    runner.run(SHARE_GROUPS, "--list").succeedsWith();
+  /** Checks that listing streams groups, which are not supported, succeeds. */
+  private void streamsGroups() throws Exception {
     runner.run(STREAMS_GROUPS, "--list").succeedsWith();
   }
 }

@@ -31,6 +31,7 @@ import org.apache.kafka.tools.TopicCommand;
 import org.apache.kafka.tools.TransactionsCommand;
 import org.apache.kafka.tools.VerifiableConsumer;
 import org.apache.kafka.tools.consumer.ConsoleConsumer;
+import org.apache.kafka.tools.consumer.ConsoleShareConsumer;
 import org.apache.kafka.tools.consumer.group.ConsumerGroupCommand;
 import org.apache.kafka.tools.consumer.group.ShareGroupCommand;
 import org.apache.kafka.tools.reassign.ReassignPartitionsCommand;
@@ -45,6 +46,7 @@ enum Tool {
   CONFIGS("kafka-configs", kafka.admin.ConfigCommand::main),
   CONSOLE_PRODUCER("kafka-console-producer", ConsoleProducer::main),
   CONSOLE_CONSUMER("kafka-console-consumer", Tool::consoleConsumer),
+  CONSOLE_SHARE_CONSUMER("kafka-console-share-consumer", Tool::consoleShareConsumer),
   GROUPS("kafka-groups", GroupsCommand::main),
   CONSUMER_GROUPS("kafka-consumer-groups", ConsumerGroupCommand::main),
   SHARE_GROUPS("kafka-share-groups", ShareGroupCommand::main),
@@ -98,15 +100,21 @@ enum Tool {
     return script;
   }
 
-  /**
-   * Runs the console consumer after resetting its static message count, which determines when it
-   * stops.
-   */
   private static void consoleConsumer(String[] args) throws Exception {
-    Field count = ConsoleConsumer.class.getDeclaredField("messageCount");
+    resetMessageCount(ConsoleConsumer.class);
+    ConsoleConsumer.main(args);
+  }
+
+  private static void consoleShareConsumer(String[] args) throws Exception {
+    resetMessageCount(ConsoleShareConsumer.class);
+    ConsoleShareConsumer.main(args);
+  }
+
+  /** Resets a console consumer's static message count, which determines when it stops. */
+  private static void resetMessageCount(Class<?> consumer) throws ReflectiveOperationException {
+    Field count = consumer.getDeclaredField("messageCount");
     count.setAccessible(true);
     count.setInt(null, 0);
-    ConsoleConsumer.main(args);
   }
 
   /**

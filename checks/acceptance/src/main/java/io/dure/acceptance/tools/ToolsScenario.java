@@ -28,6 +28,7 @@ public final class ToolsScenario implements Scenario {
     records.perfTests();
     records.offsets();
     new GroupToolChecks(runner).all();
+    new ShareToolChecks(runner).all();
     cluster.cluster();
     cluster.elections();
     cluster.reassignment();

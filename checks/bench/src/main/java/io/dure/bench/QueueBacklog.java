@@ -1,0 +1,88 @@
+package io.dure.bench;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/** Measures how fast share consumers with default settings drain a backlog of small records. */
+final class QueueBacklog {
+  private static final String TOPIC = "backlog";
+  private static final int PARTITIONS = 12;
+  private static final int CONSUMERS = 6;
+  private static final int RECORD_BYTES = 100;
+
+  private final Cluster cluster;
+  private final int backlog;
+  private final LongAdder received = new LongAdder();
+  private final LongAdder redelivered = new LongAdder();
+
+  QueueBacklog(Cluster cluster, boolean brief) {
+    this.cluster = cluster;
+    this.backlog = brief ? 300_000 : 3_000_000;
+  }
+
+  /** Writes the backlog, in batches of the default size. Each turn reads it with a new group. */
+  void fill() throws Exception {
+    byte[] value = new byte[RECORD_BYTES];
+    cluster
+        .clients()
+        .fill(
+            TOPIC,
+            PARTITIONS,
+            IntStream.range(0, backlog)
+                .mapToObj(i -> new ProducerRecord<>(TOPIC, i % PARTITIONS, null, value)));
+  }
+
+  /**
+   * Measures from the moment when all consumers have joined. Ends early when a quarter of the
+   * backlog is left, before partitions run empty and fetches wait.
+   */
+  Figures drain(String group, int seconds) throws Exception {
+    var go = new CountDownLatch(1);
+    try (var workers = new ShareWorkers(cluster.clients(), group, TOPIC)) {
+      try {
+        workers.start(
+            CONSUMERS,
+            Map.of(),
+            records -> {
+              if (!records.isEmpty()) {
+                go.await();
+              }
+              for (ConsumerRecord<byte[], byte[]> record : records) {
+                if (record.deliveryCount().orElseThrow() > 1) {
+                  redelivered.increment();
+                }
+              }
+              received.add(records.count());
+            });
+      } finally {
+        go.countDown();
+      }
+      return measure(seconds);
+    }
+  }
+
+  private Figures measure(int seconds) throws InterruptedException {
+    List<Long> self = List.of(ProcessHandle.current().pid());
+    double cpu = ProcStat.cpuSeconds(cluster.pids());
+    double ownCpu = ProcStat.cpuSeconds(self);
+    long before = received.sum();
+    long startedNs = System.nanoTime();
+    while (System.nanoTime() - startedNs < TimeUnit.SECONDS.toNanos(seconds)
+        && received.sum() < backlog * 3L / 4) {
+      Thread.sleep(10);
+    }
+    double records = received.sum() - before;
+    double tookSeconds = (System.nanoTime() - startedNs) / 1e9;
+    return new Figures()
+        .put("records/s", records / tookSeconds)
+        .put("brokers CPU us/record", (ProcStat.cpuSeconds(cluster.pids()) - cpu) * 1e6 / records)
+        .put("client CPU us/record", (ProcStat.cpuSeconds(self) - ownCpu) * 1e6 / records)
+        .put("redelivered", redelivered.sum());
+  }
+}
