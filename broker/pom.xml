@@ -16,7 +16,7 @@
 
   <properties>
     <!-- The number of seeds per simulation test; ./dev soak and ./dev sim run more. -->
-    <sim.seeds>25</sim.seeds>
+    <sim.seeds>15</sim.seeds>
     <javac.jit.level>4</javac.jit.level>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
   </properties>
