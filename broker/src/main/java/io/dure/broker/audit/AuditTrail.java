@@ -6,11 +6,10 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
@@ -23,17 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class AuditTrail {
   private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
 
-  /**
-   * A consumer that assigns its own partitions commits with the same request as an offset reset. A
-   * commit within this time of the previous one on the same connection is not recorded.
-   */
-  private static final long REPEATED_COMMIT_MS = 60_000;
-
-  private static final int MAX_COMMITTERS = 20_000;
-
-  private record Committer(String host, int port, int groupHash) {}
-
-  private final Map<Committer, Long> lastCommitMs = new ConcurrentHashMap<>();
+  private final RecentCommits recentCommits = new RecentCommits();
   private final Audit audit;
   private final Executor blocking;
   private final LongSupplier nowMs;
@@ -59,7 +48,7 @@ public final class AuditTrail {
         handler.handle(
             request,
             context,
-            context.isFromNode() || isConsumerCommit(request, context)
+            context.isFromNode() || isMemberCommit(request)
                 ? reply
                 : new RecordingReply(request, context, reply));
   }
@@ -92,21 +81,9 @@ public final class AuditTrail {
     }
   }
 
-  private boolean isConsumerCommit(ApiMessage request, RequestContext context) {
+  private static boolean isMemberCommit(ApiMessage request) {
     return request instanceof OffsetCommitRequestData commit
-        && (commit.generationIdOrMemberEpoch() >= 0 || recordCommit(commit, context));
-  }
-
-  /** Records a commit without membership, and returns whether it repeats a recent one. */
-  private boolean recordCommit(OffsetCommitRequestData commit, RequestContext context) {
-    var committer =
-        new Committer(context.clientHost(), context.clientPort(), commit.groupId().hashCode());
-    long now = nowMs.getAsLong();
-    if (lastCommitMs.size() >= MAX_COMMITTERS) {
-      lastCommitMs.clear(); // each consumer is then recorded once more
-    }
-    Long previous = lastCommitMs.put(committer, now);
-    return previous != null && now - previous < REPEATED_COMMIT_MS;
+        && commit.generationIdOrMemberEpoch() >= 0;
   }
 
   private final class RecordingReply implements Reply<ApiMessage> {
@@ -122,6 +99,12 @@ public final class AuditTrail {
 
     @Override
     public void send(ApiMessage response) {
+      if (request instanceof OffsetCommitRequestData commit
+          && response instanceof OffsetCommitResponseData result
+          && !recentCommits.add(context, commit.groupId(), result, nowMs.getAsLong())) {
+        reply.send(response);
+        return;
+      }
       blocking.execute(() -> {
         try {
           record(context.actor(), request, response);

@@ -53,20 +53,34 @@ class AuditTrailTest {
   }
 
   private void commit(int generation, long offset) {
-    var partition = new OffsetCommitRequestPartition().setCommittedOffset(offset);
-    var request =
-        new OffsetCommitRequestData().setGroupId("g").setGenerationIdOrMemberEpoch(generation);
-    request
-        .topics()
-        .add(new OffsetCommitRequestTopic().setName("t").setPartitions(List.of(partition)));
-    var response = new OffsetCommitResponseData();
-    response
-        .topics()
-        .add(
-            new OffsetCommitResponseTopic()
-                .setName("t")
-                .setPartitions(List.of(new OffsetCommitResponsePartition())));
-    exchange(cluster.request(2), request, response);
+    commit("g", generation, offset, WireError.NONE);
+  }
+
+  /** Commits the offset for one partition of topic t for each of the results. */
+  private void commit(String group, int generation, long offset, WireError... results) {
+    var requested = new OffsetCommitRequestTopic().setName("t");
+    var committed = new OffsetCommitResponseTopic().setName("t");
+    for (int index = 0; index < results.length; index++) {
+      requested
+          .partitions()
+          .add(
+              new OffsetCommitRequestPartition()
+                  .setPartitionIndex(index)
+                  .setCommittedOffset(offset));
+      committed
+          .partitions()
+          .add(
+              new OffsetCommitResponsePartition()
+                  .setPartitionIndex(index)
+                  .setErrorCode(results[index].code()));
+    }
+    exchange(
+        cluster.request(2),
+        new OffsetCommitRequestData()
+            .setGroupId(group)
+            .setGenerationIdOrMemberEpoch(generation)
+            .setTopics(List.of(requested)),
+        new OffsetCommitResponseData().setTopics(List.of(committed)));
   }
 
   @Test
@@ -129,6 +143,45 @@ class AuditTrailTest {
         .containsExactly(
             "set the offsets of group g for topic t to {0=10}",
             "set the offsets of group g for topic t to {0=0}");
+  }
+
+  @Test
+  void resetIsRecordedWhenItsRetrySucceeds() {
+    commit("g", -1, 5, WireError.COORDINATOR_LOAD_IN_PROGRESS);
+    commit("g", -1, 5, WireError.NONE);
+
+    assertThat(log).containsExactly("set the offsets of group g for topic t to {0=5}");
+  }
+
+  @Test
+  void retryAfterTimeoutOrPartialRejectionIsRecorded() {
+    commit("g", -1, 5, WireError.REQUEST_TIMED_OUT, WireError.REQUEST_TIMED_OUT);
+    commit("g", -1, 5, WireError.NONE, WireError.UNKNOWN_TOPIC_OR_PARTITION);
+    commit("g", -1, 5, WireError.NONE, WireError.NONE);
+
+    assertThat(log)
+        .containsExactly(
+            "set the offsets of group g for topic t to {0=5, 1=5} (timed out; the outcome is unknown)",
+            "set the offsets of group g for topic t to {0=5}",
+            "set the offsets of group g for topic t to {0=5, 1=5}");
+  }
+
+  @Test
+  void regularCommitsWithRecurringErrorsAreNotRecorded() {
+    for (int offset = 0; offset < 10; offset++) {
+      commit("g", -1, offset, WireError.NONE, WireError.TOPIC_AUTHORIZATION_FAILED);
+      commit("g", -1, offset, WireError.NOT_COORDINATOR, WireError.NOT_COORDINATOR);
+    }
+
+    assertThat(log).containsExactly("set the offsets of group g for topic t to {0=0}");
+  }
+
+  @Test
+  void resetsOfGroupsWithEqualHashCodesAreRecorded() {
+    commit("Aa", -1, 5, WireError.NONE);
+    commit("BB", -1, 5, WireError.NONE);
+
+    assertThat(log).hasSize(2);
   }
 
   @Test
