@@ -1,6 +1,7 @@
 package io.dure.it;
 
 import static io.dure.it.ShareQueue.accept;
+import static io.dure.it.ShareQueue.hold;
 import static io.dure.it.ShareQueue.process;
 import static io.dure.it.ShareQueue.take;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
@@ -87,7 +88,7 @@ interface ShareConsumerTests {
       queue.create();
       queue.send("a1", "a2");
       var slow = queue.consumer();
-      List<ConsumerRecord<String, String>> held = take(slow);
+      List<ConsumerRecord<String, String>> held = hold(slow);
       assertThat(held).extracting(ConsumerRecord::value).containsExactly("a1");
 
       queue.send("b1", "b2");

@@ -1,8 +1,8 @@
 package io.dure.it;
 
 import static io.dure.it.ShareQueue.accept;
+import static io.dure.it.ShareQueue.hold;
 import static io.dure.it.ShareQueue.process;
-import static io.dure.it.ShareQueue.take;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -177,7 +177,7 @@ class ShareOperationsIT {
       queue.create();
       queue.send("released", "accepted");
       var consumer = queue.consumer();
-      for (ConsumerRecord<String, String> record : take(consumer)) {
+      for (ConsumerRecord<String, String> record : hold(consumer)) {
         consumer.acknowledge(record, record.offset() == 0 ? RELEASE : ACCEPT);
       }
       ShareQueue.commit(consumer);

@@ -171,7 +171,22 @@ final class ShareQueue implements AutoCloseable {
     return consumer;
   }
 
-  /** Polls until the consumer receives records, and does not acknowledge them. */
+  /**
+   * Returns the records of a single poll, after which the consumer acquires nothing more until it
+   * polls again. Stalls if a fetch returns only a transaction marker; {@link #take} does not.
+   */
+  static List<ConsumerRecord<String, String>> hold(KafkaShareConsumer<String, String> consumer) {
+    List<ConsumerRecord<String, String>> records = new ArrayList<>();
+    consumer.poll(TIMEOUT).forEach(records::add);
+    assertThat(records).isNotEmpty();
+    return records;
+  }
+
+  /**
+   * Polls until the consumer receives records, and does not acknowledge them. Each poll asks the
+   * client's network thread to fetch until it has records. If the last request crosses a response,
+   * the consumer acquires further records in the background; {@link #hold} rules that out.
+   */
   static List<ConsumerRecord<String, String>> take(KafkaShareConsumer<String, String> consumer) {
     List<ConsumerRecord<String, String>> records = new ArrayList<>();
     until(
