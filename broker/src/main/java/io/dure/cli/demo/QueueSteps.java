@@ -59,15 +59,24 @@ final class QueueSteps implements AutoCloseable {
       producer.send(new ProducerRecord<>(TOPIC, 0, "0", HELD)).get();
       workers.awaitThirdHoldsRecord();
       workers.startFirstTwo();
-      for (int i = 1; i < ORDERS; i++) {
-        String order = i == 1 ? QueueWorkers.POISON : "order " + i;
-        var _ = producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, "" + i, order));
+      for (int i = 2; i < ORDERS; i++) {
+        var _ = producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, "" + i, "order " + i));
       }
+      producer.flush();
+      // Kafka's share consumer can acquire one more record in the background. Worker 3 may
+      // therefore
+      // hold a second order, and must be dead before the poison order's deliveries are counted.
+      DemoBrokers.await(
+          "the other orders are completed",
+          10_000,
+          () -> workers.hasFailed() || Set.copyOf(workers.accepted()).size() >= ORDERS - 3);
+      killThirdWorker();
+      producer.send(new ProducerRecord<>(TOPIC, 1, "1", QueueWorkers.POISON)).get();
     }
-    DemoBrokers.await(
-        "the other orders are completed",
-        10_000,
-        () -> workers.hasFailed() || Set.copyOf(workers.accepted()).size() >= ORDERS - 2);
+    demoContext.log("the poison order is retried while the next steps run");
+  }
+
+  private void killThirdWorker() throws InterruptedException {
     boolean wasLocked = workers.deliveries(HELD).isEmpty();
     long killedNs = System.nanoTime();
     workers.killThird();
@@ -87,7 +96,6 @@ final class QueueSteps implements AutoCloseable {
             wasLocked && again.count() == 2 && limit.isMetBy(tookMs),
             "worker 3 was killed with SIGKILL; worker %d received its order after %d ms, %s"
                 .formatted(again.worker(), tookMs, limit));
-    demoContext.log("the poison order is retried while the next steps run");
   }
 
   /** Creates the topics and the group's settings. */
