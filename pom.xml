@@ -53,8 +53,6 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <!-- javac finishes a small module before the JVM's optimizing compiler pays off. -->
-    <javac.jit.level>1</javac.jit.level>
     <!-- Checks that concern style rather than bugs. -->
     <errorprone.taste>-Xep:MissingSummary:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF -Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:BoxingComparator:OFF -Xep:StringSplitter:OFF -Xep:LongDoubleConversion:OFF -Xep:EnumOrdinal:OFF</errorprone.taste>
   </properties>
@@ -94,7 +92,13 @@
             <showWarnings>false</showWarnings>
             <compilerArgs>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J-XX:TieredStopAtLevel=${javac.jit.level}</arg>
+              <!-- The optimizing compiler would occupy a second CPU without making javac faster. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <!-- The launcher's initial heap of 8 MB causes hundreds of collections. -->
+              <arg>-J-Xms512m</arg>
+              <!-- Huge pages exist only on Linux. -->
+              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+              <arg>-J-XX:+UseTransparentHugePages</arg>
               <!-- Error Prone needs these, where a profile enables it. -->
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -218,10 +222,10 @@
               <include>checks/acceptance/src/*/java/**/*.java</include>
               <include>dure-test/src/*/java/**/*.java</include>
             </includes>
+            <!-- Also removes unused imports. -->
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
             </googleJavaFormat>
-            <removeUnusedImports/>
           </java>
         </configuration>
       </plugin>
@@ -229,7 +233,7 @@
   </build>
 
   <profiles>
-    <!-- Error Prone checks test files, except those that errorprone.exempt matches. ./dev build derives it from scripts/lint-exempt.txt. -->
+    <!-- Error Prone checks test files, except those that errorprone.exempt matches. ./dev compile derives it from scripts/lint-exempt.txt. -->
     <profile>
       <id>check-tests</id>
       <activation>
@@ -267,6 +271,13 @@
             </executions>
           </plugin>
         </plugins>
+      </build>
+    </profile>
+    <!-- Lets ./dev lint check the product while a second Maven process packages it. -->
+    <profile>
+      <id>separate-output</id>
+      <build>
+        <directory>${project.basedir}/target/checked</directory>
       </build>
     </profile>
     <!-- Modules without sources, which only fetch Apache Kafka's server and test suites. -->

@@ -17,7 +17,6 @@
   <properties>
     <!-- The number of seeds per simulation test; ./dev soak and ./dev sim run more. -->
     <sim.seeds>15</sim.seeds>
-    <javac.jit.level>4</javac.jit.level>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
   </properties>
 
@@ -187,7 +186,8 @@
         <excludedGroups>soak</excludedGroups>
       </properties>
     </profile>
-    <!-- Error Prone and NullAway check the product in every compilation without -Dquick, which ./dure and ./dev test pass. -->
+    <!-- Error Prone and NullAway check the product in every compilation without -Dquick, which ./dure, ./dev compile
+         and ./dev test pass. -->
     <profile>
       <id>check-product</id>
       <activation>

@@ -96,10 +96,10 @@ On Debian or Ubuntu: apt-get install maven"
 }
 
 # maven DIRECTORY [ARGS…]: runs Maven on the selected JDK. A JAVA_HOME of Java 17 also works, through the toolchains
-# plugin.
+# plugin. Resumable downloads are disabled, because concurrent Maven 3.8 processes would share their partial files.
 maven() {
   JAVA_HOME="$JDK" MAVEN_OPTS="${MAVEN_OPTS:--XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED}" \
-    mvn -B -f "$1/pom.xml" "${@:2}"
+    mvn -B -Daether.connector.resumeDownloads=false -f "$1/pom.xml" "${@:2}"
 }
 
 # maven_broker [ARGS…]: runs Maven on the broker and on dure-test, which the broker's tests use.
