@@ -84,3 +84,29 @@ groups:
         annotations:
           summary: "{{ $value }} records were deleted before share group {{ $labels.group }} completed them"
           what_to_do: "Increase the retention of the group's topics, or add consumers so that the group keeps up."
+      - alert: DureMirrorStopped
+        expr: max by (mirror) (dure_mirror_partitions_stopped) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions of mirror {{ $labels.mirror }} have stopped"
+          what_to_do: "They do not resume by themselves. ./dure mirror status {{ $labels.mirror }} shows the cause and the options."
+      - alert: DureMirrorWaiting
+        expr: max by (mirror) (dure_mirror_source_unreachable + dure_mirror_partitions_waiting) > 0 unless on (mirror) dure_mirror_paused == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "mirror {{ $labels.mirror }} cannot copy from its source, and its lag is unknown"
+          what_to_do: "./dure mirror status {{ $labels.mirror }} shows the cause. If the source is lost, run ./dure mirror failover {{ $labels.mirror }}."
+      - alert: DureMirrorBehind
+        expr: max by (mirror) (dure_mirror_lag_seconds) > 300 or max by (mirror) (dure_mirror_group_offsets_age_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the records or group offsets of mirror {{ $labels.mirror }} are {{ $value }} s behind the source"
+          what_to_do: "A failover would lose this much. This is expected during the initial copy; otherwise, see ./dure mirror status {{ $labels.mirror }}."
+      - alert: DureMirrorSourceAhead
+        expr: max by (mirror) (dure_mirror_source_ahead_records) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "the source of mirror {{ $labels.mirror }} has {{ $value }} offsets that are missing from topics that were switched"
+          what_to_do: "A producer still writes to the source, or the records were not copied before a failover. ./dure mirror status {{ $labels.mirror }} lists the partitions."

@@ -366,3 +366,26 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 50m
         exp_samples: []
+  - name: mirrors are stopped, cut off, paused, behind and overtaken
+    interval: 1m
+    input_series:
+      - {series: 'dure_mirror_partitions_stopped{instance="a", mirror="stopped"}', values: '1x10'}
+      - {series: 'dure_mirror_source_unreachable{instance="a", mirror="cut"}', values: '1x10'}
+      - {series: 'dure_mirror_partitions_waiting{instance="a", mirror="cut"}', values: '0x10'}
+      - {series: 'dure_mirror_paused{instance="a", mirror="cut"}', values: '0x10'}
+      - {series: 'dure_mirror_source_unreachable{instance="a", mirror="paused"}', values: '1x10'}
+      - {series: 'dure_mirror_partitions_waiting{instance="a", mirror="paused"}', values: '0x10'}
+      - {series: 'dure_mirror_paused{instance="a", mirror="paused"}', values: '1x10'}
+      - {series: 'dure_mirror_lag_seconds{instance="a", mirror="behind"}', values: '400+60x10'}
+      - {series: 'dure_mirror_lag_seconds{instance="a", mirror="healthy"}', values: '1x10'}
+      - {series: 'dure_mirror_group_offsets_age_seconds{instance="a", mirror="healthy"}', values: '4x10'}
+      - {series: 'dure_mirror_source_ahead_records{instance="a", mirror="healthy"}', values: '0x10'}
+      - {series: 'dure_mirror_source_ahead_records{instance="a", mirror="overtaken"}', values: '3x10'}
+    promql_expr_test:
+      - expr: count by (alertname, mirror) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="DureMirrorStopped", mirror="stopped"}', value: 1}
+          - {labels: '{alertname="DureMirrorWaiting", mirror="cut"}', value: 1}
+          - {labels: '{alertname="DureMirrorBehind", mirror="behind"}', value: 1}
+          - {labels: '{alertname="DureMirrorSourceAhead", mirror="overtaken"}', value: 1}

@@ -14,9 +14,10 @@ import * as events from './views/events.js';
 import * as health from './views/health.js';
 import * as denials from './views/denials.js';
 import * as security from './views/security.js';
+import * as mirrors from './views/mirrors.js';
 import * as login from './views/login.js';
 
-const VIEWS = {map, topics, groups, clients, charts, moves, events, health, denials, security};
+const VIEWS = {map, topics, groups, clients, charts, moves, events, health, denials, security, mirrors};
 /** The views that require DESCRIBE on the cluster. */
 const OF_CLUSTER = ['clients', 'charts', 'moves', 'events', 'health'];
 const PULSE_MS = 500;
@@ -36,7 +37,7 @@ let enter = null;
 /** Returns the views that are available to the current user. */
 function offered() {
   const may = state.pulse?.may;
-  return Object.keys(VIEWS).filter((name) => ['denials', 'security'].includes(name) ? may?.[name] : may?.cluster !== false || !OF_CLUSTER.includes(name));
+  return Object.keys(VIEWS).filter((name) => ['denials', 'security', 'mirrors'].includes(name) ? may?.[name] : may?.cluster !== false || !OF_CLUSTER.includes(name));
 }
 
 function parse() {
@@ -85,7 +86,7 @@ function frame() {
   fill(nav, enter ? [] : offered().map((name, i) => {
     const n = name === 'health' ? all : name === 'moves' ? p?.moving ?? 0 : 0;
     return h('a', {id: 'to-' + name, href: '#/' + name, 'aria-current': name === view ? 'page' : null},
-      t(name), n > 0 ? h('span', {class: 'count' + (bad && name === 'health' ? ' bad' : '')}, String(n)) : h('kbd', {'aria-hidden': 'true'}, String((i + 1) % 10)));
+      t(name), n > 0 ? h('span', {class: 'count' + (bad && name === 'health' ? ' bad' : '')}, String(n)) : i < 10 && h('kbd', {'aria-hidden': 'true'}, String((i + 1) % 10)));
   }));
   document.getElementById('skip').textContent = t('skip');
   if (focused) document.getElementById(focused)?.focus();

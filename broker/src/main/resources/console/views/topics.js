@@ -7,6 +7,7 @@ import {groupsOf} from './groups.js';
 import {listState, listTable, reloading} from './listing.js';
 import {deletedLink, openDeleted} from './deleted.js';
 import {messages} from './messages.js';
+import {readOnlyMark, readOnlyNote} from './mirrors.js';
 import {pager} from './pager.js';
 import {addPartitions, createTopic, deleteRecords, deleteTopic, moveReplicas} from './topic-actions.js';
 import {chartOf} from './topic-chart.js';
@@ -46,7 +47,7 @@ function topicTable(topics, listing) {
       [t('partitions'), 'num', 'partitions'], [t('replicas'), 'num minor'], [t('state')], [t('changed'), 'num minor']],
     topics.map((topic) => {
       const link = '#/topics/' + encodeURIComponent(topic.name);
-      return [h('a', {href: link}, topic.name), known(topic.records, count), known(topic.bytes, bytes), known(topic.rate, rate),
+      return [[h('a', {href: link}, topic.name), topic.mirror && readOnlyMark(topic.mirror)], known(topic.records, count), known(topic.bytes, bytes), known(topic.rate, rate),
         topic.groups ? h('a', {href: link + '/groups'}, count(topic.groups)) : '0', count(topic.partitions), count(topic.replicas), stateOf(topic),
         topic.settings ? h('a', {href: link + '/settings'}, count(topic.settings)) : ''];
     }), listing);
@@ -68,6 +69,7 @@ function one(main, {argument, values, state}) {
   let shown = null;
   let closed = false;
   const said = h('p', {role: 'status', class: 'goodtext note'});
+  const mirrored = h('p', {class: 'warntext note', id: 'mirrored'});
   const grow = h('button', {hidden: true, onclick: () => addPartitions(name, may.partitions, done)}, t('ta_grow'));
   const truncate = h('button', {class: 'danger', hidden: true, onclick: () => deleteRecords(name, may.partitions, done)}, t('ta_truncate'));
   const erase = h('button', {class: 'danger', hidden: true, onclick: () => deleteTopic(name)}, t('remove'));
@@ -76,7 +78,7 @@ function one(main, {argument, values, state}) {
   const body = h('div', {class: 'stack'});
   main.append(
     h('div', {class: 'head'}, h('a', {href: '#/topics'}, t('topics')), h('span', {class: 'soft'}, '/'), h('h1', {}, name), h('span', {class: 'grow'}), h('div', {class: 'row'}, grow, truncate, erase)),
-    said, tabs, body);
+    mirrored, said, tabs, body);
 
   /** Reports a completed action, and opens the tab again, so that it shows the result. */
   function done(words) {
@@ -97,6 +99,7 @@ function one(main, {argument, values, state}) {
     if (closed) return;
     const parts = Object.keys(PARTS).filter((each) => ({messages: may.read, producers: state.pulse?.may?.cluster !== false, settings: may.settings !== false})[each] ?? each !== 'messages');
     const part = asked in PARTS ? asked : parts[0];
+    fill(mirrored, may.mirror && readOnlyNote(may.mirror, state.pulse?.may?.cluster !== false));
     grow.hidden = !may.alter;
     truncate.hidden = erase.hidden = !may.delete;
     fill(tabs, parts.map((each) => h('a', {href: link(each), 'aria-current': each === part ? 'page' : null}, t(each))));

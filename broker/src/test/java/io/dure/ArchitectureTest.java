@@ -45,6 +45,7 @@ class ArchitectureTest {
           "balance",
           "coordinator",
           "share",
+          "mirror",
           "group",
           "txn");
   private static final Set<String> SHELL = Set.of("runtime", "broker", "net");
@@ -69,6 +70,7 @@ class ArchitectureTest {
               "group",
               "records",
               "queue",
+              "mirror",
               "security",
               "config",
               "demo"),
@@ -78,7 +80,15 @@ class ArchitectureTest {
           List.of("login", "http", "node", "records", "access", "security", "metrics", "api"),
           "controller",
           List.of(
-              "api", "state", "membership", "election", "topic", "config", "security", "balancer"),
+              "api",
+              "state",
+              "membership",
+              "election",
+              "topic",
+              "config",
+              "security",
+              "mirror",
+              "balancer"),
           "log",
           List.of("settings", "format", "segment", "producer", "compaction", "recovery"),
           "server",
@@ -104,6 +114,12 @@ class ArchitectureTest {
               "sharefetch",
               "queue",
               "txn",
+              "source",
+              "verify",
+              "copy",
+              "sync",
+              "check",
+              "mirror",
               "replica",
               "telemetry"));
 
@@ -138,6 +154,7 @@ class ArchitectureTest {
     allowedDependencies.put("share", union(DATA, Set.of("metadata", "rpc")));
     allowedDependencies.put(
         "group", union(DATA, Set.of("security", "metadata", "coordinator", "rpc", "share")));
+    allowedDependencies.put("mirror", union(DATA, Set.of("security", "metadata", "rpc")));
     allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
     allowedDependencies.put("runtime", union(DATA, PROTOCOL));
     allowedDependencies.put("broker", union(DATA, PROTOCOL, Set.of("runtime")));

@@ -18,6 +18,8 @@ public enum MemoryShare {
   TRANSACTIONS(4),
   /** Incremental fetch sessions. */
   FETCH_SESSIONS(3),
+  /** Records that were fetched from the source of a mirror and are not yet committed. */
+  MIRRORS(4),
   /** Topics, configurations, ACLs, users and quotas. */
   METADATA(12);
 

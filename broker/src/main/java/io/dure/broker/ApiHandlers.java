@@ -20,6 +20,7 @@ import io.dure.broker.fetch.OffsetForLeaderEpochHandler;
 import io.dure.broker.forward.ForwardingHandler;
 import io.dure.broker.group.ConsumerGroupDescribeHandler;
 import io.dure.broker.group.ConsumerGroupHeartbeatHandler;
+import io.dure.broker.group.CopyOffsetsHandler;
 import io.dure.broker.group.DeleteGroupsHandler;
 import io.dure.broker.group.DescribeGroupsHandler;
 import io.dure.broker.group.FindCoordinatorHandler;
@@ -35,6 +36,8 @@ import io.dure.broker.group.OffsetFetchHandler;
 import io.dure.broker.group.ShareGroupApis;
 import io.dure.broker.group.SyncGroupHandler;
 import io.dure.broker.group.TxnOffsetCommitHandler;
+import io.dure.broker.mirror.MirrorAdminRequests;
+import io.dure.broker.mirror.Mirrors;
 import io.dure.broker.produce.ProduceHandler;
 import io.dure.broker.queue.DescribeShareGroupOffsetsHandler;
 import io.dure.broker.queue.QueueAdminRequests;
@@ -66,6 +69,8 @@ import io.dure.broker.security.WithAuthentication;
 import io.dure.broker.security.WithAuthorizer;
 import io.dure.broker.share.SharePartitions;
 import io.dure.broker.sharefetch.ShareFetchApis;
+import io.dure.broker.source.MirrorServices;
+import io.dure.broker.source.Sources;
 import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteRecordsHandler;
@@ -85,6 +90,7 @@ import io.dure.broker.txn.ProducerIds;
 import io.dure.broker.txn.RemoteTransactionVerifier;
 import io.dure.broker.txn.TxnShards;
 import io.dure.broker.txn.WriteTxnMarkersHandler;
+import io.dure.mirror.MirrorTiming;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.share.ShareDefaults;
@@ -111,13 +117,17 @@ public record ApiHandlers(
     ShareGroupApis shareGroups,
     SharePartitions sharePartitions,
     QueueRequests queues,
-    QueueProblems queueProblems) {
+    QueueProblems queueProblems,
+    CopyOffsetsHandler copiedOffsets,
+    Mirrors mirrors) {
 
   /** Registers the handlers for the typed requests of other nodes. */
   public void registerWith(RequestHandlers handlers) {
     reports.registerWith(handlers);
     shareGroups.registerWith(handlers);
     sharePartitions.registerWith(handlers);
+    copiedOffsets.registerWith(handlers);
+    mirrors.registerWith(handlers);
   }
 
   /**
@@ -154,11 +164,13 @@ public record ApiHandlers(
     var deletedTopics = new DeletedTopicRequests(cluster, settings, audit);
     var queueReports = new QueueReports(cluster, shareDefaults);
     var queues = new QueueAdminRequests(cluster, queueReports, audit);
+    Mirrors mirrors = Mirrors.of(mirrorServices(broker));
     var admin =
         new AdminApi(
             reports,
             deletedTopics,
             queues,
+            new MirrorAdminRequests(mirrors.services(), audit),
             broker.joinTokens(),
             broker.authorities(),
             broker.blocking());
@@ -297,6 +309,21 @@ public record ApiHandlers(
         shareGroups,
         sharePartitions,
         queues,
-        new QueueProblems(shareGroups::localSummaries, queueReports, broker.home()));
+        new QueueProblems(shareGroups::localSummaries, queueReports, broker.home()),
+        new CopyOffsetsHandler(cluster, groups),
+        mirrors);
+  }
+
+  private static MirrorServices mirrorServices(BrokerServices broker) {
+    return new MirrorServices(
+        broker.cluster(),
+        broker.partitions(),
+        new Sources(broker.sourceLinks(), broker.home(), MirrorTiming.DEFAULTS),
+        broker.settings(),
+        broker.authorizer().isPresent(),
+        broker.memory(),
+        MirrorTiming.DEFAULTS,
+        broker.rng(),
+        broker.home());
   }
 }

@@ -20,6 +20,7 @@ import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.security.Authorizer;
 import io.dure.txn.TxnSettings;
+import io.dure.wire.SourceLink;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -36,6 +37,7 @@ import java.util.function.Supplier;
  * @param status supplies the status of this node; may block
  * @param joinTokens empty unless the node is secure ({@code --secure})
  * @param quotaWindow determines how much of its quota a client may use in a burst
+ * @param sourceLinks connects to the sources of mirrors
  * @param home the event loop that owns producer IDs and client metrics
  * @param blocking runs tasks that may block, each on a separate thread
  */
@@ -57,6 +59,7 @@ public record BrokerServices(
     CertificateAuthorities authorities,
     TlsStores tlsStores,
     QuotaWindow quotaWindow,
+    SourceLink.Factory sourceLinks,
     MemoryAccounts memory,
     Clock clock,
     Rng rng,

@@ -22,13 +22,17 @@ import io.dure.broker.topic.DeleteTopicsApi;
 import io.dure.broker.txn.AllocateProducerIdsApi;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.metadata.MirrorChange;
 import io.dure.rpc.AdminRequest.DescribeBalance;
+import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.PeerRequest.ChangeJoinToken;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.peer.RpcHandler;
+import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -104,6 +108,32 @@ public final class ControllerRequestHandler implements RpcHandler {
                 new Command.PurgeTopics(
                     request.deletions().stream().map(ControllerRequestHandler::deletion).toList()),
                 respond));
+    handlers.register(
+        MirrorRequest.Change.class,
+        (request, respond) ->
+            controller.accept(
+                new Command.ChangeMirror(request.change()),
+                decided -> respond.accept(decided.map(ControllerRequestHandler::mirrorResult))));
+    handlers.register(
+        MirrorRequest.UpdatePartitions.class,
+        (request, respond) ->
+            controller.accept(
+                new Command.UpdateMirroredPartitions(request.updates()),
+                decided -> respond.accept(decided.flatMap(ControllerRequestHandler::states))));
+  }
+
+  private static MirrorChange.Result mirrorResult(CommandResult decided) {
+    if (decided instanceof CommandResult.MirrorChanged changed) {
+      return new MirrorChange.Result(WireError.NONE.code(), Optional.empty(), changed.problems());
+    }
+    CommandResult.Result result = ControllerErrors.of(decided);
+    return new MirrorChange.Result(result.error().code(), result.message(), List.of());
+  }
+
+  private static Optional<MirrorRequest.UpdatePartitions.Response> states(CommandResult decided) {
+    return decided instanceof CommandResult.MirroredPartitions partitions
+        ? Optional.of(new MirrorRequest.UpdatePartitions.Response(partitions.states()))
+        : Optional.empty();
   }
 
   private static Command.Deletion deletion(PeerRequest.Deletion deletion) {

@@ -13,6 +13,7 @@ import io.dure.cli.group.GroupCommand;
 import io.dure.cli.local.RecoverMetadataCommand;
 import io.dure.cli.local.StartCommand;
 import io.dure.cli.local.UpCommand;
+import io.dure.cli.mirror.MirrorCommand;
 import io.dure.cli.profile.ProfileCommand;
 import io.dure.cli.queue.QueueCommand;
 import io.dure.cli.records.ConsumeCommand;
@@ -54,6 +55,7 @@ public final class DureCommand {
     COMMANDS.put("consume", ConsumeCommand.class);
     COMMANDS.put("group", GroupCommand.class);
     COMMANDS.put("queue", QueueCommand.class);
+    COMMANDS.put("mirror", MirrorCommand.class);
     COMMANDS.put("user", UserCommand.class);
     COMMANDS.put("acl", AclCommand.class);
     COMMANDS.put("ca", CaCommand.class);

@@ -21,6 +21,8 @@ import io.dure.controller.membership.BrokerLiveness;
 import io.dure.controller.membership.BrokerRegistrations;
 import io.dure.controller.membership.BrokerUnregistration;
 import io.dure.controller.membership.QuorumVoterPlanner;
+import io.dure.controller.mirror.MirrorChanges;
+import io.dure.controller.mirror.MirroredPartitionUpdates;
 import io.dure.controller.security.AclChanges;
 import io.dure.controller.security.CredentialChanges;
 import io.dure.controller.security.JoinTokenChanges;
@@ -247,16 +249,27 @@ public final class Controller {
       case Command.UnregisterBroker c -> new BrokerUnregistration(context).remove(c);
       case Command.AlterConfigs c -> new ConfigChanges(context).alter(c);
       case Command.UpdateFeatures c -> new FeatureLevels(context).update(c);
-      case Command.AllocateProducerIds _ -> {
-        long first = context.image().nextProducerId();
-        context.append(List.of(new MetadataRecord.ProducerIdsAllocated(first + PRODUCER_ID_BLOCK)));
-        yield new CommandResult.ProducerIds(first, PRODUCER_ID_BLOCK);
-      }
+      case Command.AllocateProducerIds _ -> allocateProducerIds(context);
       case Command.CreateAcls c -> new AclChanges(context).create(c);
       case Command.DeleteAcls c -> new AclChanges(context).delete(c);
       case Command.AlterCredentials c -> new CredentialChanges(context).alter(c);
       case Command.AlterQuotas c -> new QuotaChanges(context).alter(c);
       case Command.ChangeJoinToken c -> new JoinTokenChanges(context).change(c);
+      case Command.ChangeMirror c -> new MirrorChanges(context).decide(c.change());
+      case Command.UpdateMirroredPartitions c ->
+          new MirroredPartitionUpdates(context).update(c.updates());
     };
+  }
+
+  private static CommandResult allocateProducerIds(ControllerContext context) {
+    long first = context.image().nextProducerId();
+    long end = first + PRODUCER_ID_BLOCK;
+    if (context.image().mirrors().producerIds().filter(it -> !it.contains(end - 1)).isPresent()) {
+      return new CommandResult.Rejected(
+          CommandResult.Result.rejected(
+              WireError.POLICY_VIOLATION, "The cluster has used all of its producer IDs."));
+    }
+    context.append(List.of(new MetadataRecord.ProducerIdsAllocated(end)));
+    return new CommandResult.ProducerIds(first, PRODUCER_ID_BLOCK);
   }
 }

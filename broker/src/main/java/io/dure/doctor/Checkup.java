@@ -85,6 +85,7 @@ public final class Checkup {
     checkup.openAccess();
     checkup.findings.addAll(MemoryCheck.of(observations.memory()));
     checkup.findings.addAll(QueueCheck.of(observations.queues()));
+    checkup.findings.addAll(MirrorCheck.of(observations.mirrors()));
     return sorted(checkup.findings);
   }
 

@@ -62,7 +62,15 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     MEMORY_NEARLY_FULL,
     MEMORY_BUSY,
     QUEUE_PROBLEM,
-    QUEUE_RECORDS_DELETED
+    QUEUE_RECORDS_DELETED,
+    MIRROR_SOURCE_AHEAD,
+    MIRROR_STOPPED,
+    MIRROR_SOURCE_UNREACHABLE,
+    MIRROR_WAITING,
+    MIRROR_BEHIND,
+    MIRROR_PROMOTION_BLOCKED,
+    MIRROR_NOT_COPIED,
+    MIRROR_PAUSED
   }
 
   public Finding {

@@ -324,6 +324,44 @@ public enum FindingTexts {
                   + " {evictions:eviction|evictions} since startup).",
               "The broker frees memory by delaying clients or evicting idle entries. If this"
                   + " persists, increase its heap with -Xmx in DURE_JVM_OPTS: see docs/sizing.md.");
+      case MIRROR_SOURCE_AHEAD ->
+          new Text(
+              "The source of mirror {mirror} has {count} {count:offset|offsets} that this cluster lacks, for example in {partition}, which is now writable here.",
+              "These records were written after the switch, or were not copied before a failover. Move the remaining producers to this cluster, and recover the records if you need them. The source is watched until the mirror is deleted.");
+      case MIRROR_STOPPED ->
+          new Text(
+              "Mirror {mirror} has stopped copying {count} {count:partition:|partitions, including} {partition}.",
+              "{detail}");
+      case MIRROR_SOURCE_UNREACHABLE ->
+          new Text(
+              "Mirror {mirror} cannot reach its source, so its lag is unknown.",
+              "{detail} Copying resumes when the source responds. If the source is lost, run: "
+                  + DURE
+                  + " mirror failover {mirror}");
+      case MIRROR_WAITING ->
+          new Text(
+              "Mirror {mirror} cannot copy {count} {count:partition:|partitions, including} {partition}.",
+              "{detail} The mirror keeps retrying.");
+      case MIRROR_BEHIND ->
+          new Text(
+              "Mirror {mirror} is {count} minutes behind its source on partition {partition}.",
+              "This is expected during the initial copy. If the lag does not decrease, check the network and the quotas of the source, or raise the limit: "
+                  + DURE
+                  + " mirror alter {mirror} --rate-limit SIZE");
+      case MIRROR_PROMOTION_BLOCKED ->
+          new Text(
+              "The promotion of mirror {mirror} is blocked by {count} {count:condition|conditions}{count:.|. The first follows; the mirror's status lists all.}",
+              "{detail}");
+      case MIRROR_NOT_COPIED ->
+          new Text(
+              "Mirror {mirror} has {count} {count:problem|problems} with topics, settings, offsets or ACLs{count:.|. The first follows; the mirror's status lists all.}",
+              "{detail}");
+      case MIRROR_PAUSED ->
+          new Text(
+              "Mirror {mirror} is paused.",
+              "Resume it before the source deletes records that have not been copied: "
+                  + DURE
+                  + " mirror resume {mirror}");
       case QUEUE_PROBLEM ->
           new Text("Share group {group} has a problem on partition {partition}.", "{problem}");
       case QUEUE_RECORDS_DELETED ->
@@ -561,6 +599,36 @@ public enum FindingTexts {
               "브로커가 클라이언트를 대기시키거나 유휴 항목을 제거해 공간을 확보합니다. 이 상태가"
                   + " 계속되면 DURE_JVM_OPTS의 -Xmx로 힙을 늘리세요."
                   + " docs/sizing.md를 참고하세요.");
+      case MIRROR_SOURCE_AHEAD ->
+          new Text(
+              "미러 {mirror}의 소스에 이 클러스터에 없는 오프셋이 {count}개 있습니다(예: 이미 쓰기 가능한 {partition}).",
+              "전환 후에 기록되었거나 장애 조치 전에 복사되지 않은 레코드입니다. 남은 프로듀서를 이 클러스터로 옮기고, 필요하면 이 레코드를 복구하세요. 미러를 삭제할 때까지 소스를 계속 감시합니다.");
+      case MIRROR_STOPPED ->
+          new Text("미러 {mirror}이(가) 파티션 {count}개의 복사를 중지했습니다(예: {partition}).", "{detail}");
+      case MIRROR_SOURCE_UNREACHABLE ->
+          new Text(
+              "미러 {mirror}이(가) 소스에 연결할 수 없어 지연(lag)을 알 수 없습니다.",
+              "{detail} 소스가 응답하면 복사가 재개됩니다. 소스를 복구할 수 없다면 다음 명령을 실행하세요: "
+                  + DURE
+                  + " mirror failover {mirror}");
+      case MIRROR_WAITING ->
+          new Text(
+              "미러 {mirror}이(가) 파티션 {count}개를 복사하지 못하고 있습니다(예: {partition}).",
+              "{detail} 미러는 계속 재시도합니다.");
+      case MIRROR_BEHIND ->
+          new Text(
+              "미러 {mirror}의 파티션 {partition}이(가) 소스보다 {count}분 뒤처져 있습니다.",
+              "최초 복사 중에는 정상입니다. 지연이 줄지 않으면 네트워크와 소스의 쿼터를 확인하거나 속도 제한을 높이세요: "
+                  + DURE
+                  + " mirror alter {mirror} --rate-limit SIZE");
+      case MIRROR_PROMOTION_BLOCKED ->
+          new Text("미러 {mirror}의 승격을 막는 조건이 {count}개 있습니다.", "{detail}");
+      case MIRROR_NOT_COPIED ->
+          new Text("미러 {mirror}에 토픽, 설정, 오프셋 또는 ACL 문제가 {count}개 있습니다.", "{detail}");
+      case MIRROR_PAUSED ->
+          new Text(
+              "미러 {mirror}이(가) 일시 중지되어 있습니다.",
+              "복사되지 않은 레코드를 소스가 삭제하기 전에 재개하세요: " + DURE + " mirror resume {mirror}");
       case QUEUE_PROBLEM -> new Text("공유 그룹 {group}의 파티션 {partition}에 문제가 있습니다.", "{problem}");
       case QUEUE_RECORDS_DELETED ->
           new Text(

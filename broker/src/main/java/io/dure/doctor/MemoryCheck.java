@@ -29,7 +29,9 @@ final class MemoryCheck {
             // These shares can reject requests below the threshold, because they keep reserves and
             // each coordinator has its own limit.
             boolean rejected = rejectsWhenFull(use.share()) && use.rejections() > 0;
-            if (percent >= NEARLY_FULL_PERCENT || rejected) {
+            // A mirror that is catching up uses all of its share for fetches.
+            boolean full = percent >= NEARLY_FULL_PERCENT && use.share() != MemoryShare.MIRRORS;
+            if (full || rejected) {
               findings.add(finding(broker, use, percent));
             }
           }
@@ -63,7 +65,7 @@ final class MemoryCheck {
   private static boolean rejectsWhenFull(MemoryShare share) {
     return switch (share) {
       case GROUPS, TRANSACTIONS, METADATA -> true;
-      case REQUESTS, RESPONSES, PRODUCERS, FETCH_SESSIONS, QUEUES -> false;
+      case REQUESTS, RESPONSES, PRODUCERS, FETCH_SESSIONS, QUEUES, MIRRORS -> false;
     };
   }
 }

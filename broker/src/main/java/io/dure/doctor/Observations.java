@@ -1,6 +1,7 @@
 package io.dure.doctor;
 
 import io.dure.base.MemoryUse;
+import io.dure.base.MirrorProblem;
 import io.dure.base.QueueProblem;
 import io.dure.base.QuotaWait;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param fromOutside whether the observer connects over a network instead of running on a broker's
  *     machine
  * @param queues the problems of share groups
+ * @param mirrors the problems of mirrors
  */
 public record Observations(
     List<Broker> brokers,
@@ -26,16 +28,18 @@ public record Observations(
     Map<Integer, List<QuotaWait>> waits,
     Map<Integer, List<MemoryUse>> memory,
     boolean fromOutside,
-    List<QueueProblem> queues) {
+    List<QueueProblem> queues,
+    List<MirrorProblem> mirrors) {
   public Observations {
     brokers = List.copyOf(brokers);
     partitions = List.copyOf(partitions);
     waits = Map.copyOf(waits);
     memory = Map.copyOf(memory);
     queues = List.copyOf(queues);
+    mirrors = List.copyOf(mirrors);
   }
 
-  /** Creates observations without share groups. */
+  /** Creates observations without share groups and mirrors. */
   public Observations(
       List<Broker> brokers,
       List<Partition> partitions,
@@ -43,7 +47,7 @@ public record Observations(
       Map<Integer, List<QuotaWait>> waits,
       Map<Integer, List<MemoryUse>> memory,
       boolean fromOutside) {
-    this(brokers, partitions, quorum, waits, memory, fromOutside, List.of());
+    this(brokers, partitions, quorum, waits, memory, fromOutside, List.of(), List.of());
   }
 
   /**

@@ -111,6 +111,20 @@ public sealed interface GroupCommand<A extends GroupResponse> extends Coordinato
 
   record OffsetToCommit(OffsetKey key, long offset, int leaderEpoch, String metadata) {}
 
+  /**
+   * Stores offsets from the source of a mirror; see {@link OffsetCopies}.
+   *
+   * @param step the mirror's step before the offsets were read from the source
+   * @param sealed the topics whose promotion makes its final copy in this step
+   */
+  record CopyOffsets(String groupId, long step, List<OffsetToCommit> offsets, Set<TopicId> sealed)
+      implements GroupCommand<GroupResponse.Copied> {
+    public CopyOffsets {
+      offsets = List.copyOf(offsets);
+      sealed = Set.copyOf(sealed);
+    }
+  }
+
   record FetchOffsets(String groupId, OffsetReader reader, List<OffsetKey> keys)
       implements GroupCommand<GroupResponse.Fetched> {
     public FetchOffsets {

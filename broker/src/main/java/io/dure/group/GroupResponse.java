@@ -70,6 +70,14 @@ public sealed interface GroupResponse {
     }
   }
 
+  /**
+   * The result of copying offsets from the source of a mirror.
+   *
+   * @param message the reason why the group's offsets differ from the request, with the remedy. It
+   *     comes without an error if later offsets were committed in this cluster
+   */
+  record Copied(WireError error, Optional<String> message) implements GroupResponse {}
+
   /** {@code offsets} is empty if the whole request is rejected. */
   record Fetched(WireError error, List<FetchedOffset> offsets) implements GroupResponse {
     public Fetched {

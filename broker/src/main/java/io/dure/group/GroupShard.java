@@ -32,6 +32,7 @@ public final class GroupShard {
   private final SyncGroupRules syncGroupRules;
   private final LeaveGroupRules leaveGroupRules;
   private final Offsets offsets;
+  private final OffsetCopies offsetCopies;
   private final GroupAdminRules groupAdminRules;
   private final OffsetExpiry offsetExpiry;
   private final Rebalance rebalance;
@@ -61,6 +62,7 @@ public final class GroupShard {
     syncGroupRules = new SyncGroupRules(table, settings, rebalance);
     leaveGroupRules = new LeaveGroupRules(table, rebalance);
     offsets = new Offsets(table, settings);
+    offsetCopies = new OffsetCopies(table, settings, offsets);
     shares = new ShareBridge(table, settings);
     groupAdminRules = new GroupAdminRules(table, shares);
     offsetExpiry = new OffsetExpiry(table, settings, groupClusterView);
@@ -165,6 +167,7 @@ public final class GroupShard {
       case GroupCommand.FetchOffsets c -> offsets.fetch(ticket, c, decision);
       case GroupCommand.FetchAllOffsets c -> offsets.fetchAll(ticket, c, decision);
       case GroupCommand.DeleteOffsets c -> offsets.delete(ticket, c, decision);
+      case GroupCommand.CopyOffsets c -> decision.reply(ticket, offsetCopies.copy(c, decision));
       case GroupCommand.ForgetMissingTopics c -> {
         shares.forgetErasedTopics(decision);
         offsets.deleteForMissingTopics(ticket, c, decision);

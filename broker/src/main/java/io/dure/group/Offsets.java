@@ -90,7 +90,7 @@ final class Offsets {
         decision);
   }
 
-  private boolean isTooLong(GroupCommand.OffsetToCommit offset) {
+  boolean isTooLong(GroupCommand.OffsetToCommit offset) {
     return offset.metadata().length() > settings.maxOffsetMetadataChars()
         || !FieldWriter.fits(offset.metadata());
   }
@@ -98,7 +98,7 @@ final class Offsets {
   /**
    * Checks that there is enough memory for the offsets in a request. Returns the error, or NONE.
    */
-  private WireError admit(
+  WireError admit(
       String groupId, List<GroupCommand.OffsetToCommit> offsets, Optional<ProducerRef> producer) {
     // The request contains the group ID once, but every record repeats it.
     if (ConsumerSize.ofKey(groupId) * offsets.size() > MAX_KEY_BYTES) {
@@ -198,7 +198,7 @@ final class Offsets {
    * Validates a commit to a group that does not exist. A commit from a non-member, such as a
    * consumer with manual assignment or an administrator, creates the group.
    */
-  private WireError rejectionOfNew(String groupId, int generation, WireError unknown) {
+  WireError rejectionOfNew(String groupId, int generation, WireError unknown) {
     if (!FieldWriter.fits(groupId)) {
       return WireError.INVALID_GROUP_ID;
     }

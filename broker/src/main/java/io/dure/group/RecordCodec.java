@@ -11,6 +11,7 @@ import io.dure.group.share.ShareCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Encodes and decodes records of {@code __consumer_offsets} in Apache Kafka's format: a key and a
@@ -20,7 +21,8 @@ import java.util.Optional;
  *   offset key   1: group, topic, partition
  *   offset value 1: offset, metadata, committed at, expires at
  *                3: offset, leader epoch, metadata, committed at
- *                4: the same with compact strings and, as tagged field 0, the topic ID
+ *                4: the same with compact strings and, as tagged field 0, the topic ID;
+ *                   Dure adds tagged field 10000, the step of the mirror that copied the offset
  *   group key    2: group
  *   group value  3: type, generation, protocol, leader, settled at, members
  * </pre>
@@ -34,6 +36,10 @@ public final class RecordCodec {
   private static final short OFFSET_KEY = 1;
   private static final short GROUP_KEY = 2;
   private static final int COMPACT_FROM = 4;
+  private static final int TOPIC_ID_TAG = 0;
+
+  /** Far above the tags that Kafka assigns. */
+  private static final int COPIED_IN_STEP_TAG = 10_000;
 
   private RecordCodec() {}
 
@@ -117,17 +123,20 @@ public final class RecordCodec {
           .int64(o.commitMs())
           .toArray();
     }
-    return new FieldWriter()
-        .int16(4)
-        .int64(o.offset())
-        .int32(o.leaderEpoch())
-        .compactString(o.metadata())
-        .int64(o.commitMs())
-        .varint(1)
-        .varint(0)
-        .varint(16)
-        .uuid(o.topicId().value())
-        .toArray();
+    FieldWriter out =
+        new FieldWriter()
+            .int16(4)
+            .int64(o.offset())
+            .int32(o.leaderEpoch())
+            .compactString(o.metadata())
+            .int64(o.commitMs())
+            .varint(o.copiedInStep().isPresent() ? 2 : 1)
+            .varint(TOPIC_ID_TAG)
+            .varint(16)
+            .uuid(o.topicId().value());
+    o.copiedInStep()
+        .ifPresent(step -> out.varint(COPIED_IN_STEP_TAG).varint(Long.BYTES).int64(step));
+    return out.toArray();
   }
 
   private static GroupRecord offsetRecord(
@@ -142,12 +151,19 @@ public final class RecordCodec {
     String metadata = version >= COMPACT_FROM ? in.compactString() : in.string();
     long commitMs = in.int64();
     long expireMs = version == 1 ? in.int64() : -1;
-    TopicId topicId = version >= COMPACT_FROM ? tag0(in) : TopicId.ZERO;
+    Tags tags = version >= COMPACT_FROM ? tags(in) : Tags.NONE;
     return new GroupRecord.OffsetStored(
         groupId,
         topic,
         partition,
-        new StoredOffset(offset, leaderEpoch, metadata, commitMs, expireMs, topicId));
+        new StoredOffset(
+            offset,
+            leaderEpoch,
+            metadata,
+            commitMs,
+            expireMs,
+            tags.topicId(),
+            tags.copiedInStep()));
   }
 
   private static byte[] groupValue(GroupRecord.GroupStored g) {
@@ -207,7 +223,7 @@ public final class RecordCodec {
     Blob subscription = compact ? in.compactBytes() : in.bytes();
     Blob assignment = compact ? in.compactBytes() : in.bytes();
     if (compact) {
-      tag0(in);
+      tags(in);
     }
     return new GroupRecord.StoredMember(
         memberId,
@@ -220,23 +236,28 @@ public final class RecordCodec {
         assignment);
   }
 
-  /**
-   * Reads a section of tagged fields. Only the topic ID (tag 0) is recognized; other tags are
-   * skipped.
-   */
-  private static TopicId tag0(FieldReader in) {
+  /** The recognized tagged fields of a value. */
+  private record Tags(TopicId topicId, OptionalLong copiedInStep) {
+    static final Tags NONE = new Tags(TopicId.ZERO, OptionalLong.empty());
+  }
+
+  /** Reads a section of tagged fields, skipping those that are not recognized. */
+  private static Tags tags(FieldReader in) {
     TopicId id = TopicId.ZERO;
+    OptionalLong step = OptionalLong.empty();
     int count = in.varint();
     for (int i = 0; i < count; i++) {
       int tag = in.varint();
       int size = in.varint();
-      if (tag == 0 && size == 16) {
+      if (tag == TOPIC_ID_TAG && size == 16) {
         id = new TopicId(in.uuid());
+      } else if (tag == COPIED_IN_STEP_TAG && size == Long.BYTES) {
+        step = OptionalLong.of(in.int64());
       } else {
         in.skip(size);
       }
     }
-    return id;
+    return new Tags(id, step);
   }
 
   private static int checkVersion(short version) {

@@ -12,15 +12,18 @@ import java.util.List;
 /** Appends batches to a log and rolls new segments. Confined to the log's event loop. */
 record LogAppender(LogState logState, RecoveryPointManager points, EpochRecorder epochRecorder) {
   /** See {@link PartitionLog#appendAsLeader}. */
-  AppendInfo appendAsLeader(ByteBuffer batches, int epoch, long wallMs) {
-    LogSettings settings = logState.settings();
+  AppendInfo appendAsLeader(ByteBuffer batches, int epoch, long wallMs, AppendOrigin origin) {
+    boolean appendTime = origin == AppendOrigin.LOCAL && logState.settings().appendTime();
     long from = logState.history().end();
     long end = from;
     int at = batches.position();
     while (at < batches.limit()) {
       int size = (int) BatchFormat.sizeBytes(batches, at);
+      Check.that(
+          origin == AppendOrigin.LOCAL || BatchFormat.baseOffset(batches, at) == end,
+          "copied batches must be contiguous");
       BatchFormat.stamp(batches, at, end, epoch);
-      if (settings.appendTime()) {
+      if (appendTime) {
         BatchFormat.stampAppendTime(batches, at, wallMs);
       }
       end = BatchFormat.endOffset(batches, at);
@@ -34,7 +37,7 @@ record LogAppender(LogState logState, RecoveryPointManager points, EpochRecorder
             end,
             List.of(new EpochHistory.Entry(epoch, from)));
     append(span);
-    return new AppendInfo(span, settings.appendTime() ? wallMs : -1);
+    return new AppendInfo(span, appendTime ? wallMs : -1);
   }
 
   /** See {@link PartitionLog#append}. */

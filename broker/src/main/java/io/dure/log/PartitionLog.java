@@ -256,10 +256,16 @@ public final class PartitionLog implements AutoCloseable {
    *     time
    */
   public AppendInfo appendAsLeader(ByteBuffer batches, int epoch, long wallMs) {
+    return appendAsLeader(batches, epoch, wallMs, AppendOrigin.LOCAL);
+  }
+
+  /** Like {@link #appendAsLeader(ByteBuffer, int, long)}. A mirror's batches only get the epoch. */
+  public AppendInfo appendAsLeader(
+      ByteBuffer batches, int epoch, long wallMs, AppendOrigin origin) {
     if (wallMs >= nextExpiryMs) {
       expireProducers(wallMs);
     }
-    return appends().appendAsLeader(batches, epoch, wallMs);
+    return appends().appendAsLeader(batches, epoch, wallMs, origin);
   }
 
   /** Appends a leader's batches unchanged. They must start at the log end offset. */

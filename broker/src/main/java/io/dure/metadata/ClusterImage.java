@@ -39,7 +39,8 @@ public final class ClusterImage {
           List.of(),
           ConfigsImage.EMPTY,
           Map.of(),
-          SecurityImage.EMPTY);
+          SecurityImage.EMPTY,
+          MirrorsImage.EMPTY);
 
   private final Optional<UUID> clusterId;
   private final long endOffset;
@@ -51,6 +52,7 @@ public final class ClusterImage {
   private final ConfigsImage configs;
   private final Map<String, Integer> features;
   private final SecurityImage security;
+  private final MirrorsImage mirrors;
   private final ClusterImage forClients;
 
   ClusterImage(
@@ -63,7 +65,8 @@ public final class ClusterImage {
       List<NodeId> voters,
       ConfigsImage configs,
       Map<String, Integer> features,
-      SecurityImage security) {
+      SecurityImage security,
+      MirrorsImage mirrors) {
     this.clusterId = clusterId;
     this.endOffset = endOffset;
     this.nextProducerId = nextProducerId;
@@ -74,6 +77,7 @@ public final class ClusterImage {
     this.configs = configs;
     this.features = Map.copyOf(features);
     this.security = security;
+    this.mirrors = mirrors;
     this.forClients = topics.hasDeleted() && !hidesDeleted ? view(topics, true) : this;
   }
 
@@ -88,7 +92,8 @@ public final class ClusterImage {
         voters,
         configs,
         features,
-        security);
+        security,
+        mirrors);
   }
 
   /**
@@ -264,6 +269,10 @@ public final class ClusterImage {
     return security.quotas();
   }
 
+  public MirrorsImage mirrors() {
+    return mirrors;
+  }
+
   /** Returns the total number of partitions. */
   public int partitionCount() {
     return topics.partitions() - (hidesDeleted ? topics.deletedPartitions() : 0);
@@ -392,6 +401,7 @@ public final class ClusterImage {
     configs.addRecords(records);
     security.addRecords(records);
     allTopics().forEach(topic -> topic.addRecords(records));
+    mirrors.addRecords(records, topics);
     return records;
   }
 

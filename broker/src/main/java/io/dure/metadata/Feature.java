@@ -56,7 +56,13 @@ public enum Feature {
    * deletion. New clusters start at this level; an upgraded cluster stays at 0 until an operator
    * raises it.
    */
-  RESTORE_VERSION("dure.restore.version", 0, 1);
+  RESTORE_VERSION("dure.restore.version", 0, 1),
+
+  /**
+   * Specific to Dure. 1: the metadata log may contain mirrors. The level is raised automatically
+   * with the first mirror.
+   */
+  MIRROR_VERSION("dure.mirror.version", 0, 1);
 
   private static final List<FeatureRange> SUPPORTED =
       Arrays.stream(values()).map(Feature::range).toList();
@@ -92,7 +98,9 @@ public enum Feature {
 
   /** Returns the initial level of a new cluster. */
   public int initial() {
-    return this == SECURITY_VERSION || this == DURABILITY_VERSION ? 0 : max();
+    return this == SECURITY_VERSION || this == DURABILITY_VERSION || this == MIRROR_VERSION
+        ? 0
+        : max();
   }
 
   /**
@@ -101,6 +109,9 @@ public enum Feature {
    * read it.
    */
   public boolean isDowngradable() {
-    return this != SECURITY_VERSION && this != STORAGE_VERSION && this != RESTORE_VERSION;
+    return this != SECURITY_VERSION
+        && this != STORAGE_VERSION
+        && this != RESTORE_VERSION
+        && this != MIRROR_VERSION;
   }
 }

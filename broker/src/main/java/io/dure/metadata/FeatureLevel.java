@@ -41,7 +41,9 @@ public enum FeatureLevel {
       "restoring deleted topics and deletion protection"),
   /** Earlier releases would reject every change to a resource that has a share setting. */
   SHARE_GROUPS(Feature.SHARE_VERSION, 1, WireError.INVALID_CONFIG, "share groups"),
-  DEAD_LETTERS(Feature.SHARE_VERSION, 2, WireError.INVALID_CONFIG, "dead letters");
+  DEAD_LETTERS(Feature.SHARE_VERSION, 2, WireError.INVALID_CONFIG, "dead letters"),
+
+  MIRRORS(Feature.MIRROR_VERSION, 1, WireError.UNSUPPORTED_VERSION, "mirrors");
 
   private final Feature feature;
   private final int number;

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies one batch of records to an image. Each changed topic is copied only once per batch,
@@ -34,6 +35,10 @@ final class ImageBuilder {
   private ConfigsImage configs;
   private final Map<String, Integer> features;
   private SecurityImage security;
+
+  /** Null until a record changes the mirrors, so that other batches keep the same instance. */
+  private @Nullable MirrorsBuilder mirrors;
+
   private final Map<TopicId, TopicDraft> touched = new LinkedHashMap<>();
 
   private final SharedParts shared = new SharedParts();
@@ -87,7 +92,7 @@ final class ImageBuilder {
       case MetadataRecord.BrokerRemoved r -> brokers = brokers.without(r.node());
       case MetadataRecord.VotersChanged r -> voters = r.voters();
       case MetadataRecord.TopicCreated r -> create(r);
-      case MetadataRecord.TopicDeleted r -> remove(r.topic());
+      case MetadataRecord.TopicDeleted r -> erase(r.topic());
       case MetadataRecord.TopicRetained r -> retain(r);
       case MetadataRecord.TopicRestored r -> restore(r);
       case MetadataRecord.StorageNameSet r -> setStorageName(r);
@@ -125,6 +130,9 @@ final class ImageBuilder {
         Check.that(
             security.acls().contains(r.acl()), "cannot delete %s, which does not exist", r.acl());
         security = security.with(security.acls().without(r.acl()));
+        if (mirrors != null || !base.mirrors().acls().isEmpty()) {
+          mirrors().onDeleted(r.acl());
+        }
       }
       case MetadataRecord.ScramCredentialChanged r ->
           security =
@@ -133,6 +141,28 @@ final class ImageBuilder {
           security = security.with(security.quotas().with(r.entity(), r.key(), r.value()));
       case MetadataRecord.JoinTokenChanged r -> security = security.with(r.token());
       case MetadataRecord.JoinTokenRemoved r -> security = security.withoutJoinToken(r.id());
+      case MetadataRecord.OfMirror r -> mirrors().apply(r, this::partitionCount);
+    }
+  }
+
+  private MirrorsBuilder mirrors() {
+    if (mirrors == null) {
+      mirrors = new MirrorsBuilder(base.mirrors());
+    }
+    return mirrors;
+  }
+
+  private int partitionCount(TopicId id) {
+    TopicDraft draft = touched.get(id);
+    return draft == null
+        ? topics.byId().get(id).map(it -> it.partitions().size()).orElse(0)
+        : draft.partitions.size();
+  }
+
+  private void erase(TopicId id) {
+    TopicImage topic = remove(id);
+    if (mirrors == null ? base.mirrors().topic(id).isPresent() : mirrors.contains(id)) {
+      mirrors().onErased(topic);
     }
   }
 
@@ -288,6 +318,7 @@ final class ImageBuilder {
         voters,
         configs,
         features,
-        security);
+        security,
+        mirrors == null ? base.mirrors() : mirrors.finish());
   }
 }

@@ -54,6 +54,7 @@ public sealed interface MetadataRecord {
       case AclDeleted _, ScramCredentialChanged _, QuotaChanged _ -> FeatureLevel.SECURITY;
       case JoinTokenChanged _, JoinTokenRemoved _ -> FeatureLevel.EXTENDED_SECURITY;
       case TopicRetained _, TopicRestored _, StorageNameSet _ -> FeatureLevel.TOPIC_RESTORE;
+      case OfMirror _ -> FeatureLevel.MIRRORS;
     };
   }
 
@@ -274,4 +275,40 @@ public sealed interface MetadataRecord {
    */
   @Id(58)
   record StorageNameSet(TopicId topic, String storageName) implements Tagged {}
+
+  /** A record that changes {@link MirrorsImage}. */
+  sealed interface OfMirror {}
+
+  /** The current state of a mirror. */
+  @Id(59)
+  record MirrorChanged(MirrorImage mirror) implements Tagged, OfMirror {}
+
+  /** The mirror is deleted. None of its topics is read-only. */
+  @Id(60)
+  record MirrorRemoved(String name) implements Tagged, OfMirror {}
+
+  /** The current state of a topic that a mirror has created. */
+  @Id(61)
+  record MirroredTopicChanged(MirroredTopic topic) implements Tagged, OfMirror {}
+
+  /** The current state of a mirrored partition. */
+  @Id(62)
+  record MirroredPartitionChanged(PartitionId partition, MirroredPartition state)
+      implements Tagged, OfMirror {}
+
+  /** Records whether the mirror has created the ACL, and may therefore delete it. */
+  @Id(63)
+  record MirroredAclChanged(UUID mirror, Acl acl, boolean owned) implements Tagged, OfMirror {}
+
+  /** Producer IDs are allocated from this range. */
+  @Id(64)
+  record ProducerIdRangeSet(ProducerIdRange range) implements Tagged, OfMirror {}
+
+  /** The mirror forgets a topic that has been erased, and may therefore create it again. */
+  @Id(65)
+  record MirroredTopicRemoved(TopicId topic) implements Tagged, OfMirror {}
+
+  /** The ID belonged to a deleted mirror, which a delayed request must not create again. */
+  @Id(66)
+  record MirrorIdRetired(UUID mirror) implements Tagged, OfMirror {}
 }

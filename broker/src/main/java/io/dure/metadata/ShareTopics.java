@@ -73,6 +73,9 @@ public record ShareTopics(ClusterImage image, Map<String, String> startup) {
           "The topic '%s' is internal. Use another topic for dead letters."
               .formatted(topic.name()));
     }
+    if (image.mirrors().isReadOnly(topic.id())) {
+      return image.mirrors().readOnlyReason(topic.id());
+    }
     if (isCompacted(topic.configs())) {
       return Optional.of(
           ("The dead-letter topic '%s' is compacted, so dead letters would be lost. Use another"

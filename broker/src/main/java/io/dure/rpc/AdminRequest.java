@@ -11,7 +11,20 @@ import java.util.Optional;
  * The administrative requests that Kafka's protocol lacks. A client may send any of them to any
  * broker. Their IDs are 100 to 199.
  */
-public sealed interface AdminRequest<R> extends TypedRequest<R> {
+public sealed interface AdminRequest<R> extends TypedRequest<R>
+    permits MirrorAdminRequest,
+        AdminRequest.NodeRequest,
+        AdminRequest.DescribeQueue,
+        AdminRequest.RedriveRecords,
+        AdminRequest.DescribeBalance,
+        AdminRequest.CreateJoinToken,
+        AdminRequest.ListJoinTokens,
+        AdminRequest.RevokeJoinToken,
+        AdminRequest.DescribeAuthorities,
+        AdminRequest.AddAuthority,
+        AdminRequest.UseAuthority,
+        AdminRequest.DropAuthority,
+        AdminRequest.DeletedTopicRequest {
   /** A request for the state of one node. A broker forwards a client's request to that node. */
   sealed interface NodeRequest<R> extends AdminRequest<R> {
     NodeId node();

@@ -28,6 +28,7 @@ import io.dure.runtime.loop.Loop;
 import io.dure.server.config.Config;
 import io.dure.share.ShareDefaults;
 import io.dure.txn.TxnSettings;
+import io.dure.wire.SourceLink;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +57,8 @@ final class BrokerServicesFactory {
       Supplier<NodeStatus> status,
       Optional<JoinTokens> joinTokens,
       TlsStores tlsStores,
-      CertificateAuthorities authorities) {
+      CertificateAuthorities authorities,
+      SourceLink.Factory sourceLinks) {
     return new BrokerServices(
         cluster,
         node.partitions(),
@@ -76,6 +78,7 @@ final class BrokerServicesFactory {
         tlsStores,
         new QuotaWindow(
             config.get(NetworkKeys.QUOTA_SAMPLES), config.get(NetworkKeys.QUOTA_SAMPLE_SECONDS)),
+        sourceLinks,
         node.memory(),
         clock,
         rng,

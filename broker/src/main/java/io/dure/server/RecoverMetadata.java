@@ -9,6 +9,8 @@ import io.dure.config.Addresses;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.metadata.BrokerImage;
+import io.dure.metadata.MirrorImage;
+import io.dure.metadata.RecoveredMirrors;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.loop.SystemRng;
 import io.dure.runtime.metadata.MetadataRecovery;
@@ -223,6 +225,15 @@ final class RecoverMetadata {
         "If a majority of these voters (%d) can be restarted with their data directories, do"
             + " that instead; no data is lost that way.",
         found.voters().size() / 2 + 1);
+    List<String> mirrors =
+        RecoveredMirrors.affected(found.image()).stream().map(MirrorImage::name).toList();
+    if (!mirrors.isEmpty()) {
+      commandOutput.line(
+          "The recovery pauses these mirrors and cancels their promotions: %s. A lost change may"
+              + " have made their topics writable.%nFor such topics, run '%s mirror failover' before you resume the mirror.",
+          String.join(", ", mirrors), DURE);
+      commandOutput.fact("pausedMirrors", mirrors.size());
+    }
     if (!confirmed) {
       commandOutput.line(
           "With --yes-lose-data, broker %d becomes the only voter, with a new cluster ID."

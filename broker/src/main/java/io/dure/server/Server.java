@@ -17,6 +17,7 @@ import io.dure.metadata.Feature;
 import io.dure.metadata.FeatureMismatch;
 import io.dure.net.NetSettings;
 import io.dure.net.PeerLinks;
+import io.dure.net.source.SourceLinks;
 import io.dure.net.tls.Tls;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
@@ -164,6 +165,13 @@ final class Server {
     peers.setHello(identity.hello());
   }
 
+  /**
+   * Returns the size limit for a response from a mirror's source. A batch must fit a peer frame.
+   */
+  private static int maxSourceResponseBytes() {
+    return Math.clamp(Runtime.getRuntime().maxMemory() / 8, 8 << 20, 100 << 20);
+  }
+
   private NetSettings netSettings() {
     return new NetSettings(
         config.get(NetworkKeys.REQUEST_MAX_BYTES),
@@ -217,7 +225,12 @@ final class Server {
     new Shutdown(
             () -> node,
             fatalErrors,
-            List.of(console::close, peers::close, threads::close, disk::close))
+            List.of(
+                console::close,
+                () -> handlers.ifPresent(apis -> apis.mirrors().close()),
+                peers::close,
+                threads::close,
+                disk::close))
         .run();
   }
 
@@ -360,7 +373,8 @@ final class Server {
                 status,
                 security.joinTokens(),
                 new ListenerStores(listeners.secured(), console::refreshCertificates),
-                security.certificateAuthorities(nodes, cluster)));
+                security.certificateAuthorities(nodes, cluster),
+                new SourceLinks(maxSourceResponseBytes())));
     apis.registerWith(fresh.brokerHandlers());
     new DeadLetterResumer(cluster, apis.shareGroups()::localSummaries, home).start();
     apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());
@@ -374,9 +388,11 @@ final class Server {
         }));
     fresh.onImage(this::exitOnUnsupportedFeatureLevel);
     fresh.onImage(console::onImage);
+    fresh.onImage(_ -> apis.mirrors().onImage());
     fresh.onImage(image -> post(() -> onImage(image)));
     peerEvents.start(fresh);
     node = Optional.of(fresh);
+    apis.mirrors().onImage();
     home.schedule(MAX_OPEN_DELAY_MS, () -> post(this::openForRequests));
     post(() -> onImage(fresh.image()));
   }

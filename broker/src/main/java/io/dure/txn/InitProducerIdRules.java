@@ -89,7 +89,10 @@ final class InitProducerIdRules {
           : rejected(WireError.PRODUCER_FENCED);
     }
     short last = expected.orElse(Transaction.NO_EPOCH);
-    if (!Transaction.isExhausted(current.epoch())) {
+    // Mirrored topics reject an ID from before the first mirror. A running producer keeps its ID,
+    // because its retry after a lost response could not be distinguished from a fenced producer.
+    boolean outdated = expected.isEmpty() && current.producerId() < init.minId();
+    if (!outdated && !Transaction.isExhausted(current.epoch())) {
       return storeAndRespond(init, current.bumped(last, init.timeoutMs(), turn.wallMs()), turn);
     }
     if (init.freshId().isEmpty()) {

@@ -115,7 +115,7 @@ public record Transaction(
     return emptied(producerId, (short) (epoch + 1), newLastEpoch, newTimeoutMs, wallMs);
   }
 
-  /** Returns the state with a new producer ID, for when the epochs of the old ID are exhausted. */
+  /** Returns the state with a new producer ID, for when the old ID is exhausted or outdated. */
   Transaction rotated(long newProducerId, short newLastEpoch, int newTimeoutMs, long wallMs) {
     return emptied(newProducerId, (short) 0, newLastEpoch, newTimeoutMs, wallMs);
   }

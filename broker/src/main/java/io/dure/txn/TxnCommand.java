@@ -17,10 +17,24 @@ public sealed interface TxnCommand extends CoordinatorCommand<TxnResponse> {
    *
    * @param expected the producer ID and epoch that the producer has used so far (KIP-360)
    * @param freshId an unused producer ID, in case one is needed
+   * @param minId a new producer receives a new ID if the current one is below this value
    */
   record Init(
-      String transactionalId, int timeoutMs, Optional<ProducerRef> expected, OptionalLong freshId)
-      implements TxnCommand {}
+      String transactionalId,
+      int timeoutMs,
+      Optional<ProducerRef> expected,
+      OptionalLong freshId,
+      long minId)
+      implements TxnCommand {
+    /** Creates a command for a cluster in which every producer ID is valid. */
+    public Init(
+        String transactionalId,
+        int timeoutMs,
+        Optional<ProducerRef> expected,
+        OptionalLong freshId) {
+      this(transactionalId, timeoutMs, expected, freshId, 0);
+    }
+  }
 
   /**
    * Adds partitions to the transaction; the first partition starts it. The response is {@link

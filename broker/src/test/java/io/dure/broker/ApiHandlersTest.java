@@ -49,6 +49,9 @@ class ApiHandlersTest {
                 CertificateAuthorities.NONE,
                 TlsStores.NONE,
                 QuotaWindow.DEFAULT,
+                (_, _) -> {
+                  throw new AssertionError("unexpected connection to a source");
+                },
                 new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
                 new Clock() {
                   @Override

@@ -139,6 +139,9 @@ final class AuthorizationFixture {
         CertificateAuthorities.NONE,
         TlsStores.NONE,
         QuotaWindow.DEFAULT,
+        (_, _) -> {
+          throw new AssertionError("unexpected connection to a source");
+        },
         new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
         clock,
         new FakeRng(),

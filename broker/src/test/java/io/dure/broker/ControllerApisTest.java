@@ -24,6 +24,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.CommandResult.Result;
 import io.dure.controller.api.CommandResult.TopicCreation;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.ProducerIdRange;
 import io.dure.metadata.TopicSettings;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.TxnSettings;
@@ -382,6 +383,19 @@ class ControllerApisTest {
     }
 
     assertThat(ids).containsExactly(1_000L, 1_001L, 2_000L, 2_001L, 3_000L);
+  }
+
+  @Test
+  void blocksBelowProducerIdRangeAreDiscarded() {
+    stubController(_ -> new CommandResult.ProducerIds(1_000L * commands.size(), 10));
+    var handler = initHandler();
+    var request = new InitProducerIdRequestData().setTransactionalId(null);
+    assertThat(init(handler, request).producerId()).isEqualTo(1_000);
+
+    cluster.write(new MetadataRecord.ProducerIdRangeSet(new ProducerIdRange(3_000)));
+
+    assertThat(init(handler, request).producerId()).isEqualTo(3_000);
+    assertThat(init(handler, request).producerId()).isEqualTo(3_001);
   }
 
   @Test

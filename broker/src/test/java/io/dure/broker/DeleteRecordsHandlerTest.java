@@ -2,15 +2,18 @@ package io.dure.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.topic.DeleteRecordsHandler;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MirroredTopic;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -18,8 +21,9 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that DeleteRecords is accepted or rejected according to the topic's cleanup policy. */
+/** Tests that DeleteRecords is accepted or rejected according to the topic's state. */
 class DeleteRecordsHandlerTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakePartitions partitions = new FakePartitions();
@@ -42,6 +46,24 @@ class DeleteRecordsHandlerTest {
     if (own != null) {
       cluster.write(new MetadataRecord.TopicConfigured(topic, "cleanup.policy", Optional.of(own)));
     }
+    assertThat(delete(started == null ? Map.of() : Map.of("log.cleanup.policy", started)))
+        .isEqualTo(response.code());
+  }
+
+  @ParameterizedTest
+  @EnumSource(MirrorPhase.class)
+  void deleteRecordsIsRejectedUntilMirroredTopicIsWritable(MirrorPhase phase) {
+    TopicId topic = cluster.topic("t", 1);
+    partitions.lead(new PartitionId(topic, 0), 5);
+    cluster.write(
+        new MetadataRecord.MirroredTopicChanged(
+            new MirroredTopic(topic, "t", new UUID(1, 1), TopicId.ZERO, phase)));
+
+    assertThat(delete(Map.of()))
+        .isEqualTo((phase.isWritable() ? WireError.NONE : WireError.POLICY_VIOLATION).code());
+  }
+
+  private short delete(Map<String, String> staticDefaults) {
     var request = new DeleteRecordsRequestData().setTimeoutMs(1_000);
     request
         .topics()
@@ -51,12 +73,10 @@ class DeleteRecordsHandlerTest {
                 .setPartitions(List.of(new DeleteRecordsPartition().setOffset(3))));
 
     var reply = new FakeReply<DeleteRecordsResponseData>(ApiKeys.DELETE_RECORDS, 2);
-    new DeleteRecordsHandler(
-            cluster, partitions, started == null ? Map.of() : Map.of("log.cleanup.policy", started))
+    new DeleteRecordsHandler(cluster, partitions, staticDefaults)
         .handle(request, cluster.request(2), reply);
     cluster.loop.turn();
 
-    assertThat(reply.get().topics().iterator().next().partitions().iterator().next().errorCode())
-        .isEqualTo(response.code());
+    return reply.get().topics().iterator().next().partitions().iterator().next().errorCode();
   }
 }

@@ -9,8 +9,25 @@ import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
 import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
+import io.dure.runtime.partition.api.Partitions.Failure;
+import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.Leadership;
+import io.dure.runtime.partition.api.Partitions.LeadershipListener;
+import io.dure.runtime.partition.api.Partitions.LocalReplica;
+import io.dure.runtime.partition.api.Partitions.Locate;
+import io.dure.runtime.partition.api.Partitions.LocateOutcome;
+import io.dure.runtime.partition.api.Partitions.Preparation;
+import io.dure.runtime.partition.api.Partitions.ProducersOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadRequest;
+import io.dure.runtime.partition.api.Partitions.TxnWriter;
+import io.dure.runtime.partition.api.Partitions.Watch;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -73,6 +90,11 @@ public class FakePartitions implements Partitions {
   @Override
   public Loop loopOf(PartitionId partition) {
     return loop;
+  }
+
+  @Override
+  public MirrorLogs mirrorLogs() {
+    throw new UnsupportedOperationException("the fake has no mirrored partitions");
   }
 
   @Override

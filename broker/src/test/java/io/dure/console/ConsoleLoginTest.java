@@ -252,9 +252,10 @@ class ConsoleLoginTest {
   void permissionQueriesAreNotLoggedAsDenials() throws Exception {
     assertThat(get("/api/pulse", basic("ann", "secret")).body())
         .contains(
-            "\"may\":{\"cluster\":false,\"create\":false,\"denials\":false,\"security\":false}");
+            "\"may\":{\"cluster\":false,\"create\":false,\"denials\":false,\"mirrors\":false,\"security\":false}");
     assertThat(get("/api/pulse", basic("root", "r:oot")).body())
-        .contains("\"may\":{\"cluster\":true,\"create\":true,\"denials\":true,\"security\":true}");
+        .contains(
+            "\"may\":{\"cluster\":true,\"create\":true,\"denials\":true,\"mirrors\":false,\"security\":true}");
     assertThat(get("/api/rights?topic=shown", basic("ann", "secret")).body())
         .startsWith("{\"read\":true,\"write\":false,\"delete\":false,\"settings\":false,");
     assertThat(get("/api/topic?topic=shown", basic("ann", "secret")).body())

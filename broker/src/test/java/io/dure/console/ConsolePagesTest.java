@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
+import io.dure.base.MirrorPhase;
 import io.dure.base.NodeId;
 import io.dure.console.http.ConsoleSettings;
 import io.dure.console.http.ConsoleSettings.Write;
@@ -286,6 +287,7 @@ class ConsolePagesTest {
     node.topic("orders", 6, 3);
     var queue = new ClusterClient.Group("workers", "share", "Empty", "share", node.self());
     node.groups = List.of(node.groups.getFirst(), queue);
+    node.mirror("orders", MirrorPhase.FOLLOWING);
     String page = get("/metrics").body();
 
     for (String file : List.of("grafana.json", "alerts.yml")) {

@@ -5,6 +5,8 @@ import io.dure.base.Incarnation;
 import io.dure.base.Latencies;
 import io.dure.base.MemoryShare;
 import io.dure.base.MemoryUse;
+import io.dure.base.MirrorPhase;
+import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -29,6 +31,8 @@ import io.dure.metadata.MetadataRecord.InSyncChanged;
 import io.dure.metadata.MetadataRecord.LeaderAppointed;
 import io.dure.metadata.MetadataRecord.PartitionCreated;
 import io.dure.metadata.MetadataRecord.TopicCreated;
+import io.dure.metadata.MirrorImage;
+import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.rpc.AdminRequest.DescribeNode;
@@ -36,11 +40,14 @@ import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.Denial;
+import io.dure.rpc.MirrorAdminRequest;
+import io.dure.rpc.MirrorReport;
 import io.dure.rpc.NodeStatus;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Range;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.RequestCodec;
+import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.TypedRequest;
 import io.dure.schema.SchemaDecoder;
 import java.nio.ByteBuffer;
@@ -77,6 +84,9 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   public final FakeQuotas quotas = new FakeQuotas();
   public volatile List<LocalReplica> replicas = List.of();
   public final FakeSecurityClient security = new FakeSecurityClient(this);
+  public volatile MirrorReport mirror =
+      SampleMirrors.mirror(
+          SampleMirrors.HEALTHY, SampleMirrors.orders(SampleMirrors.lagging(0, 5, 100)));
   public volatile int plannedMoves = 1;
   public volatile List<Denial> denials = List.of();
 
@@ -157,6 +167,26 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
       records.add(new InSyncChanged(partition(name, i), 0, Set.copyOf(replicas)));
     }
     return apply(records.toArray(MetadataRecord[]::new));
+  }
+
+  /** Makes a topic part of the mirror {@code old}, whose report is {@link #mirror}. */
+  public ClusterImage mirror(String topic, MirrorPhase phase) {
+    var id = new UUID(5, 5);
+    var source = new MirrorSource(mirror.bootstrap(), Map.of());
+    return apply(
+        new MetadataRecord.MirrorChanged(
+            new MirrorImage(
+                mirror.name(),
+                id,
+                mirror.sourceClusterId(),
+                source,
+                mirror.options(),
+                false,
+                0,
+                Optional.empty(),
+                false)),
+        new MetadataRecord.MirroredTopicChanged(
+            new MirroredTopic(topicId(topic), topic, id, TopicId.ZERO, phase)));
   }
 
   public LeaderAppointed appointed(String topic, int index, int epoch, int leader) {
@@ -284,6 +314,13 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
     }
     if (request instanceof DescribeNode) {
       return Optional.of((R) status());
+    }
+    if (request instanceof MirrorAdminRequest.DescribeMirrors(Optional<String> name)) {
+      boolean matches = name.stream().allMatch(mirror.name()::equals);
+      return Optional.of(
+          (R)
+              new MirrorAdminRequest.DescribeMirrors.Response(
+                  matches ? List.of(mirror) : List.of()));
     }
     var received = (ConsoleRequest<R>) RequestCodec.decode(RequestCodec.encode(request));
     return otherConsole

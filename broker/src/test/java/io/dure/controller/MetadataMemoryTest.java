@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.MemoryBudget;
 import io.dure.base.MemoryShare;
+import io.dure.base.MirrorOptions;
+import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
+import io.dure.base.TopicId;
 import io.dure.config.BalanceKeys;
 import io.dure.config.GroupKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.MetadataSize;
 import io.dure.metadata.ConfigResource;
+import io.dure.metadata.MirrorChange;
 import io.dure.metadata.QuotaEntity;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
@@ -23,6 +27,7 @@ import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +101,36 @@ class MetadataMemoryTest {
     var quota = new Command.QuotaChange(entity, Map.of("producer_byte_rate", Optional.of(1e6)));
     assertRejected(new Command.AlterQuotas(List.of(quota), false));
     assertThat(cluster.controller.takeMemoryRejections()).isEqualTo(6);
+  }
+
+  @Test
+  void mirrorStopsCreatingTopicsWhenFullButCanStillFailOver() {
+    limit(MemoryBudget.ofHeap(1L << 30).with(MemoryShare.METADATA, LIMIT));
+    var mirror = new UUID(4, 1);
+    cluster.execute(createMirror(mirror, "old"));
+    List<MirrorChange.FollowedTopic> topics =
+        IntStream.range(0, 100)
+            .mapToObj(i ->
+                new MirrorChange.FollowedTopic(
+                    cluster.freshId(), "t" + i, TopicId.ZERO, 5, Map.of()))
+            .toList();
+
+    CommandResult result =
+        cluster.execute(new Command.ChangeMirror(new MirrorChange.FollowTopics(mirror, 0, topics)));
+
+    assertThat(result.toString()).contains("increase the heap size");
+    assertThat(MetadataSize.of(cluster.image)).isBetween(LIMIT * 3L / 4, LIMIT * 7L / 8);
+    assertThat(cluster.image.partitionCount()).isBetween(50, 80);
+    assertRejected(createMirror(new UUID(4, 2), "new"));
+    var failover = new MirrorChange.BeginSwitch(mirror, 0, true, Optional.empty(), false);
+    assertThat(cluster.execute(new Command.ChangeMirror(failover)))
+        .isInstanceOf(CommandResult.MirrorChanged.class);
+  }
+
+  private static Command createMirror(UUID id, String name) {
+    var source = new MirrorSource("127.0.0.1:1", Map.of("ssl.keystore.key", "k".repeat(1_000)));
+    return new Command.ChangeMirror(
+        new MirrorChange.Create(id, name, "source", source, MirrorOptions.DEFAULTS));
   }
 
   @Test

@@ -16,6 +16,11 @@ class MemoryCheckTest {
   }
 
   @Test
+  void fullShareOfMirrorsIsNotReported() {
+    assertThat(findings(MemoryShare.MIRRORS, 100)).isEmpty();
+  }
+
+  @Test
   void shareBelowNinetyPercentIsNotReported() {
     assertThat(findings(MemoryShare.PRODUCERS, 89)).isEmpty();
   }

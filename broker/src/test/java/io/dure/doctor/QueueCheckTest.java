@@ -21,7 +21,8 @@ class QueueCheckTest {
             Map.of(),
             Map.of(),
             false,
-            List.of(first, second, first));
+            List.of(first, second, first),
+            List.of());
 
     List<Finding> findings = Checkup.of(observations);
 

@@ -3,9 +3,14 @@ package io.dure.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.base.CopySeal;
+import io.dure.base.CopyStop;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.Incarnation;
+import io.dure.base.MirrorOptions;
+import io.dure.base.MirrorPhase;
+import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -31,6 +36,7 @@ class MetadataCodecTest {
   private static final TopicId TOPIC =
       new TopicId(new UUID(0x0102030405060708L, 0x090a0b0c0d0e0f10L));
   private static final PartitionId PARTITION = new PartitionId(TOPIC, 300);
+  private static final UUID MIRROR = new UUID(5, 6);
 
   private static final Acl DENIED =
       new Acl(
@@ -131,6 +137,40 @@ class MetadataCodecTest {
           new MetadataRecord.TopicRetained(TopicId.METADATA, 1L << 41),
           new MetadataRecord.TopicRestored(TopicId.METADATA, "orders"),
           new MetadataRecord.StorageNameSet(TopicId.METADATA, "orders+01"),
+          new MetadataRecord.MirrorChanged(
+              new MirrorImage(
+                  "old",
+                  MIRROR,
+                  "source",
+                  new MirrorSource("127.0.0.1:1", Map.of("sasl.jaas.config", "correct-horse")),
+                  new MirrorOptions(List.of("a.*"), List.of("ab"), List.of("g"), true, 1L << 33),
+                  true,
+                  3,
+                  Optional.of(new MirrorImage.Switch(MirrorPhase.SEALING, true, false)),
+                  false)),
+          new MetadataRecord.MirrorRemoved("old"),
+          new MetadataRecord.MirrorIdRetired(MIRROR),
+          new MetadataRecord.MirroredTopicChanged(
+              new MirroredTopic(TOPIC, "orders", MIRROR, TopicId.ZERO, MirrorPhase.FAILED_OVER)),
+          new MetadataRecord.MirroredTopicRemoved(TOPIC),
+          new MetadataRecord.MirroredPartitionChanged(PARTITION, MirroredPartition.INITIAL),
+          new MetadataRecord.MirroredPartitionChanged(
+              PARTITION,
+              MirroredPartition.INITIAL
+                  .begun(3, new MirroredPartition.SourceEpochs(1, 5, 2), 1L << 41)
+                  .with(new CopyStop(CopyStop.Cause.SOURCE_TRUNCATED, 7, "detail"))
+                  .with(
+                      new CopySeal(
+                          3,
+                          4,
+                          9,
+                          Optional.of(12L),
+                          -1,
+                          List.of(new CopySeal.OpenTransaction(1, (short) 2, 8)),
+                          1,
+                          true))),
+          new MetadataRecord.MirroredAclChanged(MIRROR, DENIED, true),
+          new MetadataRecord.ProducerIdRangeSet(new ProducerIdRange(1L << 40)),
           new MetadataRecord.VotersChanged(List.of(new NodeId(1), new NodeId(3))));
 
   @Test
@@ -150,6 +190,11 @@ class MetadataCodecTest {
         .filteredOn(record -> !first.contains(Byte.toUnsignedInt(MetadataCodec.encode(record)[0])))
         .isNotEmpty()
         .noneMatch(record -> record.requiredLevel().isReached(ClusterImage.EMPTY));
+  }
+
+  @Test
+  void textOfRecordsOmitsCredentialsOfSource() {
+    assertThat(ONE_OF_EACH.toString()).contains("127.0.0.1:1").doesNotContain("correct-horse");
   }
 
   @Test

@@ -2,7 +2,14 @@ package io.dure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.MirrorOptions;
+import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MirrorImage;
+import io.dure.runtime.metadata.MetadataRecovery;
+import io.dure.runtime.metadata.TestSnapshots;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.server.directory.MetaProperties;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +71,47 @@ class RecoverMetadataTest {
         .startsWith("{\"node\":3,")
         .containsPattern("\"recoveredAs\":\"([-0-9a-f]{36})\",\"follow\":\"\\1,3@HOST:PORT\"")
         .endsWith("\"done\":true}");
+  }
+
+  @Test
+  void recoveryPausesMirrorsAndDoesNotPrintTheirCredentials() {
+    var source = new MirrorSource("127.0.0.1:1", Map.of("sasl.jaas.config", "correct-horse"));
+    var mirror =
+        new MirrorImage(
+            "old",
+            new UUID(4, 1),
+            "source",
+            source,
+            MirrorOptions.DEFAULTS,
+            false,
+            0,
+            Optional.empty(),
+            false);
+    ClusterImage image =
+        ClusterImage.EMPTY.apply(List.of(new MetadataRecord.MirrorChanged(mirror)), 1);
+    try (FileDisk disk = FileDisk.open(directory)) {
+      MetadataRecovery.inspect(disk, List.of(new NodeId(3)));
+      TestSnapshots.write(disk, image);
+    }
+
+    assertThat(run("--yes-lose-data"))
+        .contains("pauses these mirrors and cancels their promotions: old.")
+        .doesNotContain("correct-horse");
+
+    try (FileDisk disk = FileDisk.open(directory)) {
+      assertThat(MetadataRecovery.inspect(disk, List.of(new NodeId(3))).image().mirrors().all())
+          .containsExactly(
+              new MirrorImage(
+                  "old",
+                  mirror.id(),
+                  "source",
+                  source,
+                  mirror.options(),
+                  true,
+                  1_000_000,
+                  Optional.empty(),
+                  false));
+    }
   }
 
   @Test

@@ -136,6 +136,48 @@ class TxnShardTest {
     assertThat(begin()).isEqualTo(new ProducerRef(500, (short) 1));
   }
 
+  private static TxnCommand.Init initAbove1000(
+      Optional<ProducerRef> expected, OptionalLong freshId) {
+    return new TxnCommand.Init(ID, 60_000, expected, freshId, 1_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void outdatedProducerIdIsReplacedAfterItsTransactionIsAborted(boolean version2) {
+    ProducerRef old = begin();
+    add(old, version2 ? 2 : 0, A);
+
+    long first = submit(initAbove1000(Optional.empty(), OptionalLong.empty()));
+    assertThat(answer(first)).isEmpty();
+    assertThat(markerRequests.getFirst().producer().id()).isEqualTo(old.id());
+    markersWritten();
+    assertThat(answer(first)).contains(new TxnResponse.NeedsId());
+    var fresh = new ProducerRef(1_000, (short) 0);
+    assertThat(
+            producerResult(execute(initAbove1000(Optional.empty(), OptionalLong.of(1_000))))
+                .producer())
+        .isEqualTo(fresh);
+    failOver();
+
+    assertThat(add(old, version2 ? 2 : 0, A)).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
+    assertThat(end(old, true, version2).error()).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
+    assertThat(producerResult(execute(init(Optional.of(old)))).error())
+        .isEqualTo(WireError.PRODUCER_FENCED);
+    assertThat(
+            producerResult(execute(initAbove1000(Optional.empty(), OptionalLong.empty())))
+                .producer())
+        .isEqualTo(after(fresh, 1));
+  }
+
+  @Test
+  void runningProducerKeepsOutdatedIdSoThatItsRetrySucceeds() {
+    ProducerRef old = begin();
+    TxnCommand.Init bump = initAbove1000(Optional.of(old), OptionalLong.of(1_000));
+
+    assertThat(producerResult(execute(bump)).producer()).isEqualTo(after(old, 1));
+    assertThat(producerResult(execute(bump)).producer()).isEqualTo(after(old, 1));
+  }
+
   @ParameterizedTest
   @CsvSource({"0", "-1", "900001"})
   void invalidTransactionTimeoutIsRejected(int timeoutMs) {

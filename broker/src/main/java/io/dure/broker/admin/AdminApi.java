@@ -27,6 +27,7 @@ import io.dure.rpc.AdminRequest.RedriveRecords;
 import io.dure.rpc.AdminRequest.RestoreTopic;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.rpc.AdminRequest.UseAuthority;
+import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.RequestCodec;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -83,6 +84,7 @@ public final class AdminApi {
       ClusterReports reports,
       DeletedTopicRequests deletedTopics,
       QueueRequests queues,
+      MirrorRequests mirrors,
       Optional<JoinTokens> joinTokens,
       CertificateAuthorities cas,
       Executor blocking) {
@@ -120,6 +122,16 @@ public final class AdminApi {
         Permission.PER_RESOURCE,
         (it, context, done, rejected) ->
             queues.redrive(it, context, context.actor(), done, rejected));
+    on(MirrorAdminRequest.DescribeMirrors.class, Permission.DESCRIBE, mirrors::describe);
+    // A check changes nothing, but makes the broker connect to an address of the client's choice.
+    on(MirrorAdminRequest.CheckSource.class, Permission.ALTER, mirrors::check);
+    on(MirrorAdminRequest.VerifyMirror.class, Permission.ALTER, mirrors::verify);
+    on(MirrorAdminRequest.CreateMirror.class, Permission.ALTER, mirrors::change);
+    on(MirrorAdminRequest.AlterMirror.class, Permission.ALTER, mirrors::change);
+    on(MirrorAdminRequest.RecoverMirror.class, Permission.ALTER, mirrors::change);
+    on(MirrorAdminRequest.DeleteMirror.class, Permission.ALTER, mirrors::change);
+    on(MirrorAdminRequest.SwitchMirror.class, Permission.ALTER, mirrors::change);
+    on(MirrorAdminRequest.CancelPromotion.class, Permission.ALTER, mirrors::change);
     blocking(CreateJoinToken.class, Permission.ALTER, (it, client) -> tokens().create(it, client));
     blocking(ListJoinTokens.class, Permission.ALTER, (_, _) -> tokens().list());
     blocking(RevokeJoinToken.class, Permission.ALTER, (it, client) -> tokens().revoke(it, client));

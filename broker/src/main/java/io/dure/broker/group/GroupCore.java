@@ -86,6 +86,7 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
   public boolean requiresLeadershipCheck(GroupCommand<?> command) {
     return command instanceof GroupCommand.FetchOffsets
         || command instanceof GroupCommand.FetchAllOffsets
+        || command instanceof GroupCommand.CopyOffsets
         || (command instanceof GroupCommand.OfShare<?> share
             && share.command() instanceof ShareCommand.ListSummaries);
   }

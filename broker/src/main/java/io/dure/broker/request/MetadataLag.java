@@ -30,7 +30,8 @@ public final class MetadataLag {
     await(cluster, loop, isComplete, then, cluster.nowMs() + MAX_WAIT_MS);
   }
 
-  private static void await(
+  /** Like {@link #await(Cluster, Loop, Predicate, Runnable)}, with a deadline. */
+  public static void await(
       Cluster cluster, Loop loop, Predicate<ClusterImage> isComplete, Runnable then, long untilMs) {
     if (isComplete.test(cluster.image()) || cluster.nowMs() >= untilMs) {
       then.run();

@@ -99,6 +99,9 @@ public final class DeleteRecordsHandler
     if (topic.get().internal()) {
       return Optional.of(WireError.INVALID_TOPIC_EXCEPTION);
     }
+    if (image.mirrors().isReadOnly(topic.get().id())) {
+      return Optional.of(WireError.POLICY_VIOLATION);
+    }
     List<String> policy =
         TopicSettings.effective(topic.get(), image, cluster.self(), staticDefaults)
             .get(TopicKeys.CLEANUP_POLICY);

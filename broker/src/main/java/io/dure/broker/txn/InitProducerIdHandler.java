@@ -50,9 +50,10 @@ public final class InitProducerIdHandler
     } else if (request.transactionalId() == null) {
       ids.allocate(context.loop(), id -> reply.send(idempotent(id)));
     } else {
+      long minId = ids.minId();
       transactions.submitWithProducerId(
           request.transactionalId(),
-          id -> command(request, id),
+          id -> command(request, id, minId),
           context.loop(),
           coordinatorReply -> {
             TxnResponse.ProducerResult given = TxnResponses.given(coordinatorReply);
@@ -84,14 +85,16 @@ public final class InitProducerIdHandler
         : WireError.CLUSTER_AUTHORIZATION_FAILED;
   }
 
-  private static TxnCommand command(InitProducerIdRequestData request, OptionalLong freshId) {
+  private static TxnCommand command(
+      InitProducerIdRequestData request, OptionalLong freshId, long minId) {
     return new TxnCommand.Init(
         request.transactionalId(),
         request.transactionTimeoutMs(),
         request.producerId() == NO_ID
             ? Optional.empty()
             : Optional.of(new ProducerRef(request.producerId(), request.producerEpoch())),
-        freshId);
+        freshId,
+        minId);
   }
 
   private static InitProducerIdResponseData idempotent(OptionalLong id) {

@@ -2,6 +2,7 @@ package io.dure.broker.txn;
 
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.request.Cluster;
+import io.dure.metadata.ProducerIdRange;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.util.ArrayDeque;
@@ -43,7 +44,22 @@ public final class ProducerIds {
     home.run(() -> onAllocate(id -> caller.run(() -> done.accept(id))));
   }
 
+  /**
+   * Returns the lowest ID that every topic accepts, which rises once, with the cluster's first
+   * mirror. May be called from any thread.
+   */
+  long minId() {
+    return cluster.image().mirrors().producerIds().map(ProducerIdRange::start).orElse(0L);
+  }
+
+  private void discardOutdatedBlock() {
+    if (next < minId()) {
+      next = end;
+    }
+  }
+
   private void onAllocate(Consumer<OptionalLong> done) {
+    discardOutdatedBlock();
     if (next < end) {
       done.accept(OptionalLong.of(next++));
     } else if (waiting.size() >= MAX_WAITING) {
@@ -78,6 +94,7 @@ public final class ProducerIds {
     }
     next = block.producerIdStart();
     end = next + block.producerIdLen();
+    discardOutdatedBlock();
     while (next < end) {
       Optional<Consumer<OptionalLong>> first = Optional.ofNullable(waiting.poll());
       if (first.isEmpty()) {

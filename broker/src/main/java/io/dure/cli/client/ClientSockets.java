@@ -47,6 +47,7 @@ public final class ClientSockets {
     }
     return withCertificates(
         client,
+        "--command-config",
         (factory, ssl) ->
             new ClientSockets(
                 Optional.of(factory.sslContext().getSocketFactory()),
@@ -57,9 +58,13 @@ public final class ClientSockets {
   /**
    * Applies a function to Kafka's SSL engine factory, which loads the key and trust stores, and to
    * the parsed settings.
+   *
+   * @param origin the option that specified the settings, for error messages
    */
   static <T> T withCertificates(
-      Map<String, String> client, BiFunction<DefaultSslEngineFactory, Map<String, Object>, T> use) {
+      Map<String, String> client,
+      String origin,
+      BiFunction<DefaultSslEngineFactory, Map<String, Object>, T> use) {
     var keys = new ConfigDef();
     SslConfigs.addClientSslSupport(keys);
     try (var factory = new DefaultSslEngineFactory()) {
@@ -70,7 +75,10 @@ public final class ClientSockets {
     } catch (KafkaException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new CommandException(
-          "cannot load the certificates specified in --command-config: " + cause.getMessage());
+          "cannot load the certificates specified in "
+              + origin
+              + ": "
+              + FailureText.message(cause));
     }
   }
 

@@ -5,7 +5,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +12,6 @@ import java.util.Optional;
 
 /** Exports the CA certificates that a client trusts as PEM, regardless of the trust store type. */
 public final class TrustedCertificates {
-  private static final int LINE_LENGTH = 64;
-
   private TrustedCertificates() {}
 
   /**
@@ -24,28 +21,24 @@ public final class TrustedCertificates {
    */
   public static Optional<String> pem(Map<String, String> client) {
     return ClientSockets.withCertificates(
-        client, (factory, _) -> Optional.ofNullable(factory.truststore()).map(store -> pem(store)));
+        client,
+        "--command-config",
+        (factory, _) -> Optional.ofNullable(factory.truststore()).map(store -> pem(store)));
   }
 
   private static String pem(KeyStore store) {
     try {
-      List<String> certificates = new ArrayList<>();
+      List<Certificate> certificates = new ArrayList<>();
       for (String alias : Collections.list(store.aliases())) {
         Certificate certificate = store.getCertificate(alias);
         if (store.isCertificateEntry(alias) && certificate != null) {
-          certificates.add(pem(certificate.getEncoded()));
+          certificates.add(certificate);
         }
       }
-      return String.join("", certificates);
+      return PemStores.certificates(certificates);
     } catch (GeneralSecurityException e) {
       throw new CommandException(
           "cannot read the trust store specified in --command-config: " + e.getMessage());
     }
-  }
-
-  private static String pem(byte[] certificate) {
-    return "-----BEGIN CERTIFICATE-----\n"
-        + Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(certificate)
-        + "\n-----END CERTIFICATE-----\n";
   }
 }

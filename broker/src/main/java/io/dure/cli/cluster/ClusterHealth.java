@@ -118,7 +118,8 @@ final class ClusterHealth {
         NodeReports.each(statuses, NodeStatus::waits),
         NodeReports.each(statuses, it -> it.memory().stream().sorted(BY_LABEL).toList()),
         fromOutside,
-        statuses.values().stream().flatMap(it -> it.queues().stream()).toList());
+        statuses.values().stream().flatMap(it -> it.queues().stream()).toList(),
+        statuses.isEmpty() ? List.of() : reports.mirrorProblems());
   }
 
   /**

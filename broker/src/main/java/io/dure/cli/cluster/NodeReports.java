@@ -1,5 +1,6 @@
 package io.dure.cli.cluster;
 
+import io.dure.base.MirrorProblem;
 import io.dure.base.NodeId;
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.client.Parallel;
@@ -8,6 +9,8 @@ import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.rpc.AdminRequest.ListUnflushedTopics;
+import io.dure.rpc.MirrorAdminRequest;
+import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.NodeStatus;
 import io.dure.rpc.ReplicaReport;
 import java.util.Collection;
@@ -63,6 +66,14 @@ record NodeReports(DureAdmin admin, int timeoutMs) {
         .takeWhile(Optional::isPresent)
         .forEach(response -> replicas.putAll(response.orElseThrow().replicas()));
     return replicas;
+  }
+
+  /** Returns the problems of all mirrors. */
+  List<MirrorProblem> mirrorProblems() {
+    return call(new MirrorAdminRequest.DescribeMirrors(Optional.empty())).stream()
+        .flatMap(response -> response.mirrors().stream())
+        .flatMap(mirror -> MirrorProblems.of(mirror).stream())
+        .toList();
   }
 
   private <R> Optional<R> call(AdminRequest<R> request) {

@@ -2,9 +2,7 @@ package io.dure.cli.terminal;
 
 import io.dure.base.SimilarName;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Collection;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -16,8 +14,6 @@ import java.util.Optional;
  * @param similar an existing name that is similar to this one
  */
 public record MissingName(String kind, String name, Optional<String> similar) {
-  private static final int MAX_RESPONSE_LENGTH = 80;
-
   public static MissingName among(String kind, String name, Collection<String> existing) {
     return new MissingName(kind, name, SimilarName.of(name, existing));
   }
@@ -30,8 +26,7 @@ public record MissingName(String kind, String name, Optional<String> similar) {
   /** Prompts for confirmation to create the resource, and fails unless the user confirms. */
   public void confirm() throws IOException {
     TerminalOutput.standardError().line(description());
-    TerminalOutput.standardError().prompt("Create " + kind + " " + name + "? [y/N] ");
-    if (!readLine(System.in).strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
+    if (!Confirmation.ask("Create " + kind + " " + name + "?")) {
       throw new CommandException(
           "no changes were made; correct the name, or create the " + kind + " with --create");
     }
@@ -40,16 +35,5 @@ public record MissingName(String kind, String name, Optional<String> similar) {
   public String description() {
     return "%s %s does not exist.%s"
         .formatted(kind, name, similar.map(other -> " Did you mean " + other + "?").orElse(""));
-  }
-
-  /** Reads one line without reading ahead, because records may follow. */
-  private static String readLine(InputStream input) throws IOException {
-    var line = new StringBuilder();
-    for (int c = input.read(); c >= 0 && c != '\n'; c = input.read()) {
-      if (line.length() < MAX_RESPONSE_LENGTH) {
-        line.append((char) c);
-      }
-    }
-    return line.toString();
   }
 }

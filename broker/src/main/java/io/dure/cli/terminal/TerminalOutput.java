@@ -62,7 +62,12 @@ public final class TerminalOutput {
 
   /** Returns standard error, for messages to the user while a program reads standard output. */
   public static TerminalOutput standardError() {
-    return new TerminalOutput(System.err, false);
+    return to(System.err);
+  }
+
+  /** Returns output without color to a stream. */
+  public static TerminalOutput to(OutputStream out) {
+    return new TerminalOutput(out, false);
   }
 
   /** Returns the text with a style applied. The result must be printed by this class. */

@@ -16,6 +16,7 @@ import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
@@ -23,14 +24,17 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DeletedRecords;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,6 +71,9 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
 
   @Option(names = "--dry-run", description = "Show what would be deleted.")
   boolean dryRun;
+
+  /** The reason for a policy violation, which is the same for all partitions. */
+  private Optional<String> policy = Optional.empty();
 
   @Override
   public RequiredAccess requiredAccess() {
@@ -133,10 +140,36 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
   }
 
   private String reason(ExecutionException failure) {
-    return failure.getCause() instanceof PolicyViolationException
-        ? "the topic's settings do not allow it; cleanup.policy must include delete (see %s config describe topic %s)"
-            .formatted(DURE, CommandWords.last(name))
-        : FailureText.of(failure, this::requiredAccess);
+    if (!(failure.getCause() instanceof PolicyViolationException)) {
+      return FailureText.of(failure, this::requiredAccess);
+    }
+    policy = policy.or(() -> Optional.of(findPolicy()));
+    return policy.orElseThrow();
+  }
+
+  /** Finds the reason for a policy violation, because the response has only an error code. */
+  private String findPolicy() {
+    String settings =
+        "the topic's settings do not allow it; cleanup.policy must include delete (see %s config describe topic %s)"
+            .formatted(DURE, CommandWords.last(name));
+    try {
+      return cluster.dureAdmin().call(new DescribeMirrors(Optional.empty())).mirrors().stream()
+          .filter(mirror ->
+              mirror.topics().stream()
+                  .anyMatch(it -> it.name().equals(name) && !it.phase().isWritable()))
+          .findFirst()
+          .map(mirror ->
+              "the topic is read-only, because mirror %s copies it; truncate it on the source, or promote it first"
+                  .formatted(mirror.name()))
+          .orElse(settings);
+    } catch (AuthorizationException e) {
+      return "the topic is read-only because a mirror copies it, or " + settings;
+    } catch (KafkaException | ExecutionException withoutMirrors) {
+      return settings;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandException("interrupted");
+    }
   }
 
   /** Returns the number of offsets to delete. */

@@ -81,6 +81,7 @@ public final class Api implements Page {
     var deleted = new DeletedTopicApi(clusterClient::deletedTopicAdmin, permissions, mayWrite);
     var clients = new ClientApi(nodeView);
     var denials = new DenialApi(nodeView, permissions, permissionsOf);
+    var mirrors = new MirrorApi(nodeView);
     reads =
         Map.ofEntries(
             Map.entry("/api/pulse", cluster::pulse),
@@ -90,6 +91,8 @@ public final class Api implements Page {
             Map.entry("/api/numbers", ofCluster(cluster::numbers)),
             Map.entry("/api/findings", ofCluster(doctor::answer)),
             Map.entry("/api/denials", ofCluster(denials::list)),
+            Map.entry("/api/mirrors", ofCluster(_ -> mirrors.list())),
+            Map.entry("/api/mirror", ofCluster(mirrors::one)),
             Map.entry("/api/topics", new TopicList(nodeView, statistics, visibleGroups)::list),
             Map.entry("/api/topic/settings", topicActions::settings),
             Map.entry("/api/topic/truncate", topicActions::previewTruncation),

@@ -122,6 +122,7 @@ final class ClusterApi {
             into.put("cluster", seesCluster)
                 .put("create", mayWrite && mayCreate())
                 .put("denials", seesCluster && !permissions.allowsAll())
+                .put("mirrors", seesCluster && !image.mirrors().all().isEmpty())
                 .put("security", SecurityApi.isOffered(permissions)));
     return Response.json(json.end().toString());
   }

@@ -9,6 +9,7 @@ import io.dure.base.QuotaWait;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.Events;
+import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.doctor.Checkup;
@@ -21,6 +22,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.AdminRequest.DescribeNode;
+import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.NodeStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -52,10 +54,16 @@ final class Doctor {
 
   Response answer(Query query) {
     var json = new JsonWriter().begin();
+    write(json, findings());
+    return Response.json(json.end().toString());
+  }
+
+  /** Writes the array {@code findings}, with the texts in each language. */
+  static void write(JsonWriter json, List<Finding> findings) {
     json.array(
         "findings",
         into -> {
-          for (Finding finding : findings()) {
+          for (Finding finding : findings) {
             into.begin()
                 .put("code", finding.code().name())
                 .put("severity", finding.severity().name());
@@ -64,7 +72,6 @@ final class Doctor {
             into.end();
           }
         });
-    return Response.json(json.end().toString());
   }
 
   private static void write(
@@ -106,7 +113,10 @@ final class Doctor {
         waits,
         memory,
         false,
-        statuses.values().stream().flatMap(it -> it.queues().stream()).toList());
+        statuses.values().stream().flatMap(it -> it.queues().stream()).toList(),
+        MirrorLookup.reports(nodeView, Optional.empty()).orElse(List.of()).stream()
+            .flatMap(it -> MirrorProblems.of(it).stream())
+            .toList());
   }
 
   private static Observations.Broker observe(

@@ -7,6 +7,7 @@ import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
+import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.console.node.UserQuotas.Kind;
@@ -18,6 +19,7 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Shows, creates and deletes topics. */
@@ -55,15 +57,17 @@ final class TopicApi {
   Response permissions(Query query) {
     TopicImage topic = topic(nodeView, query);
     String name = topic.name();
+    Optional<String> mirror = MirrorLookup.copying(nodeView.image(), topic);
+    boolean mayChange = mayWrite && mirror.isEmpty();
+    var json = new JsonWriter().begin();
+    mirror.ifPresent(it -> json.put("mirror", it));
     return Response.json(
-        new JsonWriter()
-            .begin()
-            .put("read", shows(AclOperation.READ, name))
-            .put("write", mayWrite && shows(AclOperation.WRITE, name))
-            .put("delete", mayWrite && shows(AclOperation.DELETE, name))
+        json.put("read", shows(AclOperation.READ, name))
+            .put("write", mayChange && shows(AclOperation.WRITE, name))
+            .put("delete", mayChange && shows(AclOperation.DELETE, name))
             .put("settings", shows(AclOperation.DESCRIBE_CONFIGS, name))
             .put("configure", mayWrite && shows(AclOperation.ALTER_CONFIGS, name))
-            .put("alter", mayWrite && shows(AclOperation.ALTER, name))
+            .put("alter", mayChange && shows(AclOperation.ALTER, name))
             .put("reassign", mayWrite && mayAlterCluster())
             .put("partitions", topic.partitions().size())
             .end()

@@ -8,6 +8,7 @@ import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
+import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
 import io.dure.metadata.ClusterImage;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -66,6 +68,9 @@ public final class MetricsPage implements Page {
     machine(page);
     memory(page, nodeView.memory());
     groups(page);
+    if (nodeView.quorum().filter(NodeView.Quorum::controllerHere).isPresent()) {
+      MirrorLookup.reports(nodeView, Optional.empty()).ifPresent(it -> MirrorMetrics.add(page, it));
+    }
     var bytes = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(bytes, page.all());
     return new Response(200, PrometheusTextFormatWriter.CONTENT_TYPE, bytes.toByteArray());

@@ -5,6 +5,7 @@ import io.dure.base.TopicId;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
+import io.dure.metadata.MirrorChange;
 import io.dure.metadata.QuotaEntity;
 import io.dure.security.Acl;
 import io.dure.security.AclFilter;
@@ -256,4 +257,15 @@ public sealed interface Command {
    */
   record ChangeJoinToken(JoinTokenEvent event, JoinTokenImage token, long wallMs)
       implements Command {}
+
+  record ChangeMirror(MirrorChange change) implements Command {}
+
+  /**
+   * Records the states of mirrored partitions; each update is accepted or ignored independently.
+   */
+  record UpdateMirroredPartitions(List<MirrorChange.PartitionUpdate> updates) implements Command {
+    public UpdateMirroredPartitions {
+      updates = List.copyOf(updates);
+    }
+  }
 }

@@ -4,6 +4,8 @@ import io.dure.balance.BrokerDuty;
 import io.dure.balance.Move;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
+import io.dure.metadata.MirrorChange;
+import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.TopicSettings;
 import io.dure.security.Acl;
 import io.dure.wire.WireError;
@@ -143,6 +145,20 @@ public sealed interface CommandResult {
   record CredentialsAltered(Map<String, Result> users) implements CommandResult {
     public CredentialsAltered {
       users = Map.copyOf(users);
+    }
+  }
+
+  /** The mirror is now in the requested state, except for the problems. */
+  record MirrorChanged(List<MirrorChange.Problem> problems) implements CommandResult {
+    public MirrorChanged {
+      problems = List.copyOf(problems);
+    }
+  }
+
+  /** The state of each partition after the command, whether or not its update was accepted. */
+  record MirroredPartitions(List<MirroredPartition> states) implements CommandResult {
+    public MirroredPartitions {
+      states = List.copyOf(states);
     }
   }
 

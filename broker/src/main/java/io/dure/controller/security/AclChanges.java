@@ -4,6 +4,8 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MirrorImage;
+import io.dure.metadata.MirrorsImage;
 import io.dure.security.Acl;
 import io.dure.security.AclFilter;
 import io.dure.security.AclSet;
@@ -34,10 +36,17 @@ public final class AclChanges {
 
   public CommandResult create(Command.CreateAcls command) {
     AclSet acls = context.image().acls();
+    MirrorsImage mirrors = context.image().mirrors();
     List<MetadataRecord> records = new ArrayList<>();
     for (Acl acl : new LinkedHashSet<>(command.acls())) {
       if (!acls.contains(acl)) {
         records.add(new MetadataRecord.AclCreated(acl));
+      }
+      // A mirror must not delete an ACL that an operator has requested as well.
+      for (MirrorImage mirror : mirrors.all()) {
+        if (mirrors.aclsOf(mirror).contains(acl)) {
+          records.add(new MetadataRecord.MirroredAclChanged(mirror.id(), acl, false));
+        }
       }
     }
     return new SecurityRecords(context)

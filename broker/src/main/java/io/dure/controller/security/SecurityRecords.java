@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Appends the ACLs, credentials, quotas or join tokens of one command as one atomic batch. */
-final class SecurityRecords {
+public final class SecurityRecords {
   /** The same limit as in Kafka. */
   static final int MAX_RECORDS = 10_000;
 
@@ -22,7 +22,7 @@ final class SecurityRecords {
 
   private final ControllerContext context;
 
-  SecurityRecords(ControllerContext context) {
+  public SecurityRecords(ControllerContext context) {
     this.context = context;
   }
 
@@ -46,7 +46,7 @@ final class SecurityRecords {
   }
 
   /** Appends the records, or rejects all of them. */
-  CommandResult appendOrReject(List<MetadataRecord> records, CommandResult done) {
+  public CommandResult appendOrReject(List<MetadataRecord> records, CommandResult done) {
     Optional<CommandResult.Result> rejection = rejection(records);
     if (rejection.isPresent()) {
       return new CommandResult.Rejected(rejection.get());

@@ -1,16 +1,24 @@
 package io.dure.controller.state;
 
 import io.dure.base.HeapSize;
+import io.dure.base.MirrorOptions;
+import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MirrorImage;
+import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.TopicImage;
 import io.dure.security.Acl;
 import io.dure.security.ScramCredential;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Estimates the heap usage of the metadata on the controller, which has two images and the snapshot
@@ -21,6 +29,9 @@ public final class MetadataSize {
   private static final int PARTITION_BYTES = 400;
   private static final int ACL_BYTES = 800;
   private static final int ENTRY_BYTES = 400;
+
+  /** Reserved when the partition is created, because its leader's updates cannot be rejected. */
+  private static final int MIRRORED_PARTITION_BYTES = 600;
 
   /** A string is stored in two images, and up to four times in the snapshot buffers. */
   private static final int TEXT_COPIES = 6;
@@ -51,7 +62,38 @@ public final class MetadataSize {
     for (var quotas : image.quotas().all()) {
       bytes += quotas.values().size() * ofQuota(quotas.entity());
     }
-    return bytes + aclBytes[0];
+    return bytes + aclBytes[0] + ofMirrors(image);
+  }
+
+  private static long ofMirrors(ClusterImage image) {
+    MirrorsImage mirrors = image.mirrors();
+    long[] bytes = {0};
+    for (MirrorImage mirror : mirrors.all()) {
+      bytes[0] += of(mirror);
+      mirrors.aclsOf(mirror).forEach(acl -> bytes[0] += of(acl));
+    }
+    for (MirroredTopic topic : mirrors.topics().values()) {
+      long partitions = image.topic(topic.id()).map(it -> it.partitions().size()).orElse(0);
+      bytes[0] += of(topic) + partitions * MIRRORED_PARTITION_BYTES;
+    }
+    return bytes[0];
+  }
+
+  private static long of(MirroredTopic topic) {
+    return ENTRY_BYTES + ofText(topic.name());
+  }
+
+  private static long of(MirrorImage mirror) {
+    MirrorOptions options = mirror.options();
+    return Stream.of(
+                List.of(mirror.name(), mirror.sourceClusterId(), mirror.source().bootstrap()),
+                options.topics(),
+                options.excludedTopics(),
+                options.groups())
+            .flatMap(List::stream)
+            .mapToLong(text -> ENTRY_BYTES + ofText(text))
+            .sum()
+        + ofConfigs("", mirror.source().settings());
   }
 
   static long of(TopicImage topic) {
@@ -67,7 +109,23 @@ public final class MetadataSize {
    * shrinks.
    */
   static long growth(ClusterImage image, List<MetadataRecord> records) {
-    return records.stream().mapToLong(record -> growth(image, record)).sum();
+    Set<TopicId> mirrored = new HashSet<>();
+    for (MetadataRecord record : records) {
+      if (record instanceof MetadataRecord.MirroredTopicChanged changed) {
+        mirrored.add(changed.topic().id());
+      }
+    }
+    long bytes = 0;
+    for (MetadataRecord record : records) {
+      bytes += growth(image, record);
+      if (record instanceof MetadataRecord.PartitionCreated created) {
+        TopicId topic = created.partition().topic();
+        if (mirrored.contains(topic) || image.mirrors().topic(topic).isPresent()) {
+          bytes += MIRRORED_PARTITION_BYTES;
+        }
+      }
+    }
+    return bytes;
   }
 
   private static long growth(ClusterImage image, MetadataRecord record) {
@@ -91,6 +149,12 @@ public final class MetadataSize {
         boolean existed = image.quotas().of(r.entity()).containsKey(r.key());
         yield ((r.value().isPresent() ? 1 : 0) - (existed ? 1 : 0)) * ofQuota(r.entity());
       }
+      case MetadataRecord.MirrorChanged r ->
+          of(r.mirror())
+              - image.mirrors().mirror(r.mirror().name()).map(MetadataSize::of).orElse(0L);
+      case MetadataRecord.MirroredTopicChanged r ->
+          image.mirrors().topic(r.topic().id()).isPresent() ? 0 : of(r.topic());
+      case MetadataRecord.MirroredAclChanged r -> r.owned() ? of(r.acl()) : 0;
       default -> 0;
     };
   }

@@ -8,6 +8,7 @@ import io.dure.controller.election.PartitionElections;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.VotingSet;
 import io.dure.wire.WireError;
@@ -32,6 +33,7 @@ public final class PartitionCreations {
     Set<String> repeated =
         TopicNames.duplicates(command.topics().stream().map(Command.Growth::topic).toList());
     List<CommandResult.TopicGrowth> results = new ArrayList<>();
+    MirrorsImage mirrors = context.image().mirrors();
     long added = 0;
     for (Command.Growth growth : command.topics()) {
       Optional<TopicImage> topic = context.image().topic(growth.topic());
@@ -43,6 +45,10 @@ public final class PartitionCreations {
             CommandResult.Result.rejected(
                 WireError.UNKNOWN_TOPIC_OR_PARTITION,
                 "The topic '" + growth.topic() + "' does not exist.");
+      } else if (mirrors.isReadOnly(topic.get().id())) {
+        result =
+            new CommandResult.Result(
+                WireError.POLICY_VIOLATION, mirrors.readOnlyReason(topic.get().id()));
       } else {
         added += Math.max(0, growth.totalPartitions() - topic.get().partitions().size());
         result =
@@ -55,6 +61,11 @@ public final class PartitionCreations {
       results.add(new CommandResult.TopicGrowth(growth.topic(), result));
     }
     return new CommandResult.PartitionsCreated(results);
+  }
+
+  /** Adds partitions with the default placement, also to a read-only topic. */
+  public CommandResult.Result grow(TopicImage topic, int totalPartitions) {
+    return grow(topic, new Command.Growth(topic.name(), totalPartitions, Optional.empty()), false);
   }
 
   private CommandResult.Result grow(TopicImage topic, Command.Growth growth, boolean validateOnly) {

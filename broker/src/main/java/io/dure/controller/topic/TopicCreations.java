@@ -52,10 +52,15 @@ public final class TopicCreations {
                 WireError.POLICY_VIOLATION,
                 "Excessively large number of partitions per request."));
       } else {
-        results.add(create(topic, command.validateOnly()));
+        results.add(create(topic, List.of(), command.validateOnly()));
       }
     }
     return new CommandResult.TopicsCreated(results);
+  }
+
+  /** Creates a topic and appends {@code companion} in the same batch. */
+  public CommandResult.Result createWith(Command.NewTopic topic, MetadataRecord companion) {
+    return create(topic, List.of(companion), false).result();
   }
 
   private static CommandResult.TopicCreation rejected(
@@ -64,7 +69,8 @@ public final class TopicCreations {
         topic.name(), CommandResult.Result.rejected(error, message));
   }
 
-  private CommandResult.TopicCreation create(Command.NewTopic topic, boolean validateOnly) {
+  private CommandResult.TopicCreation create(
+      Command.NewTopic topic, List<MetadataRecord> companions, boolean validateOnly) {
     Optional<CommandResult.Result> rejection = TopicNames.rejection(topic.name(), context);
     if (rejection.isPresent()) {
       return CommandResult.TopicCreation.rejected(topic.name(), rejection.get());
@@ -79,12 +85,15 @@ public final class TopicCreations {
       case Assignments.Outcome.Rejected(CommandResult.Result result) ->
           CommandResult.TopicCreation.rejected(topic.name(), result);
       case Assignments.Outcome.Placed(List<List<NodeId>> replicas) ->
-          create(topic, replicas, validateOnly);
+          create(topic, replicas, companions, validateOnly);
     };
   }
 
   private CommandResult.TopicCreation create(
-      Command.NewTopic topic, List<List<NodeId>> replicas, boolean validateOnly) {
+      Command.NewTopic topic,
+      List<List<NodeId>> replicas,
+      List<MetadataRecord> companions,
+      boolean validateOnly) {
     int replicationFactor = replicas.getFirst().size();
     Optional<CommandResult.Result> refusal =
         TopicSettings.rejection(topic.configs(), replicationFactor)
@@ -95,6 +104,7 @@ public final class TopicCreations {
       return CommandResult.TopicCreation.rejected(topic.name(), refusal.get());
     }
     List<MetadataRecord> records = records(topic, replicas);
+    records.addAll(companions);
     // Groups and transactions need their internal topics, regardless of the size of the metadata.
     Optional<CommandResult.Result> rejection =
         context

@@ -92,17 +92,33 @@ public final class TopicDeletions {
     };
   }
 
+  /** Returns the rejection if the topic is protected against deletion. */
+  public static Optional<CommandResult.Result> protection(ControllerContext context, TopicId id) {
+    return context
+        .image()
+        .topic(id)
+        .filter(
+            topic -> context.effectiveSettings(topic.configs()).get(TopicKeys.DELETION_PROTECTION))
+        .map(topic ->
+            CommandResult.Result.rejected(
+                WireError.POLICY_VIOLATION,
+                "Topic '%s' is protected against deletion. To delete it, first set %s=false."
+                    .formatted(topic.name(), TopicKeys.DELETION_PROTECTION.key())));
+  }
+
   private CommandResult.TopicDeletion delete(TopicImage topic) {
-    TopicSettings settings = context.effectiveSettings(topic.configs());
-    if (settings.get(TopicKeys.DELETION_PROTECTION)) {
+    Optional<CommandResult.Result> rejection =
+        context
+            .image()
+            .mirrors()
+            .readOnlyReason(topic.id())
+            .map(reason -> CommandResult.Result.rejected(WireError.POLICY_VIOLATION, reason))
+            .or(() -> protection(context, topic.id()));
+    if (rejection.isPresent()) {
       return new CommandResult.TopicDeletion(
-          Optional.of(topic.name()),
-          topic.id(),
-          CommandResult.Result.rejected(
-              WireError.POLICY_VIOLATION,
-              "Topic '%s' is protected against deletion. To delete it, first set %s=false."
-                  .formatted(topic.name(), TopicKeys.DELETION_PROTECTION.key())));
+          Optional.of(topic.name()), topic.id(), rejection.get());
     }
+    TopicSettings settings = context.effectiveSettings(topic.configs());
     boolean retain =
         FeatureLevel.TOPIC_RESTORE.isReached(context.image())
             && !topic.internal()

@@ -2,6 +2,7 @@ package io.dure.runtime.host;
 
 import io.dure.durability.DurabilityEvent;
 import io.dure.log.AppendInfo;
+import io.dure.log.AppendOrigin;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchSpan;
 import io.dure.runtime.durability.DurabilityHost;
@@ -70,12 +71,14 @@ public final class GroupCommitLog {
    *
    * @param hasFollowers whether the log has followers, for which the newest records are cached
    */
-  public AppendInfo appendAsLeader(ByteBuffer batches, int epoch, boolean hasFollowers) {
+  public AppendInfo appendAsLeader(
+      ByteBuffer batches, int epoch, boolean hasFollowers, AppendOrigin origin) {
     long wallMs = context.clock().plausibleWallMs();
     // The newest batch of a partition is cached even over budget, so copying would double the
     // memory of a large request. Followers read these batches from the file instead.
     boolean kept = hasFollowers && !(context.tailBytes().isExceeded() && isInLargeRequest(batches));
-    AppendInfo info = log.appendAsLeader(kept ? copyIfSmallSlice(batches) : batches, epoch, wallMs);
+    AppendInfo info =
+        log.appendAsLeader(kept ? copyIfSmallSlice(batches) : batches, epoch, wallMs, origin);
     if (kept) {
       if (tail.isEmpty()) {
         tail = Optional.of(new RecentRecords(context.tailBytes()));

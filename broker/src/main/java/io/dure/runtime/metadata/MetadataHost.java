@@ -9,6 +9,7 @@ import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.durability.CommittedRecordsGuard;
 import io.dure.durability.Verdict;
+import io.dure.log.AppendOrigin;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.ClusterImage;
@@ -421,7 +422,10 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     }
     VoterRecordReader.in(records, groupCommitLog.log().endOffset())
         .forEach(change -> on(new QuorumEvent.VotersAppended(change)));
-    long end = groupCommitLog.appendAsLeader(batch.build(), ledEpoch(), true).endOffset();
+    long end =
+        groupCommitLog
+            .appendAsLeader(batch.build(), ledEpoch(), true, AppendOrigin.LOCAL)
+            .endOffset();
     on(new QuorumEvent.ForReplica(new ReplicaEvent.Appended(end)));
     return end;
   }

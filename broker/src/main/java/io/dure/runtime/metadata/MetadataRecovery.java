@@ -14,6 +14,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ImageSnapshot;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.RecoveredMirrors;
 import io.dure.metadata.TopicImage;
 import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaState;
@@ -206,6 +207,7 @@ public final class MetadataRecovery {
         }
       }
     }
+    records.addAll(RecoveredMirrors.records(image));
     return image.apply(records, image.endOffset() + OFFSETS_SKIPPED);
   }
 

@@ -7,8 +7,25 @@ import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
 import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
+import io.dure.runtime.partition.api.Partitions.Failure;
+import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.Leadership;
+import io.dure.runtime.partition.api.Partitions.LeadershipListener;
+import io.dure.runtime.partition.api.Partitions.LocalReplica;
+import io.dure.runtime.partition.api.Partitions.Locate;
+import io.dure.runtime.partition.api.Partitions.LocateOutcome;
+import io.dure.runtime.partition.api.Partitions.Preparation;
+import io.dure.runtime.partition.api.Partitions.ProducersOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadRequest;
+import io.dure.runtime.partition.api.Partitions.TxnWriter;
+import io.dure.runtime.partition.api.Partitions.Watch;
 import io.dure.runtime.partition.append.PartitionAppends;
 import io.dure.runtime.partition.append.TransactionalAppends;
 import io.dure.runtime.partition.read.HostedLeaderLog;
@@ -61,6 +78,11 @@ public final class PartitionRouter implements Partitions {
         .host(partition)
         .filter(host -> !host.isClosed() && host.partition().leads() && host.partition().isOpened())
         .map(HostedLeaderLog::new);
+  }
+
+  @Override
+  public MirrorLogs mirrorLogs() {
+    return new MirrorLogRouter(this::ownerOf);
   }
 
   private LoopReplicas ownerOf(PartitionId partition) {

@@ -98,7 +98,7 @@ public final class RecentRecords {
     int total = at(first).sizeBytes();
     int last = first;
     while (last + 1 < size
-        && at(last + 1).end() <= upTo
+        && at(last + 1).end() <= Math.min(upTo, from + Integer.MAX_VALUE) // a span fits one segment
         && total + at(last + 1).sizeBytes() <= maxBytes) {
       last++;
       total += at(last).sizeBytes();

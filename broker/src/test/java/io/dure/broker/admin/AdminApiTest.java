@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.MemoryShare;
 import io.dure.base.MemoryUse;
+import io.dure.base.MirrorOptions;
+import io.dure.base.MirrorRecovery;
+import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.FakeAccess;
@@ -14,6 +17,7 @@ import io.dure.metadata.MetadataRecord.TopicConfigured;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
+import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.NodeStatus;
 import io.dure.rpc.PeerRequest.Relay;
 import io.dure.rpc.ReplicaReport;
@@ -29,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +49,7 @@ class AdminApiTest {
           new DescribeReplicas(SELF, List.of()),
           new AdminRequest.DescribeBalance(),
           new AdminRequest.ListTopicProducers(SELF, "my-topic"),
+          new MirrorAdminRequest.DescribeMirrors(Optional.empty()),
           new AdminRequest.DescribeAuthorities());
 
   private static final List<AdminRequest<?>> PRIVILEGED =
@@ -54,6 +60,19 @@ class AdminApiTest {
           new AdminRequest.AddAuthority(),
           new AdminRequest.UseAuthority("1a2b"),
           new AdminRequest.DropAuthority("my-kafka.v2"));
+
+  private static final MirrorSource SOURCE = new MirrorSource("127.0.0.1:1", Map.of());
+  private static final List<AdminRequest<?>> MIRRORING =
+      List.of(
+          new MirrorAdminRequest.CheckSource(SOURCE, MirrorOptions.DEFAULTS),
+          new MirrorAdminRequest.CreateMirror("old", SOURCE, MirrorOptions.DEFAULTS),
+          new MirrorAdminRequest.AlterMirror(
+              "old", Optional.of(SOURCE), Optional.empty(), Optional.of(true)),
+          new MirrorAdminRequest.RecoverMirror("old", List.of(), MirrorRecovery.RETRY),
+          new MirrorAdminRequest.DeleteMirror("old", false),
+          new MirrorAdminRequest.SwitchMirror("old", List.of(), false, false),
+          new MirrorAdminRequest.CancelPromotion("old"),
+          new MirrorAdminRequest.VerifyMirror("old", "my-topic", 0, new UUID(1, 1), 0));
 
   private final AdminFixture fixture = new AdminFixture();
   private final FakeCluster cluster = fixture.cluster;
@@ -87,7 +106,10 @@ class AdminApiTest {
 
   @Test
   void permissionOfEveryRequestIsTested() {
-    assertThat(Stream.concat(READING.stream(), PRIVILEGED.stream()).<Class<?>>map(Object::getClass))
+    assertThat(
+            Stream.of(READING, PRIVILEGED, MIRRORING)
+                .flatMap(List::stream)
+                .<Class<?>>map(Object::getClass))
         .containsExactlyInAnyOrderElementsOf(
             records(AdminRequest.class)
                 // DeletedTopicRequestsTest tests the permissions on topics.
@@ -137,6 +159,24 @@ class AdminApiTest {
             "ADD",
             "USE1a2b",
             "DROPmy-kafka.v2");
+  }
+
+  @Test
+  void mirrorsRequireAlterOnCluster() {
+    cluster.access = FakeAccess.of(ResourcePermission.onCluster(AclOperation.DESCRIBE));
+    assertAllReturn(MIRRORING, WireError.CLUSTER_AUTHORIZATION_FAILED);
+
+    cluster.access = FakeAccess.of(ResourcePermission.onCluster(AclOperation.ALTER));
+    assertAllReturn(MIRRORING, WireError.RESOURCE_NOT_FOUND);
+  }
+
+  @Test
+  void anonymousClientMayChangeMirrorsOnlyOnInsecureCluster() {
+    cluster.principal = Request.ANONYMOUS;
+    assertAllReturn(MIRRORING, WireError.CLUSTER_AUTHORIZATION_FAILED);
+
+    api = fixture.openApi();
+    assertAllReturn(MIRRORING, WireError.RESOURCE_NOT_FOUND);
   }
 
   @Test

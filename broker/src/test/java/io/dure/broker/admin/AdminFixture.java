@@ -15,18 +15,29 @@ import io.dure.broker.queue.QueueAdminRequests;
 import io.dure.broker.queue.QueueReports;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
+import io.dure.broker.request.Denial;
 import io.dure.broker.request.JoinTokens;
+import io.dure.broker.request.RequestContext;
 import io.dure.controller.api.CommandResult;
 import io.dure.rpc.AdminRequest.Authorities;
 import io.dure.rpc.AdminRequest.CreateJoinToken;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
+import io.dure.rpc.MirrorAdminRequest;
+import io.dure.rpc.MirrorAdminRequest.Changed;
+import io.dure.rpc.MirrorAdminRequest.CheckSource;
+import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
+import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
 import io.dure.rpc.NodeStatus;
+import io.dure.rpc.SourceReport;
+import io.dure.rpc.Verification;
 import io.dure.share.ShareDefaults;
+import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The admin API of node 1 in a fake cluster whose controller is node 2. */
 public final class AdminFixture {
@@ -54,6 +65,8 @@ public final class AdminFixture {
 
   /** The entries of the audit log. */
   public final List<String> audited = new ArrayList<>();
+
+  private final MirrorRequests mirrors = new NoMirrors();
 
   private final AuditTrail auditTrail =
       new AuditTrail((_, changes) -> audited.addAll(changes), Runnable::run, cluster::nowMs);
@@ -85,6 +98,7 @@ public final class AdminFixture {
         reports,
         new DeletedTopicRequests(cluster, BrokerSettings.DEFAULT, auditTrail),
         queues(),
+        mirrors,
         Optional.empty(),
         CertificateAuthorities.NONE,
         Runnable::run);
@@ -100,9 +114,53 @@ public final class AdminFixture {
         reports,
         new DeletedTopicRequests(cluster, BrokerSettings.DEFAULT, auditTrail),
         queues(),
+        mirrors,
         Optional.of(new Tokens()),
         authorities,
         Runnable::run);
+  }
+
+  /** Responds as a cluster without mirrors. */
+  private static final class NoMirrors implements MirrorRequests {
+    @Override
+    public void check(
+        CheckSource request,
+        RequestContext context,
+        Consumer<SourceReport> done,
+        Consumer<Denial> rejected) {
+      reject(request, rejected);
+    }
+
+    @Override
+    public void describe(
+        DescribeMirrors request,
+        RequestContext context,
+        Consumer<DescribeMirrors.Response> done,
+        Consumer<Denial> rejected) {
+      done.accept(new DescribeMirrors.Response(List.of()));
+    }
+
+    @Override
+    public void verify(
+        VerifyMirror request,
+        RequestContext context,
+        Consumer<Verification> done,
+        Consumer<Denial> rejected) {
+      reject(request, rejected);
+    }
+
+    @Override
+    public void change(
+        MirrorAdminRequest<Changed> request,
+        RequestContext context,
+        Consumer<Changed> done,
+        Consumer<Denial> rejected) {
+      reject(request, rejected);
+    }
+
+    private void reject(MirrorAdminRequest<?> request, Consumer<Denial> rejected) {
+      rejected.accept(new Denial(WireError.RESOURCE_NOT_FOUND, "no mirror for " + request));
+    }
   }
 
   private QueueRequests queues() {

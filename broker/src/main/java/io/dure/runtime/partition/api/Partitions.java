@@ -194,6 +194,9 @@ public interface Partitions {
    */
   Optional<LeaderLog> leaderLog(PartitionId partition);
 
+  /** Returns the interface through which mirrors write. */
+  MirrorLogs mirrorLogs();
+
   /** Reads complete committed batches starting at {@code offset}. */
   void read(
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done);

@@ -1,10 +1,16 @@
 package io.dure.runtime.partition.append;
 
 import io.dure.base.DiskException;
+import io.dure.base.MirrorPhase;
+import io.dure.base.TopicId;
 import io.dure.log.AppendInfo;
+import io.dure.log.AppendOrigin;
 import io.dure.log.format.BatchBuilder;
+import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.ProducerVerdict;
 import io.dure.log.producer.VerificationGuard;
+import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.MirrorsImage;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
@@ -29,7 +35,7 @@ public final class PartitionAppends {
   /** The commit timeout for a coordinator's append. */
   static final long COORDINATOR_WAIT_MS = 10_000;
 
-  private static final String NO_SPACE =
+  static final String NO_SPACE =
       "too many replicas are low on disk space or have too many open files; records will be"
           + " accepted again when resources are available";
 
@@ -68,6 +74,9 @@ public final class PartitionAppends {
     }
     int sizeBytes = batches.remaining();
     Optional<AppendOutcome.Rejected> rejection = rejection(sizeBytes, leaderEpoch);
+    if (rejection.isEmpty()) {
+      rejection = mirrorRejection(BatchFormat.producerId(batches, batches.position()));
+    }
     if (rejection.isPresent()) {
       services.metrics().countRejection();
       Loop.reply(caller, done, rejection.get());
@@ -180,36 +189,71 @@ public final class PartitionAppends {
     return Optional.empty();
   }
 
+  /** Returns the reason why a producer must not write to a topic that a mirror has created. */
+  Optional<AppendOutcome.Rejected> mirrorRejection(long producerId) {
+    MirrorsImage mirrors = services.metadata().image().mirrors();
+    TopicId topic = host.id().topic();
+    Optional<MirrorPhase> phase = mirrors.topic(topic).map(MirroredTopic::phase);
+    if (phase.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!phase.get().isWritable()) {
+      // The switch may have completed without this broker knowing yet, so clients must retry.
+      WireError error =
+          phase.get().isCopying() ? WireError.POLICY_VIOLATION : WireError.NOT_ENOUGH_REPLICAS;
+      return Optional.of(partition.rejected(error, mirrors.readOnlyReason(topic).orElseThrow()));
+    }
+    return mirrors.mayClash(topic, producerId)
+        ? Optional.of(
+            partition.rejected(
+                WireError.POLICY_VIOLATION,
+                "The topic was copied from another cluster, where producer ID %d may have been used. Restart the producer, so that it gets a new ID."
+                    .formatted(producerId)))
+        : Optional.empty();
+  }
+
   /**
    * Writes validated batches to the log. {@code done} receives the outcome once they are committed.
    * If the disk failed or a file could not be opened, rejects the append and returns empty.
    */
   Optional<AppendInfo> appendNow(
       ByteBuffer batches, long deadlineMs, Executor caller, Consumer<AppendOutcome> done) {
-    int sizeBytes = batches.remaining();
     long sinceNs = services.context().clock().nowNs();
     AppendInfo info;
     try {
-      info = write(batches);
+      info = write(batches, AppendOrigin.LOCAL);
     } catch (DiskException e) {
-      if (e.isFull()) {
-        throw e; // the node stops
-      }
-      Loop.reply(
-          caller,
-          done,
-          partition.rejected(
-              WireError.KAFKA_STORAGE_ERROR,
-              (e.isTransient() ? "temporary storage error: " : "the disk failed: ")
-                  + e.getMessage()));
+      Loop.reply(caller, done, rejected(e));
       return Optional.empty();
     }
+    awaitCommit(info, sinceNs, deadlineMs, caller, done);
+    return Optional.of(info);
+  }
+
+  /** Returns the rejection for a failed write. Rethrows the exception if the disk is full. */
+  AppendOutcome.Rejected rejected(DiskException failure) {
+    if (failure.isFull()) {
+      throw failure; // the node stops
+    }
+    return partition.rejected(
+        WireError.KAFKA_STORAGE_ERROR,
+        (failure.isTransient() ? "temporary storage error: " : "the disk failed: ")
+            + failure.getMessage());
+  }
+
+  /** Starts to replicate written batches. {@code done} receives the outcome of their commit. */
+  void awaitCommit(
+      AppendInfo info,
+      long sinceNs,
+      long deadlineMs,
+      Executor caller,
+      Consumer<AppendOutcome> done) {
     host.clients()
         .appends()
         .add(
             new PendingAppend(
                 info.endOffset(),
-                sizeBytes,
+                info.records().sizeBytes(),
                 sinceNs,
                 deadlineMs,
                 new AppendOutcome.Committed(
@@ -217,7 +261,6 @@ public final class PartitionAppends {
                 caller,
                 done));
     host.onAppended(info.endOffset());
-    return Optional.of(info);
   }
 
   /**
@@ -227,10 +270,11 @@ public final class PartitionAppends {
    * @throws DiskException if the batches were not written; if the disk failed, this replica is
    *     taken offline
    */
-  private AppendInfo write(ByteBuffer batches) {
+  AppendInfo write(ByteBuffer batches, AppendOrigin origin) {
     try {
       boolean hasFollowers = partition.image().members().size() > 1;
-      AppendInfo info = groupCommitLog.appendAsLeader(batches, partition.ledEpoch(), hasFollowers);
+      AppendInfo info =
+          groupCommitLog.appendAsLeader(batches, partition.ledEpoch(), hasFollowers, origin);
       host.load().recordWrite(info.records().sizeBytes());
       return info;
     } catch (DiskException e) {

@@ -57,6 +57,7 @@ public final class TransactionalAppends {
     Optional<AppendOutcome.Rejected> rejection =
         appends
             .rejection(0, epoch)
+            .or(() -> appends.mirrorRejection(writer.producerId()))
             .or(() ->
                 producers
                     .rejectStaleEpoch(writer.producerId(), writer.producerEpoch())
@@ -97,6 +98,10 @@ public final class TransactionalAppends {
     Optional<AppendOutcome.Rejected> rejection = appends.rejection(batch.remaining(), leaderEpoch);
     if (rejection.isPresent()) {
       Loop.reply(caller, done, rejection.get());
+      return;
+    }
+    if (appends.mirrorRejection(marker.producerId()).isPresent()) {
+      skipMarker(caller, done);
       return;
     }
     switch (host.log().producers().check(marker)) {
@@ -155,5 +160,20 @@ public final class TransactionalAppends {
                     instanceof ProducerVerdict.Rejected rejected
                 ? Optional.of(appends.rejected(rejected, guard))
                 : Optional.empty());
+  }
+
+  /**
+   * Acknowledges the marker of a transaction whose records were all rejected, because writing it
+   * would take an offset from a mirror's source. Only a later leader could have accepted them.
+   */
+  private void skipMarker(Executor caller, Consumer<AppendOutcome> done) {
+    host.checkLeadership(confirmed ->
+        Loop.reply(
+            caller,
+            done,
+            confirmed
+                ? new AppendOutcome.Committed(-1, -1, host.log().startOffset())
+                : host.partition()
+                    .rejected(WireError.NOT_LEADER_OR_FOLLOWER, "the leader is not confirmed")));
   }
 }

@@ -21,10 +21,10 @@ import java.util.function.Predicate;
  * The log start offset of one partition, and the protocol by which its replicas agree on it.
  * Accessed only from the partition's event loop.
  *
- * <p>The leader advances the offset because of retention or a DeleteRecords request. Followers
- * adopt it and never delete records based on their own clocks. A log start offset is never above a
- * high watermark, so a replica may adopt the largest offset it has received, from any replica, in
- * any order and repeatedly, once it knows that all earlier records are committed.
+ * <p>The leader advances the offset because of retention, a DeleteRecords request or a mirror.
+ * Followers adopt it and never delete records based on their own clocks. A log start offset is
+ * never above a high watermark, so a replica may adopt the largest offset it has received, from any
+ * replica, in any order and repeatedly, once it knows that all earlier records are committed.
  *
  * <p>A DeleteRecords request completes when the offset is durable on all in-sync replicas, which
  * form at least a commit quorum. Every election therefore learns the offset, and the leader
@@ -39,6 +39,12 @@ public final class LogStartOffset {
     void checkLeadership(Consumer<Boolean> done);
 
     void onStartMoved(long batchStart);
+
+    /** Returns whether the log is a mirror's copy, whose start follows the source instead. */
+    boolean isReadOnly();
+
+    /** Returns the offset at which the copy of a read-only topic begins, and otherwise 0. */
+    long copyOrigin();
   }
 
   /** The interval at which the offset is resent to followers that have not confirmed it. */
@@ -113,7 +119,7 @@ public final class LogStartOffset {
       return;
     }
     nextCheckMs = nowMs + intervalMs;
-    if (groupCommitLog.log().settings().retention().isLimited()) {
+    if (groupCommitLog.log().settings().retention().isLimited() && !host.isReadOnly()) {
       long wallMs = context.clock().wallMs();
       boolean plausible = context.clock().wallIsPlausible();
       moveTo(
@@ -229,7 +235,7 @@ public final class LogStartOffset {
    * Advances the log start offset to {@code offset} once this replica knows that the earlier
    * records are committed.
    */
-  private void moveTo(long offset) {
+  public void moveTo(long offset) {
     targetOffset = Math.max(targetOffset, offset);
     onCommitted();
   }
@@ -326,6 +332,11 @@ public final class LogStartOffset {
       durableStarts.remove(follower);
       send(follower);
     }
+  }
+
+  /** Hides the deleted records of a copy's first batch, which the previous leader may not have. */
+  void onOpened() {
+    moveTo(Math.min(host.copyOrigin(), partition.highWatermark()));
   }
 
   void onLeads() {

@@ -85,6 +85,7 @@ final class ReplicaEffects {
       }
       case ReplicaEffect.Opened e -> {
         partition.onOpened();
+        host.start().onOpened();
         reportToController();
         owner.onOpened(host, e.epoch());
         host.clients().commitWatchers().wakeAll();

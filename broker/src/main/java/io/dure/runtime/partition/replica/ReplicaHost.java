@@ -242,6 +242,18 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return learners.contains(context.settings().self());
   }
 
+  @Override
+  public boolean isReadOnly() {
+    return services.metadata().image().mirrors().isReadOnly(id.topic());
+  }
+
+  @Override
+  public long copyOrigin() {
+    return isReadOnly()
+        ? services.metadata().image().mirrors().partition(id).origin().orElse(0L)
+        : 0;
+  }
+
   /** Returns true if the replica is closed or its disk has failed. */
   public boolean isClosed() {
     return closed;

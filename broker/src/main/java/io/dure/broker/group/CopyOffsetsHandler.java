@@ -1,0 +1,95 @@
+package io.dure.broker.group;
+
+import io.dure.base.MirrorPhase;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.broker.request.Cluster;
+import io.dure.group.GroupCommand;
+import io.dure.group.OffsetKey;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.MirrorsImage;
+import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.PeerRequest;
+import io.dure.runtime.peer.RequestHandlers;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Stores the group offsets that the coordinator of a mirror has read from the source. A request is
+ * accepted only in its own step of the mirror, and only for read-only topics. Thread-safe.
+ */
+public final class CopyOffsetsHandler {
+  private final Cluster cluster;
+  private final GroupShards groups;
+
+  public CopyOffsetsHandler(Cluster cluster, GroupShards groups) {
+    this.cluster = cluster;
+    this.groups = groups;
+  }
+
+  public void registerWith(RequestHandlers handlers) {
+    handlers.register(MirrorRequest.CopyOffsets.class, this::handle);
+  }
+
+  private void handle(
+      MirrorRequest.CopyOffsets request, Consumer<Optional<PeerRequest.Outcome>> respond) {
+    Optional<GroupCommand.CopyOffsets> command = command(request, cluster.image());
+    if (command.isEmpty()) {
+      respond.accept(Optional.of(unavailable(WireError.COORDINATOR_NOT_AVAILABLE)));
+      return;
+    }
+    groups.submitDirectly(
+        request.groupId(),
+        command.get(),
+        reply ->
+            respond.accept(
+                Optional.of(
+                    GroupResponses.either(
+                        reply,
+                        it -> new PeerRequest.Outcome(it.error().code(), it.message()),
+                        CopyOffsetsHandler::unavailable))));
+  }
+
+  private static PeerRequest.Outcome unavailable(WireError error) {
+    return new PeerRequest.Outcome(error.code(), Optional.empty());
+  }
+
+  /** Returns the command, or empty if either the request or the image is outdated. */
+  public static Optional<GroupCommand.CopyOffsets> command(
+      MirrorRequest.CopyOffsets request, ClusterImage image) {
+    MirrorsImage mirrors = image.mirrors();
+    if (mirrors.mirror(request.mirror()).filter(it -> it.step() == request.step()).isEmpty()) {
+      return Optional.empty();
+    }
+    List<GroupCommand.OffsetToCommit> offsets = new ArrayList<>();
+    Set<TopicId> sealed = new HashSet<>();
+    for (var entry : request.offsets().entrySet()) {
+      PartitionId partition = entry.getKey();
+      Optional<MirroredTopic> topic =
+          mirrors
+              .topic(partition.topic())
+              .filter(it -> it.mirror().equals(request.mirror()) && !it.phase().isWritable());
+      if (topic.isEmpty() || image.partition(partition).isEmpty()) {
+        return Optional.empty();
+      }
+      if (topic.get().phase() == MirrorPhase.SEALING) {
+        sealed.add(partition.topic());
+      }
+      // A consumer that is given a leader epoch of the source would wait for that epoch here.
+      offsets.add(
+          new GroupCommand.OffsetToCommit(
+              OffsetKey.of(image.topic(partition.topic()).orElseThrow(), partition.index()),
+              entry.getValue().offset(),
+              -1,
+              entry.getValue().metadata()));
+    }
+    return Optional.of(
+        new GroupCommand.CopyOffsets(request.groupId(), request.step(), offsets, sealed));
+  }
+}

@@ -1,0 +1,172 @@
+package io.dure.cli.mirror;
+
+import io.dure.base.MirrorOptions;
+import io.dure.base.MirrorSource;
+import io.dure.cli.terminal.Bytes;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Confirmation;
+import io.dure.rpc.MirrorAdminRequest;
+import io.dure.rpc.MirrorAdminRequest.AlterMirror;
+import io.dure.rpc.MirrorAdminRequest.CreateMirror;
+import io.dure.rpc.MirrorAdminRequest.DeleteMirror;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code dure mirror}: copies another cluster with the same offsets, and switches to the copy. */
+@Command(
+    name = "mirror",
+    mixinStandardHelpOptions = true,
+    description = "Copy topics from Kafka or Dure with the same offsets, and switch to the copy.",
+    subcommands = {
+      MirrorCheckCommand.class,
+      MirrorCommand.Create.class,
+      MirrorStatusCommand.class,
+      MirrorVerifyCommand.class,
+      MirrorPromoteCommand.class,
+      MirrorFailoverCommand.class,
+      MirrorCommand.Pause.class,
+      MirrorResumeCommand.class,
+      MirrorCommand.Alter.class,
+      MirrorCommand.Delete.class
+    },
+    synopsisSubcommandLabel = "COMMAND")
+public final class MirrorCommand {
+  private MirrorCommand() {}
+
+  @Command(
+      name = "create",
+      defaultValueProvider = DefaultTimeout.OfRequest.class,
+      mixinStandardHelpOptions = true,
+      description =
+          "Start copying topics, settings, group offsets and ACLs from another cluster. The copied"
+              + " topics are read-only until they are promoted.")
+  static final class Create implements Callable<Integer> {
+    @Mixin MirrorTarget target = new MirrorTarget();
+    @Mixin SourceOptions source = new SourceOptions();
+    @Mixin SelectionOptions selection = new SelectionOptions();
+    @Mixin RateOption rate = new RateOption();
+
+    @Override
+    public Integer call() throws Exception {
+      MirrorSource from = source.read(target.cluster, Optional.empty());
+      long limit = rate.bytesPerSecond.orElse(MirrorOptions.DEFAULT_BYTES_PER_SECOND);
+      target.print(
+          target.connect().call(new CreateMirror(target.name, from, selection.options(limit))),
+          "created mirror %s from %s, limited to %s/s per broker\nTo watch it: %s"
+              .formatted(
+                  target.name,
+                  from.bootstrap(),
+                  Bytes.text(limit),
+                  target.command("status --watch")));
+      return 0;
+    }
+  }
+
+  @Command(
+      name = "pause",
+      defaultValueProvider = DefaultTimeout.OfRequest.class,
+      mixinStandardHelpOptions = true,
+      description = "Stop copying until the mirror is resumed. Its topics remain read-only.")
+  static final class Pause implements Callable<Integer> {
+    @Mixin MirrorTarget target = new MirrorTarget();
+
+    @Override
+    public Integer call() throws Exception {
+      target.print(
+          target.connect().call(setPaused(target.name, true)),
+          "paused mirror %s\nThe source's retention and compaction continue. To resume: %s"
+              .formatted(target.name, target.command("resume")));
+      return 0;
+    }
+  }
+
+  static AlterMirror setPaused(String name, boolean paused) {
+    return new AlterMirror(name, Optional.empty(), Optional.empty(), Optional.of(paused));
+  }
+
+  @Command(
+      name = "alter",
+      defaultValueProvider = DefaultTimeout.OfRequest.class,
+      mixinStandardHelpOptions = true,
+      description =
+          "Change a mirror's source address, credentials or rate limit. The source must remain the"
+              + " same cluster. The address and the credentials are replaced together, so a secured"
+              + " source always needs --source-config.")
+  static final class Alter implements Callable<Integer> {
+    @Mixin MirrorTarget target = new MirrorTarget();
+    @Mixin SourceOptions source = new SourceOptions();
+    @Mixin RateOption rate = new RateOption();
+
+    @Override
+    public Integer call() throws Exception {
+      if (!source.isGiven() && rate.bytesPerSecond.isEmpty()) {
+        throw new CommandException("specify --from, --source-config or --rate-limit");
+      }
+      AdminCalls admin = target.connect();
+      Optional<MirrorSource> from =
+          source.isGiven()
+              ? Optional.of(
+                  source.read(target.cluster, Optional.of(admin.describe(target.name).bootstrap())))
+              : Optional.empty();
+      List<String> changes = new ArrayList<>();
+      from.ifPresent(it ->
+          changes.add(
+              "now copies from %s (%s)"
+                  .formatted(
+                      it.bootstrap(),
+                      it.settings().getOrDefault(SourceConfig.PROTOCOL, "PLAINTEXT"))));
+      rate.bytesPerSecond.ifPresent(
+          it -> changes.add("is now limited to " + Bytes.text(it) + "/s per broker"));
+      target.print(
+          admin.call(new AlterMirror(target.name, from, rate.bytesPerSecond, Optional.empty())),
+          "mirror " + target.name + " " + String.join(" and ", changes));
+      return 0;
+    }
+  }
+
+  @Command(
+      name = "delete",
+      defaultValueProvider = DefaultTimeout.OfRequest.class,
+      mixinStandardHelpOptions = true,
+      description =
+          "Delete a mirror and its credentials. Writable topics are kept, and the source is not"
+              + " changed.")
+  static final class Delete implements Callable<Integer> {
+    @Mixin MirrorTarget target = new MirrorTarget();
+
+    @Option(
+        names = "--erase-topics",
+        description = "Also erase the topics that are still read-only. They cannot be restored.")
+    boolean eraseTopics;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    boolean yes;
+
+    @Override
+    public Integer call() throws Exception {
+      AdminCalls admin = target.connect();
+      if (eraseTopics && !yes) {
+        List<String> readOnly =
+            TopicPatterns.names(TopicPatterns.readOnly(admin.describe(target.name).topics()));
+        target
+            .messages()
+            .line(
+                "This erases the copy of %s. Erased topics cannot be restored."
+                    .formatted(MirrorTarget.list("topic", readOnly)));
+        Confirmation.require("Delete mirror " + target.name + "?");
+      }
+      MirrorAdminRequest.Changed changed = admin.call(new DeleteMirror(target.name, eraseTopics));
+      target.print(
+          changed,
+          "deleted mirror "
+              + target.name
+              + (eraseTopics ? " and erased " + MirrorTarget.list("topic", changed.topics()) : ""));
+      return 0;
+    }
+  }
+}

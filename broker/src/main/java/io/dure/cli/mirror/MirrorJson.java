@@ -1,0 +1,101 @@
+package io.dure.cli.mirror;
+
+import static io.dure.base.Json.object;
+
+import io.dure.base.MirrorOptions;
+import io.dure.base.NodeId;
+import io.dure.rpc.CopyProgress;
+import io.dure.rpc.MirrorReport;
+import io.dure.rpc.MirrorSummary;
+import io.dure.rpc.SyncStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The JSON form of a mirror's status. An unknown value is {@code null}. */
+final class MirrorJson {
+  private MirrorJson() {}
+
+  static Map<String, Object> of(MirrorReport mirror) {
+    Optional<SyncStatus> sync = mirror.sync();
+    MirrorOptions options = mirror.options();
+    Map<String, Object> json =
+        object(
+            "name", mirror.name(),
+            "source", mirror.bootstrap(),
+            "sourceClusterId", mirror.sourceClusterId(),
+            "paused", mirror.paused(),
+            "finished", mirror.finished(),
+            "switchPhase", mirror.switchPhase());
+    json.putAll(of(MirrorSummary.of(mirror)));
+    json.putAll(
+        object(
+            "sourceProblem", sync.flatMap(SyncStatus::sourceProblem),
+            "blockers", sync.map(SyncStatus::blockers).orElse(List.of()),
+            "problems", sync.map(SyncStatus::problems).orElse(List.of()),
+            "groups", sync.map(SyncStatus::groups),
+            "offsetsAgeMs", sync.flatMap(SyncStatus::offsetsAgeMs),
+            "acls", sync.map(SyncStatus::acls),
+            "grown", sync.stream().flatMap(it -> it.grown().stream()).map(MirrorJson::of).toList(),
+            "options",
+                object(
+                    "topics", options.topics(),
+                    "exclude", options.excludedTopics(),
+                    "groups", options.groups(),
+                    "acls", options.copyAcls(),
+                    "rateLimit", options.bytesPerSecond()),
+            "topics", mirror.topics().stream().map(topic -> of(mirror, topic)).toList()));
+    return json;
+  }
+
+  private static Map<String, Object> of(MirrorReport mirror, MirrorReport.Topic topic) {
+    Map<String, Object> json = object("name", topic.name(), "phase", topic.phase());
+    json.putAll(of(MirrorSummary.of(mirror, topic)));
+    json.put("partitions", topic.partitions().stream().map(it -> of(mirror, topic, it)).toList());
+    return json;
+  }
+
+  private static Map<String, Object> of(
+      MirrorReport mirror, MirrorReport.Topic topic, MirrorReport.Partition partition) {
+    Optional<CopyProgress> progress = partition.progress();
+    Map<String, Object> json =
+        object(
+            "partition", partition.index(),
+            "leader", partition.leader().map(NodeId::value),
+            "start", progress.map(CopyProgress::start),
+            "end", progress.map(CopyProgress::end),
+            "sourceEnd", progress.flatMap(CopyProgress::sourceEnd));
+    json.putAll(of(MirrorSummary.of(mirror, topic, partition)));
+    json.put(
+        "stop",
+        partition
+            .stop()
+            .filter(_ -> !topic.phase().isWritable())
+            .map(stop ->
+                object(
+                    "cause", stop.cause(),
+                    "offset", stop.offset(),
+                    "detail", stop.detail(),
+                    "remedy", stop.remedy(mirror.name(), topic.name()))));
+    return json;
+  }
+
+  private static Map<String, Object> of(MirrorSummary summary) {
+    return object(
+        "state", summary.state(),
+        "reason", summary.reason(),
+        "lag", summary.lag(),
+        "behindMs", summary.behindMs(),
+        "contactAgeMs", summary.contactAgeMs(),
+        "bytesPerSecond", summary.bytesPerSecond(),
+        "copiedBytes", summary.copiedBytes());
+  }
+
+  private static Map<String, Object> of(SyncStatus.Growth growth) {
+    return object(
+        "topic", growth.topic(),
+        "partition", growth.partition(),
+        "copiedEnd", growth.copiedEnd(),
+        "sourceEnd", growth.sourceEnd());
+  }
+}

@@ -1,0 +1,5 @@
+/** The {@code mirror} commands. */
+@NullMarked
+package io.dure.cli.mirror;
+
+import org.jspecify.annotations.NullMarked;

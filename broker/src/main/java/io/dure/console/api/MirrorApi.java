@@ -1,0 +1,193 @@
+package io.dure.console.api;
+
+import io.dure.base.CopySeal;
+import io.dure.base.JsonWriter;
+import io.dure.base.MirrorPhase;
+import io.dure.console.http.Query;
+import io.dure.console.http.Response;
+import io.dure.console.node.ClusterClient;
+import io.dure.console.node.MirrorLookup;
+import io.dure.console.node.NodeView;
+import io.dure.doctor.Checkup;
+import io.dure.doctor.MirrorCheck;
+import io.dure.rpc.CopyProgress;
+import io.dure.rpc.MirrorProblems;
+import io.dure.rpc.MirrorReport;
+import io.dure.rpc.MirrorSummary;
+import io.dure.rpc.SyncStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Shows mirrors. A value that is unknown is omitted. */
+record MirrorApi(NodeView nodeView) {
+  private static final int PARTITIONS_PER_PAGE = 100;
+  private static final int MAX_TRANSACTIONS = 100;
+
+  private record Row(
+      MirrorReport.Topic topic, MirrorReport.Partition partition, MirrorSummary summary) {
+    /** Orders the partitions that need attention first. */
+    int rank() {
+      return switch (summary.state()) {
+        case STOPPED -> 0;
+        case WAITING -> 1;
+        default -> 2;
+      };
+    }
+
+    /** Returns the seal if the transactions that were open in it have been aborted. */
+    Optional<CopySeal> failoverSeal() {
+      return partition.seal().filter(_ -> topic.phase() == MirrorPhase.FAILED_OVER);
+    }
+  }
+
+  Response list() {
+    List<MirrorReport> mirrors = reports(Optional.empty());
+    var json = new JsonWriter().begin();
+    json.array("mirrors", into -> mirrors.forEach(it -> writeTotals(into.begin(), it).end()));
+    return Response.json(json.end().toString());
+  }
+
+  /**
+   * Returns a mirror, and a page of the partitions of its topics whose names contain {@code
+   * filter}.
+   */
+  Response one(Query query) {
+    String name = query.required("mirror");
+    String filter = query.value("filter").orElse("");
+    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
+    List<MirrorReport> found = reports(Optional.of(name));
+    if (found.isEmpty()) {
+      return Response.rejected(404, "mirror " + name + " does not exist");
+    }
+    MirrorReport mirror = found.getFirst();
+    List<Row> rows = rows(mirror).toList();
+    List<Row> matching =
+        rows.stream()
+            .filter(it -> it.topic().name().contains(filter))
+            .sorted(Comparator.comparingInt(Row::rank))
+            .toList();
+
+    JsonWriter json = writeTotals(new JsonWriter().begin(), mirror);
+    json.put("sourceClusterId", mirror.sourceClusterId())
+        .put("rateLimit", mirror.options().bytesPerSecond());
+    mirror.sync().ifPresent(sync -> json.object("sync", into -> writeSync(into, sync)));
+    Doctor.write(json, Checkup.sorted(MirrorCheck.of(MirrorProblems.of(mirror))));
+    writeAborted(json, rows);
+    json.put("total", matching.size()).put("from", from).put("page", PARTITIONS_PER_PAGE);
+    json.array(
+        "rows",
+        into ->
+            matching.stream().skip(from).limit(PARTITIONS_PER_PAGE).forEach(it -> write(into, it)));
+    return Response.json(json.end().toString());
+  }
+
+  private List<MirrorReport> reports(Optional<String> name) {
+    return MirrorLookup.reports(nodeView, name)
+        .orElseThrow(() ->
+            new ClusterClient.Rejected("this broker did not respond in time; try again shortly"));
+  }
+
+  private static Stream<Row> rows(MirrorReport mirror) {
+    return mirror.topics().stream()
+        .flatMap(topic ->
+            topic.partitions().stream()
+                .map(it -> new Row(topic, it, MirrorSummary.of(mirror, topic, it))));
+  }
+
+  private static JsonWriter writeTotals(JsonWriter json, MirrorReport mirror) {
+    MirrorSummary total = MirrorSummary.of(mirror);
+    json.put("name", mirror.name())
+        .put("source", mirror.bootstrap())
+        .put("topics", mirror.topics().size())
+        .put("partitions", total.partitions())
+        .put("stopped", total.stopped());
+    writeSummary(json, total);
+    total
+        .lag()
+        .ifPresent(lag -> {
+          double copied =
+              rows(mirror)
+                  .flatMap(it -> it.partition().progress().stream())
+                  .mapToDouble(it -> (double) (it.end() - it.start()))
+                  .sum();
+          json.put(
+              "percent", lag == 0 ? 100 : Math.min(99, (long) (100 * copied / (copied + lag))));
+        });
+    mirror.sync().ifPresent(sync -> json.put("sourceAhead", MirrorProblems.missingOffsets(sync)));
+    return json;
+  }
+
+  private static void writeSummary(JsonWriter json, MirrorSummary summary) {
+    json.put("state", summary.state().name()).put("bytesPerSecond", summary.bytesPerSecond());
+    summary.reason().ifPresent(it -> json.put("reason", it));
+    put(json, "lag", summary.lag());
+    put(json, "behindMs", summary.behindMs());
+    put(json, "contactAgeMs", summary.contactAgeMs());
+  }
+
+  private static void writeSync(JsonWriter json, SyncStatus sync) {
+    json.put("groups", sync.groups()).put("acls", sync.acls());
+    put(json, "offsetsAgeMs", sync.offsetsAgeMs());
+    json.array("blockers", into -> sync.blockers().forEach(into::item));
+    json.array("problems", into -> sync.problems().forEach(into::item));
+    json.array(
+        "grown",
+        into ->
+            sync.grown()
+                .forEach(it ->
+                    into.begin()
+                        .put("topic", it.topic())
+                        .put("partition", it.partition())
+                        .put("end", it.copiedEnd())
+                        .put("sourceEnd", it.sourceEnd())
+                        .end()));
+  }
+
+  private static void writeAborted(JsonWriter json, List<Row> rows) {
+    record Aborted(Row row, CopySeal.OpenTransaction transaction) {}
+    json.put(
+        "abortedTotal",
+        rows.stream()
+            .flatMap(it -> it.failoverSeal().stream())
+            .mapToLong(CopySeal::transactionCount)
+            .sum());
+    json.array(
+        "aborted",
+        into ->
+            rows.stream()
+                .flatMap(row ->
+                    row.failoverSeal().stream()
+                        .flatMap(seal -> seal.transactions().stream())
+                        .map(it -> new Aborted(row, it)))
+                .limit(MAX_TRANSACTIONS)
+                .forEach(it ->
+                    into.begin()
+                        .put("topic", it.row().topic().name())
+                        .put("partition", it.row().partition().index())
+                        // As text, because a producer ID can exceed the precision of JavaScript's
+                        // numbers.
+                        .put("producerId", String.valueOf(it.transaction().producerId()))
+                        .put("firstOffset", it.transaction().firstOffset())
+                        .end()));
+  }
+
+  private static void write(JsonWriter json, Row row) {
+    Optional<CopyProgress> progress = row.partition().progress();
+    Optional<CopySeal> seal = row.partition().seal();
+    json.begin().put("topic", row.topic().name()).put("partition", row.partition().index());
+    row.partition().leader().ifPresent(it -> json.put("leader", it.value()));
+    writeSummary(json, row.summary());
+    put(json, "end", seal.map(CopySeal::end).or(() -> progress.map(CopyProgress::end)));
+    put(
+        json,
+        "sourceEnd",
+        progress.flatMap(CopyProgress::sourceEnd).or(() -> seal.flatMap(CopySeal::sourceEnd)));
+    json.end();
+  }
+
+  private static void put(JsonWriter json, String name, Optional<Long> value) {
+    value.ifPresent(it -> json.put(name, it));
+  }
+}

@@ -1,0 +1,177 @@
+package io.dure.controller.mirror;
+
+import io.dure.base.MemoryAllowance;
+import io.dure.base.MirrorOptions;
+import io.dure.base.ProgramName;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.ControllerContext;
+import io.dure.controller.topic.TopicDeletions;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MirrorChange;
+import io.dure.metadata.MirrorImage;
+import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.MirrorsImage;
+import io.dure.metadata.ProducerIdRange;
+import io.dure.wire.WireError;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+
+/**
+ * Decides every {@link MirrorChange}. Changes are retried and may arrive late, so the repetition of
+ * a change that has taken effect succeeds without a record.
+ */
+public final class MirrorChanges {
+  private static final int MAX_MIRRORS = 16;
+
+  private final ControllerContext context;
+  private final MirrorsImage mirrors;
+
+  public MirrorChanges(ControllerContext context) {
+    this.context = context;
+    this.mirrors = context.image().mirrors();
+  }
+
+  public CommandResult decide(MirrorChange change) {
+    return switch (change) {
+      case MirrorChange.Create c -> create(c);
+      case MirrorChange.Alter c -> on(c, it -> alter(it, c));
+      case MirrorChange.Delete c ->
+          mirrors.mirror(c.mirror()).map(it -> delete(it, c)).orElse(MirrorResults.DONE);
+      case MirrorChange.Recover c -> on(c, it -> new MirrorRecoveries(context, it).recover(c));
+      case MirrorChange.BeginSwitch c -> on(c, it -> new MirrorSwitches(context, it).begin(c));
+      case MirrorChange.CancelPromotion c -> on(c, it -> new MirrorSwitches(context, it).cancel(c));
+      case MirrorChange.Advance c -> on(c, it -> new MirrorSwitches(context, it).advance(c));
+      case MirrorChange.FollowTopics c ->
+          inStep(c, c.step(), it -> new FollowedTopics(context, it).follow(c.topics()));
+      case MirrorChange.FollowAcls c ->
+          inStep(c, c.step(), it -> new FollowedAcls(context, it).follow(c));
+    };
+  }
+
+  private CommandResult on(MirrorChange change, Function<MirrorImage, CommandResult> decide) {
+    return mirrors.mirror(change.mirror()).map(decide).orElseGet(MirrorResults::deleted);
+  }
+
+  private CommandResult inStep(
+      MirrorChange change, long step, Function<MirrorImage, CommandResult> decide) {
+    return on(change, it -> it.step() == step ? decide.apply(it) : MirrorResults.stale(it));
+  }
+
+  private CommandResult create(MirrorChange.Create change) {
+    if (mirrors.mirror(change.mirror()).isPresent()
+        || mirrors.retiredIds().contains(change.mirror())) {
+      return MirrorResults.DONE;
+    }
+    Optional<String> invalid =
+        MirrorValidation.ofName(change.name())
+            .or(() -> MirrorValidation.ofSource(change.source()))
+            .or(() -> MirrorValidation.ofOptions(change.options()))
+            .or(() -> MirrorValidation.ofClusters(clusterId(), change.sourceClusterId()));
+    if (invalid.isPresent()) {
+      return MirrorResults.invalid(invalid.get());
+    }
+    if (mirrors.mirror(change.name()).isPresent()) {
+      return MirrorResults.rejected(
+          WireError.DUPLICATE_RESOURCE,
+          "Mirror '%s' already exists. Use another name.".formatted(change.name()));
+    }
+    if (mirrors.all().size() >= MAX_MIRRORS) {
+      return MirrorResults.rejected(
+          WireError.POLICY_VIOLATION,
+          "A cluster can have at most %d mirrors. Delete one first.".formatted(MAX_MIRRORS));
+    }
+    List<MetadataRecord> records = new ArrayList<>();
+    if (mirrors.producerIds().isEmpty()) {
+      ProducerIdRange range = ProducerIdRange.of(clusterId(), change.sourceClusterId());
+      records.add(new MetadataRecord.ProducerIdRangeSet(range));
+      records.add(
+          new MetadataRecord.ProducerIdsAllocated(
+              Math.max(range.start(), context.image().nextProducerId())));
+    }
+    records.add(
+        new MetadataRecord.MirrorChanged(
+            new MirrorImage(
+                change.name(),
+                change.mirror(),
+                change.sourceClusterId(),
+                change.source(),
+                change.options(),
+                false,
+                0,
+                Optional.empty(),
+                false)));
+    return append(MemoryAllowance.Growth.NEW, records);
+  }
+
+  /** Returns this cluster's ID as Kafka's protocol shows it. */
+  private String clusterId() {
+    UUID id = context.image().clusterId().orElseThrow();
+    ByteBuffer bytes =
+        ByteBuffer.allocate(16)
+            .putLong(id.getMostSignificantBits())
+            .putLong(id.getLeastSignificantBits());
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
+  }
+
+  private CommandResult alter(MirrorImage mirror, MirrorChange.Alter change) {
+    Optional<String> invalid =
+        change
+            .source()
+            .flatMap(MirrorValidation::ofSource)
+            .or(() -> change.bytesPerSecond().flatMap(MirrorValidation::ofRate));
+    if (invalid.isPresent()) {
+      return MirrorResults.invalid(invalid.get());
+    }
+    MirrorOptions old = mirror.options();
+    MirrorImage next =
+        mirror.with(
+            change.source().orElse(mirror.source()),
+            new MirrorOptions(
+                old.topics(),
+                old.excludedTopics(),
+                old.groups(),
+                old.copyAcls(),
+                change.bytesPerSecond().orElse(old.bytesPerSecond())),
+            change.paused().orElse(mirror.paused()));
+    return next.equals(mirror)
+        ? MirrorResults.DONE
+        : append(MemoryAllowance.Growth.OPERATION, List.of(new MetadataRecord.MirrorChanged(next)));
+  }
+
+  private CommandResult append(MemoryAllowance.Growth growth, List<MetadataRecord> records) {
+    Optional<CommandResult.Result> rejection = context.memoryRejection(growth, records);
+    if (rejection.isPresent()) {
+      return new CommandResult.Rejected(rejection.get());
+    }
+    context.append(records);
+    return MirrorResults.DONE;
+  }
+
+  private CommandResult delete(MirrorImage mirror, MirrorChange.Delete change) {
+    List<MirroredTopic> readOnly =
+        mirrors.topicsOf(mirror).stream().filter(it -> !it.phase().isWritable()).toList();
+    if (!readOnly.isEmpty() && !change.eraseTopics()) {
+      return MirrorResults.invalid(
+          ("Mirror '%s' has %d read-only topic(s). To keep them, first run: %s mirror promote %1$s."
+                  + " To erase them, run: %3$s mirror delete %1$s --erase-topics")
+              .formatted(mirror.name(), readOnly.size(), ProgramName.DURE));
+    }
+    List<MetadataRecord> records = new ArrayList<>();
+    for (MirroredTopic topic : readOnly) {
+      Optional<CommandResult.Result> protection = TopicDeletions.protection(context, topic.id());
+      if (protection.isPresent()) {
+        return new CommandResult.Rejected(protection.get());
+      }
+      records.add(new MetadataRecord.TopicDeleted(topic.id()));
+    }
+    records.add(new MetadataRecord.MirrorRemoved(mirror.name()));
+    records.add(new MetadataRecord.MirrorIdRetired(mirror.id()));
+    context.append(records);
+    return MirrorResults.DONE;
+  }
+}

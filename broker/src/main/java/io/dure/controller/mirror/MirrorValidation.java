@@ -1,0 +1,92 @@
+package io.dure.controller.mirror;
+
+import io.dure.base.LinearPattern;
+import io.dure.base.MirrorOptions;
+import io.dure.base.MirrorSource;
+import io.dure.controller.state.TopicNames;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Checks the values that an operator supplies for a mirror. Each method returns the reason for a
+ * rejection, which never contains a setting of the source.
+ */
+final class MirrorValidation {
+  private static final int MAX_NAME_CHARS = 64;
+  private static final int MAX_CLUSTER_ID_CHARS = 255;
+
+  private static final int MAX_PATTERN_CHARS = 4_096;
+
+  /** Every topic and group of the source is matched against the patterns. */
+  private static final long MAX_PATTERN_STEPS = 20_000;
+
+  /** The source is written to the metadata log with every change of its mirror. */
+  private static final int MAX_SOURCE_CHARS = 64 << 10;
+
+  private MirrorValidation() {}
+
+  static Optional<String> ofName(String name) {
+    return name.length() > MAX_NAME_CHARS
+            || name.startsWith("-")
+            || TopicNames.validationError(name).isPresent()
+        ? Optional.of(
+            ("The name of the mirror is not valid. Use 1 to %d ASCII letters, digits, '.', '_' and"
+                    + " '-', and do not start with '-'.")
+                .formatted(MAX_NAME_CHARS))
+        : Optional.empty();
+  }
+
+  static Optional<String> ofClusters(String clusterId, String sourceClusterId) {
+    if (sourceClusterId.length() > MAX_CLUSTER_ID_CHARS) {
+      return Optional.of(
+          "The source reports a cluster ID of more than %d characters. Check its address."
+              .formatted(MAX_CLUSTER_ID_CHARS));
+    }
+    return clusterId.equals(sourceClusterId)
+        ? Optional.of("The source is this cluster. Specify the address of another cluster.")
+        : Optional.empty();
+  }
+
+  static Optional<String> ofSource(MirrorSource source) {
+    if (source.bootstrap().isBlank()) {
+      return Optional.of("The address of the source is empty. Specify it as HOST:PORT.");
+    }
+    long chars = source.bootstrap().length();
+    for (Map.Entry<String, String> setting : source.settings().entrySet()) {
+      chars += (long) setting.getKey().length() + setting.getValue().length();
+    }
+    return chars > MAX_SOURCE_CHARS
+        ? Optional.of(
+            "The settings of the source exceed %d KiB. Remove the certificates that are not needed."
+                .formatted(MAX_SOURCE_CHARS >> 10))
+        : Optional.empty();
+  }
+
+  static Optional<String> ofRate(long bytesPerSecond) {
+    return bytesPerSecond > 0
+        ? Optional.empty()
+        : Optional.of("The rate limit must be positive. To stop copying, pause the mirror.");
+  }
+
+  static Optional<String> ofOptions(MirrorOptions options) {
+    List<String> patterns =
+        Stream.of(options.topics(), options.excludedTopics(), options.groups())
+            .flatMap(List::stream)
+            .toList();
+    long steps = 0;
+    for (String pattern : patterns) {
+      Optional<String> error = LinearPattern.validationError(pattern, MAX_PATTERN_CHARS);
+      if (error.isPresent()) {
+        return Optional.of("The pattern '%.100s' %s.".formatted(pattern, error.get()));
+      }
+      steps += LinearPattern.of(pattern).steps();
+      if (steps > MAX_PATTERN_STEPS) {
+        return Optional.of(
+            "The patterns are too many or too long. Use fewer, such as one for each prefix.");
+      }
+    }
+    return ofRate(options.bytesPerSecond());
+  }
+}

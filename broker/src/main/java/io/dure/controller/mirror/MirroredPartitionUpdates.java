@@ -1,0 +1,61 @@
+package io.dure.controller.mirror;
+
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.ControllerContext;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MirrorChange;
+import io.dure.metadata.MirroredPartition;
+import io.dure.metadata.MirrorsImage;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Records the states that leaders request for mirrored partitions. An update is a compare-and-set
+ * that is fenced by the leader epoch; the leader learns the outcome from the returned state.
+ */
+public final class MirroredPartitionUpdates {
+  private final ControllerContext context;
+
+  public MirroredPartitionUpdates(ControllerContext context) {
+    this.context = context;
+  }
+
+  public CommandResult update(List<MirrorChange.PartitionUpdate> updates) {
+    Set<PartitionId> changed = new HashSet<>();
+    for (MirrorChange.PartitionUpdate update : updates) {
+      if (isAccepted(update) && changed.add(update.partition())) {
+        context.enqueue(
+            new MetadataRecord.MirroredPartitionChanged(update.partition(), update.state()));
+      }
+    }
+    context.flush();
+    MirrorsImage mirrors = context.image().mirrors();
+    return new CommandResult.MirroredPartitions(
+        updates.stream().map(it -> mirrors.partition(it.partition())).toList());
+  }
+
+  private boolean isAccepted(MirrorChange.PartitionUpdate update) {
+    ClusterImage image = context.image();
+    PartitionId id = update.partition();
+    MirroredPartition current = image.mirrors().partition(id);
+    MirroredPartition next = update.state();
+    return image.mirrors().isReadOnly(id.topic())
+        && image.partition(id).filter(it -> it.epoch() == update.leaderEpoch()).isPresent()
+        && next.version() == current.version() + 1
+        && (next.seal().equals(current.seal()) || isSealedInCurrentStep(id.topic(), next));
+  }
+
+  private boolean isSealedInCurrentStep(TopicId topic, MirroredPartition state) {
+    MirrorsImage mirrors = context.image().mirrors();
+    return mirrors
+        .topic(topic)
+        .filter(it -> !it.phase().isCopying())
+        .flatMap(it -> mirrors.mirror(it.mirror()))
+        .flatMap(mirror -> state.sealIn(mirror.step()))
+        .isPresent();
+  }
+}

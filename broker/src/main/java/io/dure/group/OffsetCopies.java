@@ -1,0 +1,178 @@
+package io.dure.group;
+
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Stores the offsets that a mirror copies from its source. Requests may be late or duplicated, so a
+ * copied offset records the mirror's step.
+ *
+ * <ul>
+ *   <li>A copied offset is replaced by any value from the same or a later step, so that it follows
+ *       a reset on the source.
+ *   <li>The final copy of a promotion is not replaced in its step. If two attempts have read
+ *       different values, the second fails, and the promotion continues in a new step.
+ *   <li>An offset that was committed in this cluster is only raised, and remains such an offset.
+ *   <li>Nothing is written while the group has members or pending offsets.
+ * </ul>
+ */
+final class OffsetCopies {
+  /** The effect of one offset of a request. */
+  private enum Effect {
+    NONE,
+    /** A later offset was committed in this cluster. */
+    KEEP_LATER,
+    /** The value is unchanged, but its step or its commit time must be updated. */
+    RENEW,
+    REPLACE,
+    CONFLICT
+  }
+
+  private final GroupTable table;
+  private final GroupSettings settings;
+  private final Offsets offsets;
+
+  OffsetCopies(GroupTable table, GroupSettings settings, Offsets offsets) {
+    this.table = table;
+    this.settings = settings;
+    this.offsets = offsets;
+  }
+
+  GroupResponse.Copied copy(GroupCommand.CopyOffsets copy, GroupDecisionBuilder decision) {
+    Optional<Group> group = table.find(copy.groupId());
+    if (group.isEmpty() && table.shares().contains(copy.groupId())) {
+      return rejected(
+          WireError.GROUP_ID_NOT_FOUND,
+          "A share group in this cluster has the same ID. Delete the share group.");
+    }
+    List<GroupCommand.OffsetToCommit> writes = new ArrayList<>();
+    boolean keptLater = false;
+    for (GroupCommand.OffsetToCommit offset : copy.offsets()) {
+      Effect effect = effect(copy, offset, stored(group, offset.key()), decision.wallMs());
+      if (effect == Effect.CONFLICT) {
+        return rejected(
+            WireError.FENCED_STATE_EPOCH,
+            "Other offsets were copied at the same time. The copy is repeated.");
+      }
+      boolean inUse = group.filter(it -> isInUse(it, offset.key())).isPresent();
+      if (effect == Effect.REPLACE && inUse) {
+        return rejected(
+            WireError.NON_EMPTY_GROUP,
+            "The group is active in this cluster, and its offsets differ from those on the source."
+                + " Stop its consumers in this cluster until the offsets have been copied.");
+      }
+      if (!inUse && (effect == Effect.REPLACE || effect == Effect.RENEW)) {
+        writes.add(offset);
+      }
+      keptLater |= effect == Effect.KEEP_LATER;
+    }
+    return store(copy, group, writes, decision)
+        .orElse(
+            new GroupResponse.Copied(
+                WireError.NONE,
+                keptLater
+                    ? Optional.of(
+                        "Later offsets were committed in this cluster, and are kept. If its consumers"
+                            + " have yet to move here, delete the group in this cluster, or they will"
+                            + " skip records.")
+                    : Optional.empty()));
+  }
+
+  private static Optional<StoredOffset> stored(Optional<Group> group, OffsetKey key) {
+    return group
+        .flatMap(it -> it.offsets().get(key.storageName(), key.partition()))
+        .filter(it -> it.matchesTopic(key.topicId()));
+  }
+
+  private static boolean isInUse(Group group, OffsetKey key) {
+    return !group.isEmpty() || group.offsets().hasPending(key.storageName(), key.partition());
+  }
+
+  private Effect effect(
+      GroupCommand.CopyOffsets copy,
+      GroupCommand.OffsetToCommit offset,
+      Optional<StoredOffset> found,
+      long wallMs) {
+    if (found.isEmpty()) {
+      return Effect.REPLACE;
+    }
+    StoredOffset stored = found.get();
+    boolean expiring = wallMs - stored.commitMs() >= settings.offsetRetentionMs() / 2;
+    if (stored.copiedInStep().isEmpty()) {
+      if (offset.offset() == stored.offset()) {
+        return expiring ? Effect.RENEW : Effect.NONE;
+      }
+      return offset.offset() > stored.offset() ? Effect.REPLACE : Effect.KEEP_LATER;
+    }
+    long storedStep = stored.copiedInStep().getAsLong();
+    if (copy.step() < storedStep) {
+      return Effect.CONFLICT;
+    }
+    if (offset.offset() == stored.offset() && offset.metadata().equals(stored.metadata())) {
+      return expiring || copy.step() > storedStep ? Effect.RENEW : Effect.NONE;
+    }
+    boolean isFinal = copy.step() == storedStep && copy.sealed().contains(offset.key().topicId());
+    return isFinal ? Effect.CONFLICT : Effect.REPLACE;
+  }
+
+  /** Stores the offsets that fit, and returns the rejection if any does not. */
+  private Optional<GroupResponse.Copied> store(
+      GroupCommand.CopyOffsets copy,
+      Optional<Group> group,
+      List<GroupCommand.OffsetToCommit> writes,
+      GroupDecisionBuilder decision) {
+    if (writes.isEmpty()) {
+      return Optional.empty();
+    }
+    WireError error =
+        group.isEmpty()
+            ? offsets.rejectionOfNew(copy.groupId(), -1, WireError.NONE)
+            : WireError.NONE;
+    if (error == WireError.NONE) {
+      error = offsets.admit(copy.groupId(), writes, Optional.empty());
+    }
+    if (error != WireError.NONE) {
+      return Optional.of(
+          rejected(
+              error,
+              error == WireError.POLICY_VIOLATION
+                  ? GroupAdmission.NO_MEMORY
+                  : "The group ID is too long. Delete the group on the source."));
+    }
+    OptionalLong step = OptionalLong.of(copy.step());
+    for (GroupCommand.OffsetToCommit offset : writes) {
+      OffsetKey key = offset.key();
+      boolean isLocal = stored(group, key).filter(it -> it.copiedInStep().isEmpty()).isPresent();
+      if (!offsets.isTooLong(offset)) {
+        decision.store(
+            new GroupRecord.OffsetStored(
+                copy.groupId(),
+                key.storageName(),
+                key.partition(),
+                new StoredOffset(
+                    offset.offset(),
+                    offset.leaderEpoch(),
+                    offset.metadata(),
+                    decision.wallMs(),
+                    -1,
+                    key.topicId(),
+                    isLocal ? OptionalLong.empty() : step)));
+      }
+    }
+    return writes.stream()
+        .filter(offsets::isTooLong)
+        .findFirst()
+        .map(it ->
+            rejected(
+                WireError.OFFSET_METADATA_TOO_LARGE,
+                "The metadata of the offset for %s-%d has %d characters. Increase offset.metadata.max.bytes on all brokers."
+                    .formatted(it.key().topic(), it.key().partition(), it.metadata().length())));
+  }
+
+  private static GroupResponse.Copied rejected(WireError error, String message) {
+    return new GroupResponse.Copied(error, Optional.of(message));
+  }
+}

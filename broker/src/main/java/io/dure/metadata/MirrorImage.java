@@ -1,0 +1,52 @@
+package io.dure.metadata;
+
+import io.dure.base.MirrorOptions;
+import io.dure.base.MirrorPhase;
+import io.dure.base.MirrorSource;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A mirror, which copies topics from another cluster.
+ *
+ * @param id distinguishes the mirror from an earlier one with the same name
+ * @param sourceClusterId the only cluster from which the mirror copies
+ * @param step increases whenever a promotion or failover changes the phase of topics, and when
+ *     topics are erased to be copied again. Decisions that were made in an earlier step are
+ *     rejected
+ * @param activeSwitch the promotion or failover in progress. It covers the topics whose phase
+ *     {@linkplain MirrorPhase#isSwitching is switching}, which all have the same phase
+ * @param finished whether a switch of the whole mirror has completed. A finished mirror copies
+ *     nothing, and only watches the source for further writes
+ */
+public record MirrorImage(
+    String name,
+    UUID id,
+    String sourceClusterId,
+    MirrorSource source,
+    MirrorOptions options,
+    boolean paused,
+    long step,
+    Optional<Switch> activeSwitch,
+    boolean finished) {
+
+  /**
+   * A promotion or failover.
+   *
+   * @param phase the phase of its topics
+   * @param whole whether it covers all topics, including those that appear on the source before a
+   *     promotion completes
+   * @param allowActiveGroups whether groups with members on the source do not block a promotion
+   */
+  public record Switch(MirrorPhase phase, boolean whole, boolean allowActiveGroups) {}
+
+  public MirrorImage with(MirrorSource nextSource, MirrorOptions nextOptions, boolean pause) {
+    return new MirrorImage(
+        name, id, sourceClusterId, nextSource, nextOptions, pause, step, activeSwitch, finished);
+  }
+
+  public MirrorImage nextStep(Optional<Switch> nextSwitch, boolean finish) {
+    return new MirrorImage(
+        name, id, sourceClusterId, source, options, paused, step + 1, nextSwitch, finish);
+  }
+}

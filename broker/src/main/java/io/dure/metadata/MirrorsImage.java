@@ -1,0 +1,119 @@
+package io.dure.metadata;
+
+import io.dure.base.PartitionId;
+import io.dure.base.ProgramName;
+import io.dure.base.SortedTree;
+import io.dure.base.TopicId;
+import io.dure.security.AclSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The mirrors of a cluster, and the state of the topics that they have created. Immutable.
+ *
+ * @param acls the ACLs that each mirror has created, by the mirror's ID
+ * @param retiredIds the IDs of the most recently deleted mirrors
+ * @param producerIds set together with the first mirror, and never changed
+ */
+public record MirrorsImage(
+    SortedTree<String, MirrorImage> byName,
+    SortedTree<TopicId, MirroredTopic> topics,
+    SortedTree<PartitionId, MirroredPartition> partitions,
+    Map<UUID, AclSet> acls,
+    List<UUID> retiredIds,
+    Optional<ProducerIdRange> producerIds) {
+
+  static final MirrorsImage EMPTY =
+      new MirrorsImage(
+          SortedTree.empty(Comparator.<String>naturalOrder()),
+          SortedTree.empty(Comparator.comparing(TopicId::value)),
+          SortedTree.empty(
+              Comparator.comparing((PartitionId it) -> it.topic().value())
+                  .thenComparingInt(PartitionId::index)),
+          Map.of(),
+          List.of(),
+          Optional.empty());
+
+  public Collection<MirrorImage> all() {
+    return byName.values();
+  }
+
+  public Optional<MirrorImage> mirror(String name) {
+    return byName.get(name);
+  }
+
+  public Optional<MirrorImage> mirror(UUID id) {
+    return all().stream().filter(it -> it.id().equals(id)).findFirst();
+  }
+
+  public Optional<MirroredTopic> topic(TopicId id) {
+    return topics.get(id);
+  }
+
+  /** Returns the topics of a mirror, including those deleted after their switch, in linear time. */
+  public List<MirroredTopic> topicsOf(MirrorImage mirror) {
+    return topics.values().stream().filter(it -> it.mirror().equals(mirror.id())).toList();
+  }
+
+  public MirroredPartition partition(PartitionId id) {
+    return partitions.get(id).orElse(MirroredPartition.INITIAL);
+  }
+
+  /** Returns whether only a mirror may change the topic's records. */
+  public boolean isReadOnly(TopicId id) {
+    return topics.get(id).filter(it -> !it.phase().isWritable()).isPresent();
+  }
+
+  /** Returns the message for a client that attempts to change a read-only topic, if it is one. */
+  public Optional<String> readOnlyReason(TopicId id) {
+    return topics
+        .get(id)
+        .filter(it -> !it.phase().isWritable())
+        .flatMap(topic ->
+            mirror(topic.mirror())
+                .map(mirror ->
+                    "Topic '%s' is a read-only copy in mirror '%s'. Write to the source cluster, or make the topic writable: %s mirror promote %2$s"
+                        .formatted(topic.name(), mirror.name(), ProgramName.DURE)));
+  }
+
+  /**
+   * Returns whether the topic may contain copied batches of another producer with this ID. Such a
+   * producer must not write to it, because its batches could be discarded as duplicates.
+   */
+  public boolean mayClash(TopicId id, long producerId) {
+    return producerId >= 0
+        && topics.get(id).isPresent()
+        && producerIds.filter(range -> range.contains(producerId)).isEmpty();
+  }
+
+  /** Returns the ACLs that the mirror has created, and may therefore delete. */
+  public AclSet aclsOf(MirrorImage mirror) {
+    return acls.getOrDefault(mirror.id(), AclSet.EMPTY);
+  }
+
+  /** Appends the records that rebuild this image, given all live and retained topics. */
+  void addRecords(List<MetadataRecord> records, TopicIndex index) {
+    producerIds.ifPresent(range -> records.add(new MetadataRecord.ProducerIdRangeSet(range)));
+    retiredIds.forEach(id -> records.add(new MetadataRecord.MirrorIdRetired(id)));
+    for (MirrorImage mirror : all()) {
+      records.add(new MetadataRecord.MirrorChanged(mirror));
+      aclsOf(mirror)
+          .forEach(
+              acl -> records.add(new MetadataRecord.MirroredAclChanged(mirror.id(), acl, true)));
+    }
+    for (MirroredTopic topic : topics.values()) {
+      records.add(new MetadataRecord.MirroredTopicChanged(topic));
+      for (PartitionImage partition :
+          index.byId().get(topic.id()).map(TopicImage::partitions).orElse(List.of())) {
+        partitions
+            .get(partition.id())
+            .ifPresent(state ->
+                records.add(new MetadataRecord.MirroredPartitionChanged(partition.id(), state)));
+      }
+    }
+  }
+}

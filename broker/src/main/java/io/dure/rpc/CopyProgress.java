@@ -1,0 +1,26 @@
+package io.dure.rpc;
+
+import java.util.Optional;
+
+/**
+ * The progress of a mirrored partition, as known to its leader.
+ *
+ * @param end the end (exclusive) of the committed copy
+ * @param sourceEnd the source's high watermark at the last contact, which may be long ago
+ * @param lag the number of offsets that are missing; empty unless the source is responding
+ * @param behindMs the time since the copy was last complete, or since copying began; 0 only if the
+ *     lag is known to be 0
+ * @param contactAgeMs the time since the source last responded for this partition
+ * @param problem the temporary condition that prevents copying, if any
+ * @param copiedBytes the bytes that this leader has copied
+ */
+public record CopyProgress(
+    long start,
+    long end,
+    Optional<Long> sourceEnd,
+    Optional<Long> lag,
+    Optional<Long> behindMs,
+    Optional<Long> contactAgeMs,
+    Optional<String> problem,
+    long copiedBytes,
+    long bytesPerSecond) {}

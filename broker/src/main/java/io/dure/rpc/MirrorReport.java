@@ -1,0 +1,45 @@
+package io.dure.rpc;
+
+import io.dure.base.CopySeal;
+import io.dure.base.CopyStop;
+import io.dure.base.MirrorOptions;
+import io.dure.base.MirrorPhase;
+import io.dure.base.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of a mirror. It contains no credentials.
+ *
+ * @param switchPhase the phase of the promotion or failover in progress
+ * @param finished whether the whole mirror has been promoted or failed over
+ * @param sync empty if the coordinator did not respond
+ * @param topics sorted by name
+ */
+public record MirrorReport(
+    String name,
+    String bootstrap,
+    String sourceClusterId,
+    MirrorOptions options,
+    boolean paused,
+    Optional<MirrorPhase> switchPhase,
+    boolean finished,
+    Optional<SyncStatus> sync,
+    List<Topic> topics) {
+
+  /** A topic that the mirror has created, with its partitions by index. */
+  public record Topic(String name, MirrorPhase phase, List<Partition> partitions) {}
+
+  /**
+   * A partition of a mirrored topic.
+   *
+   * @param progress empty if the topic is writable or no leader responded
+   * @param seal present once the partition is sealed for the current or a completed switch
+   */
+  public record Partition(
+      int index,
+      Optional<NodeId> leader,
+      Optional<CopyProgress> progress,
+      Optional<CopyStop> stop,
+      Optional<CopySeal> seal) {}
+}

@@ -1,0 +1,64 @@
+package io.dure.rpc;
+
+import io.dure.base.PartitionId;
+import io.dure.codec.Id;
+import io.dure.metadata.MirrorChange;
+import io.dure.metadata.MirroredPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** The requests that nodes send to each other for mirrors. Their IDs are 50 to 69. */
+public sealed interface MirrorRequest<R> extends TypedRequest<R> {
+  /** Requests a change from the controller. */
+  @Id(50)
+  record Change(MirrorChange change) implements MirrorRequest<MirrorChange.Result> {}
+
+  /**
+   * Requests that the controller record the states of partitions. An update is accepted only from
+   * the current leader epoch of a read-only topic, and only if it is the next version. A changed
+   * seal must be from the mirror's current step, and the topic must not be in a copying phase.
+   */
+  @Id(51)
+  record UpdatePartitions(List<MirrorChange.PartitionUpdate> updates)
+      implements MirrorRequest<UpdatePartitions.Response> {
+    public static final int MAX_UPDATES = 500;
+
+    /** The committed state of each partition after the request, whether or not it was changed. */
+    public record Response(List<MirroredPartition> states) {}
+  }
+
+  /** Requests the progress of the mirror's read-only partitions that the node leads. */
+  @Id(52)
+  record DescribeCopies(UUID mirror) implements MirrorRequest<DescribeCopies.Response> {
+    public record Response(Map<PartitionId, CopyProgress> partitions) {}
+  }
+
+  /** Requests the findings of the mirror's coordinator, which runs on the active controller. */
+  @Id(53)
+  record DescribeSync(UUID mirror) implements MirrorRequest<SyncStatus> {}
+
+  /**
+   * Requests that the leader compare the next part of a partition with the source.
+   *
+   * @param run identifies the comparison. Its requests are sent one at a time, until one is done
+   * @param part the number of parts that the run has completed
+   * @param tailOnly whether only the most recent records are compared, together with the source's
+   *     leader epoch at the end of the copy
+   */
+  @Id(54)
+  record Verify(PartitionId partition, UUID run, int part, boolean tailOnly)
+      implements MirrorRequest<Verification> {}
+
+  /**
+   * Requests that a group's coordinator store offsets from the source.
+   *
+   * @param step the mirror's step before the offsets were read from the source
+   */
+  @Id(55)
+  record CopyOffsets(String groupId, UUID mirror, long step, Map<PartitionId, CopiedOffset> offsets)
+      implements MirrorRequest<PeerRequest.Outcome> {}
+
+  /** A committed offset from the source, without the source's leader epoch. */
+  record CopiedOffset(long offset, String metadata) {}
+}

@@ -1,0 +1,35 @@
+package io.dure.rpc;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The findings of a mirror's coordinator. They are not stored, so they are empty for a moment after
+ * the controller changes.
+ *
+ * @param sourceProblem the reason why the source's metadata cannot be read, if it cannot
+ * @param contactAgeMs the time since the source's metadata was last read
+ * @param blockers the conditions that block the promotion in progress, each with its remedy
+ * @param problems the topics, settings, offsets and ACLs that could not be copied
+ * @param groups the number of groups whose offsets are copied
+ * @param offsetsAgeMs the time since the offsets of all groups were last copied; empty if this is
+ *     unknown or the mirror has finished
+ * @param grown the writable partitions for which the source has further records. After a failover,
+ *     these include the lag that was lost
+ */
+public record SyncStatus(
+    Optional<String> sourceProblem,
+    Optional<Long> contactAgeMs,
+    List<String> blockers,
+    List<String> problems,
+    int groups,
+    Optional<Long> offsetsAgeMs,
+    int acls,
+    List<Growth> grown) {
+
+  /** The maximum length of each list. */
+  public static final int MAX_ENTRIES = 100;
+
+  /** A partition that has offsets on the source from {@code copiedEnd} to {@code sourceEnd}. */
+  public record Growth(String topic, int partition, long copiedEnd, long sourceEnd) {}
+}

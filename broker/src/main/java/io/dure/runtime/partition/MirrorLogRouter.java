@@ -1,0 +1,64 @@
+package io.dure.runtime.partition;
+
+import io.dure.base.PartitionId;
+import io.dure.runtime.partition.api.MirrorLogs;
+import io.dure.runtime.partition.append.MirrorAppends;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Routes the calls of {@link MirrorLogs} to the event loop that owns the partition. */
+record MirrorLogRouter(Function<PartitionId, LoopReplicas> owners) implements MirrorLogs {
+  @Override
+  public void describe(
+      PartitionId partition, int epoch, Executor caller, Consumer<Optional<Tail>> done) {
+    onLeader(
+        partition,
+        epoch,
+        leader -> {
+          Optional<Tail> tail = leader.map(MirrorAppends::tail);
+          caller.execute(() -> done.accept(tail));
+        });
+  }
+
+  @Override
+  public void append(
+      PartitionId partition,
+      int epoch,
+      ByteBuffer batches,
+      long start,
+      Executor caller,
+      Consumer<Optional<String>> written,
+      Consumer<Boolean> committed) {
+    Consumer<Boolean> onCommit = outcome -> caller.execute(() -> committed.accept(outcome));
+    onLeader(
+        partition,
+        epoch,
+        leader -> {
+          Optional<String> rejection =
+              leader.isPresent()
+                  ? leader.get().append(batches, start, onCommit)
+                  : Optional.of("the partition's leader is changing");
+          caller.execute(() -> written.accept(rejection));
+          if (rejection.isPresent()) {
+            onCommit.accept(false);
+          }
+        });
+  }
+
+  /** Runs {@code task} as a separate task of the loop, in which no replica is stepping. */
+  private void onLeader(PartitionId partition, int epoch, Consumer<Optional<MirrorAppends>> task) {
+    LoopReplicas owner = owners.apply(partition);
+    owner
+        .loop()
+        .execute(() ->
+            task.accept(
+                owner
+                    .host(partition)
+                    .filter(host -> !host.isClosed() && host.partition().isOpened())
+                    .filter(host -> host.partition().ledEpoch() == epoch)
+                    .map(host -> new MirrorAppends(host, owner.producerAdmission()))));
+  }
+}

@@ -1,0 +1,46 @@
+package io.dure.runtime.partition.api;
+
+import io.dure.base.CopySeal;
+import io.dure.base.PartitionId;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * The interface through which a mirror writes to the read-only partitions that this node leads.
+ * Callable from any thread. The calls of one thread take effect in order, and each result is
+ * delivered exactly once on {@code caller}, never inline.
+ */
+public interface MirrorLogs {
+  /** Describes a log. The result is empty unless this node leads {@code epoch} and it is open. */
+  void describe(PartitionId partition, int epoch, Executor caller, Consumer<Optional<Tail>> done);
+
+  /**
+   * The end of a leader's log.
+   *
+   * @param end the log end offset, including uncommitted records
+   * @param open the transactions that have no marker below {@code end}
+   */
+  record Tail(long start, long committed, long end, List<CopySeal.OpenTransaction> open) {}
+
+  /**
+   * Appends batches at their own offsets, without the validation that applies to producers.
+   *
+   * @param batches contiguous, valid batches that start at the log end offset. The log takes
+   *     ownership of the buffer, and sets the leader epochs in it
+   * @param start the new log start offset, at most the end of the batches. It takes effect as the
+   *     records before it are committed
+   * @param written receives the reason if the batches were not written
+   * @param committed receives whether the batches are known to be committed
+   */
+  void append(
+      PartitionId partition,
+      int epoch,
+      ByteBuffer batches,
+      long start,
+      Executor caller,
+      Consumer<Optional<String>> written,
+      Consumer<Boolean> committed);
+}

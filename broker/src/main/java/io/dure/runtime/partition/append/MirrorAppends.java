@@ -1,0 +1,82 @@
+package io.dure.runtime.partition.append;
+
+import io.dure.base.CopySeal;
+import io.dure.base.DiskException;
+import io.dure.log.AppendInfo;
+import io.dure.log.AppendOrigin;
+import io.dure.log.PartitionLog;
+import io.dure.log.format.BatchFormat;
+import io.dure.runtime.partition.api.MirrorLogs;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.replica.ReplicaHost;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Appends a mirror's batches to a partition that this node leads in an open epoch; see {@link
+ * MirrorLogs}. Accessed only from the partition's event loop.
+ */
+public final class MirrorAppends {
+  private final ReplicaHost host;
+  private final PartitionAppends appends;
+
+  public MirrorAppends(ReplicaHost host, ProducerAdmission admission) {
+    this.host = host;
+    this.appends = new PartitionAppends(host, admission);
+  }
+
+  public MirrorLogs.Tail tail() {
+    PartitionLog log = host.log();
+    List<CopySeal.OpenTransaction> open =
+        log.producers().states().stream()
+            .filter(it -> it.txnFirstOffset() >= 0)
+            .map(it ->
+                new CopySeal.OpenTransaction(it.producerId(), it.epoch(), it.txnFirstOffset()))
+            .toList();
+    return new MirrorLogs.Tail(
+        log.startOffset(), host.partition().highWatermark(), log.endOffset(), open);
+  }
+
+  /** Returns the reason if nothing was written. Otherwise, {@code committed} is called later. */
+  public Optional<String> append(ByteBuffer batches, long start, Consumer<Boolean> committed) {
+    Optional<String> rejection = rejection(batches);
+    if (rejection.isPresent()) {
+      return rejection;
+    }
+    long deadlineMs =
+        host.services().context().clock().nowMs() + PartitionAppends.COORDINATOR_WAIT_MS;
+    AppendInfo info;
+    try {
+      info = appends.write(batches, AppendOrigin.MIRROR);
+    } catch (DiskException e) {
+      return Optional.of(appends.rejected(e).reason());
+    }
+    host.services()
+        .metrics()
+        .appended(info.endOffset() - info.baseOffset(), info.records().sizeBytes());
+    // A target beyond the log could later delete the records of producers.
+    host.start().moveTo(Math.min(start, info.endOffset()));
+    appends.awaitCommit(
+        info,
+        host.services().context().clock().nowNs(),
+        deadlineMs,
+        host.services().loop(),
+        outcome -> committed.accept(outcome instanceof AppendOutcome.Committed));
+    return Optional.empty();
+  }
+
+  private Optional<String> rejection(ByteBuffer batches) {
+    if (!host.isReadOnly()) {
+      return Optional.of("the topic is writable");
+    }
+    if (BatchFormat.baseOffset(batches, batches.position()) != host.log().endOffset()) {
+      return Optional.of("the log end offset has changed");
+    }
+    if (!host.partition().enoughDiskSpace(batches.remaining())) {
+      return Optional.of(PartitionAppends.NO_SPACE);
+    }
+    return appends.rejection(batches.remaining(), -1).map(AppendOutcome.Rejected::reason);
+  }
+}

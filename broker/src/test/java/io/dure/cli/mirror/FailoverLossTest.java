@@ -1,0 +1,54 @@
+package io.dure.cli.mirror;
+
+import static io.dure.cli.mirror.Reports.REACHABLE;
+import static io.dure.cli.mirror.Reports.mirror;
+import static io.dure.cli.mirror.Reports.sealed;
+import static io.dure.cli.mirror.Reports.topic;
+import static io.dure.cli.mirror.Reports.unreachable;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.CopySeal;
+import io.dure.base.Json;
+import io.dure.base.MirrorPhase;
+import io.dure.rpc.MirrorReport;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class FailoverLossTest {
+  private static final MirrorReport BEFORE =
+      mirror(
+          REACHABLE,
+          topic("a", MirrorPhase.FOLLOWING, unreachable(0, 10, 15), unreachable(1, 7, 7)));
+
+  @Test
+  void lossIsStatedAsOfTheLastContact() {
+    assertThat(String.join("\n", FailoverLoss.of(BEFORE, BEFORE.topics()).records()))
+        .contains(
+            "5 records",
+            "20s before",
+            "later records are lost too",
+            "a-0: offsets 10 to 14",
+            "copied 4s before")
+        .doesNotContain("a-1");
+  }
+
+  @Test
+  void partitionWithoutContactMakesTheLossUnknown() {
+    var open = new CopySeal.OpenTransaction(42, (short) 3, 8);
+    var after =
+        topic(
+            "a",
+            MirrorPhase.FAILED_OVER,
+            sealed(0, 10, Optional.of(15L), open),
+            sealed(1, 7, Optional.empty()));
+
+    FailoverLoss loss = FailoverLoss.of(BEFORE, List.of(after));
+
+    assertThat(loss.records()).anyMatch(it -> it.contains("unknown for partition a-1"));
+    assertThat(loss.transactions()).contains("  a-0: producer 42, epoch 3, from offset 8");
+    assertThat(Json.write(loss.asMap()))
+        .startsWith("{\"lostOffsets\":null,")
+        .contains("\"lostOffsets\":5");
+  }
+}
