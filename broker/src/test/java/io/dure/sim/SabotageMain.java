@@ -31,7 +31,7 @@ import javax.tools.ToolProvider;
  * that make its fault more likely ({@code With: sim.memory=true}). If random schedules rarely reach
  * the fault, it specifies a test with a scripted schedule ({@code Test: io.dure.SomeTest#method}).
  *
- * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|queues|nodes] [--only
+ * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|queues|mirror|nodes] [--only
  * PART-OF-A-NAME]}. The module root is {@code -Ddure.root}, or the current directory.
  */
 public final class SabotageMain {
@@ -52,6 +52,7 @@ public final class SabotageMain {
     COMPACTION("compaction", "io.dure.sim.compaction.CompactionSimulation"),
     TXN("txn", "io.dure.sim.txn.TxnSimulation"),
     QUEUES("queues", "io.dure.sim.queue.QueueSimulation"),
+    MIRROR("mirror", "io.dure.sim.mirror.MirrorSimulation"),
     NODES("nodes", "io.dure.sim.node.NodeSimulation");
 
     private final String directory;
@@ -182,7 +183,7 @@ public final class SabotageMain {
           switch (level) {
             case CORES -> seeds;
             case TXN -> Math.min(seeds, TXN_SEEDS);
-            case OFFSETS, GROUPS, COMPACTION, QUEUES, NODES -> Math.min(seeds, NODE_SEEDS);
+            case OFFSETS, GROUPS, COMPACTION, QUEUES, MIRROR, NODES -> Math.min(seeds, NODE_SEEDS);
           };
       header(patch, "With: ")
           .map(each -> each.split("="))

@@ -3,6 +3,7 @@ package io.dure.sim;
 import io.dure.sim.Simulation.Stats;
 import io.dure.sim.compaction.CompactionSimulation;
 import io.dure.sim.core.CoreSimulation;
+import io.dure.sim.mirror.MirrorSimulation;
 import io.dure.sim.node.NodeSimulation;
 import io.dure.sim.queue.QueueSimulation;
 import io.dure.sim.sweep.SweepMain;
@@ -14,16 +15,16 @@ import java.util.List;
 
 /**
  * Entry point of {@code ./dev sim}. {@code --seeds N [--from S]} runs N seeds of every simulation;
- * {@code --level cores}, {@code nodes}, {@code queues}, {@code txn} or {@code compaction} selects
- * those of one level, {@code --only NAME} a single one. {@code --seed S} repeats one seed with its
- * trace. {@code --sabotage} runs {@link SabotageMain} with the other options, {@code --sweep} runs
- * {@link SweepMain}. Exit status 1 on a violation.
+ * {@code --level cores}, {@code nodes}, {@code queues}, {@code mirror}, {@code txn} or {@code
+ * compaction} selects those of one level, {@code --only NAME} a single one. {@code --seed S}
+ * repeats one seed with its trace. {@code --sabotage} runs {@link SabotageMain} with the other
+ * options, {@code --sweep} runs {@link SweepMain}. Exit status 1 on a violation.
  */
 public final class SimMain {
   private static final int LAST_STEPS = 30;
   private static final long REPORT_INTERVAL_NS = 5_000_000_000L;
   private static final String OPTIONS =
-      "--seeds N, --from S, --seed S, --level cores|nodes|queues|txn|compaction|all, --only NAME";
+      "--seeds N, --from S, --seed S, --level cores|nodes|queues|mirror|txn|compaction|all, --only NAME";
 
   private SimMain() {}
 
@@ -80,7 +81,7 @@ public final class SimMain {
               + only
               + " at level "
               + level
-              + "; levels: cores, nodes, queues, txn, compaction, all");
+              + "; levels: cores, nodes, queues, mirror, txn, compaction, all");
       return 2;
     }
     int status = 0;
@@ -101,6 +102,9 @@ public final class SimMain {
     }
     if (level.equals("queues") || level.equals("all")) {
       all.add(new QueueSimulation());
+    }
+    if (level.equals("mirror") || level.equals("all")) {
+      all.add(new MirrorSimulation());
     }
     if (level.equals("txn") || level.equals("all")) {
       all.add(new TxnSimulation());

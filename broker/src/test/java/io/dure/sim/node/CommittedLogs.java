@@ -34,6 +34,7 @@ final class CommittedLogs {
     private final List<Commit> commits = new ArrayList<>();
     private long end;
     private boolean compacted;
+    private boolean copied;
     private long unseenBefore;
 
     /** All records below {@code end} were observed as committed in {@code epoch}. */
@@ -92,6 +93,15 @@ final class CommittedLogs {
     /** Marks the log as compacted: older values of keys may be removed. */
     void compacted() {
       compacted = true;
+    }
+
+    /** Marks the log as a mirror's copy, which has the gaps and sequence numbers of its source. */
+    void copied() {
+      copied = true;
+    }
+
+    boolean isCopied() {
+      return copied;
     }
 
     boolean isCompacted() {

@@ -2,6 +2,7 @@ package io.dure.sim.node;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.broker.request.Cluster;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -65,9 +66,28 @@ public final class FaultyCluster {
     return ids;
   }
 
+  /** Checks and reassigns a partition that a mirror has created, from now on. */
+  public void adoptCopy(TopicImage topic, PartitionImage partition, boolean isCompacted) {
+    world.topics().adopt(topic);
+    world.clients().observe(topic, partition, isCompacted);
+    world.committed().of(partition.id()).copied();
+    partitions.add(partition.id());
+  }
+
+  /** Records that a topic is erased. */
+  public void forget(TopicId topic) {
+    world.topics().forget(topic);
+    partitions.removeIf(each -> each.topic().equals(topic));
+  }
+
   /** Runs the phase with faults. Afterward all nodes are running and connected. */
   public void runFaults() {
-    world.runFaults(List.copyOf(partitions));
+    runFaults(() -> {});
+  }
+
+  /** Like {@link #runFaults()}. {@code onEnd} ends the workload's own faults. */
+  public void runFaults(Runnable onEnd) {
+    world.runFaults(partitions, onEnd);
     awaitServing();
   }
 

@@ -342,7 +342,9 @@ final class NodeInvariants {
         Batch batch = batches.get(i);
         long next = i + 1 < batches.size() ? batches.get(i + 1).base() : now;
         boolean whole =
-            batch.count() == batch.end() - batch.base() || committed.of(of).isCompacted();
+            batch.count() == batch.end() - batch.base()
+                || committed.of(of).isCompacted()
+                || (committed.of(of).isCopied() && batch.isPlaceholder());
         boolean cut = next == now && batch.end() < now && committed.of(of).isCompacted();
         if ((batch.end() != next && !cut) || !whole) {
           return Optional.of("%s: %s, then offset %d".formatted(incarnation, batch, next));
@@ -389,6 +391,9 @@ final class NodeInvariants {
               var _,
               var _,
               var all))) {
+        return Optional.empty();
+      }
+      if (committed.of(partition).isCopied()) {
         return Optional.empty();
       }
       long from = seen.getOrDefault(partition, 0L);

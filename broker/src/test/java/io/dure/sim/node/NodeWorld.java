@@ -186,6 +186,10 @@ final class NodeWorld {
     return damagedDisks.wasDamaged(node);
   }
 
+  CommittedLogs committed() {
+    return committed;
+  }
+
   Counts counts() {
     return counts;
   }
@@ -212,13 +216,14 @@ final class NodeWorld {
   }
 
   /** Runs the faults for a workload that has its own clients and keeps its topics. */
-  void runFaults(List<PartitionId> partitions) {
+  void runFaults(List<PartitionId> partitions, Runnable onEnd) {
     faultInjector.begin(partitions);
     fullDisks.begin();
     shutdowns.begin();
     damagedDisks.begin();
     scheduler.runForMs(FAULT_PHASE_MS);
     endFaults();
+    onEnd.run();
     longPartitions.run();
   }
 

@@ -236,6 +236,10 @@ final class Observer {
           incarnation, partition, () -> "has compacted up to " + replica.log().cleanedEnd());
     }
     EpochHistory history = replica.log().history();
+    if (committed.of(partition).isCopied() && replica.ledEpoch() >= 0) {
+      // The leader of a copy deletes the range before the source's start as soon as it commits it.
+      committed.of(partition).droppedBefore(Math.min(history.start(), replica.highWatermark()));
+    }
     last.history
         .filter(old -> old.start() < history.start())
         // A log that cannot be compared with its leader's is replaced entirely.

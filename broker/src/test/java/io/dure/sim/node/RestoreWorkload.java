@@ -154,7 +154,8 @@ final class RestoreWorkload {
 
   private void onErased(TopicImage topic) {
     boolean forSpace = deletionRequested.contains(topic.id()) && fullDisks.hasFilledAnyDisk();
-    if (!forSpace && !purgeRequested.contains(topic.id())) {
+    boolean isCopy = newest.mirrors().isReadOnly(topic.id());
+    if (!forSpace && !isCopy && !purgeRequested.contains(topic.id())) {
       throw new Violation("topic " + topic.name() + " was erased within its restore window");
     }
     world.log("topic %s %s is erased".formatted(topic.name(), topic.id()));

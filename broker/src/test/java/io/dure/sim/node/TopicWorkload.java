@@ -78,6 +78,12 @@ final class TopicWorkload {
     topics.replace(topic, name);
   }
 
+  /** Records a topic that the cluster has created on its own. */
+  void adopt(TopicImage topic) {
+    topics.put(topic.id(), topic.name());
+    names.put(topic.id(), topic.name());
+  }
+
   /** Creates or deletes a topic. The names of deleted topics are reused. */
   void churn() {
     List<TopicId> extra = topics.keySet().stream().skip(2).toList();

@@ -1,0 +1,116 @@
+package io.dure.sim.mirror;
+
+import io.dure.base.Check;
+import io.dure.base.CopySeal;
+import io.dure.base.DiskException;
+import io.dure.log.segment.AbortedTxn;
+import io.dure.log.segment.LogSlice;
+import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.sim.node.FaultyCluster;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/** Reads a whole partition from its leader as a consumer does, and compares the records. */
+final class LogReader {
+  private static final int READ_BYTES = 2_000;
+
+  private LogReader() {}
+
+  /** Checks the records below the seal of a writable partition, at both isolation levels. */
+  static void check(FaultyCluster cluster, Brokers brokers, CopiedLog copy, Contents contents) {
+    var done = new AtomicBoolean();
+    cluster.await(
+        () -> copy + " is read",
+        MirrorWorld.TIMEOUT_MS,
+        () -> {
+          brokers
+              .leaderOf(copy.id)
+              .filter(_ -> !done.get())
+              .ifPresent(leader -> {
+                Partitions partitions = leader.sim.node().partitions();
+                partitions
+                    .loopOf(copy.id)
+                    .execute(() ->
+                        partitions
+                            .leaderLog(copy.id)
+                            .ifPresent(log -> {
+                              try {
+                                check(log, copy, contents);
+                                done.set(true);
+                              } catch (DiskException _) {
+                                // The disk is damaged, and the partition is read again after its
+                                // repair.
+                              }
+                            }));
+              });
+          return done.get();
+        });
+  }
+
+  private static void check(LeaderLog log, CopiedLog copy, Contents contents) {
+    CopySeal seal = copy.seal().orElseThrow();
+    long start = log.startOffset();
+    copy.require(
+        start >= seal.start(),
+        "records below the source's start are hidden",
+        () -> "the leader starts at %d despite %s".formatted(start, seal));
+    copy.require(
+        start <= copy.original.start()
+            || copy.topic.original.overrides.current().containsKey("retention.ms"),
+        "a copy keeps the records that the source has",
+        () -> "the leader starts at " + start);
+    copy.require(
+        log.visibleEnd(Isolation.READ_COMMITTED) == log.highWatermark(),
+        "no transaction is open after a switch",
+        () -> "the last stable offset is " + log.visibleEnd(Isolation.READ_COMMITTED));
+    for (Isolation isolation : Isolation.values()) {
+      List<LogBatch.Item> expected = contents.expected(start, seal.end(), isolation);
+      List<LogBatch.Item> found =
+          contents.comparable(read(log, isolation), start, seal.end(), isolation);
+      copy.require(
+          found.equals(expected),
+          "consumers read the source's records",
+          () -> isolation + ": " + Contents.difference(expected, found));
+    }
+  }
+
+  private static List<LogBatch.Item> read(LeaderLog log, Isolation isolation) {
+    List<LogBatch.Item> items = new ArrayList<>();
+    for (long offset = log.startOffset(); offset < log.visibleEnd(isolation); ) {
+      Partitions.ReadOutcome.Found found = log.read(offset, READ_BYTES, isolation);
+      LogSlice slice = found.slice();
+      ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
+      Check.that(
+          slice.file().read(slice.position(), bytes) == slice.sizeBytes(),
+          "the slice must be complete");
+      Deque<AbortedTxn> ahead = new ArrayDeque<>(found.aborted());
+      Set<Long> aborting = new HashSet<>();
+      for (RecordBatch each : LogBatch.split(bytes.flip())) {
+        if (!each.isValid()) {
+          throw DiskException.corrupt("a batch has a wrong checksum");
+        }
+        LogBatch batch = LogBatch.decode(each);
+        while (!ahead.isEmpty() && ahead.peek().firstOffset() < batch.end()) {
+          aborting.add(ahead.remove().producerId());
+        }
+        if (batch.marker().filter(it -> !it.commit()).isPresent()) {
+          aborting.remove(batch.writer().id());
+        } else if (batch.content() == LogBatch.Content.PLAIN
+            || !aborting.contains(batch.writer().id())) {
+          items.addAll(batch.items());
+        }
+        offset = batch.end();
+      }
+    }
+    return items;
+  }
+}

@@ -1,0 +1,22 @@
+package io.dure.sim.mirror;
+
+import io.dure.sim.Simulation;
+import io.dure.sim.Trace;
+
+/** The simulation of a mirror, used by the command line, the tests and the mutation runner. */
+public final class MirrorSimulation implements Simulation {
+  @Override
+  public String name() {
+    return "mirror";
+  }
+
+  @Override
+  public Stats run(long seed, Trace.Sink sink) {
+    return new MirrorWorld(seed, sink).run();
+  }
+
+  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
+  public static void check(long seed) {
+    new MirrorSimulation().run(seed, Trace.DISCARD);
+  }
+}

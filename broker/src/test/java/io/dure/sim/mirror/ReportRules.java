@@ -1,0 +1,161 @@
+package io.dure.sim.mirror;
+
+import io.dure.broker.request.Cluster;
+import io.dure.metadata.MirrorImage;
+import io.dure.rpc.CopyProgress;
+import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.SyncStatus;
+import io.dure.rpc.Verification;
+import io.dure.sim.SimRng;
+import io.dure.sim.node.FaultyCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** Checks what the mirror reports: lag, verification, and writes to the source after a switch. */
+final class ReportRules {
+  /** The time without any response from the source after which the lag must be unknown. */
+  static final long SILENCE_MS = 2_500;
+
+  private static final long REQUEST_TIMEOUT_MS = 5_000;
+
+  private final FaultyCluster cluster;
+  private final Brokers brokers;
+  private final Copies copies;
+  private final Coverage coverage;
+  private final SimRng rng;
+
+  ReportRules(
+      FaultyCluster cluster, Brokers brokers, Copies copies, Coverage coverage, SimRng rng) {
+    this.cluster = cluster;
+    this.brokers = brokers;
+    this.copies = copies;
+    this.coverage = coverage;
+    this.rng = rng;
+  }
+
+  /** Checks the lag on all nodes, and sometimes verifies a partition. */
+  void act() {
+    copies
+        .mirror()
+        .ifPresent(mirror ->
+            brokers.running().forEach(it -> it.sim.loop().execute(() -> checkLag(it, mirror))));
+    if (rng.below(8) == 0 && !copies.readOnly().isEmpty()) {
+      CopiedLog log = rng.pick(rng.pick(copies.readOnly()).logs);
+      verify(
+          log,
+          newRun(),
+          0,
+          result ->
+              log.require(
+                  result.state() != Verification.State.DIFFERENT || mayDiffer(log),
+                  "a correct copy is not reported as different",
+                  result::toString));
+    }
+  }
+
+  private static boolean mayDiffer(CopiedLog log) {
+    SourceTopic topic = log.topic.original;
+    return log.topic.isWritable()
+        || topic.deleted
+        || topic.expiresTombstones()
+        || log.original.servedCorrupt
+        || log.original.servedTruncatedUs >= log.topic.createdUs;
+  }
+
+  private void checkLag(Brokers.Broker broker, MirrorImage mirror) {
+    long silentMs = broker.view.nowMs() - broker.contactMs;
+    if (silentMs > SILENCE_MS) {
+      for (CopyProgress progress : broker.mirrors.copiers().progress(mirror.id()).values()) {
+        Rules.require(
+            progress.lag().isEmpty() && !progress.behindMs().equals(Optional.of(0L)),
+            "the lag of an unreachable source is unknown",
+            () ->
+                "%s reports %s after %d ms of silence"
+                    .formatted(broker.sim.id(), progress, silentMs));
+        coverage.count(Coverage.Case.UNKNOWN_LAGS);
+      }
+    }
+  }
+
+  private UUID newRun() {
+    return new UUID(rng.nextLong(), rng.nextLong());
+  }
+
+  private void verify(CopiedLog log, UUID run, int part, Consumer<Verification> done) {
+    Optional<Brokers.Broker> leader = brokers.leaderOf(log.id);
+    if (leader.isEmpty()) {
+      done.accept(Verification.failed("no leader"));
+      return;
+    }
+    Cluster view = leader.get().view;
+    view.requests()
+        .request(
+            view.self(),
+            new MirrorRequest.Verify(log.id, run, part, false),
+            view.nowMs() + REQUEST_TIMEOUT_MS,
+            leader.get().sim.loop(),
+            response -> {
+              Verification result = response.orElseGet(() -> Verification.failed("no response"));
+              if (result.state() == Verification.State.RUNNING) {
+                verify(log, run, part + 1, done);
+              } else {
+                done.accept(result);
+              }
+            });
+  }
+
+  /** Waits until a verification finds that a complete and correct copy is equal. */
+  void awaitEqual(CopiedLog log) {
+    var results = new ArrayList<Verification>();
+    verifyUntilDecided(log, results);
+    cluster.await(
+        () -> "%s is verified: %s".formatted(log, results.stream().distinct().toList()),
+        MirrorWorld.TIMEOUT_MS,
+        () -> results.stream().anyMatch(it -> it.state() != Verification.State.FAILED));
+    log.require(
+        results.getLast().state() == Verification.State.EQUAL,
+        "a correct copy is verified as equal",
+        results.getLast()::toString);
+    coverage.count(Coverage.Case.EQUAL_VERIFICATIONS);
+  }
+
+  private void verifyUntilDecided(CopiedLog log, List<Verification> results) {
+    verify(
+        log,
+        newRun(),
+        0,
+        result -> {
+          results.add(result);
+          if (result.state() == Verification.State.FAILED) {
+            cluster.scheduler().afterMs(50, () -> verifyUntilDecided(log, results));
+          }
+        });
+  }
+
+  /** Returns the findings of the mirror's coordinator, if the controller has any. */
+  Optional<SyncStatus> status() {
+    return copies
+        .mirror()
+        .flatMap(mirror ->
+            brokers.running().stream()
+                .flatMap(it -> it.mirrors.coordinators().status(mirror.id()).stream())
+                .findFirst());
+  }
+
+  /** Waits until the coordinator reports that the source has grown beyond a writable partition. */
+  void awaitGrowth(CopiedLog log) {
+    var growth =
+        new SyncStatus.Growth(
+            log.topic.state.name(),
+            log.id.index(),
+            log.seal().orElseThrow().end(),
+            log.original.end());
+    cluster.await(
+        () -> "%s is reported: %s".formatted(growth, status()),
+        MirrorWorld.TIMEOUT_MS,
+        () -> status().filter(it -> it.grown().contains(growth)).isPresent());
+  }
+}

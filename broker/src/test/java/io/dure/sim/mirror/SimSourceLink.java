@@ -1,0 +1,148 @@
+package io.dure.sim.mirror;
+
+import io.dure.base.Endpoint;
+import io.dure.sim.SimNode;
+import io.dure.sim.SimRng;
+import io.dure.sim.Violation;
+import io.dure.wire.SourceLink;
+import io.dure.wire.SourceResult;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageUtil;
+
+/**
+ * The connections from one process to the simulated source. Each serves one request at a time.
+ * Messages are encoded in the negotiated version, and may be delayed or lost.
+ */
+final class SimSourceLink implements SourceLink {
+  private record Connection(Endpoint broker, Channel channel) {}
+
+  private final class Exchange {
+    private final Connection connection;
+    private final Call call;
+    private final Consumer<SourceResult<Response>> done;
+
+    Exchange(Connection connection, Call call, Consumer<SourceResult<Response>> done) {
+      this.connection = connection;
+      this.call = call;
+      this.done = done;
+    }
+
+    void start() {
+      SourceBroker broker =
+          source.brokers.stream()
+              .filter(it -> it.endpoint().equals(connection.broker()))
+              .findFirst()
+              .orElseThrow(
+                  () -> new Violation("the source has no broker at " + connection.broker()));
+      short version =
+          (short) Math.min(call.maxVersion(), source.profile.release().maxVersion(call.api()));
+      if (version < call.minVersion()) {
+        throw new Violation("%s does not support %s".formatted(source.profile.release(), call));
+      }
+      ApiMessage request = ApiMessageType.fromApiKey(call.api().id).newRequest();
+      request.read(MessageUtil.toByteBufferAccessor(call.body().apply(version), version), version);
+      transmit(
+          broker,
+          () ->
+              broker.handle(
+                  request,
+                  version,
+                  body -> {
+                    ApiMessage response = ApiMessageType.fromApiKey(call.api().id).newResponse();
+                    response.read(MessageUtil.toByteBufferAccessor(body, version), version);
+                    transmit(
+                        broker,
+                        () -> finish(new SourceResult.Ok<>(new Response(version, response))));
+                  }));
+    }
+
+    private void transmit(SourceBroker broker, Runnable arrival) {
+      int faults = source.faulty ? source.profile.messageFaults() : 0;
+      if (broker.state == SourceBroker.Health.UNREACHABLE || rng.chance(faults / 4)) {
+        return;
+      }
+      boolean breaks = broker.state == SourceBroker.Health.DOWN || rng.chance(faults);
+      long delayUs = rng.between(200, rng.chance(faults) ? 400_000 : 4_000);
+      source.scheduler.afterUs(delayUs, breaks ? () -> fail("the connection was closed") : arrival);
+    }
+
+    void fail(String reason) {
+      finish(new SourceResult.Failed<>(connection.broker() + ": " + reason));
+    }
+
+    private void finish(SourceResult<Response> result) {
+      Deque<Exchange> queue = queues.get(connection);
+      boolean wasStarted = equals(queue.peek());
+      if (queue.remove(this)) {
+        done.accept(result);
+        if (wasStarted && !queue.isEmpty() && !closed && !process.isDead()) {
+          queue.peek().start();
+        }
+      }
+    }
+  }
+
+  private final SourceCluster source;
+  private final SimNode process;
+  private final SimRng rng;
+  private final Runnable onResponse;
+  private final Map<Connection, Deque<Exchange>> queues = new LinkedHashMap<>();
+  private boolean closed;
+
+  /**
+   * @param onResponse runs when the process receives a response
+   */
+  SimSourceLink(SourceCluster source, SimNode process, SimRng rng, Runnable onResponse) {
+    this.source = source;
+    this.process = process;
+    this.rng = rng;
+    this.onResponse = onResponse;
+  }
+
+  @Override
+  public void send(
+      Endpoint broker,
+      Channel channel,
+      Call call,
+      Executor caller,
+      Consumer<SourceResult<Response>> done) {
+    var connection = new Connection(broker, channel);
+    var exchange =
+        new Exchange(
+            connection,
+            call,
+            result ->
+                caller.execute(() -> {
+                  if (result instanceof SourceResult.Ok<Response>) {
+                    onResponse.run();
+                  }
+                  done.accept(result);
+                }));
+    Deque<Exchange> queue = queues.computeIfAbsent(connection, _ -> new ArrayDeque<>());
+    queue.add(exchange);
+    source.scheduler.afterMs(closed ? 0 : call.timeoutMs(), () -> exchange.fail("no response"));
+    if (queue.size() == 1 && !closed) {
+      exchange.start();
+    }
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    queues.values().stream()
+        .flatMap(Deque::stream)
+        .toList()
+        .forEach(it -> it.fail("the link was closed"));
+  }
+}
