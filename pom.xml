@@ -285,6 +285,8 @@
       <id>kafka</id>
       <modules>
         <module>checks/bench/kafka</module>
+        <module>checks/bench/mirrormaker</module>
+        <module>checks/acceptance/kafka</module>
         <module>checks/acceptance/suites/kafka</module>
         <module>checks/acceptance/suites/share</module>
       </modules>

@@ -40,6 +40,24 @@ public final class Checks {
     check(expected.equals(seen), what, "expected " + expected + ", but was " + seen);
   }
 
+  /** Records a check that failed with an exception. */
+  public void fail(String what, Throwable cause) {
+    check(false, what, describe(cause));
+  }
+
+  private static String describe(Throwable e) {
+    var text = new StringBuilder(e.toString());
+    for (StackTraceElement frame : e.getStackTrace()) {
+      if (frame.getClassName().startsWith("io.dure")) {
+        text.append("\n  at ").append(frame);
+      }
+    }
+    if (e.getCause() != null) {
+      text.append("\n  caused by ").append(e.getCause());
+    }
+    return text.toString();
+  }
+
   /** Sets the line of measurements that is shown if all checks pass. */
   public synchronized void summary(String format, Object... args) {
     summary = format.formatted(args);

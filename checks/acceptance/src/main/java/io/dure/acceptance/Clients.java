@@ -89,9 +89,18 @@ public final class Clients {
    */
   public static List<ConsumerRecord<String, String>> readAll(
       String bootstrap, List<TopicPartition> partitions, Duration timeout) throws Exception {
+    return readAll(bootstrap, Map.of("max.poll.records", 20_000), partitions, timeout);
+  }
+
+  /** Reads the partitions to their current end offsets with the given consumer settings. */
+  public static List<ConsumerRecord<String, String>> readAll(
+      String bootstrap,
+      Map<String, Object> settings,
+      List<TopicPartition> partitions,
+      Duration timeout)
+      throws Exception {
     var all = new ArrayList<ConsumerRecord<String, String>>();
-    try (KafkaConsumer<String, String> consumer =
-        consumer(bootstrap, Map.of("max.poll.records", 20_000))) {
+    try (KafkaConsumer<String, String> consumer = consumer(bootstrap, settings)) {
       consumer.assign(partitions);
       consumer.seekToBeginning(partitions);
       Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);

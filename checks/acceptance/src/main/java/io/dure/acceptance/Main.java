@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Runs Apache Kafka's own programs against three brokers while brokers are killed.")
 final class Main implements Callable<Integer> {
-  @Parameters(paramLabel = "SCENARIO", description = "Scenario names, all, or list.")
+  @Parameters(paramLabel = "SCENARIO", description = "Scenario names, mirror, all, or list.")
   List<String> names = List.of();
 
   @Option(
@@ -54,7 +54,8 @@ final class Main implements Callable<Integer> {
       names = "--only",
       split = ",",
       description =
-          "Comma-separated damage types (default: all). An invalid value lists the valid ones.")
+          "Comma-separated damage types or mirror cases (default: all). An invalid value lists the"
+              + " valid ones.")
   List<String> only = List.of();
 
   public static void main(String[] args) throws IOException {
@@ -68,7 +69,7 @@ final class Main implements Callable<Integer> {
   public Integer call() throws Exception {
     if (names.isEmpty() || names.equals(List.of("list"))) {
       Scenarios.ALL.forEach(
-          scenario -> System.out.printf("%-9s %s%n", scenario.name(), scenario.description()));
+          scenario -> System.out.printf("%-16s %s%n", scenario.name(), scenario.description()));
       return 0;
     }
     List<Scenario> scenarios = Scenarios.named(names);
@@ -91,7 +92,7 @@ final class Main implements Callable<Integer> {
     try (context) {
       scenario.run(context);
     } catch (Exception | AssertionError e) {
-      checks.check(false, "the scenario runs to completion", describe(e));
+      checks.fail("the scenario runs to completion", e);
     }
     Runtime.getRuntime().removeShutdownHook(closer);
     ScenarioResult verdict = checks.result();
@@ -101,18 +102,5 @@ final class Main implements Callable<Integer> {
       checks.progress("data and logs are in %s", context.directory());
     }
     return verdict;
-  }
-
-  private static String describe(Throwable e) {
-    var text = new StringBuilder(e.toString());
-    for (StackTraceElement frame : e.getStackTrace()) {
-      if (frame.getClassName().startsWith("io.dure")) {
-        text.append("\n  at ").append(frame);
-      }
-    }
-    if (e.getCause() != null) {
-      text.append("\n  caused by ").append(e.getCause());
-    }
-    return text.toString();
   }
 }

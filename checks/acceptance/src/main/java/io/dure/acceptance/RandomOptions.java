@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The options of randomized scenarios.
  *
- * @param only the fault types to inject; empty for all
+ * @param only the fault types to inject, or the cases to run; empty for all
  */
 public record RandomOptions(int rounds, long seed, List<String> only) {
   public RandomOptions {

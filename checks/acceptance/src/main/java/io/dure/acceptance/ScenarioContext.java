@@ -68,10 +68,17 @@ public final class ScenarioContext implements AutoCloseable {
         new Brokers(3, directory, firstPort, firstAdvertisedPort, List.of(settings), home));
   }
 
+  /** Starts a cluster of one broker, with its files in the subdirectory {@code name}. */
+  public Brokers singleBroker(String name, String... settings) throws Exception {
+    Path home = Path.of(System.getenv("DURE_HOME"));
+    Path files = Files.createDirectory(directory.resolve(name));
+    return started(new Brokers(1, files, firstPort, firstPort, List.of(settings), home));
+  }
+
   private Brokers started(Brokers brokers) throws Exception {
     register(brokers);
     brokers.startAll();
-    checks.progress("three brokers are ready at %s", brokers.bootstrap());
+    checks.progress("Dure is ready at %s", brokers.bootstrap());
     return brokers;
   }
 

@@ -4,7 +4,10 @@ import io.dure.acceptance.chain.ChainScenario;
 import io.dure.acceptance.connect.ConnectScenario;
 import io.dure.acceptance.damage.DamageScenario;
 import io.dure.acceptance.hundred.LargeGroupScenario;
+import io.dure.acceptance.mirror.TrapsScenario;
+import io.dure.acceptance.mirror.VersionsScenario;
 import io.dure.acceptance.queues.QueuesScenario;
+import io.dure.acceptance.streams.MirroredStreamsScenario;
 import io.dure.acceptance.streams.StreamsScenario;
 import io.dure.acceptance.tools.ToolsScenario;
 import io.dure.acceptance.upgrade.UpgradeScenario;
@@ -20,13 +23,16 @@ final class Scenarios {
           new ChainScenario(),
           new LargeGroupScenario(),
           new QueuesScenario(),
+          new MirroredStreamsScenario(),
+          new TrapsScenario(),
+          new VersionsScenario(),
           new DamageScenario(),
           new UpgradeScenario());
 
   private Scenarios() {}
 
   /**
-   * Returns the scenarios with the given names.
+   * Returns the scenarios with the given names. A name also selects its parts, {@code NAME-PART}.
    *
    * @throws IllegalArgumentException if a name is unknown
    */
@@ -34,18 +40,21 @@ final class Scenarios {
     if (names.equals(List.of("all"))) {
       return ALL;
     }
-    return names.stream().map(Scenarios::named).toList();
+    return names.stream().flatMap(name -> named(name).stream()).toList();
   }
 
-  private static Scenario named(String name) {
-    return ALL.stream()
-        .filter(scenario -> scenario.name().equals(name))
-        .findFirst()
-        .orElseThrow(() ->
-            new IllegalArgumentException(
-                "unknown scenario "
-                    + name
-                    + "; expected one of "
-                    + ALL.stream().map(Scenario::name).toList()));
+  private static List<Scenario> named(String name) {
+    List<Scenario> found =
+        ALL.stream()
+            .filter(it -> it.name().equals(name) || it.name().startsWith(name + "-"))
+            .toList();
+    if (found.isEmpty()) {
+      throw new IllegalArgumentException(
+          "unknown scenario "
+              + name
+              + "; expected one of "
+              + ALL.stream().map(Scenario::name).toList());
+    }
+    return found;
   }
 }

@@ -28,7 +28,7 @@ final class Cluster implements AutoCloseable {
   }
 
   private static final String MAX_HEAP = "-Xmx1G";
-  private static final List<String> KAFKA_FLAGS =
+  static final List<String> KAFKA_FLAGS =
       List.of(
           MAX_HEAP,
           WarmTurn.JVM_FLAG,
@@ -78,6 +78,11 @@ final class Cluster implements AutoCloseable {
 
   System system() {
     return system;
+  }
+
+  /** Returns the temporary directory, which is deleted when the cluster is closed. */
+  Path directory() {
+    return directory;
   }
 
   boolean hasTls() {
@@ -211,7 +216,7 @@ final class Cluster implements AutoCloseable {
         "");
   }
 
-  private static String java() {
+  static String java() {
     return java.lang.System.getenv("BENCH_JAVA");
   }
 

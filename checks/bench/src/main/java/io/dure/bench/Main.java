@@ -14,8 +14,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "./dev bench",
     description = "Runs benchmarks with the standard Kafka clients.",
-    subcommands = {Compare.class, Main.Load.class, Cost.class, CommandLine.HelpCommand.class},
-    synopsisSubcommandLabel = "(compare | load | cost)")
+    subcommands = {
+      Compare.class,
+      Main.Load.class,
+      Cost.class,
+      Mirroring.class,
+      CommandLine.HelpCommand.class
+    },
+    synopsisSubcommandLabel = "(compare | load | cost | mirror)")
 final class Main {
   static final Map<String, Object> ACKS_ALL = Map.of("acks", "all");
 

@@ -171,6 +171,12 @@ final class Workloads {
    * Using the scheduled time avoids coordinated omission.
    */
   Figures endToEnd(String topic, int partitions, int perSecond, int seconds) throws Exception {
+    return endToEnd(topic, partitions, perSecond, seconds, clients);
+  }
+
+  /** Measures the latency to a consumer of {@code readers}, whose cluster may be another one. */
+  Figures endToEnd(String topic, int partitions, int perSecond, int seconds, Clients readers)
+      throws Exception {
     clients.createTopic(topic, partitions);
     var latencies = new ConcurrentHistogram(LONGEST_MICROS, 3);
     var measuring = new AtomicBoolean();
@@ -179,7 +185,7 @@ final class Workloads {
     Thread reader =
         Thread.ofPlatform()
             .start(() -> {
-              try (var consumer = clients.consumer()) {
+              try (var consumer = readers.consumer()) {
                 List<TopicPartition> all =
                     IntStream.range(0, partitions)
                         .mapToObj(p -> new TopicPartition(topic, p))
@@ -213,6 +219,7 @@ final class Workloads {
       reader.join();
       return new Figures()
           .latencies(latencies)
+          .put("max ms", latencies.getMaxValue() / 1e3)
           .put("brokers CPU us/record", used * 1e6 / (perSecond * (double) seconds))
           .put("missing", Math.max(0, perSecond * (long) seconds - seen.get()));
     }

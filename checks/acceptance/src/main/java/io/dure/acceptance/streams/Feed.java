@@ -19,10 +19,10 @@ final class Feed implements AutoCloseable {
   private final AtomicReference<String> firstError = new AtomicReference<>("");
   private final Thread thread = new Thread(this::run, "feed");
 
-  Feed(String bootstrap, List<Inputs.Input> inputs, int perSecond) {
+  Feed(String bootstrap, List<Inputs.Input> inputs, int perSecond, Map<String, Object> settings) {
     this.inputs = inputs;
     this.perSecond = perSecond;
-    this.producer = Clients.producer(bootstrap, Map.of());
+    this.producer = Clients.producer(bootstrap, settings);
     thread.setDaemon(true);
     thread.start();
   }

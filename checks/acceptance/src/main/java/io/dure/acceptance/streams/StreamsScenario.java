@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.tools.StreamsResetter;
@@ -83,7 +84,8 @@ public final class StreamsScenario implements Scenario {
     private Child whileBrokersDie(Progress progress) throws Exception {
       Child first = instance("first");
       awaitRunning("first");
-      Feed feed = context.register(new Feed(brokers.bootstrap(), inputs.all(), PER_SECOND));
+      Feed feed =
+          context.register(new Feed(brokers.bootstrap(), inputs.all(), PER_SECOND, Map.of()));
       killAndRestart(1, feed, 0.10);
       Child second = instance("second");
       awaitRunning("second");

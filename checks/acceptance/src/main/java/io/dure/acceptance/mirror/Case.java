@@ -1,0 +1,38 @@
+package io.dure.acceptance.mirror;
+
+import io.dure.acceptance.ScenarioContext;
+import java.util.List;
+
+/** A part of a scenario that uses its own topics and mirror, so that it can run alone. */
+record Case(String name, Body body) {
+  /** The steps and checks of a case. */
+  interface Body {
+    void run(Clusters clusters) throws Exception;
+  }
+
+  /**
+   * Returns the cases that {@code --only} selects.
+   *
+   * @throws IllegalArgumentException if a name is unknown
+   */
+  static List<Case> selected(List<Case> all, ScenarioContext context) {
+    List<String> only = context.randomOptions().only();
+    List<String> names = all.stream().map(Case::name).toList();
+    if (!names.containsAll(only)) {
+      throw new IllegalArgumentException("unknown case in " + only + "; expected some of " + names);
+    }
+    return all.stream().filter(it -> only.isEmpty() || only.contains(it.name)).toList();
+  }
+
+  /** Runs the case. An exception is a failed check, and does not end the scenario. */
+  void run(Clusters clusters) throws InterruptedException {
+    clusters.checks().progress("case %s, Kafka %s", name, clusters.kafka().version());
+    try {
+      body.run(clusters);
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception e) {
+      clusters.checks().fail("the case " + name + " runs to completion", e);
+    }
+  }
+}
