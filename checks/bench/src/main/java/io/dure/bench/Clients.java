@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toList;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
@@ -195,6 +197,16 @@ final class Clients {
         .collect(
             groupingBy(
                 partition -> partition.leader().id(),
+                mapping(TopicPartitionInfo::partition, toList())));
+  }
+
+  /** Returns the topic's partitions, grouped by their leader's address. */
+  Map<Node, List<Integer>> leaders(String topic) throws ExecutionException, InterruptedException {
+    return partitions(topic).stream()
+        .collect(
+            groupingBy(
+                TopicPartitionInfo::leader,
+                LinkedHashMap::new,
                 mapping(TopicPartitionInfo::partition, toList())));
   }
 

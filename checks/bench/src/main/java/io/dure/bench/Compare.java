@@ -33,6 +33,10 @@ final class Compare implements Callable<Integer> {
   private static final Pattern MAIN_ROWS =
       Pattern.compile("^50 producers|5000/s$|acks=all$|1 KB, acks=all, 128|consume 1 KB");
 
+  /** The rows of {@code --write-path}. */
+  private static final Pattern WRITE_PATH_ROWS =
+      Pattern.compile("^pre-encoded (small|produce$)|5000/s$|1 KB, acks=all($|, 128)");
+
   @Spec CommandSpec command;
 
   @Option(
@@ -55,11 +59,11 @@ final class Compare implements Callable<Integer> {
       names = "--what",
       split = ",",
       defaultValue =
-          "startup,idle,produce,consume,small,latency,growth,partitions,failover,restart",
+          "startup,idle,encoded,produce,consume,small,latency,growth,partitions,failover,restart",
       description =
           "Workloads to run (default: ${DEFAULT-VALUE}). Also available: queue and keyed, which"
-              + " measure share groups, and rest, which measures idle partitions and takes ten"
-              + " minutes.")
+              + " measure share groups; backlog, which measures producers during a large read;"
+              + " and rest, which measures idle partitions and takes ten minutes.")
   List<String> what = List.of();
 
   @Option(
@@ -75,6 +79,27 @@ final class Compare implements Callable<Integer> {
           "Use short runs and little data, and skip the JIT warm-up. Not suitable for"
               + " publication. Without --what or --only, runs only the main measurements.")
   boolean brief;
+
+  @Option(
+      names = "--write-path",
+      description =
+          "Run only the main measurements of the write path: pre-encoded requests, the Java"
+              + " producer with 1 KB records, and latency at 5,000 records per second.")
+  boolean writePath;
+
+  @Option(
+      names = "--mib",
+      defaultValue = "2048",
+      description =
+          "Maximum MiB that a turn of the encoded workload writes, counting all replicas"
+              + " (default: ${DEFAULT-VALUE}).")
+  long mib = 2_048;
+
+  @Option(
+      names = "--backlog-mib",
+      defaultValue = "10240",
+      description = "MiB of record values in the backlog workload (default: ${DEFAULT-VALUE}).")
+  long backlogMib = 10_240;
 
   @Option(
       names = "--seconds",
@@ -120,15 +145,30 @@ final class Compare implements Callable<Integer> {
 
   private Optional<Profiler> profiler = Optional.empty();
 
+  /** The machine's rates, measured anew for each cluster size. */
+  private MachineFloor floor = new MachineFloor();
+
+  /** The results of {@link #floor}, in the form of {@link #results}. */
+  private final Map<String, Map<String, List<Map<String, Double>>>> floors = new LinkedHashMap<>();
+
   /** The number of completed turns across all systems and workloads. */
   private int turn;
 
   private static final String REPLICATED = "replicated";
+  private static final String ENCODED_PRODUCE = "pre-encoded produce";
 
   private record Subject(String name, Cluster cluster) {
     /** Returns workloads for the current broker processes, since some workloads restart brokers. */
     Workloads loads() {
       return new Workloads(cluster.clients(), cluster.pids());
+    }
+
+    EncodedLoads encoded() {
+      return new EncodedLoads(cluster.clients(), cluster.pids());
+    }
+
+    int replicas() {
+      return Math.min(3, cluster.nodes());
     }
   }
 
@@ -147,10 +187,16 @@ final class Compare implements Callable<Integer> {
   public Integer call() throws Exception {
     if (brief) {
       seconds = Math.min(seconds, 2);
+      mib = Math.min(mib, 512);
+      backlogMib = Math.min(backlogMib, 1_024);
       ParseResult given = command.commandLine().getParseResult();
       if (!given.hasMatchedOption("--what") && !given.hasMatchedOption("--only")) {
         only = MAIN_ROWS;
       }
+    }
+    if (writePath) {
+      what = List.of("encoded", "produce", "latency");
+      only = WRITE_PATH_ROWS;
     }
     Files.createDirectories(dir);
     if (flameGraphs.isPresent()) {
@@ -167,6 +213,9 @@ final class Compare implements Callable<Integer> {
       }
     }
     Report.print(results);
+    if (!floors.isEmpty()) {
+      Report.print(floors);
+    }
     return 0;
   }
 
@@ -175,6 +224,10 @@ final class Compare implements Callable<Integer> {
     try {
       for (String system : systems) {
         subjects.add(start(system, count, security));
+      }
+      if (!brief && wantedRows().stream().anyMatch(row -> row.what().equals("encoded"))) {
+        // The brokers' heaps and the topics that are kept take memory as well.
+        FreeMemory.retain(3 * (mib << 20));
       }
       load(subjects);
       for (Subject subject : subjects) {
@@ -224,13 +277,26 @@ final class Compare implements Callable<Integer> {
       subject.loads().produce("warm-up", 1_024, warmSeconds, Main.ACKS_ALL);
       subject.loads().consume("warm-up", 0);
       subject.cluster().clients().deleteTopic("warm-up");
-      sync();
+      Leftovers.sync();
     }
-    for (Row row : rows()) {
-      if (isWanted(row.what(), row.name())) {
-        turns(subjects, row);
+    for (Row row : wantedRows()) {
+      if (row.name().equals(ENCODED_PRODUCE)) {
+        measureFloor(subjects.getFirst());
       }
+      turns(subjects, row);
     }
+  }
+
+  private void measureFloor(Subject subject) throws Exception {
+    floor = new MachineFloor();
+    for (int run = 0; run < (brief ? 1 : 3); run++) {
+      Leftovers.await();
+      floor.measure(dir);
+    }
+    Leftovers.await();
+    floor
+        .runs()
+        .forEach((probe, all) -> floors.put(measurement(subject, probe), Map.of("machine", all)));
   }
 
   /** A measurement. {@code before} runs once for each system, {@code after} after every turn. */
@@ -241,12 +307,24 @@ final class Compare implements Callable<Integer> {
 
     /** Whether the load runs for {@code --seconds}, so that its turns can be repeated. */
     boolean isSteady() {
-      return List.of("small", "latency", "produce", "consume", "queue").contains(what);
+      return List.of("encoded", "small", "latency", "produce", "consume", "queue").contains(what);
     }
+  }
+
+  private List<Row> wantedRows() {
+    return rows().stream().filter(row -> isWanted(row.what(), row.name())).toList();
   }
 
   private List<Row> rows() {
     var rows = new ArrayList<Row>();
+    // This load warms up the brokers' request path fastest.
+    rows.add(
+        new Row(
+            "encoded",
+            "pre-encoded small requests",
+            _ -> {},
+            each -> each.encoded().small("encoded-" + turn, seconds),
+            each -> each.cluster().clients().deleteTopic("encoded-" + turn)));
     // Measure latencies first, because the large workloads leave background work behind.
     for (int producers : new int[] {50, 500}) {
       rows.add(
@@ -267,6 +345,7 @@ final class Compare implements Callable<Integer> {
             "latency",
             "end to end, 5000/s to 300 partitions",
             each -> each.loads().endToEnd("paced-300", 300, 5_000, seconds)));
+    encoded(rows);
     produce(rows, "kb", 1_024, "1 KB, acks=all", Main.ACKS_ALL);
     produce(rows, "kb-one", 1_024, "1 KB, acks=1", Map.of("acks", "1"));
     produce(rows, "kb-big", 1_024, "1 KB, acks=all, 128 KiB batches", LARGE_BATCHES);
@@ -275,6 +354,11 @@ final class Compare implements Callable<Integer> {
     produce(rows, "lz4", 1_024, "1 KB, acks=all, lz4", LZ4);
     consume(rows, 1_024, "1 KB");
     consume(rows, 100, "100 B");
+    rows.add(
+        new Row(
+            "backlog",
+            "producer beside a reader of " + backlogMib + " MiB",
+            each -> new ColdRead(each.cluster(), seconds, !brief).measure(backlogMib << 20, turn)));
     rows.add(
         new Row(
             "queue",
@@ -310,8 +394,33 @@ final class Compare implements Callable<Integer> {
             "10000 partitions at rest",
             each -> new ManyPartitions(each.cluster()).measureIdle(10_000)));
     // Prepared requests are sent without TLS.
-    rows.removeIf(row -> tls && row.what().equals("growth"));
+    rows.removeIf(row -> tls && List.of("growth", "encoded", "backlog").contains(row.what()));
     return rows;
+  }
+
+  private void encoded(List<Row> rows) {
+    Step delete = each -> each.cluster().clients().deleteTopic("encoded-" + turn);
+    Load produce = each -> floor.addDiskShares(encodedProduce(each, false), each.replicas());
+    Load withTail = each -> encodedProduce(each, true);
+    rows.add(new Row("encoded", ENCODED_PRODUCE, _ -> {}, produce, delete));
+    rows.add(
+        new Row("encoded", ENCODED_PRODUCE + " with a tail reader", _ -> {}, withTail, delete));
+    rows.add(
+        new Row(
+            "encoded",
+            "pre-encoded fetch",
+            each -> {
+              each.encoded().produce("encoded", seconds, (mib << 20) / 4, false);
+              // The first read may come from disk.
+              each.encoded().readAll("encoded", each.cluster().clients().leaders("encoded"));
+            },
+            each -> each.encoded().fetch("encoded", seconds),
+            _ -> {}));
+  }
+
+  private Figures encodedProduce(Subject subject, boolean tailReader) throws Exception {
+    long valueBytes = (mib << 20) / subject.replicas();
+    return subject.encoded().produce("encoded-" + turn, seconds, valueBytes, tailReader);
   }
 
   private void produce(
@@ -343,7 +452,7 @@ final class Compare implements Callable<Integer> {
   private void turns(List<Subject> subjects, Row row) throws Exception {
     for (Subject subject : subjects) {
       row.before().run(subject);
-      sync();
+      Leftovers.sync();
     }
     for (int run = 0; run < runs; run++) {
       for (Subject subject : run % 2 == 0 ? subjects : subjects.reversed()) {
@@ -364,7 +473,7 @@ final class Compare implements Callable<Integer> {
         : WarmTurn.measure(subject.name() + "  " + row.name(), pids, turn);
   }
 
-  /** Runs one turn, then syncs the page cache so that writeback does not affect the next turn. */
+  /** Runs one turn, then waits for deletions and writeback, which would affect the next turn. */
   private Figures turn(Subject subject, Row row, boolean profiled) throws Exception {
     if (row.what().equals("produce") && !brief) {
       FreeMemory.prefault();
@@ -372,12 +481,8 @@ final class Compare implements Callable<Integer> {
     Figures figures = profiled ? profile(subject, row) : row.load().run(subject);
     row.after().run(subject);
     turn++;
-    sync();
+    Leftovers.await();
     return figures;
-  }
-
-  private static void sync() throws IOException, InterruptedException {
-    new ProcessBuilder("sync").start().waitFor();
   }
 
   private Figures profile(Subject subject, Row row) throws Exception {
@@ -423,7 +528,7 @@ final class Compare implements Callable<Integer> {
         var failures = new Failures(subject.cluster());
         record(subject, name, failures.restart("filled", run == 0 ? gib : gib / 64));
         subject.cluster().clients().awaitReplicas("filled");
-        sync();
+        Leftovers.sync();
       }
     }
   }
@@ -433,14 +538,18 @@ final class Compare implements Callable<Integer> {
   }
 
   private void record(Subject subject, String name, Figures figures) {
-    int count = subject.cluster().nodes();
-    String measurement = count + (count == 1 ? " node, " : " nodes, ") + name;
+    String measurement = measurement(subject, name);
     System.out.println(
         subject.name() + "  " + measurement + "  " + Report.format(figures.values()));
     results
         .computeIfAbsent(measurement, _ -> new LinkedHashMap<>())
         .computeIfAbsent(subject.name(), _ -> new ArrayList<>())
         .add(figures.values());
+  }
+
+  private static String measurement(Subject subject, String name) {
+    int count = subject.cluster().nodes();
+    return count + (count == 1 ? " node, " : " nodes, ") + name;
   }
 
   private static void close(Cluster cluster) {

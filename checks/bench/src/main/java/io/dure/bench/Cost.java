@@ -163,7 +163,7 @@ final class Cost implements Callable<Integer> {
       List<Subject> subjects, String load, String topic, Load work, boolean perRequest)
       throws Exception {
     for (Subject subject : subjects) {
-      new RawLoads(subject.bootstrap(), batchBytes).prepare(topic);
+      LoadTopic.create(new Clients(subject.bootstrap()), topic);
       work.run(new RawLoads(subject.bootstrap(), batchBytes), warmMib);
     }
     for (int round = 0; round < rounds; round++) {

@@ -39,6 +39,10 @@ final class Main {
       mixinStandardHelpOptions = true,
       description = "Runs one workload against a running cluster.")
   static final class Load implements Callable<Integer> {
+    private static final String WORKLOADS =
+        "produce, small, latency, encoded-produce, encoded-small, encoded-tail or encoded-fetch";
+    private static final String ENCODED_TOPIC = "bench-encoded";
+
     @Option(
         names = {"-b", "--bootstrap"},
         defaultValue = "127.0.0.1:9092",
@@ -51,7 +55,7 @@ final class Main {
     @Option(
         names = "--what",
         defaultValue = "produce",
-        description = "Workload: produce, small or latency.")
+        description = "Workload: " + WORKLOADS + ".")
     String what = "produce";
 
     @Option(
@@ -72,16 +76,31 @@ final class Main {
         description = "Records per second for the latency workload (default: ${DEFAULT-VALUE}).")
     int rate = 5_000;
 
+    @Option(
+        names = "--mib",
+        defaultValue = "2048",
+        description =
+            "Maximum MiB of record values that a pre-encoded workload writes (default:"
+                + " ${DEFAULT-VALUE}).")
+    long mib = 2_048;
+
     @Override
     public Integer call() throws Exception {
       var loads = new Workloads(new Clients(bootstrap), Arrays.asList(pids));
+      var encoded = new EncodedLoads(new Clients(bootstrap), Arrays.asList(pids));
       Figures figures =
           switch (what) {
             case "produce" -> loads.produce("bench-produce", size, seconds, ACKS_ALL);
             case "small" -> loads.small("bench-small", 50, seconds);
             case "latency" -> loads.endToEnd("bench-latency", 6, rate, seconds);
-            default ->
-                throw new IllegalArgumentException("--what must be produce, small or latency");
+            case "encoded-produce" -> encoded.produce(ENCODED_TOPIC, seconds, mib << 20, false);
+            case "encoded-tail" -> encoded.produce(ENCODED_TOPIC, seconds, mib << 20, true);
+            case "encoded-small" -> encoded.small("bench-encoded-small", seconds);
+            case "encoded-fetch" -> {
+              encoded.produce(ENCODED_TOPIC, seconds, mib << 20, false);
+              yield encoded.fetch(ENCODED_TOPIC, seconds);
+            }
+            default -> throw new IllegalArgumentException("--what must be " + WORKLOADS);
           };
       System.out.println(Report.format(figures.values()));
       return 0;

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +32,23 @@ final class ProcStat {
       }
     }
     return ticks / TICKS_PER_SECOND;
+  }
+
+  /** Returns the CPU time of the whole machine without idle, I/O wait and stolen time. */
+  static double machineBusySeconds() throws IOException {
+    // The first line is: cpu user nice system idle iowait irq softirq steal ...
+    String[] fields = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
+    return IntStream.of(1, 2, 3, 6, 7).mapToLong(i -> Long.parseLong(fields[i])).sum()
+        / TICKS_PER_SECOND;
+  }
+
+  /** Returns the total number of bytes that the processes have read from disk. */
+  static long diskReadBytes(List<Long> pids) {
+    return pids.stream()
+        .flatMap(pid -> read(pid, "io").lines())
+        .filter(line -> line.startsWith("read_bytes:"))
+        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+        .sum();
   }
 
   /** Returns the average resident memory of the processes, in MB. */

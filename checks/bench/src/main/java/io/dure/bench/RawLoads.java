@@ -5,26 +5,17 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.zip.CRC32C;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
-import org.apache.kafka.common.requests.ProduceRequest;
-import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
@@ -33,10 +24,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  * default idempotent producer with acks=all and of a default consumer.
  */
 final class RawLoads {
-  private static final short PRODUCE_VERSION = 11;
-  private static final short FETCH_VERSION = 12;
   private static final short INIT_VERSION = 4;
-  private static final int PARTITIONS = 6;
   private static final int IN_FLIGHT = 5;
   private static final int TIMEOUT_MS = 30_000;
   private static final int CRC_AT = 17;
@@ -83,18 +71,7 @@ final class RawLoads {
       java.util.Arrays.fill(all, new SimpleRecord(System.currentTimeMillis(), value));
       MemoryRecords batch =
           MemoryRecords.withIdempotentRecords(Compression.NONE, producerId(), (short) 0, 0, all);
-      var topicData = new ProduceRequestData.TopicProduceData().setName(topic);
-      for (int partition : partitions) {
-        topicData
-            .partitionData()
-            .add(
-                new ProduceRequestData.PartitionProduceData()
-                    .setIndex(partition)
-                    .setRecords(batch));
-      }
-      var data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-      data.topicData().add(topicData);
-      this.frame = Wire.frame(ApiKeys.PRODUCE, new ProduceRequest(data, PRODUCE_VERSION));
+      this.frame = ProduceFrames.encode(topic, partitions, () -> batch);
       ByteBuffer bytes = batch.buffer();
       int at = 0;
       for (int ignored : partitions) {
@@ -116,7 +93,8 @@ final class RawLoads {
             Wire.frame(
                 ApiKeys.INIT_PRODUCER_ID,
                 new InitProducerIdRequest.Builder(data).build(INIT_VERSION)));
-        ByteBuffer response = afterHeader(wire.receive(), true);
+        ByteBuffer response = wire.receive();
+        Wire.skipHeader(response);
         var found = InitProducerIdResponse.parse(new ByteBufferAccessor(response), INIT_VERSION);
         if (found.data().errorCode() == 0) {
           return found.data().producerId();
@@ -149,41 +127,13 @@ final class RawLoads {
     }
 
     void receive() throws IOException {
-      ByteBuffer response = afterHeader(wire.receive(), true);
+      ProduceFrames.check(wire.receive(), batches.size());
       inFlight--;
-      ProduceResponse.parse(new ByteBufferAccessor(response), PRODUCE_VERSION)
-          .data()
-          .responses()
-          .forEach(topic ->
-              topic
-                  .partitionResponses()
-                  .forEach(partition -> {
-                    if (partition.errorCode() != 0) {
-                      throw new IllegalStateException(
-                          "produce failed with error " + partition.errorCode());
-                    }
-                  }));
     }
 
     @Override
     public void close() throws IOException {
       wire.close();
-    }
-  }
-
-  /** Skips the correlation ID and, for flexible versions, the tagged fields. */
-  private static ByteBuffer afterHeader(ByteBuffer response, boolean flexible) {
-    return response.position(flexible ? 5 : 4);
-  }
-
-  /** Creates a topic and waits until each partition has accepted a record. */
-  void prepare(String topic) throws ExecutionException, InterruptedException {
-    var clients = new Clients(bootstrap);
-    clients.createTopic(topic, PARTITIONS);
-    try (var producer = clients.producer(Map.of("acks", "all", "linger.ms", 0))) {
-      for (int partition = 0; partition < PARTITIONS; partition++) {
-        producer.send(new ProducerRecord<>(topic, partition, null, new byte[1])).get();
-      }
     }
   }
 
@@ -196,7 +146,7 @@ final class RawLoads {
     int records = Math.max(1, (batchBytes - 61) / (sizeBytes + (sizeBytes < 120 ? 8 : 10)));
     List<ProducerConnection> connections = new ArrayList<>();
     try {
-      for (Map.Entry<Node, List<Integer>> each : leaders(topic).entrySet()) {
+      for (Map.Entry<Node, List<Integer>> each : new Clients(bootstrap).leaders(topic).entrySet()) {
         connections.add(
             new ProducerConnection(each.getKey(), topic, each.getValue(), records, sizeBytes));
       }
@@ -231,7 +181,7 @@ final class RawLoads {
       throws IOException, ExecutionException, InterruptedException {
     List<ProducerConnection> connections = new ArrayList<>();
     try {
-      var leaders = List.copyOf(leaders(topic).entrySet());
+      var leaders = List.copyOf(new Clients(bootstrap).leaders(topic).entrySet());
       int perBroker = Math.max(1, producers / leaders.size());
       for (int i = 0; i < producers; i++) {
         Map.Entry<Node, List<Integer>> leader = leaders.get(i % leaders.size());
@@ -271,70 +221,19 @@ final class RawLoads {
       throws IOException, ExecutionException, InterruptedException {
     long requests = 0;
     long read = 0;
-    for (Map.Entry<Node, List<Integer>> each : leaders(topic).entrySet()) {
+    for (Map.Entry<Node, List<Integer>> each : new Clients(bootstrap).leaders(topic).entrySet()) {
       try (var wire = new Wire(each.getKey().host(), each.getKey().port())) {
-        Map<Integer, Long> offsets = new TreeMap<>();
-        each.getValue().forEach(partition -> offsets.put(partition, 0L));
-        long received = 1;
-        long end = read + bytes * each.getValue().size() / PARTITIONS;
-        while (received > 0 && read < end) {
-          wire.send(fetchFrame(topic, offsets));
-          received = 0;
-          ByteBuffer response = afterHeader(wire.receive(), true);
-          var data = FetchResponse.parse(new ByteBufferAccessor(response), FETCH_VERSION).data();
-          for (var of : data.responses()) {
-            for (var partition : of.partitions()) {
-              if (partition.errorCode() != 0) {
-                throw new IllegalStateException("fetch failed with error " + partition.errorCode());
-              }
-              for (RecordBatch batch : ((MemoryRecords) partition.records()).batches()) {
-                offsets.put(partition.partitionIndex(), batch.nextOffset());
-                received += batch.sizeInBytes();
-              }
-            }
-          }
-          read += received;
+        var cursor = new FetchCursor(topic, each.getValue());
+        long share = bytes * each.getValue().size() / LoadTopic.PARTITIONS;
+        while (!cursor.isAtEnd() && cursor.bytes() < share) {
+          wire.send(cursor.frame());
+          cursor.advance(wire.receive());
           requests++;
         }
+        read += cursor.bytes();
       }
     }
     return new Done(requests, read);
-  }
-
-  private static ByteBuffer fetchFrame(String topic, Map<Integer, Long> offsets)
-      throws IOException {
-    var data =
-        new FetchRequestData()
-            .setMaxWaitMs(500)
-            .setMinBytes(1)
-            .setMaxBytes(50 << 20)
-            .setSessionEpoch(-1);
-    var of = new FetchRequestData.FetchTopic().setTopic(topic);
-    offsets.forEach((partition, offset) ->
-        of.partitions()
-            .add(
-                new FetchRequestData.FetchPartition()
-                    .setPartition(partition)
-                    .setFetchOffset(offset)
-                    .setPartitionMaxBytes(1 << 20)));
-    data.topics().add(of);
-    return Wire.frame(ApiKeys.FETCH, new FetchRequest(data, FETCH_VERSION));
-  }
-
-  private Map<Node, List<Integer>> leaders(String topic)
-      throws ExecutionException, InterruptedException {
-    Map<Node, List<Integer>> leaders = new java.util.LinkedHashMap<>();
-    try (var admin = new Clients(bootstrap).admin()) {
-      admin
-          .describeTopics(List.of(topic))
-          .allTopicNames()
-          .get()
-          .get(topic)
-          .partitions()
-          .forEach(
-              p -> leaders.computeIfAbsent(p.leader(), _ -> new ArrayList<>()).add(p.partition()));
-    }
-    return leaders;
   }
 
   private static void closeAll(List<ProducerConnection> connections) throws IOException {

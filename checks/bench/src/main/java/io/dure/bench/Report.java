@@ -76,7 +76,7 @@ final class Report {
         : String.format(" (%.2f to %.2f)", ratios.getMin(), ratios.getMax());
   }
 
-  private static double median(List<Map<String, Double>> runs, String figure) {
+  static double median(List<Map<String, Double>> runs, String figure) {
     double[] sorted =
         runs.stream().mapToDouble(run -> run.getOrDefault(figure, Double.NaN)).sorted().toArray();
     return sorted.length == 0 ? Double.NaN : sorted[sorted.length / 2];

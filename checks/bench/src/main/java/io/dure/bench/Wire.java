@@ -11,8 +11,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * A blocking connection that sends prebuilt frames, so that client overhead is negligible. Not
- * thread-safe.
+ * A blocking connection that sends prebuilt frames, so that client overhead is negligible. One
+ * thread may send while another receives.
  */
 final class Wire implements AutoCloseable {
   private static final int CORRELATION_AT = 8;
@@ -36,6 +36,11 @@ final class Wire implements AutoCloseable {
         .putInt(body.remaining())
         .put(body)
         .flip();
+  }
+
+  /** Skips the correlation ID and the empty tagged fields of a flexible response header. */
+  static void skipHeader(ByteBuffer response) {
+    response.position(Integer.BYTES + 1);
   }
 
   void send(ByteBuffer frame) throws IOException {
