@@ -57,6 +57,13 @@ public interface Disk {
   void flushDirectory(String directory);
 
   /**
+   * Writes the modified data of all files to the device, if the system can, so that subsequent
+   * flushes complete sooner. Guarantees nothing, and leaves the reporting of errors to those
+   * flushes.
+   */
+  default void writeBack() {}
+
+  /**
    * Returns the boot ID of the machine. An unchanged ID does not prove that unflushed writes have
    * survived: a file system also loses its page cache when it is shut down and remounted.
    */

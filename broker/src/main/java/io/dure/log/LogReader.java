@@ -96,10 +96,9 @@ final class LogReader {
         logState
             .damagedRanges()
             .readableTo(offset, Math.min(endExclusive, logState.history().end()));
-    int index = logState.indexOf(offset);
     return offset < end
-        ? new HeaderWalk(logState, index).slice(offset, maxBytes, end)
-        : new LogSlice(logState.segments.get(index).file(), 0, 0, offset, offset);
+        ? new HeaderWalk(logState, logState.indexOf(offset)).slice(offset, maxBytes, end)
+        : LogSlice.emptyAt(offset);
   }
 
   /**

@@ -38,6 +38,10 @@ final class RecoveryPointManager {
   private List<DiskFile> flushAlso = List.of();
   private long directoryVersion = 1;
   private long flushedDirectoryVersion;
+
+  /** Whether the log was empty when it was opened, and nothing has been appended since. */
+  private boolean awaitsFirstAppend;
+
   private long epochsVersion;
   private long flushedEpochsVersion;
 
@@ -47,12 +51,18 @@ final class RecoveryPointManager {
     this.recoveryPointFiles = recoveryPointFiles;
     this.last = found.recoveryPoint();
     this.appendedSince = found.scannedBytes();
+    this.awaitsFirstAppend = found.history().end() == 0;
   }
 
   // ---- scheduling ----
 
   void appended(int bytes) {
     appendedSince += bytes;
+    if (awaitsFirstAppend) {
+      // The append may have created the segment file and the directory after an earlier flush.
+      awaitsFirstAppend = false;
+      markDirectoryDirty();
+    }
   }
 
   /** Returns the number of bytes that recovery would have to read after a restart. */

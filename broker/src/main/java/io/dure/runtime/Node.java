@@ -40,6 +40,7 @@ import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.DiskSpaceGuard;
+import io.dure.runtime.storage.NewDirectories;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.ReplicaStates;
 import io.dure.runtime.storage.StrayDirectories;
@@ -104,6 +105,7 @@ public final class Node {
     this.states = ReplicaStates.open(environment.disk(), environment.flushes(), settings);
     this.journal = Journal.open(environment.disk(), environment.flushes(), settings.journal());
     DirectoryLocks directories = new DirectoryLocks();
+    NewDirectories newDirectories = new NewDirectories(environment.disk());
     ReplicationThrottle replicationThrottle = new ReplicationThrottle();
     for (Loop loop : environment.loops()) {
       PeerSender sender =
@@ -121,6 +123,7 @@ public final class Node {
               states,
               durabilityContext(loop),
               directories,
+              newDirectories,
               new ByteBudget(
                   LoopContext.tailLimit(environment.memory().budget(), environment.loops().size())),
               replicationThrottle,

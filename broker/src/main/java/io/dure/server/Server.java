@@ -25,6 +25,7 @@ import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.SystemRng;
+import io.dure.runtime.storage.DescriptorPool;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.server.bootstrap.ClusterEntry;
 import io.dure.server.bootstrap.ClusterEntry.Task;
@@ -327,7 +328,7 @@ final class Server {
     storeIdentity(meta.withVoters(voters));
     var environment =
         new NodeEnvironment(
-            disk,
+            new DescriptorPool(disk, connectionLimit.segmentDescriptors()),
             clock,
             rng,
             List.copyOf(threads.loops()),

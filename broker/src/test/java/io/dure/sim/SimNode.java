@@ -25,6 +25,7 @@ import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.peer.PeerProtocol;
 import io.dure.runtime.peer.RpcHandler;
 import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.storage.DescriptorPool;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,11 +139,14 @@ public final class SimNode {
     Outbox outbox = (to, messages) -> wire.send(id, to, frame(messages));
     FatalHandler stop = (reason, _) -> die(reason);
     var memory = new MemoryAccounts(MemoryBudget.ofHeap(1L << 30));
+    // A quarter of the processes in hectic runs constantly close and reopen their segments.
+    boolean fewDescriptors =
+        timeouts.equals(Timeouts.SHORT) && settings.process().getLeastSignificantBits() % 4 == 0;
     node =
         new Node(
             settings,
             new NodeEnvironment(
-                disk,
+                fewDescriptors ? new DescriptorPool(disk, 2) : disk,
                 clock,
                 rng,
                 List.copyOf(loops),

@@ -192,14 +192,10 @@ public final class LogRecovery {
     damageQuarantine.markSync(reason);
   }
 
-  /**
-   * Initializes a new log without listing files, because hundreds of partitions may be created at
-   * once.
-   */
+  /** Initializes a new log. Its first append creates the segment file. */
   private Result startNew() {
     RecoveryPoint start = initialRecoveryPoint(0);
     restore(start, List.of());
-    scan(segments.getLast());
     return result(start);
   }
 

@@ -11,6 +11,11 @@ import io.dure.log.format.BatchFormat;
  * @param end the offset after the last record (exclusive)
  */
 public record LogSlice(DiskFile file, long position, int sizeBytes, long from, long end) {
+  /** Returns the empty slice at {@code offset}. It needs no file, so none is opened or created. */
+  public static LogSlice emptyAt(long offset) {
+    return new LogSlice(NoFile.INSTANCE, 0, 0, offset, offset);
+  }
+
   /** Returns whether the slice is a single empty batch, which consists of a header only. */
   public boolean isEmptyBatch() {
     return sizeBytes == BatchFormat.HEADER_BYTES;

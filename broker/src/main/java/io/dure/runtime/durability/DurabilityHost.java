@@ -12,7 +12,6 @@ import io.dure.log.PartitionLog;
 import io.dure.log.format.EpochHistory;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.storage.LogFileTask;
-import io.dure.runtime.storage.PartitionDirectories;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -62,7 +61,7 @@ public final class DurabilityHost implements JournaledLogs.Log {
   private int tasks;
 
   private boolean flushFailed;
-  private boolean topicIdFlushed;
+
   private List<Runnable> afterFlush = List.of();
 
   /** Allows the next journaled log to be flushed once the current flush completes. */
@@ -231,25 +230,14 @@ public final class DurabilityHost implements JournaledLogs.Log {
   private void beginFlush() {
     context.journaledLogs().remove(this);
     FlushTicket ticket = log.beginFlush();
-    Runnable work = topicIdFlushed ? ticket::run : () -> flushWithTopicId(ticket);
-    topicIdFlushed = true;
     inBackground(
-        new LogFileTask(work, DiskException::isFull),
+        new LogFileTask(ticket::run, DiskException::isFull),
         failure -> {
           Optional<Runnable> next = queueTurnEnded;
           queueTurnEnded = Optional.empty();
           failure.ifPresentOrElse(this::onFlushFailed, () -> onFlushed(ticket));
           next.ifPresent(Runnable::run);
         });
-  }
-
-  /**
-   * Flushes the topic ID and then the log. Without the topic ID, the next startup would attribute
-   * the records to a deleted topic.
-   */
-  private void flushWithTopicId(FlushTicket ticket) {
-    PartitionDirectories.makeMarkDurable(context.disk(), directory);
-    ticket.run();
   }
 
   private void onFlushed(FlushTicket ticket) {

@@ -11,6 +11,8 @@ import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.settings.LogSettings;
 import io.dure.replication.ReplicaState;
+import io.dure.runtime.storage.LogDirectory;
+import io.dure.runtime.storage.NewDirectories;
 import io.dure.runtime.storage.ReplicaStates;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,17 +24,22 @@ import java.util.stream.Stream;
  * segments, replay the journal, collect the {@link Evidence}, and persist the findings that the
  * next startup could not reproduce. All methods block.
  */
-public record LogOpener(Disk disk, ReplicaStates states, Journal journal) {
+public record LogOpener(
+    Disk disk, ReplicaStates states, Journal journal, NewDirectories newDirectories) {
   /**
-   * Opens a log.
+   * Opens a log. A partition that has no directory gets one when it first stores something.
    *
    * @param state the stored epochs of the replica
    * @param storedEnd the stored end offset (exclusive) of the log
    */
   public OpenedLog open(
       PartitionId id, String directory, LogSettings settings, ReplicaState state, long storedEnd) {
-    PartitionLog log = PartitionLog.open(disk, directory, settings, storedEnd, state.epoch());
-    Unflushed unflushed = replayJournal(id, directory, log);
+    var files = new LogDirectory(disk, newDirectories, directory, id.topic());
+    if (id.equals(PartitionId.METADATA)) {
+      files.create(); // it also holds the snapshots
+    }
+    PartitionLog log = PartitionLog.open(files, directory, settings, storedEnd, state.epoch());
+    Unflushed unflushed = replayJournal(id, UnflushedMark.read(files, directory), log);
     var evidence =
         new Evidence(
             state,
@@ -41,7 +48,7 @@ public record LogOpener(Disk disk, ReplicaStates states, Journal journal) {
             log.incompleteReason(),
             unflushed,
             log.endOffset());
-    var opened = new OpenedLog(id, directory, log, evidence);
+    var opened = new OpenedLog(id, directory, files, log, evidence);
     preserveEvidence(opened);
     return opened;
   }
@@ -50,8 +57,7 @@ public record LogOpener(Disk disk, ReplicaStates states, Journal journal) {
    * Appends the journal entries beyond the end of the log. This is done however the previous
    * process exited, because there is no proof that the page cache survived.
    */
-  private Unflushed replayJournal(PartitionId id, String directory, PartitionLog log) {
-    Optional<UnflushedMark> mark = UnflushedMark.read(disk, directory);
+  private Unflushed replayJournal(PartitionId id, Optional<UnflushedMark> mark, PartitionLog log) {
     if (mark.isEmpty()) {
       return Unflushed.NONE;
     }

@@ -5,10 +5,12 @@ import io.dure.durability.Completeness;
 import io.dure.durability.Evidence;
 import io.dure.durability.Verdict;
 import io.dure.log.PartitionLog;
+import io.dure.runtime.storage.LogDirectory;
 import java.util.Optional;
 
 /** A log opened by {@link LogOpener}, with the evidence of whether it is complete. */
-public record OpenedLog(PartitionId id, String directory, PartitionLog log, Evidence evidence) {
+public record OpenedLog(
+    PartitionId id, String directory, LogDirectory files, PartitionLog log, Evidence evidence) {
   public Verdict verdict() {
     return Completeness.of(evidence).verdict();
   }

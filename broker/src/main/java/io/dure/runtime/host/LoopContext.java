@@ -16,6 +16,7 @@ import io.dure.runtime.peer.PeerSender;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.DiskSpaceGuard;
+import io.dure.runtime.storage.NewDirectories;
 import io.dure.runtime.storage.ReplicaStates;
 
 /**
@@ -34,6 +35,7 @@ public record LoopContext(
     ReplicaStates states,
     DurabilityContext durability,
     DirectoryLocks directories,
+    NewDirectories newDirectories,
     ByteBudget tailBytes,
     ReplicationThrottle replicationThrottle,
     DiskSpaceGuard diskSpace,
@@ -55,7 +57,7 @@ public record LoopContext(
   }
 
   public LogOpener logOpener() {
-    return new LogOpener(disk, states, journal());
+    return new LogOpener(disk, states, journal(), newDirectories);
   }
 
   /**

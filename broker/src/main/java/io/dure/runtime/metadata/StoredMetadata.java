@@ -40,7 +40,7 @@ record StoredMetadata(OpenedLog opened, ClusterImage snapshot, VoterSets voters)
                     + " missing or corrupt")
                 .formatted(log.startOffset()));
       }
-      mark(context);
+
       return new StoredMetadata(
           opened,
           snapshot,
@@ -57,7 +57,7 @@ record StoredMetadata(OpenedLog opened, ClusterImage snapshot, VoterSets voters)
           String.valueOf(e.getMessage()));
     }
     OpenedLog empty = openLog(context, Math.max(1, leastEnd));
-    mark(context);
+
     return new StoredMetadata(empty, ClusterImage.EMPTY, new VoterSets(founders, 0));
   }
 
@@ -71,10 +71,5 @@ record StoredMetadata(OpenedLog opened, ClusterImage snapshot, VoterSets voters)
             LogSettings.DEFAULT,
             new ReplicaState(stored.epoch(), stored.joinedEpoch()),
             leastEnd);
-  }
-
-  private static void mark(LoopContext context) {
-    PartitionDirectories.mark(
-        context.disk(), PartitionDirectories.METADATA, PartitionId.METADATA.topic());
   }
 }

@@ -170,14 +170,15 @@ final class AssignedReplicas {
    * incomplete.
    */
   private void deleteUnassignedDirectories(ClusterImage newer) {
-    context
-        .journal()
-        .forgetIf(id ->
+    Predicate<PartitionId> unassigned =
+        id ->
             owned.test(id)
                 && newer
                     .partition(id)
                     .filter(partition -> partition.hasMember(context.settings().self()))
-                    .isEmpty());
+                    .isEmpty();
+    context.journal().forgetIf(unassigned);
+    context.states().forgetEmptyIf(unassigned, context.loop());
     Set<String> wanted = new HashSet<>(Set.of(PartitionDirectories.METADATA));
     for (TopicImage topic : newer.topics()) {
       for (PartitionImage partition : topic.partitions()) {
@@ -352,7 +353,7 @@ final class AssignedReplicas {
             .logOpener()
             .open(
                 partition.id(), directory, settings, context.states().of(partition.id()), leastEnd);
-    PartitionDirectories.mark(context.disk(), directory, topic.id());
+
     return new ReplicaHost(partition, topic, incarnation.orElseThrow(), log, services, owner);
   }
 

@@ -146,12 +146,11 @@ public final class PartitionRouter implements Partitions {
     onServedReplica(
         partition,
         (loop, host) ->
-            host.clients()
-                .afterLeaderChange(
-                    batches.remaining(),
-                    () ->
-                        new PartitionAppends(host, loop.producerAdmission())
-                            .append(batches, leaderEpoch, guard, deadlineMs, caller, done)),
+            host.submitWrite(
+                batches.remaining(),
+                () ->
+                    new PartitionAppends(host, loop.producerAdmission())
+                        .append(batches, leaderEpoch, guard, deadlineMs, caller, done)),
         () -> Loop.reply(caller, done, rejectedAbsent(partition)));
   }
 
@@ -168,12 +167,9 @@ public final class PartitionRouter implements Partitions {
     onServedReplica(
         partition,
         (loop, host) ->
-            host.clients()
-                .afterLeaderChange(
-                    0,
-                    () ->
-                        Loop.reply(
-                            caller, done, transactions(loop, host).prepare(-1, writer, true))),
+            host.submitWrite(
+                0,
+                () -> Loop.reply(caller, done, transactions(loop, host).prepare(-1, writer, true))),
         () ->
             Loop.reply(
                 caller,
@@ -195,12 +191,11 @@ public final class PartitionRouter implements Partitions {
     onReplica(
         partition,
         (loop, host) ->
-            host.clients()
-                .afterLeaderChange(
-                    0,
-                    () ->
-                        transactions(loop, host)
-                            .appendMarker(marker, leaderEpoch, deadlineMs, caller, done)),
+            host.submitWrite(
+                0,
+                () ->
+                    transactions(loop, host)
+                        .appendMarker(marker, leaderEpoch, deadlineMs, caller, done)),
         () -> Loop.reply(caller, done, rejectedAbsent(partition)));
   }
 

@@ -91,8 +91,7 @@ public final class ReplicaRemoval {
         loop,
         () -> {
           released(directory, partition);
-          backgroundTasks.submit(
-              () -> PartitionDirectories.deleteRetired(disk, gone), loop, () -> {});
+          backgroundTasks.submit(() -> disk.delete(gone), loop, () -> {});
         });
   }
 

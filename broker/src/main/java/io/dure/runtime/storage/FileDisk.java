@@ -339,6 +339,11 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
   }
 
+  @Override
+  public void writeBack() {
+    FileSystemSync.run(root);
+  }
+
   /**
    * Returns the kernel's boot ID, or an ID unique to this process if the system does not provide
    * one.

@@ -117,8 +117,8 @@ public final class PartitionDirectories {
   }
 
   /**
-   * Returns the name of a partition's directory between {@link #renameForDeletion} and {@link
-   * #deleteRetired}.
+   * Returns the name of a partition's directory between {@link #renameForDeletion} and its
+   * deletion.
    *
    * @param number unique among the directories of one partition that this process deletes
    */
@@ -130,18 +130,14 @@ public final class PartitionDirectories {
    * Renames a directory for deletion if it belongs to the topic. Deleting files individually under
    * the old name could leave a recovery point without its records after a power loss, and thus a
    * corrupt partition.
+   *
+   * <p>The rename is durable on return. The next replica of the partition may join an epoch without
+   * flushing any directory, and must not find the old records after a power loss.
    */
   public static void renameForDeletion(Disk disk, String directory, TopicId topic, String retired) {
     if (readMark(disk, directory).filter(topic::equals).isPresent()) {
       disk.rename(directory, retired);
-    }
-  }
-
-  /** Makes the rename durable and deletes the renamed directory. */
-  public static void deleteRetired(Disk disk, String retired) {
-    if (disk.exists(retired)) {
       disk.flushDirectory("");
-      disk.delete(retired);
     }
   }
 
@@ -193,14 +189,8 @@ public final class PartitionDirectories {
    */
   public static void mark(Disk disk, String directory, TopicId topic) {
     String name = directory + "/" + MARK;
-    ByteBuffer id = ByteBuffer.allocate(16);
-    id.putLong(topic.value().getMostSignificantBits());
-    id.putLong(topic.value().getLeastSignificantBits());
-    String text =
-        "version: 0\ntopic_id: "
-            + Base64.getUrlEncoder().withoutPadding().encodeToString(id.array());
     if (disk.exists(name)) {
-      if (text(disk, name).equals(text)) {
+      if (text(disk, name).equals(markText(topic))) {
         return;
       }
       disk.delete(name);
@@ -208,8 +198,28 @@ public final class PartitionDirectories {
     if (holdsRecords(disk, directory)) {
       LOG.warn("{} is missing or corrupt; rewriting it", name);
     }
-    try (DiskFile file = disk.open(name)) {
-      file.write(0, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+    writeMark(disk, directory, topic);
+  }
+
+  /** Writes {@code partition.metadata} to a directory that has none, without a flush. */
+  static void writeMark(Disk disk, String directory, TopicId topic) {
+    try (DiskFile file = disk.open(directory + "/" + MARK)) {
+      file.write(0, ByteBuffer.wrap(markText(topic).getBytes(StandardCharsets.UTF_8)));
+    }
+  }
+
+  private static String markText(TopicId topic) {
+    ByteBuffer id = ByteBuffer.allocate(16);
+    id.putLong(topic.value().getMostSignificantBits());
+    id.putLong(topic.value().getLeastSignificantBits());
+    return "version: 0\ntopic_id: "
+        + Base64.getUrlEncoder().withoutPadding().encodeToString(id.array());
+  }
+
+  /** Like {@link #makeMarkDurable}, for the first flush after {@link #writeMark}. */
+  static void flushMark(Disk disk, String directory) {
+    try (DiskFile file = disk.open(directory + "/" + MARK)) {
+      file.flush();
     }
   }
 
@@ -219,7 +229,7 @@ public final class PartitionDirectories {
    * earlier process may have failed, in which case the page cache considers it clean and another
    * flush would succeed without writing it.
    */
-  public static void makeMarkDurable(Disk disk, String directory) {
+  static void makeMarkDurable(Disk disk, String directory) {
     try (DiskFile file = disk.open(directory + "/" + MARK)) {
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
       file.read(0, bytes);

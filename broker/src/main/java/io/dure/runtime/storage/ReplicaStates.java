@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * The durable states of all replicas on this node and of its metadata quorum member, stored
@@ -109,6 +110,16 @@ public final class ReplicaStates {
   /** Removes a partition that was deleted or reassigned. */
   public void forget(PartitionId partition, Executor owner, Runnable done) {
     write(owner, done, new StateEntry.Removed(partition));
+  }
+
+  /**
+   * Removes the {@code unassigned} partitions that have no records. They may have no directory,
+   * whose deletion would otherwise remove them.
+   */
+  public void forgetEmptyIf(Predicate<PartitionId> unassigned, Executor owner) {
+    List<PartitionId> gone =
+        writer.read(table -> table.emptyReplicas().filter(unassigned).toList());
+    gone.forEach(partition -> forget(partition, owner, () -> {}));
   }
 
   private void write(Executor owner, Runnable done, StateEntry... entries) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The result of applying {@link StateEntry state entries} in order. Not thread-safe. */
 final class StateTable {
@@ -78,6 +79,11 @@ final class StateTable {
 
   Optional<ReplicaState> replica(PartitionId partition) {
     return Optional.ofNullable(replicas.get(partition));
+  }
+
+  /** Returns the partitions whose replicas have a state but no durable records. */
+  Stream<PartitionId> emptyReplicas() {
+    return replicas.keySet().stream().filter(partition -> durableEnd(partition) == 0);
   }
 
   Optional<QuorumState> quorum() {

@@ -61,6 +61,16 @@ public final class ConnectionLimit {
   }
 
   /**
+   * Returns the number of descriptors that segments may hold: three quarters of the open file
+   * limit. Few brokers have both that many segments and that many connections, so the two limits
+   * overlap.
+   */
+  public int segmentDescriptors() {
+    long limit = openFiles.orElse(Integer.MAX_VALUE);
+    return Math.clamp(limit - limit / 4, 1, Integer.MAX_VALUE);
+  }
+
+  /**
    * Returns {@code wanted}, capped at two thirds of the open file limit; the rest is reserved for
    * segments. A reduction is logged once per value. {@link Integer#MAX_VALUE}, Kafka's default,
    * means as many as possible and is not logged.

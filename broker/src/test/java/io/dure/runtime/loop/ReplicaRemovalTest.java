@@ -54,6 +54,18 @@ class ReplicaRemovalTest {
   }
 
   @Test
+  void directoryStaysLockedUntilItsRemovalIsFlushed() {
+    open();
+    removal.delete(DIRECTORY, PARTITION);
+    flushes.runAll();
+    long before = disk.flushes();
+    long[] atRelease = {-1};
+    directories.claim(DIRECTORY, PARTITION, DIRECT, () -> atRelease[0] = disk.flushes());
+    chores.runAll();
+    assertThat(atRelease[0]).isGreaterThan(before);
+  }
+
+  @Test
   void directoryLeftByEarlierIncarnationIsDeleted() {
     disk.createDirectory(DIRECTORY);
     PartitionDirectories.mark(disk, DIRECTORY, PARTITION.topic());

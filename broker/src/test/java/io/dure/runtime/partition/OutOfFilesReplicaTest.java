@@ -40,20 +40,43 @@ class OutOfFilesReplicaTest {
     return response.get().filter(holding -> holding.end() >= end).isPresent();
   }
 
-  @Test
-  void failedReplicaOpenIsRetried() {
-    client.awaitServing();
-    NodeId node = cluster.voters().getFirst();
-    cluster.disk(node).rejectNewFilesIn("t-0");
-    var partition = new PartitionId(client.createTopic("t", 1, 3), 0);
-    client.produceUntilCommitted(partition, "v");
+  private NodeId followerOf(PartitionId partition) {
+    NodeId leader = client.awaitLeader(partition);
+    return cluster.voters().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
+  }
+
+  private void assertCatchesUpOnlyWithNewFiles(NodeId node, PartitionId partition) {
     cluster.runForMs(2_000);
     assertThat(hasReplicatedUpTo(node, partition, 1)).isFalse();
-
     cluster.disk(node).acceptNewFiles();
     cluster.runUntil(
         "the replica has caught up", 5_000, () -> hasReplicatedUpTo(node, partition, 1));
+    cluster.runForMs(1_000);
     assertThat(failures(node)).isEmpty();
+  }
+
+  @Test
+  void failedReplicaOpenIsRetried() {
+    client.awaitServing();
+    var partition = new PartitionId(client.createTopic("t", 1, 3), 0);
+    NodeId node = followerOf(partition);
+    client.produceUntilCommitted(partition, "v");
+    cluster.runForMs(100);
+    cluster.powerOff(node);
+    cluster.disk(node).lose("t-0"); // opening must create a file that records the loss
+    cluster.disk(node).rejectNewFilesIn("t-0");
+    cluster.start(node);
+    assertCatchesUpOnlyWithNewFiles(node, partition);
+  }
+
+  @Test
+  void followerThatCannotCreateItsFilesCatchesUpLater() {
+    client.awaitServing();
+    var partition = new PartitionId(client.createTopic("t", 1, 3), 0);
+    NodeId node = followerOf(partition);
+    cluster.disk(node).rejectNewFilesIn("t-0");
+    client.produceUntilCommitted(partition, "v");
+    assertCatchesUpOnlyWithNewFiles(node, partition);
   }
 
   @Test

@@ -152,6 +152,8 @@ class NodeServicesTest {
     start();
     TopicId topic = client.createTopic("t", 2, 3, Map.of("restore.window.ms", Optional.of("0")));
     client.produceUntilCommitted(new PartitionId(topic, 0), "a");
+    client.produceUntilCommitted(new PartitionId(topic, 1), "b");
+    cluster.runForMs(100);
     NodeId offline =
         cluster.voters().stream()
             .filter(node -> cluster.node(node) != client.controller())

@@ -62,7 +62,7 @@ public final class PendingClientRequests {
    *
    * @param sizeBytes the memory that the write retains while queued
    */
-  public void afterLeaderChange(int sizeBytes, Runnable write) {
+  void afterLeaderChange(int sizeBytes, Runnable write) {
     if (!leaderChange.tryEnqueue(sizeBytes, write)) {
       write.run();
     }

@@ -25,6 +25,7 @@ import io.dure.runtime.host.CompletenessReporter;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.PeerMessage;
+import io.dure.runtime.storage.LogDirectory;
 import io.dure.runtime.storage.StrayDirectories;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -87,6 +88,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   private final LoopContext context;
   private final ReplicaServices services;
   private final Owner owner;
+  private final LogDirectory files;
   private final GroupCommitLog groupCommitLog;
   private final CompletenessReporter completeness;
   private final Replica replica;
@@ -120,6 +122,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     this.context = services.context();
     this.owner = owner;
     this.services = services;
+    this.files = opened.files();
     this.groupCommitLog = new GroupCommitLog(context, opened, this);
     this.completeness = new CompletenessReporter(opened);
     this.replica =
@@ -290,6 +293,22 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     owner.requestScrub(this, offset);
   }
 
+  /**
+   * Runs a client's write when it is its turn: after an election in progress, and after the first
+   * writes of other replicas if this one has no files yet.
+   *
+   * @param sizeBytes the memory that the write retains while queued
+   */
+  public void submitWrite(int sizeBytes, Runnable write) {
+    services
+        .firstWrites()
+        .submit(
+            this,
+            files.needsCreation(),
+            sizeBytes,
+            () -> clients().afterLeaderChange(sizeBytes, write));
+  }
+
   // ---- events ----
 
   /**
@@ -346,14 +365,25 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
    * the leader resends them.
    */
   public void onMessage(NodeId from, ReplicaMessage message) {
+    int recordBytes =
+        message instanceof ReplicaMessage.Append append ? append.records().sizeBytes() : 0;
+    services
+        .firstWrites()
+        .submit(
+            this,
+            recordBytes > 0 && files.needsCreation(),
+            recordBytes,
+            () -> receive(from, message));
+  }
+
+  private void receive(NodeId from, ReplicaMessage message) {
     if (message instanceof ReplicaMessage.Append append
-        && !partition.isInternal()
-        && !context.diskSpace().acceptsReplication(append.records().sizeBytes())) {
+        && !canStore(append.records().sizeBytes())) {
       return;
     }
     if (closed
         || setAsideIfCommittedRecordsLost(message)
-        || durability().deferIfEmptying(message, replica.epoch(), () -> onMessage(from, message))) {
+        || durability().deferIfEmptying(message, replica.epoch(), () -> receive(from, message))) {
       return;
     }
     boolean wasComplete = !replica.state().isIncomplete();
@@ -367,6 +397,27 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     }
     if (wasComplete && replica.state().isIncomplete()) {
       completeness.becameIncomplete();
+    }
+  }
+
+  /**
+   * Returns whether replicated records can be written. Creates the directory beforehand, because a
+   * lack of file descriptors during the append would take the replica offline.
+   */
+  private boolean canStore(int sizeBytes) {
+    if (closed || (!partition.isInternal() && !context.diskSpace().acceptsReplication(sizeBytes))) {
+      return false;
+    }
+    try {
+      if (sizeBytes > 0) {
+        files.create();
+      }
+      return true;
+    } catch (DiskException e) {
+      if (!e.isOutOfFiles()) {
+        writeFailed(e);
+      }
+      return false;
     }
   }
 

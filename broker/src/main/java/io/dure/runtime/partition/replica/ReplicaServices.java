@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/**
- * The services shared by the replicas of one event loop. Holds no references to replicas. Accessed
- * only from that loop.
- */
+/** The services shared by the replicas of one event loop. Accessed only from that loop. */
 public final class ReplicaServices {
   /** The tick interval of the loop. */
   public static final long TICK_MS = 50;
+
+  /** The maximum size of the records that wait for their replicas' files to be created. */
+  private static final long FIRST_WRITE_BYTES = 8L << 20;
 
   private final LoopContext context;
   private final MetadataView metadata;
@@ -31,6 +31,7 @@ public final class ReplicaServices {
   private final BrokerRequests brokerRequests;
   private final Supplier<ClusterImage> appliedImage;
   private final ByteBudget waitingBytes;
+  private final FirstWriteQueue<ReplicaHost> firstWrites;
   private final PartitionMetrics metrics = new PartitionMetrics();
 
   /**
@@ -56,6 +57,9 @@ public final class ReplicaServices {
     this.brokerRequests = brokerRequests;
     this.appliedImage = appliedImage;
     this.waitingBytes = new ByteBudget(context.settings().waitingBytes());
+    this.firstWrites =
+        new FirstWriteQueue<>(
+            context.loop(), context.settings().openBatchSize(), new ByteBudget(FIRST_WRITE_BYTES));
   }
 
   public LoopContext context() {
@@ -77,6 +81,10 @@ public final class ReplicaServices {
 
   public PartitionMetrics metrics() {
     return metrics;
+  }
+
+  FirstWriteQueue<ReplicaHost> firstWrites() {
+    return firstWrites;
   }
 
   ReplicaSettings replicaSettings() {

@@ -1,0 +1,211 @@
+package io.dure.runtime.storage;
+
+import io.dure.base.DiskException;
+import io.dure.base.DiskFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
+import java.util.Optional;
+
+/**
+ * A file of a {@link DescriptorPool}. It may lose its descriptor between two calls.
+ *
+ * <p>A modified file is flushed before its descriptor is closed, because the operating system may
+ * report a failed write only to descriptors that were open at the time. If that flush fails, every
+ * later {@link #flush} fails too. Thread-safe.
+ */
+final class PooledFile implements DiskFile {
+  private enum State {
+    POOLED,
+    /** The name may refer to another file, so the descriptor is kept. */
+    UNPOOLED,
+    CLOSED
+  }
+
+  private final DescriptorPool pool;
+  private final String name;
+
+  // Written under the monitor. The pool reads the volatile fields without it, as hints.
+  private State state = State.POOLED;
+  private Optional<DiskFile> descriptor;
+  private Optional<DiskException> flushFailure = Optional.empty();
+  private int callsInProgress;
+  private long changes;
+  private volatile boolean flushed = true;
+  private volatile boolean used;
+
+  PooledFile(DescriptorPool pool, String name, DiskFile descriptor) {
+    this.pool = pool;
+    this.name = name;
+    this.descriptor = Optional.of(descriptor);
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public long size() {
+    DiskFile file = begin();
+    try {
+      return file.size();
+    } finally {
+      end();
+    }
+  }
+
+  @Override
+  public int read(long position, ByteBuffer target) {
+    DiskFile file = begin();
+    try {
+      return file.read(position, target);
+    } finally {
+      end();
+    }
+  }
+
+  @Override
+  public long transferTo(long position, long count, WritableByteChannel target) {
+    DiskFile file;
+    try {
+      file = begin();
+    } catch (DiskException e) {
+      throw new UncheckedIOException(new IOException(e.getMessage(), e));
+    }
+    try {
+      return file.transferTo(position, count, target);
+    } finally {
+      end();
+    }
+  }
+
+  @Override
+  public void write(long position, ByteBuffer source) {
+    DiskFile file = begin();
+    try {
+      file.write(position, source);
+    } finally {
+      endChange();
+    }
+  }
+
+  @Override
+  public void resize(long size) {
+    DiskFile file = begin();
+    try {
+      file.resize(size);
+    } finally {
+      endChange();
+    }
+  }
+
+  @Override
+  public void flush() {
+    DiskFile file = begin();
+    try {
+      long covered = beginFlush();
+      file.flush();
+      onFlushed(covered);
+    } finally {
+      end();
+    }
+  }
+
+  private synchronized long beginFlush() {
+    if (flushFailure.isPresent()) {
+      throw flushFailure.get();
+    }
+    return changes;
+  }
+
+  private synchronized void onFlushed(long covered) {
+    flushed |= covered == changes;
+  }
+
+  @Override
+  public synchronized void close() {
+    state = State.CLOSED;
+    pool.remove(this);
+    Optional<DiskFile> open = descriptor;
+    descriptor = Optional.empty();
+    open.ifPresent(DiskFile::close);
+  }
+
+  /** Returns the descriptor, which stays open until {@link #end}. */
+  private DiskFile begin() {
+    synchronized (this) {
+      if (descriptor.isPresent()) {
+        return beginWithDescriptor();
+      }
+    }
+    pool.makeRoom(); // acquires the monitors of other files
+    return beginWithDescriptor();
+  }
+
+  private synchronized DiskFile beginWithDescriptor() {
+    if (state == State.CLOSED) {
+      throw new DiskException("cannot use " + name + ": the file is closed");
+    }
+    if (descriptor.isEmpty()) {
+      descriptor = Optional.of(pool.reopen(this));
+    }
+    callsInProgress++;
+    used = true;
+    return descriptor.get();
+  }
+
+  private synchronized void end() {
+    callsInProgress--;
+  }
+
+  private synchronized void endChange() {
+    changes++;
+    flushed = false;
+    callsInProgress--;
+  }
+
+  // ---- called by the pool ----
+
+  boolean isFlushed() {
+    return flushed;
+  }
+
+  /** Returns whether the file has been used since the last call. */
+  boolean getAndClearUsed() {
+    boolean since = used;
+    used = false;
+    return since;
+  }
+
+  /**
+   * Closes the descriptor unless it is in use. A failure belongs to this file, not to the caller.
+   */
+  synchronized void releaseDescriptor() {
+    if (state != State.POOLED || descriptor.isEmpty() || callsInProgress > 0) {
+      return;
+    }
+    try (DiskFile file = descriptor.get()) {
+      if (!flushed) {
+        file.flush();
+      }
+    } catch (DiskException e) {
+      flushFailure = Optional.of(e);
+    }
+    flushed = true;
+    descriptor = Optional.empty();
+    pool.onDescriptorReleased(this);
+  }
+
+  /** Reopens the file if necessary, and keeps its descriptor from now on. */
+  synchronized void leavePool() {
+    if (state == State.POOLED) {
+      if (descriptor.isEmpty()) {
+        descriptor = Optional.of(pool.reopen(this));
+      }
+      state = State.UNPOOLED;
+      pool.remove(this);
+    }
+  }
+}
