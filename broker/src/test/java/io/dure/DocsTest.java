@@ -38,13 +38,15 @@ import picocli.CommandLine;
 class DocsTest {
   /**
    * Names that are accepted without a declaration: Kafka server and tool names that are not in the
-   * client library, systemd directives, and class name suffixes that the project avoids.
+   * client library, librdkafka settings, systemd directives, and class name suffixes that the
+   * project avoids.
    */
   private static final Set<String> OTHERS =
       Set.of(
           "authorizer.class.name",
           "offset.lag.max",
           "replication.factor",
+          "socket.timeout.ms",
           "--bootstrap-controller",
           "--entity-default",
           "ExecStart",

@@ -15,6 +15,7 @@ import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The {@link Cluster} of a running broker, backed by this process's {@link Node}. Thread-safe
@@ -64,6 +65,11 @@ public record NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses a
   public Optional<NodeId> controller() {
     // A node that is partitioned from the majority still remembers the last leader.
     return node.isCurrent() ? node.metadata().leader() : Optional.empty();
+  }
+
+  @Override
+  public OptionalLong unresponsiveSinceMs() {
+    return node.unresponsiveSinceMs();
   }
 
   @Override

@@ -31,6 +31,9 @@ final class ConnectionEvents implements ConnectionSignals {
   /** The monotonic time after which another fetch may be completed early. */
   private long nextEarlyMs = Long.MIN_VALUE;
 
+  /** The monotonic time of the latest failure for which the client has been prompted. */
+  private long promptedFailureMs = Long.MIN_VALUE;
+
   /**
    * @param pause implements {@link #pause}
    * @param leave implements {@link #closeAfterResponses}
@@ -65,6 +68,15 @@ final class ConnectionEvents implements ConnectionSignals {
   @Override
   public void closeAfterResponses() {
     leave.run();
+  }
+
+  @Override
+  public boolean tryPromptRefresh(long failureMs) {
+    if (failureMs <= promptedFailureMs) {
+      return false;
+    }
+    promptedFailureMs = failureMs;
+    return true;
   }
 
   /**

@@ -48,6 +48,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -275,6 +276,14 @@ public final class Node {
   public Map<NodeId, Long> silentPeers() {
     boolean isControlled = metadata.status().leader().filter(peerLiveness::reachable).isPresent();
     return isControlled ? peerLiveness.silentPeers() : Map.of();
+  }
+
+  /**
+   * Returns the monotonic time at which a fenced broker stopped responding although its process is
+   * not known to have exited. If there are several such brokers, returns the latest time.
+   */
+  public OptionalLong unresponsiveSinceMs() {
+    return peerLiveness.unresponsiveSinceMs(completeImage().brokers());
   }
 
   /** Returns true if local replicas of the topic acknowledge records before flushing them. */

@@ -21,6 +21,11 @@ public interface ConnectionSignals {
 
         @Override
         public void closeAfterResponses() {}
+
+        @Override
+        public boolean tryPromptRefresh(long failureMs) {
+          return false;
+        }
       };
 
   /**
@@ -49,4 +54,11 @@ public interface ConnectionSignals {
    * indefinitely.
    */
   void closeAfterResponses();
+
+  /**
+   * Records that the client is prompted to refresh its metadata because of a failure at the given
+   * monotonic time. Returns false if it has already been prompted on this connection for that
+   * failure or a later one.
+   */
+  boolean tryPromptRefresh(long failureMs);
 }

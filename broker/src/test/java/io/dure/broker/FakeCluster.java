@@ -33,9 +33,11 @@ import io.dure.wire.Request;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -71,10 +73,15 @@ public final class FakeCluster implements Cluster {
   public Access access = Access.ALL;
 
   public String principal = Request.ANONYMOUS;
+  ClientSoftware software = ClientSoftware.UNKNOWN;
 
   public boolean current = true;
   public boolean caughtUp = true;
   public Map<NodeId, Long> unheard = Map.of();
+  OptionalLong unresponsiveSinceMs = OptionalLong.empty();
+
+  /** The failures for which the client has been prompted to refresh its metadata. */
+  private final Set<Long> prompted = new HashSet<>();
 
   private final ClientQuotas quotas = new ClientQuotas(this, QuotaWindow.DEFAULT, clock(), loop);
   private ClusterImage image = ClusterImage.EMPTY;
@@ -150,6 +157,11 @@ public final class FakeCluster implements Cluster {
     public void closeAfterResponses() {}
 
     @Override
+    public boolean tryPromptRefresh(long failureMs) {
+      return prompted.add(failureMs);
+    }
+
+    @Override
     public long pause(long ms) {
       pausedMs += ms;
       return ms;
@@ -189,7 +201,7 @@ public final class FakeCluster implements Cluster {
         principal,
         access,
         quotas.of(Request.ANONYMOUS, clientId, REQUEST_BYTES, signals),
-        ClientSoftware.UNKNOWN,
+        software,
         new Endpoint("host1", 9091),
         signals,
         loop);
@@ -234,6 +246,11 @@ public final class FakeCluster implements Cluster {
   @Override
   public Optional<NodeId> controller() {
     return controller;
+  }
+
+  @Override
+  public OptionalLong unresponsiveSinceMs() {
+    return unresponsiveSinceMs;
   }
 
   @Override

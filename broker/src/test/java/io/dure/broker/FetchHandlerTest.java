@@ -15,11 +15,13 @@ import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.wire.ClientSoftware;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -52,6 +54,7 @@ class FetchHandlerTest {
 
   @BeforeEach
   void setUp() {
+    cluster.software = new ClientSoftware("apache-kafka-java", "4.4.0");
     topic = cluster.topic("t", 3);
     partitions.lead(new PartitionId(topic, 0), 5);
     partitions.lead(new PartitionId(topic, 2), 3);
@@ -539,5 +542,77 @@ class FetchHandlerTest {
 
     assertThat(FetchResponse.recordsSize(partition(reply.get(), 0)))
         .isEqualTo(6 * FakePartitions.BATCH_BYTES);
+  }
+
+  /** Fetches partitions 0 and 2 from the start, and returns their errors. */
+  private List<Short> errorsOfFetch() {
+    FetchResponseData response = send(fetch(12, 0, 0, 2, 0), 12);
+    return List.of(partition(response, 0).errorCode(), partition(response, 2).errorCode());
+  }
+
+  @Test
+  void unresponsiveBrokerCausesOneRefreshPromptPerFailure() {
+    short none = WireError.NONE.code();
+    short prompt = WireError.NOT_LEADER_OR_FOLLOWER.code();
+    assertThat(errorsOfFetch()).containsExactly(none, none);
+
+    for (int failure = 0; failure < 2; failure++) {
+      cluster.unresponsiveSinceMs = OptionalLong.of(cluster.nowMs());
+      cluster.loop.advance(1_000);
+      assertThat(errorsOfFetch()).containsExactly(prompt, none);
+      assertThat(errorsOfFetch()).containsExactly(none, none);
+    }
+  }
+
+  @Test
+  void refreshPromptHasNoRecordsAndNoLeader() {
+    cluster.unresponsiveSinceMs = OptionalLong.of(cluster.nowMs());
+
+    FetchResponseData response = send(fetch(17, 0, 0, 2, 0), 17);
+
+    assertThat(FetchResponse.recordsSize(partition(response, 0))).isZero();
+    assertThat(partition(response, 0).currentLeader().leaderId()).isEqualTo(-1);
+    assertThat(FetchResponse.recordsSize(partition(response, 2))).isPositive();
+  }
+
+  @Test
+  void refreshPromptDoesNotReplaceAnotherError() {
+    cluster.unresponsiveSinceMs = OptionalLong.of(cluster.nowMs());
+
+    assertThat(partition(send(fetch(12, 7, 0), 12), 7).errorCode())
+        .isEqualTo(WireError.UNKNOWN_TOPIC_OR_PARTITION.code());
+    assertThat(errorsOfFetch()).contains(WireError.NOT_LEADER_OR_FOLLOWER.code());
+  }
+
+  @Test
+  void refreshPromptReachesIdleFetchSession() {
+    int id = send(session(fetch(12, 0, 5, 2, 3).setMaxWaitMs(0), 0, 0), 12).sessionId();
+    var waiting = start(session(fetch(12), id, 1), 12);
+
+    cluster.unresponsiveSinceMs = OptionalLong.of(cluster.nowMs());
+    cluster.loop.advance(500);
+
+    assertThat(count(waiting.get())).isEqualTo(1);
+    assertThat(partition(waiting.get(), 0).errorCode())
+        .isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER.code());
+    PartitionData next = partition(send(session(fetch(12).setMaxWaitMs(0), id, 2), 12), 0);
+    assertThat(next.errorCode()).isZero();
+    assertThat(next.highWatermark()).isEqualTo(5);
+  }
+
+  @Test
+  void clientThatDoesNotReportItsSoftwareIsNotPrompted() {
+    cluster.software = ClientSoftware.UNKNOWN;
+    cluster.unresponsiveSinceMs = OptionalLong.of(cluster.nowMs());
+
+    assertThat(errorsOfFetch()).containsOnly(WireError.NONE.code());
+  }
+
+  @Test
+  void brokerUnresponsiveForOverOneMinuteCausesNoRefreshPrompt() {
+    cluster.unresponsiveSinceMs = OptionalLong.of(cluster.nowMs());
+    cluster.loop.advance(60_001);
+
+    assertThat(errorsOfFetch()).containsOnly(WireError.NONE.code());
   }
 }

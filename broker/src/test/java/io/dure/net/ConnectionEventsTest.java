@@ -52,4 +52,12 @@ class ConnectionEventsTest {
 
     assertThat(early).isEqualTo(1);
   }
+
+  @Test
+  void clientIsPromptedOnceForEachLaterFailure() {
+    assertThat(connectionEvents.tryPromptRefresh(-5)).isTrue();
+    assertThat(connectionEvents.tryPromptRefresh(-5)).isFalse();
+    assertThat(connectionEvents.tryPromptRefresh(7)).isTrue();
+    assertThat(connectionEvents.tryPromptRefresh(-5)).isFalse();
+  }
 }

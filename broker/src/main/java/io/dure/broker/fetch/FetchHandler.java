@@ -76,8 +76,7 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
             context.loop(), _ -> new FetchSessions(settings.fetchSessionsPerLoop(), memory, rng));
     FetchPlan plan = loopSessions.plan(request, context.version(), cluster.nowMs());
     PendingFetch.Done done =
-        (found, builder) ->
-            reply.send(response(plan, loopSessions, context.allowance(), found, builder));
+        (found, builder) -> reply.send(response(plan, loopSessions, context, found, builder));
     switch (plan) {
       case FetchPlan.Rejected(WireError error) ->
           reply.send(new FetchResponseData().setErrorCode(error.code()));
@@ -88,15 +87,20 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
     }
   }
 
-  private static FetchResponseData response(
+  private FetchResponseData response(
       FetchPlan plan,
       FetchSessions sessions,
-      Allowance allowance,
+      RequestContext context,
       Map<FetchItem.Key, PartitionData> found,
       FetchResponseBuilder builder) {
+    Allowance allowance = context.allowance();
     boolean sent = !allowance.isLimited() || allowance.tryCountFetch(recordBytes(found));
-    return (sent ? response(plan, found, builder) : throttledResponse(plan, sessions, builder))
-        .setThrottleTimeMs(allowance.waitMs());
+    FetchResponseData response =
+        sent
+            ? response(
+                plan, MetadataRefreshPrompt.addIfDue(found, cluster, context, builder), builder)
+            : throttledResponse(plan, sessions, builder);
+    return response.setThrottleTimeMs(allowance.waitMs());
   }
 
   private static long recordBytes(Map<FetchItem.Key, PartitionData> found) {

@@ -13,6 +13,7 @@ import io.dure.runtime.peer.BrokerRequests;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -74,6 +75,9 @@ public interface Cluster {
    * io.dure.runtime.Node#silentPeers}).
    */
   Map<NodeId, Long> silentPeers();
+
+  /** See {@link io.dure.runtime.Node#unresponsiveSinceMs}. */
+  OptionalLong unresponsiveSinceMs();
 
   /** See {@link io.dure.runtime.Node#acknowledgesUnflushed}. */
   boolean acknowledgesUnflushed(TopicImage topic);

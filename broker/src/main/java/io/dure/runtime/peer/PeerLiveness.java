@@ -7,6 +7,7 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import java.util.Collection;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -127,6 +128,25 @@ public final class PeerLiveness {
   public long silenceMs(NodeId peer) {
     PeerState state = peers.get(peer);
     return clock.nowMs() - (state == null ? NEVER : state.heardMs);
+  }
+
+  /**
+   * Returns the time of the latest message from any of the brokers that are fenced and silent
+   * although their processes are not known to have exited. Clients may still be waiting for such a
+   * broker, because its connections are open. Controller-only nodes have no such clients.
+   */
+  public OptionalLong unresponsiveSinceMs(Collection<BrokerImage> brokers) {
+    long latestMs = NEVER;
+    for (BrokerImage broker : brokers) {
+      if (!broker.live() && !broker.controllerOnly()) {
+        long heardMs = state(broker.node()).heardMs;
+        // The fixed timeout suffices, because the controller's timeout is adaptive.
+        if (clock.nowMs() - heardMs > SILENCE_MS) {
+          latestMs = Math.max(latestMs, heardMs);
+        }
+      }
+    }
+    return latestMs == NEVER ? OptionalLong.empty() : OptionalLong.of(latestMs);
   }
 
   /** Updates the set of live peers from the committed metadata. */

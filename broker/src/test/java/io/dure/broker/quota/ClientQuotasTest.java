@@ -37,6 +37,11 @@ class ClientQuotasTest {
     public void closeAfterResponses() {}
 
     @Override
+    public boolean tryPromptRefresh(long failureMs) {
+      return false;
+    }
+
+    @Override
     public long pause(long ms) {
       pauses.add(ms);
       return ms;

@@ -134,6 +134,11 @@ abstract class ShareFetchFixture {
 
     @Override
     public void closeAfterResponses() {}
+
+    @Override
+    public boolean tryPromptRefresh(long failureMs) {
+      return false;
+    }
   }
 
   ShareFetchRequestData fetch(int epoch, int... partitions) {

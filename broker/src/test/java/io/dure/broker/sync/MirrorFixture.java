@@ -54,6 +54,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -329,6 +330,11 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   @Override
   public Optional<NodeId> controller() {
     return Optional.of(SELF).filter(_ -> isController);
+  }
+
+  @Override
+  public OptionalLong unresponsiveSinceMs() {
+    return OptionalLong.empty();
   }
 
   @Override

@@ -53,7 +53,7 @@ class PeerLivenessTest {
     assertThat(peerLiveness.reachable(PEER)).isFalse();
   }
 
-  private void image(boolean live) {
+  private ClusterImage image(boolean live) {
     var records = new ArrayList<MetadataRecord>();
     for (int id = 1; id <= 2; id++) {
       var incarnation = new Incarnation(id);
@@ -68,7 +68,9 @@ class PeerLivenessTest {
         records.add(new MetadataRecord.BrokerFenced(new NodeId(id), incarnation));
       }
     }
-    peerLiveness.onImage(ClusterImage.EMPTY.apply(records, records.size()));
+    ClusterImage image = ClusterImage.EMPTY.apply(records, records.size());
+    peerLiveness.onImage(image);
+    return image;
   }
 
   @Test
@@ -105,5 +107,25 @@ class PeerLivenessTest {
     assertThat(peerLiveness.reachable(PEER)).isFalse();
     peerLiveness.onHeard(PEER);
     assertThat(peerLiveness.reachable(PEER)).isTrue();
+  }
+
+  @Test
+  void peerIsUnresponsiveOnlyWhileFencedAndSilent() {
+    long heardMs = nowMs;
+    peerLiveness.onHeard(PEER);
+    assertThat(peerLiveness.unresponsiveSinceMs(image(false).brokers())).isEmpty();
+    nowMs += 1_001;
+    assertThat(peerLiveness.unresponsiveSinceMs(image(true).brokers())).isEmpty();
+    assertThat(peerLiveness.unresponsiveSinceMs(image(false).brokers())).hasValue(heardMs);
+    peerLiveness.onHeard(PEER);
+    assertThat(peerLiveness.unresponsiveSinceMs(image(false).brokers())).isEmpty();
+  }
+
+  @Test
+  void peerWhoseProcessExitedIsNotUnresponsive() {
+    peerLiveness.onHeard(PEER);
+    peerLiveness.onGone(PEER);
+    nowMs += 5_000;
+    assertThat(peerLiveness.unresponsiveSinceMs(image(false).brokers())).isEmpty();
   }
 }
