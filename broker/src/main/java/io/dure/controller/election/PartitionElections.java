@@ -54,10 +54,20 @@ public final class PartitionElections {
    */
   private static final int ELECTIONS_PER_MS = 4;
 
+  /**
+   * The maximum number of elections that one tick examines. A restarted broker may cause 100,000,
+   * and examining them all would leave its event loop no time to open the replicas that must
+   * respond.
+   */
+  private static final int ELECTIONS_PER_TICK = 1_000;
+
   private final ControllerContext context;
   private final StaleFenceProbes probes;
   private final MissingReplicaWaits waits;
   private final Map<PartitionId, PartitionElection> open = new LinkedHashMap<>();
+
+  /** The elections that ticks have yet to examine in the current round. Some may have ended. */
+  private final ArrayDeque<PartitionElection> round = new ArrayDeque<>();
 
   /** Partitions that the previous controller may have left with an unfinished election. */
   private final ArrayDeque<PartitionId> unchecked = new ArrayDeque<>();
@@ -379,7 +389,7 @@ public final class PartitionElections {
    */
   public void tick() {
     long graceMs = Math.min(open.size() / ELECTIONS_PER_MS, MAX_FAILOVER_MS);
-    for (PartitionElection partitionElection : List.copyOf(open.values())) {
+    for (PartitionElection partitionElection : nextToExamine()) {
       Optional<PartitionImage> partition = context.image().partition(partitionElection.partition());
       if (partition.isEmpty()) {
         close(partitionElection.partition());
@@ -481,6 +491,23 @@ public final class PartitionElections {
     open.put(partition.id(), partitionElection);
     requestMissingFences(partitionElection, partition);
     return partitionElection;
+  }
+
+  private List<PartitionElection> nextToExamine() {
+    if (open.size() <= ELECTIONS_PER_TICK) {
+      round.clear();
+    }
+    if (round.isEmpty()) {
+      round.addAll(open.values());
+    }
+    List<PartitionElection> next = new ArrayList<>();
+    while (next.size() < ELECTIONS_PER_TICK && !round.isEmpty()) {
+      PartitionElection first = round.remove();
+      if (first.equals(open.get(first.partition()))) {
+        next.add(first);
+      }
+    }
+    return next;
   }
 
   private void close(PartitionId partition) {
