@@ -121,7 +121,9 @@ final class PooledFile implements DiskFile {
   }
 
   private synchronized void onFlushed(long covered) {
-    flushed |= covered == changes;
+    if (covered == changes) {
+      flushed = true;
+    }
   }
 
   @Override

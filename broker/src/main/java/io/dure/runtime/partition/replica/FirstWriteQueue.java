@@ -4,17 +4,29 @@ import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.Loop;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 
 /**
  * Spreads the first writes of many replicas over several turns of their event loop. A first write
  * creates a directory and three files, and one request may cause thousands, during which the loop
  * would send no heartbeats. Each replica's writes keep their order. Accessed only from that loop.
  *
+ * <p>Replicated records go first. A broker that falls behind then starts fewer first writes as a
+ * leader, instead of making other leaders time out and resend theirs.
+ *
  * @param <R> the type of the replicas
  */
 final class FirstWriteQueue<R> {
   private static final long PAUSE_MS = 1;
+
+  /** The files that a write would create. */
+  enum Creates {
+    NOTHING,
+    FOLLOWER_FILES,
+    LEADER_FILES
+  }
 
   private record QueuedWrite(int sizeBytes, Runnable write) {}
 
@@ -22,6 +34,10 @@ final class FirstWriteQueue<R> {
   private final int batchSize;
   private final ByteBudget budget;
   private final SequencedMap<R, ArrayDeque<QueuedWrite>> waiting = new LinkedHashMap<>();
+
+  /** The replicas in {@link #waiting} that go first. */
+  private final SequencedSet<R> followers = new LinkedHashSet<>();
+
   private int left;
   private boolean scheduled;
 
@@ -41,12 +57,11 @@ final class FirstWriteQueue<R> {
   /**
    * Runs {@code write} now or in a later turn, after the earlier writes of the same replica.
    *
-   * @param createsFiles whether the write would create the replica's files
    * @param sizeBytes the memory that the write retains while queued
    */
-  void submit(R replica, boolean createsFiles, int sizeBytes, Runnable write) {
+  void submit(R replica, Creates creates, int sizeBytes, Runnable write) {
     boolean isBehind = !waiting.isEmpty() && waiting.containsKey(replica);
-    if (!isBehind && !createsFiles) {
+    if (!isBehind && creates == Creates.NOTHING) {
       write.run();
       return;
     }
@@ -61,6 +76,9 @@ final class FirstWriteQueue<R> {
     waiting
         .computeIfAbsent(replica, _ -> new ArrayDeque<>(2))
         .add(new QueuedWrite(sizeBytes, write));
+    if (creates == Creates.FOLLOWER_FILES) {
+      followers.add(replica);
+    }
     if (!fits) {
       runWrites(replica);
     }
@@ -79,7 +97,7 @@ final class FirstWriteQueue<R> {
     while (left > 0 && !waiting.isEmpty()) {
       left--;
       schedule();
-      runWrites(waiting.firstEntry().getKey());
+      runWrites(followers.isEmpty() ? waiting.firstEntry().getKey() : followers.getFirst());
     }
   }
 
@@ -90,6 +108,8 @@ final class FirstWriteQueue<R> {
       budget.release(next.sizeBytes());
       next.write().run();
     }
-    waiting.remove(replica, writes);
+    if (waiting.remove(replica, writes)) {
+      followers.remove(replica);
+    }
   }
 }

@@ -24,6 +24,7 @@ import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.host.CompletenessReporter;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.partition.replica.FirstWriteQueue.Creates;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.LogDirectory;
 import io.dure.runtime.storage.StrayDirectories;
@@ -300,13 +301,10 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
    * @param sizeBytes the memory that the write retains while queued
    */
   public void submitWrite(int sizeBytes, Runnable write) {
+    Creates creates = files.needsCreation() ? Creates.LEADER_FILES : Creates.NOTHING;
     services
         .firstWrites()
-        .submit(
-            this,
-            files.needsCreation(),
-            sizeBytes,
-            () -> clients().afterLeaderChange(sizeBytes, write));
+        .submit(this, creates, sizeBytes, () -> clients().afterLeaderChange(sizeBytes, write));
   }
 
   // ---- events ----
@@ -367,13 +365,9 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   public void onMessage(NodeId from, ReplicaMessage message) {
     int recordBytes =
         message instanceof ReplicaMessage.Append append ? append.records().sizeBytes() : 0;
-    services
-        .firstWrites()
-        .submit(
-            this,
-            recordBytes > 0 && files.needsCreation(),
-            recordBytes,
-            () -> receive(from, message));
+    Creates creates =
+        recordBytes > 0 && files.needsCreation() ? Creates.FOLLOWER_FILES : Creates.NOTHING;
+    services.firstWrites().submit(this, creates, recordBytes, () -> receive(from, message));
   }
 
   private void receive(NodeId from, ReplicaMessage message) {

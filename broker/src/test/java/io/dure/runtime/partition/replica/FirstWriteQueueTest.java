@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.replica.FirstWriteQueue.Creates;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,18 +17,18 @@ class FirstWriteQueueTest {
   private final FirstWriteQueue<Character> queue = new FirstWriteQueue<>(new Timers(), 2, budget);
 
   /** Submits a write to the replica that the first letter of its name identifies. */
-  private void submit(String name, boolean createsFiles, int sizeBytes) {
-    queue.submit(name.charAt(0), createsFiles, sizeBytes, () -> written.add(name));
+  private void submit(String name, Creates creates, int sizeBytes) {
+    queue.submit(name.charAt(0), creates, sizeBytes, () -> written.add(name));
   }
 
   private void submitFirstWrites(String... names) {
-    List.of(names).forEach(name -> submit(name, true, 10));
+    List.of(names).forEach(name -> submit(name, Creates.LEADER_FILES, 10));
   }
 
   @Test
   void firstWritesRunInBatchesAndOtherWritesDoNotWait() {
     submitFirstWrites("a", "b", "c", "d", "e");
-    submit("z", false, 10);
+    submit("z", Creates.NOTHING, 10);
     assertThat(written).containsExactly("a", "b", "z");
 
     timers.remove().run();
@@ -40,9 +41,18 @@ class FirstWriteQueueTest {
   }
 
   @Test
+  void replicatedRecordsGoFirst() {
+    submitFirstWrites("a", "b", "c", "d");
+    submit("f", Creates.FOLLOWER_FILES, 10);
+    timers.remove().run();
+
+    assertThat(written).containsExactly("a", "b", "f", "c");
+  }
+
+  @Test
   void writesOfOneReplicaKeepTheirOrder() {
     submitFirstWrites("a", "b", "c1");
-    submit("c2", false, 10);
+    submit("c2", Creates.NOTHING, 10);
     timers.remove().run();
 
     assertThat(written).containsExactly("a", "b", "c1", "c2");
@@ -51,7 +61,7 @@ class FirstWriteQueueTest {
   @Test
   void writeBeyondBudgetRunsImmediatelyAfterEarlierWritesOfItsReplica() {
     submitFirstWrites("a", "b", "c", "d1");
-    submit("d2", true, 100);
+    submit("d2", Creates.LEADER_FILES, 100);
 
     assertThat(written).containsExactly("a", "b", "d1", "d2");
     assertThat(budget.usedBytes()).isEqualTo(10);
