@@ -53,6 +53,9 @@ final class JournalRecovery {
       readAll(disk, fileBytes);
       last = files.isEmpty() ? 0 : files.getLast().number();
       whole = last == 0 ? !isNeededButMissing(disk) : findMissing(files.getLast()).isEmpty();
+      if (whole) {
+        forgetDamagedFiles();
+      }
     } catch (DiskException e) {
       files.forEach(JournalFile::close);
       files.clear();
@@ -129,6 +132,15 @@ final class JournalRecovery {
       }
     }
     return OptionalInt.empty();
+  }
+
+  /**
+   * Drops the entries of damaged files that no log needs. Otherwise this process would list them as
+   * needed until their logs are opened, and the next process would consider the journal damaged.
+   */
+  private void forgetDamagedFiles() {
+    files.stream().filter(JournalFile::damaged).forEach(file -> file.forgetIf(_ -> true));
+    locations.values().forEach(places -> places.removeIf(place -> place.file().damaged()));
   }
 
   /** Returns the files in order of their numbers, ready for writing. */

@@ -117,6 +117,29 @@ class JournalTest {
   }
 
   @Test
+  void damageInAFileThatNoLogNeedsIsIgnoredByLaterProcessesToo() {
+    var disk = new SimDisk(new SimRng(1));
+    var first = new NodeProcess(disk);
+    for (int value = 0; value < 2; value++) {
+      first.add(0, value, 700);
+      flushes.runAll();
+    }
+    disk.crashProcess();
+    Journal.open(disk, flushes, SMALL);
+    disk.crashProcess();
+    var third = new NodeProcess(disk);
+    third.add(1, 0, 700);
+    flushes.runAll();
+    disk.crashProcess();
+    disk.flipBit("journal.0", (2 * JournalGroup.BLOCK_BYTES) + 100, 0);
+
+    for (int restart = 0; restart < 2; restart++) {
+      assertThat(values(Journal.open(disk, flushes, SMALL), 1, third.marks[1])).containsExactly(0);
+      disk.crashProcess();
+    }
+  }
+
+  @Test
   void entriesAreRecoveredWithoutReboot() {
     var disk = new SimDisk(new SimRng(1));
     var process = new NodeProcess(disk);
