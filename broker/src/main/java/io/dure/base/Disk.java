@@ -1,7 +1,9 @@
 package io.dure.base;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The data directory of one node. Names are relative paths separated by {@code /}. All calls block,
@@ -23,6 +25,18 @@ public interface Disk {
   default DiskFile openForBlocks(String name) {
     return open(name);
   }
+
+  /**
+   * Returns the block size for {@link #openForBlocks}, or empty if no write bypasses the page
+   * cache.
+   */
+  OptionalInt directBlockBytes();
+
+  /**
+   * Allocates block-aligned memory for {@link #openForBlocks}. Returns empty if there is too
+   * little.
+   */
+  Optional<ByteBuffer> allocateBlocks(int bytes);
 
   /**
    * Opens a file for reading its contents as stored on the device. Returns empty if the file does

@@ -2,6 +2,7 @@ package io.dure.base;
 
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
+import java.util.List;
 
 /** An open file of a {@link Disk}. Positions and sizes are in bytes from the start of the file. */
 public interface DiskFile extends AutoCloseable {
@@ -14,6 +15,26 @@ public interface DiskFile extends AutoCloseable {
    * necessary.
    */
   void write(long position, ByteBuffer source);
+
+  /** Writes the remaining bytes of several buffers one after another. */
+  default void write(long position, List<ByteBuffer> sources) {
+    long at = position;
+    for (ByteBuffer source : sources) {
+      int count = source.remaining();
+      write(at, source);
+      at += count;
+    }
+  }
+
+  /** Prepares for writes below {@code size}. May extend the file with zeros up to that size. */
+  default void preallocate(long size) {}
+
+  /**
+   * Returns whether a range could be read without waiting for the device, or if that is unknown.
+   */
+  default boolean isCached(long position, long count) {
+    return true;
+  }
 
   /**
    * Reads from {@code position} until {@code target} is full or the end of the file is reached.

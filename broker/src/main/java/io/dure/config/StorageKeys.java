@@ -35,6 +35,13 @@ public final class StorageKeys {
               "The space to keep free on the volume of the data directory. Produce requests"
                   + " are rejected while less space is free. If set to -1, the reserve is 1 GiB or"
                   + " 5% of the volume, whichever is smaller.");
+  public static final Setting<Long> TAIL_CACHE_BYTES =
+      KEYS.node("log.tail.cache.bytes", int64(-1, 1L << 36).in("bytes"), -1)
+          .text(
+              "The memory outside the heap for the newest records of busy partitions, which are"
+                  + " written without the page cache. Consumers that lag further behind read from"
+                  + " the disk. If set to -1, the size is an eighth of the heap, up to 256 MiB."
+                  + " If set to 0, all partitions use the page cache.");
   public static final Setting<Long> WAITING_BYTES =
       KEYS.node("produce.waiting.max.bytes", int64(1L << 20, 1L << 40).in("bytes"), 128L << 20)
           .text(

@@ -25,6 +25,8 @@ import java.util.Optional;
  *   <li>Before a truncation, the log is flushed and any journal mark is durably removed. Otherwise
  *       a replay could restore truncated records. Until the first flush this includes a mark that
  *       an earlier process has removed, because that removal may not be durable.
+ *   <li>Appends bypass the page cache only while there is no mark, so a record that a process crash
+ *       can lose is never acknowledged.
  *   <li>No record is acknowledged until the fact that the log has records is stored outside its
  *       directory ({@link StoredEnd}).
  * </ul>
@@ -36,12 +38,14 @@ public final class Durability {
   private static final long MEMORY_FLUSH_MS = 1_000;
 
   private final JournalLimits limits;
+  private final DirectLimits directLimits;
   private final FlushSchedule schedule = new FlushSchedule();
   private final StoredEnd stored;
   private Policy policy;
   private Mode mode;
   private Optional<JournalBacklog> backlog = Optional.empty();
 
+  private Optional<DirectDemand> demand = Optional.empty();
   private long generation;
   private long logEnd;
 
@@ -66,9 +70,15 @@ public final class Durability {
    * @param evidence the findings from opening the log
    * @param flushedEnd the offset up to which the log is known to be flushed
    */
-  public Durability(Policy policy, JournalLimits limits, Evidence evidence, long flushedEnd) {
+  public Durability(
+      Policy policy,
+      JournalLimits limits,
+      DirectLimits directLimits,
+      Evidence evidence,
+      long flushedEnd) {
     this.policy = policy;
     this.limits = limits;
+    this.directLimits = directLimits;
     this.logEnd = evidence.logEnd();
     this.flushedEnd = flushedEnd;
     this.durableEnd = flushedEnd;
@@ -88,6 +98,8 @@ public final class Durability {
       case DurabilityEvent.Appended e -> onAppended(e.records());
       case DurabilityEvent.Changed _ -> requireFlush();
       case DurabilityEvent.Truncating e -> onTruncating(e.end());
+      case DurabilityEvent.DirectRefused _ -> forgetDemand();
+      case DurabilityEvent.ReaderLagged e -> onReaderLagged(e.nowMs());
       case DurabilityEvent.PolicyChanged e -> onPolicyChanged(e.policy());
       case DurabilityEvent.Idle _ -> onIdle();
       case DurabilityEvent.Closed e -> onClosed(e.highWatermark());
@@ -120,6 +132,11 @@ public final class Durability {
     return mode;
   }
 
+  /** Returns whether the log would benefit from {@link Mode.Direct}. */
+  public boolean wantsDirect() {
+    return demand.isPresent() && demand.get().exists();
+  }
+
   /** Returns whether everything is flushed. */
   public boolean isIdle() {
     return schedule.isIdle();
@@ -145,6 +162,12 @@ public final class Durability {
     logEnd = records.end();
     schedule.onAppended(records.sizeBytes());
     if (policy == Policy.JOURNAL) {
+      if (demand.isEmpty()) {
+        demand = Optional.of(new DirectDemand(directLimits));
+      }
+      demand.get().onAppended(records.sizeBytes());
+    }
+    if (policy == Policy.JOURNAL && !(mode instanceof Mode.Direct)) {
       if (backlog.isEmpty()) {
         backlog = Optional.of(new JournalBacklog(limits, records.from()));
       }
@@ -159,10 +182,7 @@ public final class Durability {
    */
   private void onTurnEnded(Conditions conditions) {
     awaitsTurnEnd = false;
-    if (mode instanceof Mode.Flush && isWorthMarking(conditions)) {
-      mode = new Mode.Marking();
-      emit(new DurabilityEffect.WriteMark(policy));
-    }
+    chooseMode(conditions);
     boolean early = mayAcknowledgeEarly(conditions);
     if (!early) {
       schedule.expedite();
@@ -175,6 +195,49 @@ public final class Durability {
       } else {
         emit(new DurabilityEffect.AcknowledgeEarly(generation, logEnd));
       }
+    }
+  }
+
+  // ---- the choice of the mode ----
+
+  private void chooseMode(Conditions conditions) {
+    boolean wanted = wantsDirect();
+    if (mode instanceof Mode.Direct) {
+      if (!wanted) {
+        endDirect();
+      }
+    } else if (wanted && conditions.directOpen()) {
+      if (mode instanceof Mode.Flush) {
+        mode = new Mode.Direct();
+        backlog = Optional.empty();
+        emit(new DurabilityEffect.BeginDirect());
+      } else if (mode instanceof Mode.Journal) {
+        drain();
+      }
+    } else if (mode instanceof Mode.Flush && isWorthMarking(conditions)) {
+      mode = new Mode.Marking();
+      emit(new DurabilityEffect.WriteMark(policy));
+    }
+  }
+
+  /** The page cache is much larger than the memory for direct writes, and can serve this reader. */
+  private void onReaderLagged(long nowMs) {
+    if (mode instanceof Mode.Direct) {
+      demand.orElseThrow().suspend(nowMs);
+      endDirect();
+    }
+  }
+
+  /** Ends direct writes until a new measurement calls for them. */
+  private void forgetDemand() {
+    demand = Optional.empty();
+    endDirect();
+  }
+
+  private void endDirect() {
+    if (mode instanceof Mode.Direct) {
+      mode = Mode.FLUSH;
+      emit(new DurabilityEffect.EndDirect());
     }
   }
 
@@ -198,6 +261,7 @@ public final class Durability {
                   && !backlog.get().holdsOldFile(conditions.newestFile());
           case Mode.Memory _ -> true;
           case Mode.Flush _,
+              Mode.Direct _,
               Mode.Marking _,
               Mode.Draining _,
               Mode.Unmarking _,
@@ -219,8 +283,10 @@ public final class Durability {
   }
 
   private void onJournalWritten(DurabilityEvent.JournalWritten entry) {
+    demand.ifPresent(DirectDemand::onDurable);
     if (entry.generation() != generation || backlog.isEmpty()) {
       if (mode instanceof Mode.Flush
+          || mode instanceof Mode.Direct
           || mode instanceof Mode.Marking
           || mode instanceof Mode.Memory) {
         emit(
@@ -282,6 +348,9 @@ public final class Durability {
   }
 
   private void onTick(DurabilityEvent.Tick tick) {
+    if (demand.isPresent()) {
+      demand.get().onTick(tick.nowMs());
+    }
     if (schedule.isDeferred()) {
       boolean overdue =
           mode instanceof Mode.Memory && schedule.onDeferredTick(tick.nowMs()) >= MEMORY_FLUSH_MS;
@@ -294,6 +363,7 @@ public final class Durability {
 
   private void onFlushed(DurabilityEvent.Flushed flush) {
     schedule.onFinished();
+    demand.ifPresent(DirectDemand::onDurable);
     if (flush.generation() != generation) {
       return; // its records may be truncated, and a flush of the new generation follows
     }
@@ -346,6 +416,7 @@ public final class Durability {
     if (next != policy) {
       policy = next;
       backlog = Optional.empty();
+      forgetDemand();
       drainIfPolicyDiffers();
     }
   }
@@ -368,9 +439,10 @@ public final class Durability {
       return;
     }
     backlog = Optional.empty();
+    forgetDemand();
     switch (mode) {
       case Mode.Early _, Mode.Draining _, Mode.MarkFailed _ -> drain();
-      case Mode.Flush _, Mode.Marking _, Mode.Unmarking _, Mode.Incomplete _ -> {}
+      case Mode.Flush _, Mode.Direct _, Mode.Marking _, Mode.Unmarking _, Mode.Incomplete _ -> {}
     }
   }
 
@@ -394,7 +466,7 @@ public final class Durability {
 
   private void onTruncating(long end) {
     switch (mode) {
-      case Mode.Flush _ -> {
+      case Mode.Flush _, Mode.Direct _ -> {
         if (flushedGeneration < 0 && policy != Policy.FLUSH) {
           emit(new DurabilityEffect.FlushNow());
         }
@@ -420,7 +492,9 @@ public final class Durability {
   private void onClosed(long highWatermark) {
     durableEnd = logEnd;
     storeEnd(highWatermark);
-    if (!(mode instanceof Mode.Flush || mode instanceof Mode.Incomplete)) {
+    if (!(mode instanceof Mode.Flush
+        || mode instanceof Mode.Direct
+        || mode instanceof Mode.Incomplete)) {
       emit(new DurabilityEffect.RemoveMarkNow());
     }
   }

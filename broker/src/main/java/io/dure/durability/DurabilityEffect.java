@@ -26,6 +26,12 @@ public sealed interface DurabilityEffect {
   /** The journal has rolled to a new file: flush the queued logs that still need older files. */
   record AdvanceQueue() implements DurabilityEffect {}
 
+  /** Hold later appends in memory, and write them to the device with each flush. */
+  record BeginDirect() implements DurabilityEffect {}
+
+  /** Move the held appends to the page cache before the next effect, and write later ones there. */
+  record EndDirect() implements DurabilityEffect {}
+
   /** Write the mark for {@code policy} in the background, then report {@code MarkWritten}. */
   record WriteMark(Policy policy) implements DurabilityEffect {}
 

@@ -14,8 +14,9 @@ public sealed interface DurabilityEvent {
    * @param joined whether the replica has durably joined its epoch
    * @param journalOpen whether the journal accepts entries
    * @param newestFile the number of the journal's newest file
+   * @param directOpen whether there is memory for another log in {@link Mode.Direct}
    */
-  record Conditions(boolean joined, boolean journalOpen, int newestFile) {}
+  record Conditions(boolean joined, boolean journalOpen, int newestFile, boolean directOpen) {}
 
   // ---- the log ----
 
@@ -26,6 +27,12 @@ public sealed interface DurabilityEvent {
 
   /** The log is about to be truncated or reset to {@code end}. The host runs the effects first. */
   record Truncating(long end) implements DurabilityEvent {}
+
+  /** An append in {@link Mode.Direct} went to the page cache, because no memory was available. */
+  record DirectRefused() implements DurabilityEvent {}
+
+  /** A consumer had to read recent records from the device, because they were no longer cached. */
+  record ReaderLagged(long nowMs) implements DurabilityEvent {}
 
   record PolicyChanged(Policy policy) implements DurabilityEvent {}
 

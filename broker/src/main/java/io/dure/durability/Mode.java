@@ -6,6 +6,9 @@ package io.dure.durability;
  * directory, which indicates to the next process that the log alone may lack acknowledged records.
  *
  * <pre>
+ *   Direct
+ *     ▲
+ *     ▼
  *   Flush ─▶ Marking ─▶ Journal | Memory ─▶ Draining ─▶ Unmarking ─▶ Flush
  *               │                              ▲            │
  *               ▼                          Incomplete       ▼
@@ -15,6 +18,12 @@ package io.dure.durability;
 public sealed interface Mode {
   /** The directory has no mark. */
   record Flush() implements Mode {}
+
+  /**
+   * The directory has no mark, and appends bypass the page cache. Each byte is written once, by the
+   * flush that makes it durable.
+   */
+  record Direct() implements Mode {}
 
   /** A mark is being written. */
   record Marking() implements Mode {}

@@ -4,13 +4,19 @@ import io.dure.base.Check;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.segment.DirectTail;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /** Appends batches to a log and rolls new segments. Confined to the log's event loop. */
-record LogAppender(LogState logState, RecoveryPointManager points, EpochRecorder epochRecorder) {
+record LogAppender(
+    LogState logState,
+    RecoveryPointManager points,
+    EpochRecorder epochRecorder,
+    Optional<DirectTail.Source> direct) {
   /** See {@link PartitionLog#appendAsLeader}. */
   AppendInfo appendAsLeader(ByteBuffer batches, int epoch, long wallMs, AppendOrigin origin) {
     boolean appendTime = origin == AppendOrigin.LOCAL && logState.settings().appendTime();
@@ -52,6 +58,10 @@ record LogAppender(LogState logState, RecoveryPointManager points, EpochRecorder
     int position = active.sizeBytes();
     EpochHistory extended = extended(logState.history(), span);
     epochRecorder.beforeAppend(extended);
+    if (direct.isPresent() && logState.damages.isEmpty()) {
+      // A repair in progress writes to the file itself, so the tail's first block would be stale.
+      active.beginDirect(direct.get());
+    }
     active.append(bytes, logState.settings());
     logState.history(extended);
     int at = bytes.position();

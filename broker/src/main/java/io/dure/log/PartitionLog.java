@@ -13,9 +13,11 @@ import io.dure.log.recovery.DamageQuarantine;
 import io.dure.log.recovery.LogRecovery;
 import io.dure.log.recovery.RecoveryPointFiles;
 import io.dure.log.segment.AbortedTxn;
+import io.dure.log.segment.DirectTail;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
 import io.dure.log.segment.TimedOffset;
+import io.dure.log.segment.UncachedRange;
 import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -26,10 +28,10 @@ import java.util.function.LongSupplier;
  * The log of a partition: record batches in segments, with their leader epochs and producer state.
  * Confined to the partition's event loop, except for {@link FlushTicket#run}.
  *
- * <p>Appends write to the page cache; {@link #beginFlush} and {@link #flushed} make them durable.
- * Truncations ({@link #truncateTo}, {@link #resetTo}) block until they are durable, because new
- * records will reuse the offsets: if a power loss undid the truncation, the log could contain a mix
- * of old and new records.
+ * <p>Appends write to the page cache or to a {@link DirectTail}; {@link #beginFlush} and {@link
+ * #flushed} make them durable. Truncations ({@link #truncateTo}, {@link #resetTo}) block until they
+ * are durable, because new records will reuse the offsets: if a power loss undid the truncation,
+ * the log could contain a mix of old and new records.
  *
  * <p>Invariants: neither {@code startOffset} nor {@code flushedEnd} exceeds {@code endOffset};
  * segments are contiguous; after any shutdown or crash, {@link #open} recovers a prefix of the
@@ -45,6 +47,7 @@ public final class PartitionLog implements AutoCloseable {
   private final RecoveryPointManager points;
   private final PurgeGuard purgeGuard;
   private final EpochRecorder epochRecorder;
+  private Optional<DirectTail.Source> direct = Optional.empty();
   private long nextExpiryMs;
   private Optional<String> incompleteReason;
 
@@ -61,7 +64,7 @@ public final class PartitionLog implements AutoCloseable {
   // logs.
 
   private LogAppender appends() {
-    return new LogAppender(logState, points, epochRecorder);
+    return new LogAppender(logState, points, epochRecorder, direct);
   }
 
   private LogReader reads() {
@@ -273,6 +276,22 @@ public final class PartitionLog implements AutoCloseable {
     appends().append(span);
   }
 
+  /** Makes later appends bypass the page cache whenever {@code source} has memory for them. */
+  public void beginDirect(DirectTail.Source source) {
+    direct = Optional.of(source);
+  }
+
+  /** Returns whether the last append bypassed the page cache. */
+  public boolean isDirect() {
+    return logState.active().isDirect();
+  }
+
+  /** Returns to the page cache. All records survive a process crash when this method returns. */
+  public void endDirect() {
+    direct = Optional.empty();
+    logState.active().endDirect();
+  }
+
   // ---- flush ----
 
   /**
@@ -308,6 +327,17 @@ public final class PartitionLog implements AutoCloseable {
    */
   public LogSlice read(long offset, int maxBytes, long endExclusive) {
     return reads().read(offset, maxBytes, endExclusive);
+  }
+
+  /**
+   * Returns the range to load before {@link #read} can run without waiting for the device. Recent
+   * appends are assumed to be in memory, which spares readers at the end of the log the query.
+   */
+  public Optional<UncachedRange> uncached(long offset, int maxBytes) {
+    if (offset < startOffset() || offset >= endOffset() || logState.recentAt(offset).isPresent()) {
+      return Optional.empty();
+    }
+    return logState.segments.get(logState.indexOf(offset)).uncached(offset, maxBytes, settings());
   }
 
   /**

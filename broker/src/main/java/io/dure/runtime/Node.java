@@ -44,6 +44,7 @@ import io.dure.runtime.storage.NewDirectories;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.ReplicaStates;
 import io.dure.runtime.storage.StrayDirectories;
+import io.dure.runtime.storage.TailCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +118,7 @@ public final class Node {
               loop,
               sender,
               environment.flushes(),
+              environment.reads(),
               environment.backgroundTasks(),
               environment.disk(),
               environment.clock(),
@@ -182,7 +184,19 @@ public final class Node {
         states,
         journal,
         new JournalLimits(settings.journal().minAppends(), settings.journal().entryBytes()),
-        new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::flushThreshold));
+        new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::flushThreshold),
+        settings.direct().limits(),
+        new TailCache(
+            environment.disk(),
+            settings.direct(),
+            settings.direct().cacheBytes(environment.memory().budget().heapBytes())
+                / environment.loops().size(),
+            environment.flushes()));
+  }
+
+  /** Returns the number of logs whose appends bypass the page cache. */
+  public int directLogs() {
+    return contexts.stream().mapToInt(context -> context.durability().tails().logs()).sum();
   }
 
   /** Returns the heap accounting of this node. */

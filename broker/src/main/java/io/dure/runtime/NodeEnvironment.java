@@ -15,6 +15,7 @@ import java.util.List;
  *
  * @param loops at least one event loop. The first owns the metadata, and all of them own partitions
  * @param flushes runs disk I/O that requests wait for
+ * @param reads loads the records that consumers request from the device
  * @param backgroundTasks runs long-running disk I/O: compaction, scrubbing and file deletion
  */
 public record NodeEnvironment(
@@ -23,6 +24,7 @@ public record NodeEnvironment(
     Rng rng,
     List<Loop> loops,
     FlushQueue flushes,
+    FlushQueue reads,
     FlushQueue backgroundTasks,
     Outbox outbox,
     MemoryAccounts memory,

@@ -11,6 +11,7 @@ import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
+import io.dure.runtime.settings.DirectSettings;
 import io.dure.runtime.settings.JournalSettings;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.server.bootstrap.NodeIdentity;
@@ -51,6 +52,7 @@ final class NodeFactory {
         config.get(StorageKeys.SCRUB_INTERVAL_MS),
         config.get(StorageKeys.UNCLEAN_RESTART_WAIT_MS),
         JournalSettings.DEFAULT,
+        DirectSettings.of(config.get(StorageKeys.TAIL_CACHE_BYTES)),
         identity.meta().controllerOnly());
   }
 

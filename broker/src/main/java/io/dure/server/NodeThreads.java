@@ -4,7 +4,9 @@ import io.dure.base.Clock;
 import io.dure.net.SocketLoop;
 import io.dure.runtime.loop.EventLoop;
 import io.dure.runtime.loop.FatalHandler;
+import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Flusher;
+import io.dure.runtime.loop.YieldingReads;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,10 +20,13 @@ final class NodeThreads implements AutoCloseable {
   private final List<EventLoop> loops = new ArrayList<>();
   private final List<SocketLoop> sockets = new ArrayList<>();
   private final Flusher flusher;
+  private final Flusher reader;
   private final Flusher chores;
 
   NodeThreads(int loopCount, Clock clock, FatalHandler fatal) {
     flusher = new Flusher("flusher", FLUSH_THREADS, fatal);
+    // Each additional read in progress would lengthen the queue in which flushes wait.
+    reader = new Flusher("reader", loopCount, fatal);
     chores = new Flusher("chores", BACKGROUND_THREADS, fatal);
     for (int i = 0; i < loopCount; i++) {
       var source = new SocketLoop();
@@ -51,6 +56,11 @@ final class NodeThreads implements AutoCloseable {
     return flusher;
   }
 
+  /** Returns the executor that loads records for consumers, with one thread for each event loop. */
+  FlushQueue reader() {
+    return new YieldingReads(reader, flusher);
+  }
+
   /** Returns the executor for long background tasks: compaction and the removal of deleted logs. */
   Flusher chores() {
     return chores;
@@ -64,6 +74,7 @@ final class NodeThreads implements AutoCloseable {
   public void close() {
     loops.forEach(EventLoop::close);
     flusher.close();
+    reader.close();
     chores.close();
   }
 }

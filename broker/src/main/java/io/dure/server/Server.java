@@ -333,6 +333,7 @@ final class Server {
             rng,
             List.copyOf(threads.loops()),
             threads.flusher(),
+            threads.reader(),
             threads.chores(),
             peers,
             memory,

@@ -257,6 +257,7 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
         latencies,
         0,
         0,
+        0,
         0);
   }
 

@@ -33,8 +33,9 @@ class DurabilityTest {
   private static final JournalLimits LIMITS = new JournalLimits(1, 1_000);
   private static final long MARK = 7;
 
+  private DirectLimits direct = new DirectLimits(Integer.MAX_VALUE, 1);
   private Durability core;
-  private Conditions conditions = new Conditions(true, true, 1);
+  private Conditions conditions = new Conditions(true, true, 1, true);
   private long end;
   private long generation;
 
@@ -42,7 +43,7 @@ class DurabilityTest {
     end = logEnd;
     var evidence =
         new Evidence(new ReplicaState(1, 1), storedEnd, false, Optional.empty(), unflushed, logEnd);
-    core = new Durability(policy, LIMITS, evidence, logEnd);
+    core = new Durability(policy, LIMITS, direct, evidence, logEnd);
   }
 
   /**
@@ -118,6 +119,111 @@ class DurabilityTest {
         .filter(StoreEnd.class::isInstance)
         .map(e -> ((StoreEnd) e).end())
         .toList();
+  }
+
+  // ---- direct writes ----
+
+  /** Opens a log that measures two rounds at a time, and completes two large rounds. */
+  private void openWithLargeRounds() {
+    direct = new DirectLimits(2, 2_000);
+    open(Policy.JOURNAL, Unflushed.NONE, 10, 10);
+    conditions = new Conditions(true, false, 1, true);
+    rounds(2, 2_000);
+  }
+
+  private void openDirect() {
+    openWithLargeRounds();
+    conditions = new Conditions(true, true, 1, true);
+    assertThat(append(2_000)).containsExactly(new DurabilityEffect.BeginDirect(), new Flush());
+  }
+
+  private void rounds(int count, int bytes) {
+    for (int i = 0; i < count; i++) {
+      append(bytes);
+      flushed();
+    }
+  }
+
+  @Test
+  void directLogAcknowledgesOnlyFlushedRecordsAndUsesNoJournal() {
+    openDirect();
+    assertThat(append()).isEmpty();
+    assertThat(flushedTo(end - 1))
+        .containsExactly(new DurabilityEffect.AcknowledgeFlushed(0, end - 1), new Flush());
+    assertThat(core.mode()).isEqualTo(new Mode.Direct());
+  }
+
+  @Test
+  void journaledLogRemovesItsMarkBeforeItWritesDirectly() {
+    direct = new DirectLimits(2, 300);
+    openEarly(Policy.JOURNAL);
+    for (int i = 0; i < 2; i++) {
+      append(300);
+      journaled(end);
+    }
+    assertThat(append(300)).containsExactly(new Flush());
+    assertThat(flushed()).contains(new DurabilityEffect.RemoveMark());
+    assertThat(append(300)).containsExactly(new Flush());
+    step(new DurabilityEvent.MarkRemoved());
+    assertThat(append(300)).containsExactly(new DurabilityEffect.BeginDirect());
+  }
+
+  @Test
+  void logLeavesDirectModeOnlyBelowHalfTheRoundSize() {
+    openDirect();
+    flushed();
+    rounds(5, 1_100);
+    assertThat(core.mode()).isEqualTo(new Mode.Direct());
+    var effects = new ArrayList<DurabilityEffect>();
+    for (int i = 0; i < 5; i++) {
+      effects.addAll(append());
+      flushed();
+    }
+    assertThat(effects).containsOnlyOnce(new DurabilityEffect.EndDirect());
+  }
+
+  @Test
+  void logStaysInItsModeWithoutMemoryForDirectWrites() {
+    openWithLargeRounds();
+    conditions = new Conditions(true, false, 1, false);
+    assertThat(append(2_000)).containsExactly(new Flush());
+  }
+
+  @Test
+  void refusedLogMeasuresAgainBeforeItAsksForMemory() {
+    openDirect();
+    assertThat(step(new DurabilityEvent.DirectRefused()))
+        .containsExactly(new DurabilityEffect.EndDirect());
+    assertThat(append(2_000)).doesNotContain(new DurabilityEffect.BeginDirect());
+  }
+
+  /** Otherwise records would be acknowledged from memory that a process crash loses. */
+  @Test
+  void appendsReturnToThePageCacheBeforeTheyAreAcknowledgedFromIt() {
+    openDirect();
+    assertThat(step(new DurabilityEvent.PolicyChanged(Policy.MEMORY)))
+        .containsExactly(new DurabilityEffect.EndDirect());
+  }
+
+  @Test
+  void laggingReaderKeepsTheLogInThePageCacheForAWhile() {
+    openDirect();
+    conditions = new Conditions(true, false, 1, true);
+    assertThat(step(new DurabilityEvent.ReaderLagged(5)))
+        .containsExactly(new DurabilityEffect.EndDirect());
+    flushed();
+    tick(DirectDemand.SUSPENSION_MS, end);
+    rounds(4, 2_000);
+    assertThat(core.mode()).isEqualTo(Mode.FLUSH);
+    tick(DirectDemand.SUSPENSION_MS + 5, end);
+    assertThat(append(2_000)).contains(new DurabilityEffect.BeginDirect());
+  }
+
+  @Test
+  void idleLogLeavesDirectMode() {
+    openDirect();
+    flushed();
+    assertThat(step(new DurabilityEvent.Idle())).containsExactly(new DurabilityEffect.EndDirect());
   }
 
   // ---- flushes ----
@@ -232,7 +338,7 @@ class DurabilityTest {
   @Test
   void nothingIsAcknowledgedEarlyBeforeEpochIsJoined() {
     openEarly(Policy.MEMORY);
-    conditions = new Conditions(false, true, 1);
+    conditions = new Conditions(false, true, 1, true);
 
     assertThat(append()).containsExactly(new Flush());
   }

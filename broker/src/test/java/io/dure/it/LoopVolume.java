@@ -23,7 +23,7 @@ import java.util.UUID;
  * The test is skipped if the current user cannot mount file systems.
  */
 record LoopVolume(Path image, Path path) implements AutoCloseable {
-  private static final long BYTES = 8L << 30;
+  private static final long BYTES = 32L << 30;
 
   /**
    * The Linux ioctl that shuts down a file system immediately, and its flag for not flushing

@@ -2,6 +2,9 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +17,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,7 +67,7 @@ class PowerLossIT {
         }
         for (int round = 0; round < ROUNDS; round++) {
           killAndRestart(cluster.broker(1 + round % BROKERS), loads);
-          simulatePowerLoss(cluster, volume);
+          simulatePowerLossDuringDirectWrites(cluster, volume, "direct-" + round);
           awaitProgress(loads);
         }
       } finally {
@@ -73,7 +77,8 @@ class PowerLossIT {
       }
       for (int i = 0; i < WORKLOADS.size(); i++) {
         assertThat(loads.get(i).errors()).isEmpty();
-        assertAllRead(cluster, WORKLOADS.get(i).topic, loads.get(i).acknowledged().size());
+        assertAllRead(
+            cluster, WORKLOADS.get(i).topic, PARTITIONS, loads.get(i).acknowledged().size());
       }
     }
   }
@@ -97,6 +102,39 @@ class PowerLossIT {
     awaitProgress(loads);
   }
 
+  /** Adds a load that is heavy enough for direct writes. */
+  private static void simulatePowerLossDuringDirectWrites(
+      ClusterFork cluster, LoopVolume volume, String topic) throws Throwable {
+    try (Admin admin = cluster.admin()) {
+      admin.createTopics(List.of(new NewTopic(topic, 1, (short) BROKERS))).all().get();
+    }
+    var load = new SteadyLoad(cluster.bootstrap(), Map.of(), topic, 1, 20, 100 << 10);
+    try (load) {
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .until(() ->
+              IntStream.rangeClosed(1, BROKERS)
+                  .allMatch(node -> isPreallocated(cluster.data(node), topic)));
+      load.awaitMore(10);
+      simulatePowerLoss(cluster, volume);
+      load.awaitMore(10);
+    }
+    assertThat(load.errors()).isEmpty();
+    assertAllRead(cluster, topic, 1, load.acknowledged().size());
+  }
+
+  /** Only direct writes extend a segment this far beyond its records. */
+  private static boolean isPreallocated(Path data, String topic) {
+    Path segment = data.resolve(topic + "-0/00000000000000000000.log");
+    ByteBuffer last = ByteBuffer.allocate(1 << 20);
+    try (FileChannel file = FileChannel.open(segment)) {
+      file.read(last, Math.max(0, file.size() - last.capacity()));
+    } catch (IOException notCreatedYet) {
+      return false;
+    }
+    return last.flip().equals(ByteBuffer.allocate(last.capacity()));
+  }
+
   private static void simulatePowerLoss(ClusterFork cluster, LoopVolume volume) throws Throwable {
     cluster.close();
     List<String> afterBoot = volume.simulatePowerLoss();
@@ -115,12 +153,12 @@ class PowerLossIT {
    * Verifies that all records are read in order. Record n was sent to partition n modulo the
    * partition count.
    */
-  private static void assertAllRead(ClusterFork cluster, String topic, int count) {
+  private static void assertAllRead(ClusterFork cluster, String topic, int partitions, int count) {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", cluster.bootstrap(), "auto.offset.reset", "earliest");
     try (var consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-      for (int index = 0; index < PARTITIONS; index++) {
+      for (int index = 0; index < partitions; index++) {
         var partition = new TopicPartition(topic, index);
         consumer.assign(List.of(partition));
         long end = consumer.endOffsets(List.of(partition), TIMEOUT).get(partition);
@@ -132,7 +170,7 @@ class PowerLossIT {
               .forEach(it -> read.add(Integer.valueOf(it.value())));
         }
         List<Integer> sent =
-            IntStream.iterate(index, n -> n < count, n -> n + PARTITIONS).boxed().toList();
+            IntStream.iterate(index, n -> n < count, n -> n + partitions).boxed().toList();
         assertThat(read.size()).as("records of %s", partition).isEqualTo(sent.size());
         assertThat(read).as("records of %s", partition).isEqualTo(sent);
       }

@@ -14,6 +14,7 @@ import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,6 +49,7 @@ public final class SimDisk implements Disk {
   private long flushes;
 
   private boolean outOfFiles;
+  private boolean cachesOnlyReads;
   private Optional<String> directoryWithoutNewFiles = Optional.empty();
 
   public SimDisk(Rng rng) {
@@ -251,6 +253,11 @@ public final class SimDisk implements Disk {
     outOfFiles = out;
   }
 
+  /** Makes files report that only the bytes that have been read are in the page cache. */
+  public void cacheOnlyReads() {
+    cachesOnlyReads = true;
+  }
+
   /** Rejects new files in {@code directory}, as if the process had too many open files. */
   public void rejectNewFilesIn(String directory) {
     directoryWithoutNewFiles = Optional.of(directory);
@@ -341,6 +348,16 @@ public final class SimDisk implements Disk {
       pending.add(new NameChange.Linked(directoryOf(name), name, inode));
     }
     return new Handle(name, inode, incarnation);
+  }
+
+  @Override
+  public OptionalInt directBlockBytes() {
+    return OptionalInt.of(SECTOR_BYTES);
+  }
+
+  @Override
+  public Optional<ByteBuffer> allocateBlocks(int bytes) {
+    return Optional.of(ByteBuffer.allocate(bytes));
   }
 
   @Override
@@ -615,6 +632,17 @@ public final class SimDisk implements Disk {
       } catch (IOException rejected) {
         throw new DiskException(name + ": transfer failed", rejected);
       }
+    }
+
+    @Override
+    public boolean isCached(long position, long count) {
+      checkAlive();
+      return !cachesOnlyReads || inode.bytesRead().nextClearBit((int) position) >= position + count;
+    }
+
+    @Override
+    public void preallocate(long size) {
+      resize(Math.max(size, size()));
     }
 
     @Override

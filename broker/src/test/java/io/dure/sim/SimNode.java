@@ -152,6 +152,7 @@ public final class SimNode {
                 List.copyOf(loops),
                 this::flush,
                 this::flush,
+                this::flush,
                 outbox,
                 memory,
                 stop),

@@ -112,6 +112,10 @@ public final class MetricsPage implements Page {
         nodeMetrics.commits());
     page.histogram("dure_flush_seconds", "Time taken to flush to disk", nodeMetrics.flushes());
     page.gauge(
+        "dure_direct_logs",
+        "Logs that are written without the page cache",
+        nodeMetrics.directLogs());
+    page.gauge(
         "dure_flushes_waiting", "Flushes waiting for a flush thread", nodeMetrics.flushesWaiting());
     page.gauge("dure_tasks_waiting", "Tasks queued on the event loops", nodeMetrics.tasksWaiting());
     page.gauge(

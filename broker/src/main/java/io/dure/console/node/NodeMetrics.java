@@ -13,6 +13,7 @@ import java.util.Map;
  * @param rejected the number of rejected producer batches
  * @param readBytes the bytes read for consumers
  * @param commits the latencies from an append to its commit by a majority
+ * @param directLogs the number of logs whose appends bypass the page cache
  * @param flushesWaiting the number of flushes waiting for a flush thread
  * @param tasksWaiting the number of tasks in the mailboxes of the event loops
  * @param peerBytes the bytes queued for other brokers
@@ -30,6 +31,7 @@ public record NodeMetrics(
     Scrub scrub,
     Latencies commits,
     Latencies flushes,
+    int directLogs,
     int flushesWaiting,
     int tasksWaiting,
     long peerBytes) {

@@ -20,6 +20,9 @@ import java.util.Optional;
 public final class Segment {
   public static final TimedOffset NO_TIME = new TimedOffset(-1, -1);
 
+  /** See {@link UncachedRange#recent}. */
+  private static final int RECENT_BYTES = 512 << 20;
+
   private static final int NAME_DIGITS = 20;
   private static final String LOG = ".log";
 
@@ -38,6 +41,10 @@ public final class Segment {
   private final String directory;
   private final long base;
   private Optional<DiskFile> file = Optional.empty();
+
+  /** The view of the open file through which it is accessed while appends bypass the page cache. */
+  private Optional<DirectTail> tail = Optional.empty();
+
   private boolean used;
   private int version;
   private int sizeBytes;
@@ -178,7 +185,7 @@ public final class Segment {
       file = Optional.of(disk.open(path(LOG)));
     }
     used = true;
-    return file.get();
+    return tail.isPresent() ? tail.get() : file.get();
   }
 
   /** Returns whether the file has been accessed since the last call. */
@@ -190,21 +197,48 @@ public final class Segment {
 
   /** Must only be called when no reader can hold a slice of the file. */
   public void closeFile() {
-    file.ifPresent(DiskFile::close);
+    tail.ifPresentOrElse(DirectTail::close, () -> file.ifPresent(DiskFile::close));
+    tail = Optional.empty();
     file = Optional.empty();
   }
 
   /** Writes batches at the end and indexes them; {@code bytes} keeps its position. */
   public void append(ByteBuffer bytes, LogSettings settings) {
-    long dataEnd = (long) sizeBytes + bytes.remaining();
-    if (dataEnd > allocatedBytes) {
-      growPast(dataEnd, settings);
+    used = true;
+    if (tail.isEmpty() || !tail.get().append(sizeBytes, bytes)) {
+      endDirect();
+      long dataEnd = (long) sizeBytes + bytes.remaining();
+      if (dataEnd > allocatedBytes) {
+        growPast(dataEnd, settings);
+      }
+      file().write(sizeBytes, bytes.duplicate());
     }
-    file().write(sizeBytes, bytes.duplicate());
     int at = bytes.position();
     while (at < bytes.limit()) {
       noteBatch(bytes, at, settings);
       at += (int) BatchFormat.sizeBytes(bytes, at);
+    }
+  }
+
+  /** Makes appends bypass the page cache, unless the source has no memory for them. */
+  public void beginDirect(DirectTail.Source source) {
+    if (tail.isEmpty()) {
+      tail = source.begin(file(), sizeBytes);
+    }
+  }
+
+  public boolean isDirect() {
+    return tail.isPresent();
+  }
+
+  /**
+   * Moves the appends that exist only in this process to the page cache, where later ones also go.
+   */
+  public void endDirect() {
+    if (tail.isPresent()) {
+      tail.get().stop();
+      tail = Optional.empty();
+      allocatedBytes = file().size();
     }
   }
 
@@ -275,6 +309,7 @@ public final class Segment {
 
   /** Removes the preallocated space. */
   public void trim() {
+    endDirect();
     if (hasSpare()) {
       file().resize(sizeBytes);
       allocatedBytes = sizeBytes;
@@ -310,6 +345,7 @@ public final class Segment {
    * #truncateFile} must be called before the next append.
    */
   public void truncateIndexes(long offset, int position, LogSettings settings) {
+    endDirect();
     Indexes both = indexes(settings);
     both.offsets().truncate(offset);
     both.times().truncate(offset);
@@ -356,6 +392,16 @@ public final class Segment {
     return sizeBytes <= settings.indexIntervalBytes()
         ? 0
         : indexes(settings).offsets().positionBefore(offset);
+  }
+
+  /** Returns the range that a read from {@code offset} covers, unless all of it is in memory. */
+  public Optional<UncachedRange> uncached(long offset, int maxBytes, LogSettings settings) {
+    int from = offset <= base ? 0 : positionBefore(offset, settings);
+    int count = (int) Math.min(sizeBytes - from, (long) maxBytes + settings.indexIntervalBytes());
+    return file().isCached(from, count)
+        ? Optional.empty()
+        : Optional.of(
+            new UncachedRange(file(), from, count, isDirect() && sizeBytes - from <= RECENT_BYTES));
   }
 
   /** Returns a cursor that starts at or before the batch that contains {@code offset}. */
@@ -472,12 +518,14 @@ public final class Segment {
 
   /** Deletes the files. An open file stays readable until it is closed. */
   public void delete() {
+    endDirect();
     disk.delete(path(LOG));
     indexFiles().delete();
   }
 
   /** Releases the open file, if any. The caller must close it. */
   public Optional<DiskFile> release() {
+    endDirect();
     Optional<DiskFile> open = file;
     file = Optional.empty();
     return open;

@@ -1,10 +1,12 @@
 package io.dure.runtime.durability;
 
 import io.dure.base.Disk;
+import io.dure.durability.DirectLimits;
 import io.dure.durability.JournalLimits;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.storage.ReplicaStates;
+import io.dure.runtime.storage.TailCache;
 
 /** The state shared by the {@link DurabilityHost}s of one event loop. */
 public record DurabilityContext(
@@ -14,4 +16,6 @@ public record DurabilityContext(
     ReplicaStates states,
     Journal journal,
     JournalLimits journalLimits,
-    JournaledLogs journaledLogs) {}
+    JournaledLogs journaledLogs,
+    DirectLimits directLimits,
+    TailCache tails) {}

@@ -9,6 +9,7 @@ import io.dure.durability.Mode;
 import io.dure.durability.Policy;
 import io.dure.log.FlushTicket;
 import io.dure.log.PartitionLog;
+import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.storage.LogFileTask;
@@ -80,7 +81,12 @@ public final class DurabilityHost implements JournaledLogs.Log {
     this.log = opened.log();
     this.owner = owner;
     this.core =
-        new Durability(policy(), context.journalLimits(), opened.evidence(), log.flushedEnd());
+        new Durability(
+            policy(),
+            context.journalLimits(),
+            context.directLimits(),
+            opened.evidence(),
+            log.flushedEnd());
   }
 
   private Policy policy() {
@@ -115,6 +121,14 @@ public final class DurabilityHost implements JournaledLogs.Log {
     }
   }
 
+  /** Must be called after every append. */
+  public void onAppended(BatchSpan records) {
+    if (core.mode() instanceof Mode.Direct && !log.isDirect()) {
+      on(new DurabilityEvent.DirectRefused());
+    }
+    on(new DurabilityEvent.Appended(records));
+  }
+
   /** Handles a change of the log's settings. */
   public void onSettings() {
     on(new DurabilityEvent.PolicyChanged(policy()));
@@ -140,7 +154,10 @@ public final class DurabilityHost implements JournaledLogs.Log {
 
   private DurabilityEvent.Conditions conditions() {
     Journal journal = context.journal();
-    return new DurabilityEvent.Conditions(owner.hasJoined(), journal.isOpen(), journal.newest());
+    // The cache is allocated when it is first asked for room.
+    boolean directOpen = core.wantsDirect() && context.tails().hasRoom();
+    return new DurabilityEvent.Conditions(
+        owner.hasJoined(), journal.isOpen(), journal.newest(), directOpen);
   }
 
   /**
@@ -202,6 +219,8 @@ public final class DurabilityHost implements JournaledLogs.Log {
       case DurabilityEffect.FlushNow _ -> log.flushRecords();
       case DurabilityEffect.QueueFlush _ -> context.journaledLogs().add(this);
       case DurabilityEffect.AdvanceQueue _ -> context.journaledLogs().flushNext();
+      case DurabilityEffect.BeginDirect _ -> log.beginDirect(context.tails());
+      case DurabilityEffect.EndDirect _ -> endDirect();
       case DurabilityEffect.WriteMark e -> writeMark(e.policy());
       case DurabilityEffect.RemoveMark _ ->
           changeMark(this::removeMark, new DurabilityEvent.MarkRemoved());
@@ -224,6 +243,17 @@ public final class DurabilityHost implements JournaledLogs.Log {
         afterEmptying = Optional.empty();
         redeliver.ifPresent(Runnable::run);
       }
+    }
+  }
+
+  private void endDirect() {
+    try {
+      log.endDirect();
+    } catch (DiskException e) {
+      if (e.isFull()) {
+        throw e;
+      }
+      onFlushFailed(e);
     }
   }
 

@@ -1,10 +1,12 @@
 package io.dure.runtime.host;
 
+import io.dure.base.DiskException;
 import io.dure.durability.DurabilityEvent;
 import io.dure.log.AppendInfo;
 import io.dure.log.AppendOrigin;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchSpan;
+import io.dure.log.segment.UncachedRange;
 import io.dure.runtime.durability.DurabilityHost;
 import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.storage.RecentRecords;
@@ -88,7 +90,7 @@ public final class GroupCommitLog {
       dropRecentRecords();
     }
     context.diskSpace().wrote(info.records().sizeBytes());
-    appended(info.records());
+    durability.onAppended(info.records());
     return info;
   }
 
@@ -113,7 +115,7 @@ public final class GroupCommitLog {
   public void append(BatchSpan records) {
     log.append(records);
     context.diskSpace().wrote(records.sizeBytes());
-    appended(records);
+    durability.onAppended(records);
   }
 
   public void truncateTo(long end) {
@@ -166,6 +168,35 @@ public final class GroupCommitLog {
         : Optional.of(log.readSpan(from, maxBytes, upTo));
   }
 
+  /**
+   * Runs {@code read} once the records from {@code offset} are in memory, so that the event loop
+   * does not wait for the device. The log may be closing by then.
+   */
+  public void whenInMemory(long offset, int maxBytes, Runnable read) {
+    Optional<UncachedRange> range;
+    try {
+      range = log.uncached(offset, maxBytes);
+    } catch (DiskException e) {
+      range = Optional.empty(); // the read reports it
+    }
+    if (range.isEmpty() || !beginWork()) {
+      read.run();
+      return;
+    }
+    if (range.get().recent()) {
+      durability.on(new DurabilityEvent.ReaderLagged(context.clock().nowMs()));
+    }
+    context
+        .reads()
+        .submit(
+            range.get()::load,
+            context.loop(),
+            () -> {
+              endWork();
+              read.run();
+            });
+  }
+
   /** Drops the cached records, because no follower will need them soon. */
   public void dropRecentRecords() {
     tail.ifPresent(RecentRecords::clear);
@@ -186,10 +217,6 @@ public final class GroupCommitLog {
     if (log.needsFlush()) {
       written();
     }
-  }
-
-  private void appended(BatchSpan records) {
-    durability.on(new DurabilityEvent.Appended(records));
   }
 
   private void written() {

@@ -28,6 +28,7 @@ public record LoopContext(
     Loop loop,
     PeerSender sender,
     FlushQueue flushes,
+    FlushQueue reads,
     FlushQueue backgroundTasks,
     Disk disk,
     Clock clock,

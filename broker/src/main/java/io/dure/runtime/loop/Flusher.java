@@ -138,6 +138,16 @@ public final class Flusher implements FlushQueue, AutoCloseable {
     }
   }
 
+  /** Returns the number of tasks that have completed. */
+  long completed() {
+    lock.lock();
+    try {
+      return latencies.count();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Returns the number of tasks waiting for a thread. */
   public int waiting() {
     lock.lock();

@@ -302,6 +302,16 @@ public final class PartitionRouter implements Partitions {
   @Override
   public void read(
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
+    // The replica is looked up again, because it may be closed while its records are loaded.
+    Runnable read = () -> readNow(partition, request, caller, done);
+    onServedReplica(
+        partition,
+        (_, host) -> host.groupCommitLog().whenInMemory(request.offset(), request.maxBytes(), read),
+        read);
+  }
+
+  private void readNow(
+      PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
     onServedReplica(
         partition,
         (loop, host) ->

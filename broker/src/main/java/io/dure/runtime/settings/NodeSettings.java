@@ -37,6 +37,7 @@ import java.util.function.Consumer;
  * @param uncleanRestartWaitMs how long an election with a bare majority waits for another replica
  *     after an unclean shutdown; 0 disables the wait
  * @param journal see {@link JournalSettings}
+ * @param direct see {@link DirectSettings}
  * @param controllerOnly see {@link io.dure.metadata.NodeRoles}
  */
 public record NodeSettings(
@@ -59,6 +60,7 @@ public record NodeSettings(
     long scrubIntervalMs,
     long uncleanRestartWaitMs,
     JournalSettings journal,
+    DirectSettings direct,
     boolean controllerOnly) {
   public NodeSettings {
     voters = List.copyOf(voters);
@@ -110,6 +112,7 @@ public record NodeSettings(
         SCRUB_INTERVAL_MS,
         UNCLEAN_RESTART_WAIT_MS,
         JournalSettings.DEFAULT,
+        DirectSettings.of(-1),
         false);
   }
 
@@ -164,6 +167,10 @@ public record NodeSettings(
     return with(draft -> draft.journal = value);
   }
 
+  public NodeSettings withDirect(DirectSettings value) {
+    return with(draft -> draft.direct = value);
+  }
+
   public NodeSettings withFounding(boolean value) {
     return with(draft -> draft.founding = value);
   }
@@ -195,6 +202,7 @@ public record NodeSettings(
     private long scrubIntervalMs;
     private long uncleanRestartWaitMs;
     private JournalSettings journal;
+    private DirectSettings direct;
     private boolean controllerOnly;
 
     Draft(NodeSettings of) {
@@ -217,6 +225,7 @@ public record NodeSettings(
       scrubIntervalMs = of.scrubIntervalMs;
       uncleanRestartWaitMs = of.uncleanRestartWaitMs;
       journal = of.journal;
+      direct = of.direct;
       controllerOnly = of.controllerOnly;
     }
 
@@ -241,6 +250,7 @@ public record NodeSettings(
           scrubIntervalMs,
           uncleanRestartWaitMs,
           journal,
+          direct,
           controllerOnly);
     }
   }

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,6 +16,7 @@ import java.util.Optional;
  */
 final class BlockFile implements DiskFile {
   private final DiskFile file;
+  private final Path path;
   private final int blockBytes;
   private Optional<FileChannel> direct;
 
@@ -24,42 +27,53 @@ final class BlockFile implements DiskFile {
    * @param direct the same file opened for direct I/O; empty if the file system does not support it
    * @param blockBytes the block size of the file system
    */
-  BlockFile(DiskFile file, Optional<FileChannel> direct, int blockBytes) {
+  BlockFile(DiskFile file, Path path, Optional<FileChannel> direct, int blockBytes) {
     this.file = file;
+    this.path = path;
     this.direct = direct;
     this.blockBytes = blockBytes;
   }
 
   @Override
   public void write(long position, ByteBuffer source) {
-    boolean whole =
-        source.isDirect()
-            && position % blockBytes == 0
-            && source.remaining() % blockBytes == 0
-            && source.alignmentOffset(source.position(), blockBytes) == 0;
-    long at = position;
-    if (whole && direct.isPresent()) {
-      at += writeDirect(direct.get(), position, source);
-    }
-    if (source.hasRemaining()) {
-      file.write(at, source);
-    }
+    write(position, List.of(source));
+  }
+
+  @Override
+  public void write(long position, List<ByteBuffer> sources) {
+    boolean whole = position % blockBytes == 0 && sources.stream().allMatch(this::isWhole);
+    long done = whole && direct.isPresent() ? writeDirect(direct.get(), position, sources) : 0;
+    file.write(position + done, sources);
+  }
+
+  private boolean isWhole(ByteBuffer source) {
+    return source.isDirect()
+        && source.remaining() % blockBytes == 0
+        && source.alignmentOffset(source.position(), blockBytes) == 0;
   }
 
   /**
    * Writes with direct I/O, and disables it on failure. Some file systems accept the option but
-   * reject writes later.
+   * reject writes later. Returns the number of bytes written.
    */
-  private int writeDirect(FileChannel channel, long position, ByteBuffer source) {
-    int before = source.remaining();
+  private long writeDirect(FileChannel channel, long position, List<ByteBuffer> sources) {
+    long done = 0;
     try {
-      while (source.hasRemaining() && (before - source.remaining()) % blockBytes == 0) {
-        channel.write(source, position + before - source.remaining());
+      while (sources.getLast().hasRemaining() && done % blockBytes == 0) {
+        done +=
+            sources.size() == 1
+                ? channel.write(sources.getFirst(), position + done)
+                : channel.position(position + done).write(sources.toArray(ByteBuffer[]::new));
       }
     } catch (IOException rejected) {
       closeDirect();
     }
-    return before - source.remaining();
+    return done;
+  }
+
+  @Override
+  public void preallocate(long size) {
+    LinuxCalls.IF_SUPPORTED.ifPresent(linux -> linux.preallocate(path, file.size(), size));
   }
 
   private void closeDirect() {

@@ -4,12 +4,14 @@ import io.dure.base.Check;
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
 import io.dure.base.StoredFile;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SequencedSet;
 
 /**
@@ -194,6 +196,16 @@ public final class DescriptorPool implements Disk {
   @Override
   public void writeBack() {
     disk.writeBack();
+  }
+
+  @Override
+  public OptionalInt directBlockBytes() {
+    return disk.directBlockBytes();
+  }
+
+  @Override
+  public Optional<ByteBuffer> allocateBlocks(int bytes) {
+    return disk.allocateBlocks(bytes);
   }
 
   @Override

@@ -77,6 +77,22 @@ final class DirectFile implements StoredFile {
     }
   }
 
+  /** Returns whether the file system accepts a direct write to a temporary file with this name. */
+  static boolean isWritable(Path probe, int blockBytes) {
+    try (Arena memory = Arena.ofConfined();
+        FileChannel channel =
+            FileChannel.open(
+                probe,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE,
+                direct())) {
+      return channel.write(memory.allocate(blockBytes, blockBytes).asByteBuffer()) == blockBytes;
+    } catch (IOException | UnsupportedOperationException notHere) {
+      return false;
+    }
+  }
+
   private static FileChannel throughCache(Path path) throws IOException {
     return FileChannel.open(path, StandardOpenOption.READ);
   }

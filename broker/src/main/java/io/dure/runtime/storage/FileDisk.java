@@ -8,6 +8,7 @@ import io.dure.base.StoredFile;
 import io.dure.runtime.loop.SystemErrorNumbers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
@@ -36,6 +37,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -45,6 +47,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class FileDisk implements Disk, AutoCloseable {
   private static final String LOCK_NAME = ".lock";
+  private static final String PROBE_NAME = ".direct-probe";
   private static final SystemErrorNumbers ERRORS = new SystemErrorNumbers();
 
   /**
@@ -62,6 +65,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   private final ReservedFileDescriptors reservedDescriptors;
   private final String bootId = readBootId();
   private volatile int blockBytes;
+  private Optional<Boolean> directWrites = Optional.empty();
 
   private FileDisk(Path root, FileChannel lockChannel, FileLock lock) throws IOException {
     this.root = root;
@@ -172,10 +176,35 @@ public final class FileDisk implements Disk, AutoCloseable {
     Path path = resolve(name);
     DiskFile file = open(name);
     try {
-      return new BlockFile(file, DirectFile.channel(path, StandardOpenOption.WRITE), blockBytes());
+      return new BlockFile(
+          file, path, DirectFile.channel(path, StandardOpenOption.WRITE), blockBytes());
     } catch (IOException rejected) {
       file.close();
       throw failed("open", path, rejected);
+    }
+  }
+
+  /**
+   * Probes the file system once, with a file other than the lock file: closing that one would
+   * unlock it.
+   */
+  @Override
+  public synchronized OptionalInt directBlockBytes() {
+    if (directWrites.isEmpty()) {
+      directWrites = Optional.of(DirectFile.isWritable(root.resolve(PROBE_NAME), blockBytes()));
+    }
+    return directWrites.get() ? OptionalInt.of(blockBytes()) : OptionalInt.empty();
+  }
+
+  @Override
+  public Optional<ByteBuffer> allocateBlocks(int bytes) {
+    if (LinuxCalls.IF_SUPPORTED.isPresent()) {
+      return LinuxCalls.IF_SUPPORTED.get().mapHugePages(bytes);
+    }
+    try {
+      return Optional.of(Arena.ofAuto().allocate(bytes, blockBytes()).asByteBuffer());
+    } catch (OutOfMemoryError aboveDirectMemoryLimit) {
+      return Optional.empty();
     }
   }
 
@@ -270,7 +299,10 @@ public final class FileDisk implements Disk, AutoCloseable {
     try (DirectoryStream<Path> children = withDescriptor(() -> Files.newDirectoryStream(path))) {
       for (Path child : children) {
         String name = child.getFileName().toString();
-        if (!path.equals(root) || !(name.equals(LOCK_NAME) || name.equals(FileNames.MARKER))) {
+        if (!path.equals(root)
+            || !(name.equals(LOCK_NAME)
+                || name.equals(PROBE_NAME)
+                || name.equals(FileNames.MARKER))) {
           names.add(fileNames.fromStored(name));
         }
       }
@@ -341,7 +373,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   @Override
   public void writeBack() {
-    FileSystemSync.run(root);
+    LinuxCalls.IF_SUPPORTED.ifPresent(linux -> linux.syncFileSystem(root));
   }
 
   /**
@@ -514,6 +546,18 @@ public final class FileDisk implements Disk, AutoCloseable {
       } catch (IOException rejected) {
         throw new UncheckedIOException(
             "cannot send " + path + ": " + rejected.getMessage(), rejected);
+      }
+    }
+
+    /** Maps the range without accessing it, which is the JDK's only way to query the page cache. */
+    @Override
+    public boolean isCached(long position, long count) {
+      try (Arena mapping = Arena.ofConfined()) {
+        long inFile = Math.min(count, channel.size() - position);
+        return inFile <= 0
+            || channel.map(FileChannel.MapMode.READ_ONLY, position, inFile, mapping).isLoaded();
+      } catch (IOException | UncheckedIOException | UnsupportedOperationException unknown) {
+        return true;
       }
     }
 

@@ -5,8 +5,10 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.StoredFile;
 import io.dure.base.TopicId;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The disk as one log sees it. The log's directory is created when the log first opens a file, so a
@@ -166,6 +168,16 @@ public final class LogDirectory implements Disk {
   @Override
   public void writeBack() {
     disk.writeBack();
+  }
+
+  @Override
+  public OptionalInt directBlockBytes() {
+    return disk.directBlockBytes();
+  }
+
+  @Override
+  public Optional<ByteBuffer> allocateBlocks(int bytes) {
+    return disk.allocateBlocks(bytes);
   }
 
   @Override

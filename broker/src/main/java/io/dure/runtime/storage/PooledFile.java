@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -88,6 +89,36 @@ final class PooledFile implements DiskFile {
       file.write(position, source);
     } finally {
       endChange();
+    }
+  }
+
+  @Override
+  public void write(long position, List<ByteBuffer> sources) {
+    DiskFile file = begin();
+    try {
+      file.write(position, sources);
+    } finally {
+      endChange();
+    }
+  }
+
+  @Override
+  public void preallocate(long size) {
+    DiskFile file = begin();
+    try {
+      file.preallocate(size);
+    } finally {
+      endChange();
+    }
+  }
+
+  @Override
+  public boolean isCached(long position, long count) {
+    DiskFile file = begin();
+    try {
+      return file.isCached(position, count);
+    } finally {
+      end();
     }
   }
 

@@ -223,6 +223,7 @@ public final class InProcessNodeView implements NodeView {
             partitions.scrub().repaired()),
         partitions.commits(),
         flusher.latencies(),
+        node.get().map(Node::directLogs).orElse(0),
         flusher.waiting(),
         tasks,
         peerBytes());

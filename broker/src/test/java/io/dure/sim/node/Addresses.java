@@ -70,6 +70,7 @@ final class Addresses {
         settings.scrubIntervalMs(),
         settings.uncleanRestartWaitMs(),
         settings.journal(),
+        settings.direct(),
         settings.controllerOnly());
   }
 

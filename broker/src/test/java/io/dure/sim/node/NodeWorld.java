@@ -5,8 +5,10 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.request.ClientAddresses;
+import io.dure.durability.DirectLimits;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.partition.NodeProbe;
+import io.dure.runtime.settings.DirectSettings;
 import io.dure.runtime.settings.JournalSettings;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimNode;
@@ -34,6 +36,18 @@ import java.util.function.Supplier;
 final class NodeWorld {
   /** Small journal files, so that they are reused quickly. */
   private static final JournalSettings JOURNAL = new JournalSettings(48 << 10, 2, 400);
+
+  /**
+   * In half of the runs, logs often enter and leave direct writes, and run out of memory for them.
+   */
+  private static final List<DirectSettings> DIRECT =
+      List.of(
+          DirectSettings.of(0),
+          DirectSettings.of(0),
+          DirectSettings.of(0),
+          new DirectSettings(32 << 10, 512, 2_000, new DirectLimits(3, 1)),
+          new DirectSettings(8 << 10, 512, 700, new DirectLimits(2, 200)),
+          new DirectSettings(64 << 10, 1_024, 300, new DirectLimits(8, 250)));
 
   private static final long FAULT_PHASE_MS = Switches.ALWAYS_RECOVER ? 300 : 6_000;
 
@@ -84,6 +98,7 @@ final class NodeWorld {
   private boolean founded;
   private boolean faultsEnded;
   private final int loops;
+  private final DirectSettings direct;
 
   /** The event counters of a run. */
   static final class Counts {
@@ -117,6 +132,7 @@ final class NodeWorld {
   NodeWorld(long seed, Trace.Sink sink) {
     this.rng = new SimRng(seed);
     this.placementRng = new SimRng(seed ^ 0xBA1A4CEL);
+    this.direct = new SimRng(seed ^ 0xD12EC7L).pick(DIRECT);
     this.loadBalancing = new LoadBalancing(seed);
     this.trace = new Trace(scheduler, sink);
     this.faults = NodeFaults.pick(rng);
@@ -128,6 +144,9 @@ final class NodeWorld {
     this.nodes = List.copyOf(ids);
     this.founders = nodes.subList(0, rng.below(3) == 0 ? 1 + rng.below(2) : nodes.size());
     nodes.forEach(node -> disks.put(node, new SimDisk(rng.split())));
+    if (direct.cacheBytes() > 0) {
+      disks.values().forEach(SimDisk::cacheOnlyReads);
+    }
     this.addresses = new Addresses(new SimRng(seed ^ 0xADD2E55L), nodes);
     this.streams =
         new Streams(
@@ -467,6 +486,7 @@ final class NodeWorld {
                       .withIdleMs(2_000)
                       .withUncleanRestartWaitMs(400)
                       .withJournal(JOURNAL)
+                      .withDirect(direct)
                       .withStarted("log.segment.bytes", operators.segmentBytes())
                       .withStarted(RestoreWorkload.WINDOW, restores.windowMs())
                       .withDiskReserveBytes(FullDiskInjector.RESERVE_BYTES)

@@ -36,6 +36,7 @@ record History(Workload workload, Ending ending) {
     return Stream.of(
             of(Workload.JOURNALED, Ending.values()),
             of(Workload.FLUSHED, Ending.values()),
+            of(Workload.DIRECT, Ending.KILLED, Ending.REBOOTED, Ending.DIVERGED),
             of(Workload.REPLICATED, Ending.KILLED, Ending.REBOOTED, Ending.STOPPED),
             of(Workload.TRANSACTIONS, Ending.REBOOTED, Ending.STOPPED),
             of(Workload.COMPACTION, Ending.KILLED, Ending.STOPPED))

@@ -12,6 +12,7 @@ import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.runtime.partition.NodeProbe;
+import io.dure.runtime.settings.DirectSettings;
 import io.dure.sim.SimCluster;
 import io.dure.sim.Trace;
 import io.dure.sim.sweep.History.Ending;
@@ -106,9 +107,10 @@ final class HistoryRun {
   }
 
   private void createCluster() {
-    brokers.configure(settings -> settings);
+    DirectSettings direct = history.workload().direct();
+    brokers.configure(settings -> settings.withDirect(direct));
     Brokers.ALL.forEach(this::start);
-    brokers.configure(settings -> settings.withFounding(false));
+    brokers.configure(settings -> settings.withDirect(direct).withFounding(false));
     brokers.awaitComplete();
     captureRegularly();
     List<Command.Assignment> assignments =

@@ -18,7 +18,7 @@ public final class SweepMain {
       """
       ./dev sim --sweep [OPTIONS]  applies every single fault to the disk of one broker
         --history TEXT  only histories whose name contains TEXT; a name is WORKLOAD-ENDING
-                        workloads: journaled, flushed, replicated, transactions, compaction
+                        workloads: journaled, flushed, direct, replicated, transactions, compaction
                         endings: killed, rebooted, idle, stopped, rejoined, diverged
         --file TEXT     only files and directories whose path contains TEXT
         --fault KIND    only none, zero, flip, header, truncate, delete, restore or cache

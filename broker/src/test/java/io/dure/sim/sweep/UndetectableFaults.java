@@ -57,7 +57,8 @@ final class UndetectableFaults {
     }
     boolean bypassesJournal =
         fault.path().startsWith(PartitionDirectories.METADATA)
-            || recording.history().workload() == Workload.FLUSHED;
+            || recording.history().workload() == Workload.FLUSHED
+            || recording.history().workload() == Workload.DIRECT;
     DiskCopy intact = recording.forkDisk(VICTIM, new SimRng(0)).copyWithUnflushed();
     DiskCopy settled = recording.versions().at(recording.victimEndMs() - RECENT_MS);
     List<String> changed =

@@ -1,5 +1,7 @@
 package io.dure.sim.sweep;
 
+import io.dure.durability.DirectLimits;
+import io.dure.runtime.settings.DirectSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +15,8 @@ enum Workload {
   /** Large batches, which bypass the journal and are flushed in the log. */
   FLUSHED,
 
+  /** Large batches, which also bypass the page cache. */
+  DIRECT,
   /** Batches that are acknowledged from the page cache. */
   REPLICATED,
 
@@ -39,7 +43,7 @@ enum Workload {
     Map<String, String> own =
         switch (this) {
           case JOURNALED, TRANSACTIONS -> Map.of();
-          case FLUSHED -> Map.of("internal.segment.bytes", "1500");
+          case FLUSHED, DIRECT -> Map.of("internal.segment.bytes", "1500");
           case REPLICATED -> Map.of("durability", "replicated");
           case COMPACTION ->
               Map.of(
@@ -51,6 +55,12 @@ enum Workload {
     return all;
   }
 
+  DirectSettings direct() {
+    return this == DIRECT
+        ? new DirectSettings(16 << 10, 512, 600, new DirectLimits(1, 1))
+        : DirectSettings.of(0);
+  }
+
   /** Writes one round of records. Rounds are numbered from 0. */
   void write(PartitionWriter writer, int round) {
     String value = "v" + round;
@@ -59,7 +69,7 @@ enum Workload {
         writer.write(PRODUCER, "a", value + ".".repeat(40));
         writer.write(PRODUCER, List.of("b", "c"), value + ".".repeat(20));
       }
-      case FLUSHED -> {
+      case FLUSHED, DIRECT -> {
         writer.write(PRODUCER, "a", value + ".".repeat(LARGE_VALUE_BYTES));
         writer.write(PRODUCER, List.of("b", "c"), value + ".".repeat(LARGE_VALUE_BYTES / 2));
       }

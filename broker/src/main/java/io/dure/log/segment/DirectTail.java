@@ -1,0 +1,37 @@
+package io.dure.log.segment;
+
+import io.dure.base.DiskFile;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * The file of an active segment whose appends bypass the page cache. They are held in memory until
+ * {@link #flush} writes them to the device, and remain there for readers at the end of the log.
+ *
+ * <p>Unlike other writes, an append does not survive a process crash until it is flushed. The next
+ * process finds the file in a state that a power loss could also have produced. {@link #write},
+ * {@link #resize} and {@link #close} call {@link #stop} first.
+ */
+public interface DirectTail extends DiskFile {
+  /** Starts direct writes to the files of one event loop. */
+  interface Source {
+    /**
+     * Returns a view of {@code file} that accepts appends from {@code end}, or empty if no memory
+     * is available. Until it is stopped, the file must be modified only through this view.
+     */
+    Optional<DirectTail> begin(DiskFile file, long end);
+  }
+
+  /**
+   * Appends a copy of {@code bytes}, which keeps its position. Does not access the disk.
+   *
+   * @return false if nothing was appended, because no memory is available or the tail is stopped
+   */
+  boolean append(long position, ByteBuffer bytes);
+
+  /**
+   * Moves the unwritten appends to the page cache and releases the memory. Afterward the view
+   * behaves like the file itself. Does nothing if it is stopped.
+   */
+  void stop();
+}

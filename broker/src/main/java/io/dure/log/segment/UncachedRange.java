@@ -1,0 +1,31 @@
+package io.dure.log.segment;
+
+import io.dure.base.DiskException;
+import io.dure.base.DiskFile;
+import java.nio.ByteBuffer;
+
+/**
+ * A part of a segment file that a read would have to fetch from the device.
+ *
+ * @param recent whether the page cache would probably hold the range, had it not been written
+ *     directly
+ */
+public record UncachedRange(DiskFile file, long position, int sizeBytes, boolean recent) {
+  /** The bytes are never examined, so all threads share this buffer. */
+  private static final ByteBuffer DISCARDED = ByteBuffer.allocateDirect(128 << 10);
+
+  /**
+   * Blocks until the range is in the page cache. May run on any thread. A failure is left to the
+   * read that follows, which reports it to the client and starts a repair.
+   */
+  public void load() {
+    try {
+      for (int done = 0; done < sizeBytes; done += DISCARDED.capacity()) {
+        int count = Math.min(DISCARDED.capacity(), sizeBytes - done);
+        file.read(position + done, DISCARDED.slice(0, count));
+      }
+    } catch (DiskException _) {
+      // See above.
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.dure.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.durability.DirectLimits;
+import io.dure.log.format.BatchBuilder;
+import io.dure.log.settings.LogSettings;
+import io.dure.runtime.settings.DirectSettings;
+import io.dure.runtime.storage.TailCache;
+import io.dure.sim.SimDisk;
+import io.dure.sim.SimRng;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A direct write repeats the last incomplete block, which a repair may change in the meantime. */
+class DirectRepairTest {
+  private static final String SEGMENT = "t-0/00000000000000000000.log";
+
+  private final SimDisk disk = new SimDisk(new SimRng(1));
+  private final PartitionLog log = PartitionLog.open(disk, "t-0", LogSettings.DEFAULT);
+  private final TailCache cache =
+      new TailCache(
+          disk,
+          new DirectSettings(0, 512, 512, new DirectLimits(1, 1)),
+          8 << 10,
+          (work, _, _) -> work.run());
+
+  private ByteBuffer appendAndFlush() {
+    ByteBuffer batch =
+        new BatchBuilder().add(Optional.empty(), Optional.of(new byte[20]), 1).build();
+    log.appendAsLeader(batch, 1, 1);
+    FlushTicket ticket = log.beginFlush();
+    ticket.run();
+    log.flushed(ticket);
+    return batch;
+  }
+
+  @Test
+  void repairInProgressIsNotUndoneByDirectWrites() {
+    ByteBuffer first = appendAndFlush();
+    appendAndFlush();
+    log.repair().moveRecoveryPoint(true);
+    disk.flipBit(SEGMENT, first.remaining() - 5, 0);
+    Damage damage;
+    try (SegmentScrub scrub = log.repair().scrub(0).orElseThrow()) {
+      damage = scrub.work().orElseThrow();
+    }
+    assertThat(log.repair().recordDamage(damage)).isTrue();
+    Runnable repair = log.repair().prepareRepair(damage, first).orElseThrow();
+
+    log.beginDirect(cache);
+    appendAndFlush();
+    repair.run();
+    log.repair().markRepaired(damage);
+    appendAndFlush();
+
+    assertThat(log.isDirect()).isTrue();
+    assertThat(disk.durableFile(SEGMENT).orElseThrow().slice(0, first.remaining()))
+        .isEqualTo(first);
+  }
+}

@@ -1,0 +1,136 @@
+package io.dure.runtime.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.durability.DirectLimits;
+import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.settings.DirectSettings;
+import io.dure.sim.SimClient;
+import io.dure.sim.SimCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** Tests whole nodes whose logs bypass the page cache. */
+class DirectWritesTest {
+  private static final String SEGMENT = "t-0/00000000000000000000.log";
+  private static final DirectSettings ALWAYS =
+      new DirectSettings(8 << 10, 512, 3_000, new DirectLimits(1, 1));
+  private static final long IDLE_MS = 2_000;
+
+  private final List<String> committed = new ArrayList<>();
+  private SimCluster cluster;
+  private SimClient client;
+  private PartitionId partition;
+  private NodeId leader;
+
+  private void start(int nodes, Map<String, Optional<String>> configs) {
+    cluster =
+        new SimCluster(7, nodes, 1)
+            .withTuning(settings -> settings.withIdleMs(IDLE_MS).withDirect(ALWAYS))
+            .startAll();
+    client = new SimClient(cluster);
+    client.awaitServing();
+    partition = new PartitionId(client.createTopic("t", 1, nodes, configs), 0);
+    commit(10, 100);
+    leader = client.awaitLeader(partition);
+  }
+
+  private void commit(int records, int bytes) {
+    for (int i = 0; i < records; i++) {
+      String value = committed.size() + ".".repeat(bytes);
+      client.produceUntilCommitted(partition, value);
+      committed.add(value);
+    }
+  }
+
+  private void assertNoRecordIsLost() {
+    assertThat(client.values(client.awaitLeader(partition), partition)).isEqualTo(committed);
+  }
+
+  private int directLogs() {
+    return cluster.node(leader).directLogs();
+  }
+
+  private void restartAllAfterPowerLoss() {
+    cluster.voters().forEach(cluster::powerOff);
+    cluster.voters().forEach(cluster::start);
+    client.awaitServing();
+  }
+
+  @Test
+  void acknowledgedRecordsSurviveAPowerLossWithoutTheJournal() {
+    start(3, Map.of("internal.segment.bytes", Optional.of("5000")));
+    commit(100, 100);
+    assertThat(directLogs()).isOne();
+    assertThat(cluster.disk(leader).exists("t-0/unflushed")).isFalse();
+    restartAllAfterPowerLoss();
+    assertNoRecordIsLost();
+  }
+
+  @Test
+  void batchLargerThanTheCacheGoesThroughThePageCache() {
+    start(1, Map.of());
+    commit(1, 20_000);
+    assertThat(directLogs()).isZero();
+    commit(10, 100);
+    assertThat(directLogs()).isOne();
+    restartAllAfterPowerLoss();
+    assertNoRecordIsLost();
+  }
+
+  @Test
+  void idleLogReleasesItsMemoryAndPreallocatedSpace() {
+    start(1, Map.of());
+    int busyBytes = cluster.disk(leader).contents(SEGMENT).length;
+    cluster.runUntil("the log is idle", 20 * IDLE_MS, () -> directLogs() == 0);
+    assertThat(cluster.disk(leader).contents(SEGMENT).length).isLessThan(busyBytes);
+    assertNoRecordIsLost();
+  }
+
+  @Test
+  void failedWriteRejectsTheAppendAndKeepsTheNodeRunning() {
+    start(1, Map.of());
+    cluster.disk(leader).failWrites("t-0/");
+    assertThat(client.produce(leader, partition, "x")).isInstanceOf(AppendOutcome.Rejected.class);
+    assertThat(cluster.sim(leader).isDead()).isFalse();
+  }
+
+  @Test
+  void oldRecordsAreLoadedOutsideTheEventLoop() {
+    start(1, Map.of());
+    commit(200, 100);
+    cluster.disk(leader).cacheOnlyReads();
+    assertThat(completesInOneTurn(committed.size() - 20)).as("a read at the end").isTrue();
+    assertThat(directLogs()).isOne();
+    assertThat(completesInOneTurn(0)).as("the first read of old records").isFalse();
+    assertThat(directLogs()).as("the lagging reader ends direct writes").isZero();
+    assertThat(completesInOneTurn(0)).as("the second read").isTrue();
+  }
+
+  private boolean completesInOneTurn(long offset) {
+    Partitions partitions = cluster.node(leader).partitions();
+    var request =
+        new Partitions.ReadRequest(
+            offset, 1_000, -1, -1, Partitions.Isolation.READ_UNCOMMITTED, Set.of());
+    var outcome = new SimClient.Pending<ReadOutcome>();
+    var immediate = new AtomicBoolean();
+    partitions
+        .loopOf(partition)
+        .execute(() -> {
+          partitions.read(partition, request, Runnable::run, outcome);
+          immediate.set(outcome.isDone());
+        });
+    cluster.runUntil("the read completes", 1_000, outcome::isDone);
+    assertThat(((ReadOutcome.Found) outcome.get()).slice().from()).isEqualTo(offset);
+    return immediate.get();
+  }
+}
