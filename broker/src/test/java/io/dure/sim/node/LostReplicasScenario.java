@@ -68,7 +68,7 @@ final class LostReplicasScenario {
     }
     var recovery = new PartitionRecovery(world, scheduler, rng, losses);
     int mayBeAway = image.voters().size() - (image.voters().size() / 2 + 1);
-    String directory = PartitionDirectories.name(topic.get().name(), partition.index());
+    String directory = PartitionDirectories.name(topic.get().storageName(), partition.index());
     List<NodeId> left = new ArrayList<>(found.get().replicas());
     var damaged = new TreeSet<NodeId>();
     for (int count = 1 + rng.below(left.size()); count > 0; count--) {
