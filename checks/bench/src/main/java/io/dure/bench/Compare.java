@@ -145,7 +145,7 @@ final class Compare implements Callable<Integer> {
 
   private Optional<Profiler> profiler = Optional.empty();
 
-  /** The machine's rates, measured anew for each cluster size. */
+  /** The machine's rates, measured again for each cluster size. */
   private MachineFloor floor = new MachineFloor();
 
   /** The results of {@link #floor}, in the form of {@link #results}. */
