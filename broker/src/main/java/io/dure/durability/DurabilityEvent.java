@@ -63,7 +63,10 @@ public sealed interface DurabilityEvent {
 
   record Tick(long nowMs, long highWatermark, Conditions conditions) implements DurabilityEvent {}
 
-  /** Responds to {@link DurabilityEffect.QueueFlush}: the log has reached the head of the queue. */
+  /**
+   * Records that were acknowledged early should be flushed now: the log has reached the head of the
+   * queue ({@link DurabilityEffect.QueueFlush}), or the replica has adopted an epoch.
+   */
   record FlushDue() implements DurabilityEvent {}
 
   // ---- completed disk work ----

@@ -267,6 +267,7 @@ public final class Quorum {
       }
       case ReplicaEvent.Appended _,
           ReplicaEvent.Flushed _,
+          ReplicaEvent.AcknowledgedEarly _,
           ReplicaEvent.Sent _,
           ReplicaEvent.StartMoved _ ->
           context.stepReplica(event);

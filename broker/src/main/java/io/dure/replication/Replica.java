@@ -38,6 +38,9 @@ import java.util.Optional;
  *       Otherwise a power failure could restore the truncated records on a replica that has stored
  *       the epoch as joined, and that replica would appear to be ahead of the replicas that have
  *       the committed records.
+ *   <li>An epoch is joined only when the log itself is flushed, not the journal or the page cache.
+ *       A replica that loses those is still ranked by its joined epoch, and would be elected
+ *       without the committed records of earlier epochs.
  *   <li>An epoch is joined only when the local metadata contains it. A node whose metadata lags may
  *       have a replica that was removed and added again within the epoch: it would acknowledge
  *       records of the replica that it is about to delete.
@@ -144,6 +147,7 @@ public final class Replica {
       case ReplicaEvent.Received e -> onReceived(e.from(), e.message());
       case ReplicaEvent.Appended e -> onAppended(e.end());
       case ReplicaEvent.Flushed e -> onFlushed(e.generation(), e.end());
+      case ReplicaEvent.AcknowledgedEarly e -> onAcknowledgedEarly(e.generation(), e.end());
       case ReplicaEvent.Persisted e -> onPersisted(e.state());
       case ReplicaEvent.Sent e ->
           asLeaderOf(e.epoch(), e.to(), (_, f) -> leading.onSent(f, e.end()));
@@ -510,11 +514,21 @@ public final class Replica {
 
   private void onFlushed(long generation, long end) {
     if (context.onFlushed(generation, end)) {
-      switch (role) {
-        case Role.Leading(Leadership leadership) -> leading.onDurable(leadership);
-        case Role.Copying copying -> following.onFlushed(copying);
-        case Role.Unattached _, Role.Following _, Role.AwaitingReset _ -> {}
-      }
+      onDurable();
+    }
+  }
+
+  private void onAcknowledgedEarly(long generation, long end) {
+    if (context.onAcknowledgedEarly(generation, end)) {
+      onDurable();
+    }
+  }
+
+  private void onDurable() {
+    switch (role) {
+      case Role.Leading(Leadership leadership) -> leading.onDurable(leadership);
+      case Role.Copying copying -> following.onFlushed(copying);
+      case Role.Unattached _, Role.Following _, Role.AwaitingReset _ -> {}
     }
   }
 

@@ -27,7 +27,13 @@ final class ReplicaContext {
   private EpochHistory history;
   private long generation;
   private boolean generationDurable;
+
+  /** The end of the records that may be acknowledged, including early acknowledgments. */
   private long flushedEnd;
+
+  /** The end of the records that are flushed in the log itself. */
+  private long logFlushedEnd;
+
   private long highWatermark;
   private long nowMs;
   private List<ReplicaEffect> effects = List.of();
@@ -47,6 +53,7 @@ final class ReplicaContext {
     this.history = history;
     this.generationDurable = flushedEnd >= history.end();
     this.flushedEnd = Math.clamp(flushedEnd, 0, history.end());
+    this.logFlushedEnd = this.flushedEnd;
     this.highWatermark = history.start();
     if (history.lastEpoch() > restored.epoch()) {
       // A power failure preserved the records on disk, but not yet their epoch.
@@ -133,14 +140,14 @@ final class ReplicaContext {
 
   /**
    * Stores the epoch as joined once everything below {@code startEnd} and every truncation is
-   * locally durable, and the metadata contains the epoch. Until the metadata contains it, this
+   * flushed in the log, and the metadata contains the epoch. Until the metadata contains it, this
    * replica may be due for deletion.
    */
   void joinIfDurable(long startEnd) {
     if (state.joinedEpoch() < state.epoch()
         && publishedEpoch >= state.epoch()
         && generationDurable
-        && flushedEnd >= startEnd) {
+        && logFlushedEnd >= startEnd) {
       persist(new ReplicaState(state.epoch(), state.epoch()));
     }
   }
@@ -207,6 +214,7 @@ final class ReplicaContext {
     generation++;
     generationDurable = false;
     flushedEnd = newFlushedEnd;
+    logFlushedEnd = Math.min(logFlushedEnd, newFlushedEnd);
   }
 
   void startAt(long start) {
@@ -217,16 +225,27 @@ final class ReplicaContext {
    * Records a flush. A flush of an earlier generation implies nothing about the current log and is
    * ignored.
    *
-   * @return whether more of the log is now known to be durable
+   * @return whether the replica may now acknowledge more records or join its epoch
    */
   boolean onFlushed(long flushedGeneration, long end) {
     if (flushedGeneration != generation) {
       return false;
     }
-    boolean advanced = end > flushedEnd || !generationDurable;
+    boolean allowsJoin = end > logFlushedEnd && state.joinedEpoch() < state.epoch();
+    boolean advanced = end > flushedEnd || !generationDurable || allowsJoin;
     generationDurable = true;
     flushedEnd = Math.max(flushedEnd, end);
+    logFlushedEnd = Math.max(logFlushedEnd, end);
     return advanced;
+  }
+
+  /** Like {@link #onFlushed}, for records that are only in the journal or the page cache. */
+  boolean onAcknowledgedEarly(long writtenGeneration, long end) {
+    if (writtenGeneration != generation || end <= flushedEnd) {
+      return false;
+    }
+    flushedEnd = end;
+    return true;
   }
 
   long highWatermark() {

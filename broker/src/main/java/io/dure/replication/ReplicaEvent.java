@@ -60,6 +60,13 @@ public sealed interface ReplicaEvent {
    */
   record Flushed(long generation, long end) implements ReplicaEvent {}
 
+  /**
+   * Everything below {@code end} may be acknowledged, although the log itself is not flushed: the
+   * records are in the journal, or in the page cache of a topic that accepts that. The host flushes
+   * them once the replica adopts another epoch.
+   */
+  record AcknowledgedEarly(long generation, long end) implements ReplicaEvent {}
+
   /** A {@link ReplicaEffect.Persist} is durable. */
   record Persisted(ReplicaState state) implements ReplicaEvent {}
 

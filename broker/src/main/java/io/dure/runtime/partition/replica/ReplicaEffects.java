@@ -2,6 +2,7 @@ package io.dure.runtime.partition.replica;
 
 import io.dure.base.Assurance;
 import io.dure.base.PartitionId;
+import io.dure.durability.DurabilityEvent;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
@@ -105,6 +106,8 @@ final class ReplicaEffects {
       context.states().persist(id, state, held, context.loop(), done);
     } else {
       context.states().persist(id, state, context.loop(), done);
+      // Joining the epoch requires this flush, which can overlap with the election.
+      groupCommitLog.durability().on(new DurabilityEvent.FlushDue());
     }
   }
 

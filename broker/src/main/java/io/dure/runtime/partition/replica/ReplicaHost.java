@@ -450,9 +450,11 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
 
   @Override
   public void onDurable(long generation, long end, boolean flushed) {
-    on(new ReplicaEvent.Flushed(generation, end));
     if (flushed) {
+      on(new ReplicaEvent.Flushed(generation, end));
       start.onFlushed();
+    } else {
+      on(new ReplicaEvent.AcknowledgedEarly(generation, end));
     }
   }
 
