@@ -1,6 +1,5 @@
 package io.dure.codec;
 
-import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -15,17 +14,18 @@ import java.util.TreeMap;
  * absent value, and the tag, size and value of each such field.
  */
 final class RecordType implements FieldType {
-  private record Field(int index, Method accessor, FieldType type) {
+  private record Field(int index, Method accessor, RecordCall read, FieldType type) {
     Object of(Object record) {
       try {
-        return Objects.requireNonNull(accessor.invoke(record), accessor.getName());
+        return Objects.requireNonNull(read.call(record), accessor.getName());
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot read " + accessor, e);
       }
     }
   }
 
-  private final Constructor<?> constructor;
+  private final Class<?> type;
+  private final RecordCall constructor;
   private final List<Field> untagged = new ArrayList<>();
   private final Map<Integer, Field> tagged = new TreeMap<>();
 
@@ -36,6 +36,7 @@ final class RecordType implements FieldType {
     if (!type.isRecord()) {
       throw new IllegalArgumentException(type + " cannot be encoded");
     }
+    this.type = type;
     RecordComponent[] components = type.getRecordComponents();
     absentValues = new Object[components.length];
     Class<?>[] parameters = new Class<?>[components.length];
@@ -44,17 +45,17 @@ final class RecordType implements FieldType {
       add(i, components[i]);
     }
     try {
-      constructor = type.getDeclaredConstructor(parameters);
+      constructor = RecordCall.of(type.getDeclaredConstructor(parameters));
     } catch (NoSuchMethodException e) {
       throw new IllegalStateException(type + " has no canonical constructor", e);
     }
-    constructor.setAccessible(true);
   }
 
   private void add(int index, RecordComponent component) {
+    Method accessor = component.getAccessor();
     var field =
-        new Field(index, component.getAccessor(), FieldTypes.of(component.getGenericType()));
-    field.accessor.setAccessible(true);
+        new Field(
+            index, accessor, RecordCall.of(accessor), FieldTypes.of(component.getGenericType()));
     Tag tag = component.getAnnotation(Tag.class);
     if (tag == null) {
       untagged.add(field);
@@ -98,13 +99,11 @@ final class RecordType implements FieldType {
       }
     }
     try {
-      return constructor.newInstance(values);
+      return constructor.call(values);
     } catch (InvocationTargetException e) {
-      throw new MalformedData(
-          "invalid %s: %s"
-              .formatted(constructor.getDeclaringClass().getSimpleName(), e.getCause()));
+      throw new MalformedData("invalid %s: %s".formatted(type.getSimpleName(), e.getCause()));
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot call " + constructor, e);
+      throw new IllegalStateException("cannot create a " + type, e);
     }
   }
 }
