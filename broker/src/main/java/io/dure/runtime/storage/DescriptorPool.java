@@ -3,15 +3,12 @@ package io.dure.runtime.storage;
 import io.dure.base.Check;
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
-import io.dure.base.StoredFile;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SequencedSet;
 
 /**
@@ -26,13 +23,12 @@ import java.util.SequencedSet;
  * <p>Thread-safe. The pool's monitor is never held during I/O or while a file's monitor is
  * acquired.
  */
-public final class DescriptorPool implements Disk {
+public final class DescriptorPool extends ForwardingDisk {
   private static final String SEGMENT_SUFFIX = ".log";
 
   /** The number of files examined in search of one that is flushed and not recently used. */
   private static final int CANDIDATES = 16;
 
-  private final Disk disk;
   private final int capacity;
 
   /** The files that have a descriptor, in the order in which they are examined. */
@@ -47,8 +43,8 @@ public final class DescriptorPool implements Disk {
    * @param capacity the number of descriptors. It is exceeded only while all candidates are in use
    */
   public DescriptorPool(Disk disk, int capacity) {
+    super(disk);
     Check.that(capacity > 0, "the capacity must be positive, but is %d", capacity);
-    this.disk = disk;
     this.capacity = capacity;
   }
 
@@ -154,77 +150,5 @@ public final class DescriptorPool implements Disk {
 
   private static String directoryOf(String name) {
     return name.substring(0, Math.max(0, name.lastIndexOf('/')));
-  }
-
-  // ---- unchanged ----
-
-  @Override
-  public DiskFile openForBlocks(String name) {
-    return disk.openForBlocks(name);
-  }
-
-  @Override
-  public Optional<StoredFile> openStored(String name) {
-    return disk.openStored(name);
-  }
-
-  @Override
-  public boolean exists(String name) {
-    return disk.exists(name);
-  }
-
-  @Override
-  public long changeTimeNs(String name) {
-    return disk.changeTimeNs(name);
-  }
-
-  @Override
-  public List<String> list(String directory) {
-    return disk.list(directory);
-  }
-
-  @Override
-  public void createDirectory(String directory) {
-    disk.createDirectory(directory);
-  }
-
-  @Override
-  public void flushDirectory(String directory) {
-    disk.flushDirectory(directory);
-  }
-
-  @Override
-  public void writeBack() {
-    disk.writeBack();
-  }
-
-  @Override
-  public OptionalInt directBlockBytes() {
-    return disk.directBlockBytes();
-  }
-
-  @Override
-  public Optional<ByteBuffer> allocateBlocks(int bytes) {
-    return disk.allocateBlocks(bytes);
-  }
-
-  @Override
-  public String bootId() {
-    return disk.bootId();
-  }
-
-  @Override
-  public long usableBytes() {
-    return disk.usableBytes();
-  }
-
-  @Override
-  public boolean canOpenFiles() {
-    return disk.canOpenFiles();
-  }
-
-  @Override
-  public long totalBytes() {
-    return disk.totalBytes();
   }
 }

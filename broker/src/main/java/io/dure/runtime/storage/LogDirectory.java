@@ -5,10 +5,8 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.StoredFile;
 import io.dure.base.TopicId;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * The disk as one log sees it. The log's directory is created when the log first opens a file, so a
@@ -26,7 +24,7 @@ import java.util.OptionalInt;
  *
  * <p>Only the log's event loop creates the directory. Flushes may run on any thread.
  */
-public final class LogDirectory implements Disk {
+public final class LogDirectory extends ForwardingDisk {
   private enum State {
     ABSENT,
     /** The directory was created, but writing its topic ID failed. */
@@ -39,7 +37,6 @@ public final class LogDirectory implements Disk {
     DURABLE
   }
 
-  private final Disk disk;
   private final NewDirectories newDirectories;
   private final String directory;
   private final TopicId topic;
@@ -53,7 +50,7 @@ public final class LogDirectory implements Disk {
    * PartitionDirectories#clearForTopic}), and a missing or corrupt topic ID is rewritten.
    */
   public LogDirectory(Disk disk, NewDirectories newDirectories, String directory, TopicId topic) {
-    this.disk = disk;
+    super(disk);
     this.newDirectories = newDirectories;
     this.directory = directory;
     this.topic = topic;
@@ -153,50 +150,5 @@ public final class LogDirectory implements Disk {
     if (!isAbsent()) {
       disk.delete(name);
     }
-  }
-
-  @Override
-  public void rename(String from, String to) {
-    disk.rename(from, to);
-  }
-
-  @Override
-  public long changeTimeNs(String name) {
-    return disk.changeTimeNs(name);
-  }
-
-  @Override
-  public void writeBack() {
-    disk.writeBack();
-  }
-
-  @Override
-  public OptionalInt directBlockBytes() {
-    return disk.directBlockBytes();
-  }
-
-  @Override
-  public Optional<ByteBuffer> allocateBlocks(int bytes) {
-    return disk.allocateBlocks(bytes);
-  }
-
-  @Override
-  public String bootId() {
-    return disk.bootId();
-  }
-
-  @Override
-  public long usableBytes() {
-    return disk.usableBytes();
-  }
-
-  @Override
-  public boolean canOpenFiles() {
-    return disk.canOpenFiles();
-  }
-
-  @Override
-  public long totalBytes() {
-    return disk.totalBytes();
   }
 }
