@@ -63,6 +63,7 @@ final class Compare implements Callable<Integer> {
       description =
           "Workloads to run (default: ${DEFAULT-VALUE}). Also available: queue and keyed, which"
               + " measure share groups; backlog, which measures producers during a large read;"
+              + " first-writes, which creates 10,000 partitions and writes to each;"
               + " and rest, which measures idle partitions and takes ten minutes.")
   List<String> what = List.of();
 
@@ -381,6 +382,13 @@ final class Compare implements Callable<Integer> {
               each ->
                   new ManyPartitions(each.cluster()).requests(count, brief ? 10_000 : 300_000)));
     }
+    rows.add(
+        new Row(
+            "first-writes",
+            "first writes to a new topic",
+            _ -> {},
+            each -> new FirstWrites(each.cluster(), "new-" + turn, brief ? 500 : 10_000).measure(),
+            each -> new ManyPartitions(each.cluster()).delete("new-" + turn)));
     for (int count : brief ? new int[] {500} : new int[] {1_000, 10_000}) {
       rows.add(
           new Row(
@@ -394,7 +402,8 @@ final class Compare implements Callable<Integer> {
             "10000 partitions at rest",
             each -> new ManyPartitions(each.cluster()).measureIdle(10_000)));
     // Prepared requests are sent without TLS.
-    rows.removeIf(row -> tls && List.of("growth", "encoded", "backlog").contains(row.what()));
+    rows.removeIf(
+        row -> tls && List.of("growth", "encoded", "backlog", "first-writes").contains(row.what()));
     return rows;
   }
 

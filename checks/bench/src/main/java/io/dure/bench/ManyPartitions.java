@@ -142,7 +142,7 @@ final class ManyPartitions {
     return figures;
   }
 
-  private void delete(String topic) throws ExecutionException, InterruptedException {
+  void delete(String topic) throws ExecutionException, InterruptedException {
     try (Admin admin =
         clients.admin(Map.of(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MS))) {
       Clients.erase(admin, topic);

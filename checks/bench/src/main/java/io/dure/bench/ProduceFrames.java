@@ -15,7 +15,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /** Encodes produce requests with acks=all, and checks their responses without allocating. */
 final class ProduceFrames {
-  private static final short VERSION = 11;
+  static final short VERSION = 11;
   private static final int TIMEOUT_MS = 30_000;
 
   /** The base offset, log append time and log start offset in a partition's response. */
