@@ -95,7 +95,15 @@ class ArchitectureTest {
           List.of("directory", "config", "secure", "listener", "bootstrap", "console"),
           "runtime",
           List.of(
-              "loop", "settings", "storage", "durability", "peer", "host", "metadata", "partition"),
+              "loop",
+              "settings",
+              "storage",
+              "uring",
+              "durability",
+              "peer",
+              "host",
+              "metadata",
+              "partition"),
           "broker",
           List.of(
               "request",

@@ -71,6 +71,11 @@ public final class SocketLoop implements IoSource {
     owner.schedule(CHECK_INTERVAL_MS, this::check);
   }
 
+  /** Returns the selector in which {@link #poll} waits. */
+  public Selector selector() {
+    return selector;
+  }
+
   Loop loop() {
     return loop;
   }

@@ -191,7 +191,8 @@ public final class Node {
             settings.direct(),
             settings.direct().cacheBytes(environment.memory().budget().heapBytes())
                 / environment.loops().size(),
-            environment.flushes()));
+            environment.flushes(),
+            environment.asyncWrites().apply(loop)));
   }
 
   /** Returns the number of logs whose appends bypass the page cache. */

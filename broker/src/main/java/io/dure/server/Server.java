@@ -142,7 +142,7 @@ final class Server {
     var process = new UUID(rng.nextLong(), rng.nextLong());
     unprotectedAddresses = listeners.unprotectedAddresses(config.authorizer().isPresent());
     identity = new NodeIdentity(config, disk, disk.root().toString(), process, listeners.brokers());
-    threads = new NodeThreads(config.get(NetworkKeys.LOOPS), clock, fatalErrors);
+    threads = new NodeThreads(config.get(NetworkKeys.LOOPS), disk, clock, fatalErrors);
     peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::handleJoin);
     peers =
         new PeerLinks(
@@ -333,6 +333,7 @@ final class Server {
             rng,
             List.copyOf(threads.loops()),
             threads.flusher(),
+            threads::asyncWrites,
             threads.reader(),
             threads.chores(),
             peers,

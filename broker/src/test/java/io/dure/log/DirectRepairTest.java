@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.durability.DirectLimits;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.settings.LogSettings;
+import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.settings.DirectSettings;
 import io.dure.runtime.storage.TailCache;
 import io.dure.sim.SimDisk;
@@ -24,7 +25,8 @@ class DirectRepairTest {
           disk,
           new DirectSettings(0, 512, 512, new DirectLimits(1, 1)),
           8 << 10,
-          (work, _, _) -> work.run());
+          (work, _, _) -> work.run(),
+          AsyncWrites.NONE);
 
   private ByteBuffer appendAndFlush() {
     ByteBuffer batch =

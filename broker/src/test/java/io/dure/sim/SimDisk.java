@@ -350,6 +350,21 @@ public final class SimDisk implements Disk {
     return new Handle(name, inode, incarnation);
   }
 
+  /** An open file whose writes flush their own sectors, and no others. */
+  interface DurableWrites {
+    void write(long position, List<ByteBuffer> sectors);
+  }
+
+  DurableWrites openDurable(String name) {
+    var handle = new Handle(name, inode(name), incarnation);
+    return (position, sectors) -> {
+      long end = position + sectors.stream().mapToInt(ByteBuffer::remaining).sum();
+      handle.write(position, sectors.stream().map(ByteBuffer::duplicate).toList());
+      countFlush(name);
+      handle.inode.flush(position, end);
+    };
+  }
+
   @Override
   public OptionalInt directBlockBytes() {
     return OptionalInt.of(SECTOR_BYTES);

@@ -151,6 +151,7 @@ public final class SimNode {
                 rng,
                 List.copyOf(loops),
                 this::flush,
+                loop -> new SimAsyncWrites(disk, this::flush, loop, rng),
                 this::flush,
                 this::flush,
                 outbox,

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 public final class BrokerProgram {
   private static final List<String> JVM_FLAGS =
       List.of(
-          "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "--enable-native-access=ALL-UNNAMED");
+          "-XX:+UseSerialGC",
+          "-XX:+ExitOnOutOfMemoryError",
+          "--enable-native-access=ALL-UNNAMED",
+          "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
 
   private BrokerProgram() {}
 

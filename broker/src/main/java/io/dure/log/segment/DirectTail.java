@@ -30,6 +30,16 @@ public interface DirectTail extends DiskFile {
   boolean append(long position, ByteBuffer bytes);
 
   /**
+   * Tries to do the work of {@link #flush} without blocking a thread. Called on the event loop,
+   * which then runs exactly one of the callbacks.
+   *
+   * @param durable runs once all bytes that were appended before this call are durable
+   * @param otherwise must call {@link #flush} on a thread that may block, which does the work or
+   *     reports the failure. It may run before this method returns
+   */
+  void flushAsync(Runnable durable, Runnable otherwise);
+
+  /**
    * Moves the unwritten appends to the page cache and releases the memory. Afterward the view
    * behaves like the file itself. Does nothing if it is stopped.
    */

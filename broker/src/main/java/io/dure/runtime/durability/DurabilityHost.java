@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the {@link Durability} state machine of one log: passes events to it and applies its effects
  * to the log, the mark, the journal and the stored end offset. Accessed only from the log's event
- * loop; disk I/O runs on the flush threads.
+ * loop; disk I/O runs on the flush threads or asynchronously.
  */
 public final class DurabilityHost implements JournaledLogs.Log {
   private static final Logger LOG = LoggerFactory.getLogger(DurabilityHost.class);
@@ -260,14 +260,16 @@ public final class DurabilityHost implements JournaledLogs.Log {
   private void beginFlush() {
     context.journaledLogs().remove(this);
     FlushTicket ticket = log.beginFlush();
-    inBackground(
-        new LogFileTask(ticket::run, DiskException::isFull),
-        failure -> {
-          Optional<Runnable> next = queueTurnEnded;
-          queueTurnEnded = Optional.empty();
-          failure.ifPresentOrElse(this::onFlushFailed, () -> onFlushed(ticket));
-          next.ifPresent(Runnable::run);
-        });
+    var task = new LogFileTask(ticket::run, DiskException::isFull);
+    Runnable finish = register(task, failure -> onFlushEnded(ticket, failure));
+    ticket.runAsync(finish, () -> submit(task, finish));
+  }
+
+  private void onFlushEnded(FlushTicket ticket, Optional<DiskException> failure) {
+    Optional<Runnable> next = queueTurnEnded;
+    queueTurnEnded = Optional.empty();
+    failure.ifPresentOrElse(this::onFlushFailed, () -> onFlushed(ticket));
+    next.ifPresent(Runnable::run);
   }
 
   private void onFlushed(FlushTicket ticket) {
@@ -336,13 +338,20 @@ public final class DurabilityHost implements JournaledLogs.Log {
   }
 
   private void inBackground(LogFileTask task, Consumer<Optional<DiskException>> done) {
+    submit(task, register(task, done));
+  }
+
+  /** Counts a task as in progress, and returns the action that ends it on the event loop. */
+  private Runnable register(LogFileTask task, Consumer<Optional<DiskException>> done) {
     tasks++;
-    Runnable finish =
-        () -> {
-          done.accept(task.failure());
-          tasks--;
-          stopped.ifPresent(Runnable::run);
-        };
+    return () -> {
+      done.accept(task.failure());
+      tasks--;
+      stopped.ifPresent(Runnable::run);
+    };
+  }
+
+  private void submit(LogFileTask task, Runnable finish) {
     if (id.equals(PartitionId.METADATA)) {
       context.flushes().submitFirst(task, context.loop(), finish);
     } else {

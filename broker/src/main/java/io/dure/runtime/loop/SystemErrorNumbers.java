@@ -46,6 +46,11 @@ public final class SystemErrorNumbers {
     return System.getProperty("os.name", "").startsWith("Mac");
   }
 
+  /** Returns the exception that the JDK would throw for an error number. */
+  public IOException exception(int number) {
+    return new IOException(texts.apply(number).orElse("system error " + number));
+  }
+
   /** Returns true if the file system is out of space or inodes. */
   public boolean isNoSpace(IOException error) {
     return is(error, ENOSPC, "No space left");

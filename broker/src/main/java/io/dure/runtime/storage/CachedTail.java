@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A {@link DirectTail} in the memory of a {@link TailCache}. The event loop appends, a flush thread
- * writes, and any thread reads.
+ * A {@link DirectTail} in the memory of a {@link TailCache}. The event loop appends, the event loop
+ * or a flush thread writes, and any thread reads.
  *
  * <p>Invariants: the chunks hold all bytes from the start of the block that contains {@code
  * written} to the end, and the file holds all bytes below {@code written}. Bytes in the chunks
@@ -25,13 +25,8 @@ final class CachedTail implements DirectTail {
   /** The maximum size of one write, which limits how long {@link #stop} waits for the disk. */
   private static final int MAX_WRITE_CHUNKS = 8;
 
-  /** Space is preallocated only while the volume has room for this many such steps. */
-  private static final int MIN_FREE_STEPS = 256;
-
   private final TailCache cache;
-  private final Disk disk;
   private final DiskFile file;
-  private final DiskFile blocks;
   private final int blockBytes;
 
   /** Held while the file is modified. It is fair, so that a long flush does not starve the loop. */
@@ -45,7 +40,8 @@ final class CachedTail implements DirectTail {
   /** The chunk in which the last, incomplete block is padded. Guarded by {@link #writing}. */
   private final ByteBuffer scratch;
 
-  private long allocated;
+  /** Guarded by {@link #writing}. */
+  private final TailWriter writer;
 
   // Changed only while both locks are held.
   private long written;
@@ -54,7 +50,6 @@ final class CachedTail implements DirectTail {
   CachedTail(
       TailCache cache, Disk disk, DiskFile file, long end, ByteBuffer first, ByteBuffer scratch) {
     this.cache = cache;
-    this.disk = disk;
     this.file = file;
     this.blockBytes = disk.directBlockBytes().orElseThrow();
     this.scratch = scratch;
@@ -65,7 +60,9 @@ final class CachedTail implements DirectTail {
       throw DiskException.corrupt(file.name() + " ends before byte " + end);
     }
     chunks.append(head.flip(), List.of());
-    this.blocks = disk.openForBlocks(file.name());
+    this.writer =
+        new TailWriter(
+            disk, file.name(), cache.settings().preallocatedBytes(), cache.asyncWrites());
   }
 
   private long blockStart(long position) {
@@ -94,37 +91,91 @@ final class CachedTail implements DirectTail {
 
   @Override
   public void flush() {
-    long target;
-    synchronized (memory) {
-      target = chunks.end();
-    }
-    while (writeNext(target)) {}
+    long target = end();
+    long covered;
+    do {
+      covered = writeNext(target);
+    } while (covered < target);
     file.flush();
-  }
-
-  /** Writes the next blocks. Returns false if the file has all bytes below {@code target}. */
-  private boolean writeNext(long target) {
     writing.lock();
     try {
-      if (written >= target) {
-        return false;
-      }
-      long from = blockStart(written);
-      long to;
-      List<ByteBuffer> parts;
-      synchronized (memory) {
-        to = Math.min(chunks.end(), from + ((long) MAX_WRITE_CHUNKS * scratch.capacity()));
-        parts = chunks.slices(from, blockStart(to));
-        chunks.slices(blockStart(to), to).forEach(last -> parts.add(padded(last)));
-      }
-      extendPast(to);
-      blocks.write(from, parts);
-      synchronized (memory) {
-        written = to;
-      }
-      return true;
+      writer.onFlushed(covered);
     } finally {
       writing.unlock();
+    }
+  }
+
+  /** Writes the next blocks below {@code target}, if any. Returns the end of the written bytes. */
+  private long writeNext(long target) {
+    writing.lock();
+    try {
+      settle();
+      writer.throwIfFailed();
+      if (written < target) {
+        long to = Math.min(end(), maxWriteEnd());
+        writer.write(blockStart(written), blocksBelow(to), to);
+        advanceTo(to);
+      }
+      return written;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  @Override
+  public void flushAsync(Runnable durable, Runnable otherwise) {
+    writing.lock();
+    try {
+      long to = end();
+      if (to <= maxWriteEnd() && writer.canStart(written, to)) {
+        Runnable ended = () -> (isDurable(to) ? durable : otherwise).run();
+        writer.start(blockStart(written), blocksBelow(to), to, ended);
+        return;
+      }
+    } finally {
+      writing.unlock();
+    }
+    otherwise.run();
+  }
+
+  private boolean isDurable(long end) {
+    writing.lock();
+    try {
+      return settle() >= end;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Waits for an asynchronous write, and returns the end of the durable bytes. */
+  private long settle() {
+    long durable = writer.settle();
+    advanceTo(durable);
+    return durable;
+  }
+
+  private void advanceTo(long end) {
+    synchronized (memory) {
+      written = Math.max(written, end);
+    }
+  }
+
+  private long end() {
+    synchronized (memory) {
+      return chunks.end();
+    }
+  }
+
+  private long maxWriteEnd() {
+    return blockStart(written) + ((long) MAX_WRITE_CHUNKS * scratch.capacity());
+  }
+
+  /** Returns the whole blocks that contain the unwritten bytes below {@code to}. */
+  private List<ByteBuffer> blocksBelow(long to) {
+    synchronized (memory) {
+      List<ByteBuffer> parts = chunks.slices(blockStart(written), blockStart(to));
+      chunks.slices(blockStart(to), to).forEach(last -> parts.add(padded(last)));
+      return parts;
     }
   }
 
@@ -138,17 +189,6 @@ final class CachedTail implements DirectTail {
     return block.put(new byte[block.remaining()]).flip();
   }
 
-  /** Extends the file ahead of the writes, so that their flushes update less metadata. */
-  private void extendPast(long to) {
-    int step = cache.settings().preallocatedBytes();
-    if (to > allocated) {
-      allocated = to + step;
-      if (disk.usableBytes() / step >= MIN_FREE_STEPS) {
-        blocks.preallocate(allocated);
-      }
-    }
-  }
-
   @Override
   public void stop() {
     stopAfter(() -> file.write(written, chunks.slices(written, chunks.end())));
@@ -157,6 +197,7 @@ final class CachedTail implements DirectTail {
   private void stopAfter(Runnable lastWrite) {
     writing.lock();
     try {
+      settle();
       List<ByteBuffer> unused;
       synchronized (memory) {
         if (stopped) {
@@ -170,7 +211,7 @@ final class CachedTail implements DirectTail {
       cache.onStopped(this);
       cache.release(unused);
       cache.release(List.of(scratch));
-      blocks.close();
+      writer.close();
     } finally {
       writing.unlock();
     }

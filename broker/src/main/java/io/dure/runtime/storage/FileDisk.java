@@ -419,7 +419,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
   }
 
-  private Path resolve(String name) {
+  /** Returns the path of a file, which must be inside the data directory. */
+  public Path resolve(String name) {
     try {
       Path path = root.resolve(fileNames.toStored(name)).normalize();
       if (path.startsWith(root)
@@ -431,6 +432,11 @@ public final class FileDisk implements Disk, AutoCloseable {
       throw new DiskException("invalid file name: " + name, invalid);
     }
     throw new DiskException("the file name " + name + " is outside the data directory " + root);
+  }
+
+  /** Returns the exception for a write that failed with an error number of the system. */
+  public static DiskException writeFailed(Path path, int errorNumber) {
+    return failed("write to", path, ERRORS.exception(errorNumber));
   }
 
   static DiskException failed(String what, Path path, IOException cause) {

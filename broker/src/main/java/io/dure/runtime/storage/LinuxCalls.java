@@ -18,21 +18,23 @@ import java.util.Set;
 import java.util.function.IntToLongFunction;
 
 /**
- * System calls that make writes cheaper, that durability does not depend on, and that the JDK does
- * not offer. They are used only on Linux for x86-64 and AArch64, which share the constants below.
- * Loading this class takes about a tenth of a second, so it must not be used first on an event
- * loop.
+ * System calls that make writes cheaper, and that the JDK does not offer. They are used only on
+ * Linux for x86-64 and AArch64; every caller has a portable alternative. Loading this class takes
+ * about a tenth of a second, so it must not be used first on an event loop.
  */
-final class LinuxCalls {
+public final class LinuxCalls {
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;
+  private static final int O_DIRECT =
+      System.getProperty("os.arch").equals("aarch64") ? 0x10000 : 0x4000;
   private static final int O_CLOEXEC = 0x80000;
   private static final int PROT_READ_WRITE = 3;
+  private static final int MAP_SHARED = 1;
   private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
   private static final int MADV_HUGEPAGE = 14;
   private static final long HUGE_PAGE_BYTES = 2L << 20;
 
-  static final Optional<LinuxCalls> IF_SUPPORTED =
+  public static final Optional<LinuxCalls> IF_SUPPORTED =
       System.getProperty("os.name").equals("Linux")
               && Set.of("amd64", "aarch64").contains(System.getProperty("os.arch"))
           ? Optional.of(new LinuxCalls())
@@ -54,11 +56,22 @@ final class LinuxCalls {
   private final MethodHandle madvise =
       link("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
 
+  /** Holds a constant handle, which the JIT compiler can inline, for calls on event loops. */
+  private static final class Syscall {
+    static final MethodHandle HANDLE =
+        link(
+            "syscall",
+            FunctionDescriptor.of(
+                JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG,
+                JAVA_LONG),
+            Linker.Option.firstVariadicArg(1));
+  }
+
   private LinuxCalls() {}
 
-  private static MethodHandle link(String name, FunctionDescriptor type) {
+  private static MethodHandle link(String name, FunctionDescriptor type, Linker.Option... options) {
     Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type);
+    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
   }
 
   /**
@@ -80,6 +93,35 @@ final class LinuxCalls {
             .asByteBuffer());
   }
 
+  /** Maps a part of a descriptor, until no reference to the result is left. */
+  public Optional<MemorySegment> mapShared(int descriptor, long offset, long bytes) {
+    long address = call(mmap, 0L, bytes, PROT_READ_WRITE, MAP_SHARED, descriptor, offset);
+    return address == -1
+        ? Optional.empty()
+        : Optional.of(
+            MemorySegment.ofAddress(address)
+                .reinterpret(bytes, Arena.ofAuto(), _ -> call(munmap, address, bytes)));
+  }
+
+  /** Makes a system call whose further arguments are 0. Returns -1 if it fails. */
+  public long syscall(long number, long first, long second, long third, long fourth) {
+    try {
+      return (long) Syscall.HANDLE.invokeExact(number, first, second, third, fourth, 0L, 0L);
+    } catch (Throwable e) {
+      throw new IllegalStateException("a system call could not be made", e);
+    }
+  }
+
+  /** Opens an existing file with O_DIRECT. Returns its descriptor, or -1. */
+  public int openForDirectWrites(Path file) {
+    return open(file, O_WRONLY | O_DIRECT);
+  }
+
+  /** Closes a descriptor that has no unflushed writes. */
+  public void close(int descriptor) {
+    call(close, descriptor);
+  }
+
   /**
    * Allocates a range of an existing file, which extends the file with zeros and changes no
    * existing byte. Returns whether it succeeded.
@@ -98,16 +140,20 @@ final class LinuxCalls {
 
   /** Runs a call that returns 0 on success with a new descriptor. */
   private boolean withOpen(Path path, int access, IntToLongFunction action) {
+    int descriptor = open(path, access);
+    if (descriptor < 0) {
+      return false;
+    }
+    long result = action.applyAsLong(descriptor);
+    close(descriptor);
+    return result == 0;
+  }
+
+  private int open(Path path, int flags) {
     try (Arena arena = Arena.ofConfined()) {
       Charset names = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
       MemorySegment name = arena.allocateFrom(JAVA_BYTE, (path + "\0").getBytes(names));
-      int descriptor = (int) call(open, name, access | O_CLOEXEC);
-      if (descriptor < 0) {
-        return false;
-      }
-      long result = action.applyAsLong(descriptor);
-      call(close, descriptor);
-      return result == 0;
+      return (int) call(open, name, flags | O_CLOEXEC);
     }
   }
 

@@ -4,6 +4,7 @@ import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.segment.DirectTail;
+import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.settings.DirectSettings;
 import java.nio.ByteBuffer;
@@ -34,16 +35,23 @@ public final class TailCache implements DirectTail.Source {
   private final DirectSettings settings;
   private final int chunks;
   private final FlushQueue background;
+  private final AsyncWrites asyncWrites;
   private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>(0);
   private final List<CachedTail> tails = new ArrayList<>(0);
   private boolean requested;
 
   /** Creates a cache of {@code bytes}, without allocating it. */
-  public TailCache(Disk disk, DirectSettings settings, long bytes, FlushQueue background) {
+  public TailCache(
+      Disk disk,
+      DirectSettings settings,
+      long bytes,
+      FlushQueue background,
+      AsyncWrites asyncWrites) {
     this.disk = disk;
     this.settings = settings;
     this.chunks = (int) (Math.min(bytes, 1L << 30) / settings.chunkBytes());
     this.background = background;
+    this.asyncWrites = asyncWrites;
   }
 
   /** Returns whether another log may begin. The first call starts the allocation. */
@@ -65,6 +73,7 @@ public final class TailCache implements DirectTail.Source {
       LOG.info("direct writes are not available; all logs are written through the page cache");
       return;
     }
+    asyncWrites.prepare();
     release(IntStream.range(0, chunks).mapToObj(i -> memory.get().slice(i * size, size)).toList());
   }
 
@@ -85,6 +94,10 @@ public final class TailCache implements DirectTail.Source {
       release(first);
       return Optional.empty();
     }
+  }
+
+  AsyncWrites asyncWrites() {
+    return asyncWrites;
   }
 
   DirectSettings settings() {

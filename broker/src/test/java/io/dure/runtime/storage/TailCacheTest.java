@@ -10,6 +10,7 @@ import io.dure.base.DiskFile;
 import io.dure.base.StoredFile;
 import io.dure.durability.DirectLimits;
 import io.dure.log.segment.DirectTail;
+import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.settings.DirectSettings;
 import io.dure.sim.SimDisk;
@@ -41,7 +42,7 @@ class TailCacheTest {
 
   private static TailCache cache(Disk disk, int chunkBytes, int chunks) {
     var settings = new DirectSettings(0, chunkBytes, 4 * chunkBytes, new DirectLimits(1, 1));
-    return new TailCache(disk, settings, (long) chunks * chunkBytes, IMMEDIATE);
+    return new TailCache(disk, settings, (long) chunks * chunkBytes, IMMEDIATE, AsyncWrites.NONE);
   }
 
   /** Returns bytes that depend on their position in the file and are never zero. */
