@@ -41,6 +41,7 @@ public final class SimDisk implements Disk {
   private final TreeSet<String> durableDirectories = new TreeSet<>();
   private final List<NameChange> pending = new ArrayList<>();
   private int incarnation;
+  private int segmentFlushFailedIn = -1;
   private int powerLosses;
   private long capacityBytes = Long.MAX_VALUE;
   private Optional<String> broken = Optional.empty();
@@ -555,11 +556,22 @@ public final class SimDisk implements Disk {
     return files.values().stream().mapToLong(SimInode::size).sum();
   }
 
+  /**
+   * Returns whether the flush of a segment has failed in this process. If that flush was
+   * asynchronous or preceded the closing of a descriptor, its replica fails only later.
+   */
+  public boolean hasFailedSegmentFlush() {
+    return segmentFlushFailedIn == incarnation;
+  }
+
   private void countFlush(String what) {
     flushes++;
     if (what.startsWith(flushFailsBelow)
         && flushesUntilFailure >= 0
         && flushesUntilFailure-- == 0) {
+      if (what.endsWith(".log")) {
+        segmentFlushFailedIn = incarnation;
+      }
       throw new DiskException("flush of " + what + " failed: simulated");
     }
   }

@@ -395,7 +395,10 @@ final class NodeWorld {
     clients.drain();
     for (NodeId node : nodes) {
       disks.get(node).failFlushAfter(-1);
-      boolean failed = isUp(node) && NodeProbe.hasFailed(sims.get(node).node());
+      boolean failed =
+          isUp(node)
+              && (NodeProbe.hasFailed(sims.get(node).node())
+                  || disks.get(node).hasFailedSegmentFlush());
       if (failed) {
         counts.failedReplicas++;
       }
