@@ -13,9 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** After a failed flush, Linux serves the records from the page cache but never writes them. */
 class RecoveryAfterFailedFlushTest {
-  private final SimDisk disk = new SimDisk(new SimRng(1));
-
-  private PartitionLog open() {
+  private static PartitionLog open(SimDisk disk) {
     return PartitionLog.open(disk, "t-0", LogSettings.DEFAULT);
   }
 
@@ -26,7 +24,13 @@ class RecoveryAfterFailedFlushTest {
 
   @Test
   void recordsThatTheNextProcessFlushesSurviveAPowerLoss() {
-    PartitionLog first = open();
+    for (int seed = 0; seed < 20; seed++) { // the seed selects the sectors that are lost
+      assertSurvival(new SimDisk(new SimRng(seed)));
+    }
+  }
+
+  private static void assertSurvival(SimDisk disk) {
+    PartitionLog first = open(disk);
     append(first);
     first.flushRecords();
     append(first);
@@ -34,11 +38,11 @@ class RecoveryAfterFailedFlushTest {
     assertThatThrownBy(first::flushRecords).isInstanceOf(DiskException.class);
     disk.crashProcess();
 
-    PartitionLog second = open();
+    PartitionLog second = open(disk);
     assertThat(second.endOffset()).isEqualTo(2);
     second.flushRecords();
     disk.crash();
 
-    assertThat(open().endOffset()).isEqualTo(2);
+    assertThat(open(disk).endOffset()).isEqualTo(2);
   }
 }

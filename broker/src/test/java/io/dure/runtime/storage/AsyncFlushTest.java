@@ -131,11 +131,11 @@ class AsyncFlushTest {
   @Test
   void writeInProgressDoesNotOverwriteALaterFlush() {
     DirectTail tail = tailWithWriteInProgress();
-    tail.append(1_200, text("c", 100));
+    tail.append(1_200, text("c", 600));
     tail.flush();
     inDevice.remove().run();
     assertThat(outcomes).containsExactly(Outcome.DURABLE);
-    assertThat(durable()).isEqualTo("a".repeat(600) + "b".repeat(600) + "c".repeat(100));
+    assertThat(durable()).isEqualTo("a".repeat(600) + "b".repeat(600) + "c".repeat(600));
   }
 
   @Test
