@@ -3,7 +3,6 @@ package io.dure.it;
 import static io.dure.it.ShareQueue.accept;
 import static io.dure.it.ShareQueue.hold;
 import static io.dure.it.ShareQueue.process;
-import static io.dure.it.ShareQueue.take;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.REJECT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
@@ -25,17 +24,21 @@ interface ShareConsumerTests {
   /** Returns the addresses of a running cluster. */
   String bootstrap();
 
+  /**
+   * The client sends implicit acknowledgements with its next fetch. Single polls ensure that no
+   * earlier fetch returns the third record, after which the client would not fetch again.
+   */
   @Test
   default void shareConsumerAcknowledgesImplicitly() throws Exception {
     try (var queue = new ShareQueue(bootstrap(), "implicit")) {
       queue.create();
       queue.send("a", "b");
       var consumer = queue.consumer("share.acknowledgement.mode=implicit");
-      assertThat(take(consumer)).extracting(ConsumerRecord::value).containsExactly("a", "b");
+      assertThat(hold(consumer)).extracting(ConsumerRecord::value).containsExactly("a", "b");
       assertThat(queue.awaitStatus(it -> it.inFlight() == 2).summary().start()).isZero();
 
       queue.send("c");
-      assertThat(take(consumer)).extracting(ConsumerRecord::value).containsExactly("c");
+      assertThat(hold(consumer)).extracting(ConsumerRecord::value).containsExactly("c");
       assertThat(queue.awaitCompleted(2).start()).isEqualTo(2);
     }
   }
