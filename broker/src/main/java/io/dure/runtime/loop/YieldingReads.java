@@ -1,23 +1,33 @@
 package io.dure.runtime.loop;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Runs reads from the device so that they leave room for flushes, which producers wait for. A read
- * that overlapped with a flush is followed by a pause of its own duration, so each thread keeps the
- * device busy at most half of the time. Without flushes, reads run at full speed. Thread-safe.
+ * Runs reads from the device so that they leave room for flushes, which producers wait for. While
+ * the broker is flushing, each read is followed by a pause of a multiple of its own duration.
+ * Without flushes, reads run at full speed. Thread-safe.
  */
 public final class YieldingReads implements FlushQueue {
-  /** A longer read indicates a stalled device, for which a pause does not help. */
-  private static final long MAX_PAUSE_NS = 20_000_000;
+  /** A longer read indicates a stalled device, for which a longer pause does not help. */
+  private static final long MAX_READ_NS = 20_000_000;
+
+  /** Each thread keeps the device busy for at most a quarter of the time. */
+  private static final int PAUSE_FACTOR = 3;
 
   private final FlushQueue threads;
   private final LongSupplier flushes;
   private final LongSupplier nowNs;
   private final LongConsumer pauseNs;
+
+  /**
+   * The number of flushes at the end of the previous read. Flushes between two reads count as well,
+   * because a flush that waits behind a read completes only after it.
+   */
+  private final AtomicLong seenFlushes = new AtomicLong();
 
   /** Creates a queue that runs its reads on {@code threads} and yields to {@code flusher}. */
   public YieldingReads(FlushQueue threads, Flusher flusher) {
@@ -38,11 +48,11 @@ public final class YieldingReads implements FlushQueue {
   }
 
   private void runAndYield(Runnable read) {
-    long flushesBefore = flushes.getAsLong();
     long beganNs = nowNs.getAsLong();
     read.run();
-    if (flushes.getAsLong() > flushesBefore) {
-      pauseNs.accept(Math.min(MAX_PAUSE_NS, nowNs.getAsLong() - beganNs));
+    long completed = flushes.getAsLong();
+    if (completed > seenFlushes.getAndSet(completed)) {
+      pauseNs.accept(PAUSE_FACTOR * Math.min(MAX_READ_NS, nowNs.getAsLong() - beganNs));
     }
   }
 }

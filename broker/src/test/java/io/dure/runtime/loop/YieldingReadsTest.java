@@ -10,30 +10,38 @@ class YieldingReadsTest {
   private final List<Long> pauses = new ArrayList<>();
   private long flushes;
   private long nowNs;
+  private final YieldingReads reads =
+      new YieldingReads((work, _, _) -> work.run(), () -> flushes, () -> nowNs, pauses::add);
 
   private void read(long durationNs, int concurrentFlushes) {
-    FlushQueue immediate = (work, _, _) -> work.run();
-    new YieldingReads(immediate, () -> flushes, () -> nowNs, pauses::add)
-        .submit(
-            () -> {
-              nowNs += durationNs;
-              flushes += concurrentFlushes;
-            },
-            Runnable::run,
-            () -> {});
+    reads.submit(
+        () -> {
+          nowNs += durationNs;
+          flushes += concurrentFlushes;
+        },
+        Runnable::run,
+        () -> {});
   }
 
   @Test
-  void onlyAReadThatOverlapsWithAFlushIsFollowedByAPause() {
+  void flushThatWaitedBehindAReadSlowsTheNextRead() {
+    read(3_000, 0);
+    flushes++;
+    read(5_000, 0);
+    assertThat(pauses).containsExactly(15_000L);
+  }
+
+  @Test
+  void readsPauseOnlyWhileTheBrokerIsFlushing() {
     read(3_000, 0);
     read(5_000, 1);
     read(7_000, 0);
-    assertThat(pauses).containsExactly(5_000L);
+    assertThat(pauses).containsExactly(15_000L);
   }
 
   @Test
   void pauseAfterAStalledReadIsBounded() {
     read(10_000_000_000L, 1);
-    assertThat(pauses).containsExactly(20_000_000L);
+    assertThat(pauses).containsExactly(60_000_000L);
   }
 }
