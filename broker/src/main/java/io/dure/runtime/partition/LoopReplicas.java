@@ -160,7 +160,7 @@ public final class LoopReplicas {
     assigned.openQueue().tryOpenEarly(message.partition());
     ReplicaHost host = assigned.open().get(message.partition());
     if (host != null) {
-      host.onMessage(from, message.message());
+      host.inbox().onMessage(from, message.message());
     }
   }
 

@@ -146,11 +146,12 @@ public final class PartitionRouter implements Partitions {
     onServedReplica(
         partition,
         (loop, host) ->
-            host.submitWrite(
-                batches.remaining(),
-                () ->
-                    new PartitionAppends(host, loop.producerAdmission())
-                        .append(batches, leaderEpoch, guard, deadlineMs, caller, done)),
+            host.inbox()
+                .submitWrite(
+                    batches.remaining(),
+                    () ->
+                        new PartitionAppends(host, loop.producerAdmission())
+                            .append(batches, leaderEpoch, guard, deadlineMs, caller, done)),
         () -> Loop.reply(caller, done, rejectedAbsent(partition)));
   }
 
@@ -167,9 +168,12 @@ public final class PartitionRouter implements Partitions {
     onServedReplica(
         partition,
         (loop, host) ->
-            host.submitWrite(
-                0,
-                () -> Loop.reply(caller, done, transactions(loop, host).prepare(-1, writer, true))),
+            host.inbox()
+                .submitWrite(
+                    0,
+                    () ->
+                        Loop.reply(
+                            caller, done, transactions(loop, host).prepare(-1, writer, true))),
         () ->
             Loop.reply(
                 caller,
@@ -191,11 +195,12 @@ public final class PartitionRouter implements Partitions {
     onReplica(
         partition,
         (loop, host) ->
-            host.submitWrite(
-                0,
-                () ->
-                    transactions(loop, host)
-                        .appendMarker(marker, leaderEpoch, deadlineMs, caller, done)),
+            host.inbox()
+                .submitWrite(
+                    0,
+                    () ->
+                        transactions(loop, host)
+                            .appendMarker(marker, leaderEpoch, deadlineMs, caller, done)),
         () -> Loop.reply(caller, done, rejectedAbsent(partition)));
   }
 

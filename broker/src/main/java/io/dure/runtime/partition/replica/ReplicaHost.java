@@ -4,7 +4,6 @@ import io.dure.base.DiskException;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.durability.CommittedRecordsGuard;
 import io.dure.durability.DurabilityEvent;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.EpochHistory;
@@ -17,14 +16,12 @@ import io.dure.replication.Appointment;
 import io.dure.replication.Replica;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
-import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.durability.DurabilityHost;
 import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.host.CompletenessReporter;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
-import io.dure.runtime.partition.replica.FirstWriteQueue.Creates;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.LogDirectory;
 import io.dure.runtime.storage.StrayDirectories;
@@ -295,16 +292,15 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   }
 
   /**
-   * Runs a client's write when it is its turn: after an election in progress, and after the first
-   * writes of other replicas if this one has no files yet.
-   *
-   * @param sizeBytes the memory that the write retains while queued
+   * Returns the entry point for writes and messages. The host does not retain it, to save memory.
    */
-  public void submitWrite(int sizeBytes, Runnable write) {
-    Creates creates = files.needsCreation() ? Creates.LEADER_FILES : Creates.NOTHING;
-    services
-        .firstWrites()
-        .submit(this, creates, sizeBytes, () -> clients().afterLeaderChange(sizeBytes, write));
+  public ReplicaInbox inbox() {
+    return new ReplicaInbox(this, files, completeness);
+  }
+
+  /** See {@link StuckLeader#acknowledged}. */
+  long acknowledgments() {
+    return work().stuckLeader().acknowledged();
   }
 
   // ---- events ----
@@ -356,63 +352,6 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   public void onFence(FenceRequest request, int epoch) {
     work().effects().onFenceRequest(request);
     on(new ReplicaEvent.Fenced(epoch));
-  }
-
-  /**
-   * Handles a message from another replica. Records that do not fit on the disk are dropped, and
-   * the leader resends them.
-   */
-  public void onMessage(NodeId from, ReplicaMessage message) {
-    int recordBytes =
-        message instanceof ReplicaMessage.Append append ? append.records().sizeBytes() : 0;
-    Creates creates =
-        recordBytes > 0 && files.needsCreation() ? Creates.FOLLOWER_FILES : Creates.NOTHING;
-    services.firstWrites().submit(this, creates, recordBytes, () -> receive(from, message));
-  }
-
-  private void receive(NodeId from, ReplicaMessage message) {
-    if (message instanceof ReplicaMessage.Append append
-        && !canStore(append.records().sizeBytes())) {
-      return;
-    }
-    if (closed
-        || setAsideIfCommittedRecordsLost(message)
-        || durability().deferIfEmptying(message, replica.epoch(), () -> receive(from, message))) {
-      return;
-    }
-    boolean wasComplete = !replica.state().isIncomplete();
-    long acknowledged = work().stuckLeader().acknowledged();
-    on(new ReplicaEvent.Received(from, message));
-    if (message instanceof ReplicaMessage.Began) {
-      start.onFollowerBegan(from);
-    }
-    if (work().stuckLeader().acknowledged() > acknowledged) {
-      services.onFollowerProgress(from);
-    }
-    if (wasComplete && replica.state().isIncomplete()) {
-      completeness.becameIncomplete();
-    }
-  }
-
-  /**
-   * Returns whether replicated records can be written. Creates the directory beforehand, because a
-   * lack of file descriptors during the append would take the replica offline.
-   */
-  private boolean canStore(int sizeBytes) {
-    if (closed || (!partition.isInternal() && !context.diskSpace().acceptsReplication(sizeBytes))) {
-      return false;
-    }
-    try {
-      if (sizeBytes > 0) {
-        files.create();
-      }
-      return true;
-    } catch (DiskException e) {
-      if (!e.isOutOfFiles()) {
-        writeFailed(e);
-      }
-      return false;
-    }
   }
 
   /** See {@link Replica#discardLog}. Must not be called while the core is stepping. */
@@ -528,7 +467,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return stepping;
   }
 
-  private void on(ReplicaEvent event) {
+  void on(ReplicaEvent event) {
     if (closed) {
       // Completion of disk I/O that was in progress when the replica closed. Its files may have
       // been deleted.
@@ -649,24 +588,16 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   }
 
   /**
-   * Sets the directory aside for the operator if the leader is missing committed records of this
-   * log. The replica is then reopened, empty and incomplete. Learners are exempt, because a replica
-   * rejoins as a learner after an unclean election.
+   * Sets the directory aside for the operator, because the leader is missing committed records of
+   * this log. The replica is then reopened, empty and incomplete.
    */
-  private boolean setAsideIfCommittedRecordsLost(ReplicaMessage message) {
-    Optional<String> violation =
-        isLearner()
-            ? Optional.empty()
-            : CommittedRecordsGuard.violation(message, replica, durability().storedEnd());
-    violation.ifPresent(reason -> {
-      owner.onCommittedRecordsLost(this, reason);
-      close(() -> {
-        long wallMs = context.clock().plausibleWallMs();
-        StrayDirectories.trySetAside(context.disk(), directory(), wallMs, reason);
-        owner.reopen(id);
-      });
+  void setAside(String reason) {
+    owner.onCommittedRecordsLost(this, reason);
+    close(() -> {
+      long wallMs = context.clock().plausibleWallMs();
+      StrayDirectories.trySetAside(context.disk(), directory(), wallMs, reason);
+      owner.reopen(id);
     });
-    return violation.isPresent();
   }
 
   private void endLeadership() {
