@@ -4,16 +4,16 @@ import io.dure.bench.ProduceFrames.Shape;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.HdrHistogram.Histogram;
 
 /**
  * Measures how much a consumer that reads a backlog from disk delays a steady producer on another
- * topic.
+ * topic. Turns with and without the consumer alternate, because a disk may also stall without it,
+ * and only the longer of two measurements would then be likely to include a stall.
  *
- * @param seconds the duration of the measurement without the consumer
- * @param awaitWarm whether that measurement is repeated until the brokers are warm
+ * @param seconds the duration of a turn
+ * @param awaitWarm whether the producer first runs until the brokers are warm
  */
 record ColdRead(Cluster cluster, int seconds, boolean awaitWarm) {
   private static final String BACKLOG = "backlog";
@@ -40,40 +40,51 @@ record ColdRead(Cluster cluster, int seconds, boolean awaitWarm) {
   }
 
   private Figures measure(PacedProducer producer, String steady, String backlog) throws Exception {
-    List<Long> pids = cluster.pids();
-    Callable<Figures> turn = () -> alone(producer, steady);
-    Figures alone =
-        awaitWarm ? WarmTurn.measure(BACKLOG, pids, turn) : WarmTurn.measureOnce(pids, turn);
-
-    var topic = LoadTopic.create(cluster.clients(), steady);
-    var leaders = cluster.clients().leaders(backlog);
     evict();
-    long diskBytesBefore = ProcStat.diskReadBytes(pids);
-    var reader =
-        new FutureTask<>(() -> {
-          long startedNs = System.nanoTime();
-          long bytes = loads().readAll(backlog, leaders);
-          return new Read(bytes, (System.nanoTime() - startedNs) / 1e9);
-        });
-    Thread.ofPlatform().daemon().start(reader);
-    double p99Ms = p99Ms(producer.runUntil(topic, reader::isDone));
-    Read read = reader.get();
-    long diskBytes = ProcStat.diskReadBytes(pids) - diskBytesBefore;
-    return alone
-        .put("p99 ms with reader", p99Ms)
-        .put("p99 ratio", p99Ms / alone.values().getOrDefault("p99 ms alone", Double.NaN))
-        .put("reader MiB/s", read.bytes() / read.seconds() / (1 << 20))
-        .put("% read from disk", 100.0 * diskBytes / read.bytes());
+    if (awaitWarm) {
+      WarmTurn.measure(
+          BACKLOG, cluster.pids(), () -> new Figures().latencies(alone(producer, steady)));
+    }
+    List<Histogram> alone = new ArrayList<>();
+    List<Histogram> withReader = new ArrayList<>();
+    long diskBytesBefore = ProcStat.diskReadBytes(cluster.pids());
+    double readSeconds = 0;
+    try (var reader = new TopicReader(cluster.clients(), backlog)) {
+      while (!reader.isAtEnd()) {
+        alone.add(alone(producer, steady));
+        var topic = LoadTopic.create(cluster.clients(), steady);
+        var read = new FutureTask<>(() -> reader.readFor(seconds));
+        Thread.ofPlatform().daemon().start(read);
+        withReader.add(producer.runUntil(topic, read::isDone));
+        readSeconds += read.get();
+      }
+      long diskBytes = ProcStat.diskReadBytes(cluster.pids()) - diskBytesBefore;
+      return new Figures()
+          .put("turns", alone.size())
+          .put("p99 ms alone", overallP99Ms(alone))
+          .put("p99 ms with reader", overallP99Ms(withReader))
+          .put("p99 ratio", overallP99Ms(withReader) / overallP99Ms(alone))
+          .put("median turn p99 ms alone", medianP99Ms(alone))
+          .put("median turn p99 ms with reader", medianP99Ms(withReader))
+          .put("reader MiB/s", reader.bytes() / readSeconds / (1 << 20))
+          .put("% read from disk", 100.0 * diskBytes / reader.bytes());
+    }
   }
 
-  private record Read(long bytes, double seconds) {}
-
-  private Figures alone(PacedProducer producer, String steady) throws Exception {
+  private Histogram alone(PacedProducer producer, String steady) throws Exception {
     var topic = LoadTopic.create(cluster.clients(), steady);
-    evict();
     long untilNs = System.nanoTime() + seconds * 1_000_000_000L;
-    Histogram latencies = producer.runUntil(topic, () -> System.nanoTime() >= untilNs);
-    return new Figures().put("p99 ms alone", p99Ms(latencies));
+    return producer.runUntil(topic, () -> System.nanoTime() >= untilNs);
+  }
+
+  private static double overallP99Ms(List<Histogram> turns) {
+    var all = new Histogram(3);
+    turns.forEach(all::add);
+    return p99Ms(all);
+  }
+
+  private static double medianP99Ms(List<Histogram> turns) {
+    return turns.stream().mapToDouble(ColdRead::p99Ms).sorted().toArray()[turns.size() / 2];
   }
 
   private static double p99Ms(Histogram microseconds) {

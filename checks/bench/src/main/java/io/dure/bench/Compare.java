@@ -421,7 +421,9 @@ final class Compare implements Callable<Integer> {
             each -> {
               each.encoded().produce("encoded", seconds, (mib << 20) / 4, false);
               // The first read may come from disk.
-              each.encoded().readAll("encoded", each.cluster().clients().leaders("encoded"));
+              try (var reader = new TopicReader(each.cluster().clients(), "encoded")) {
+                reader.readToEnd();
+              }
             },
             each -> each.encoded().fetch("encoded", seconds),
             _ -> {}));

@@ -107,20 +107,6 @@ final class EncodedLoads {
     }
   }
 
-  /** Reads a topic once, with one connection per broker like a consumer. Returns the bytes read. */
-  long readAll(String name, Map<Node, List<Integer>> leaders) throws Exception {
-    List<FetchCursor> cursors = new ArrayList<>();
-    try (var loop = new RequestLoop()) {
-      for (Map.Entry<Node, List<Integer>> leader : leaders.entrySet()) {
-        var cursor = new FetchCursor(name, leader.getValue());
-        cursors.add(cursor);
-        loop.connect(leader.getKey(), 1, new Reader(cursor, () -> {}));
-      }
-      loop.runUntil(() -> cursors.stream().allMatch(FetchCursor::isAtEnd));
-    }
-    return cursors.stream().mapToLong(FetchCursor::bytes).sum();
-  }
-
   private static long records(List<FetchCursor> cursors) {
     return cursors.stream().mapToLong(FetchCursor::records).sum();
   }
