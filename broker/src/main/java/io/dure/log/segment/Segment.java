@@ -45,6 +45,9 @@ public final class Segment {
   /** The view of the open file through which it is accessed while appends bypass the page cache. */
   private Optional<DirectTail> tail = Optional.empty();
 
+  /** The position of the first byte that was appended through {@link #tail}. */
+  private int directFrom;
+
   private boolean used;
   private int version;
   private int sizeBytes;
@@ -224,6 +227,7 @@ public final class Segment {
   public void beginDirect(DirectTail.Source source) {
     if (tail.isEmpty()) {
       tail = source.begin(file(), sizeBytes);
+      directFrom = sizeBytes;
     }
   }
 
@@ -400,8 +404,15 @@ public final class Segment {
     int count = (int) Math.min(sizeBytes - from, (long) maxBytes + settings.indexIntervalBytes());
     return file().isCached(from, count)
         ? Optional.empty()
-        : Optional.of(
-            new UncachedRange(file(), from, count, isDirect() && sizeBytes - from <= RECENT_BYTES));
+        : Optional.of(new UncachedRange(file(), from, count, isRecentDirectWrite(from)));
+  }
+
+  /**
+   * Earlier bytes do not count. The first direct write drops the pages just before it from the page
+   * cache, so even a reader at the end of the log misses those once.
+   */
+  private boolean isRecentDirectWrite(int position) {
+    return isDirect() && position >= directFrom && sizeBytes - position <= RECENT_BYTES;
   }
 
   /** Returns a cursor that starts at or before the batch that contains {@code offset}. */

@@ -9,7 +9,10 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.StoredFile;
 import io.dure.durability.DirectLimits;
+import io.dure.log.format.LogFixture;
 import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.Segment;
+import io.dure.log.settings.LogSettings;
 import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.settings.DirectSettings;
@@ -96,6 +99,25 @@ class TailCacheTest {
 
     tail.flush();
     assertHoldsOnly(disk.durableFile("a").orElseThrow(), 3_000);
+  }
+
+  @Test
+  void onlyReadersOfEvictedDirectWritesCountAsLagging() {
+    disk.cacheOnlyReads();
+    LogSettings settings = LogSettings.DEFAULT;
+    disk.createDirectory("log");
+    Segment segment = Segment.empty(disk, "log", 0);
+    for (int offset = 0; offset < 100; offset++) {
+      if (offset == 10) {
+        segment.beginDirect(cache);
+      }
+      segment.append(LogFixture.batch(1, 1_000, 0).putLong(0, offset), settings);
+      segment.file().flush();
+    }
+
+    assertThat(segment.isDirect()).isTrue();
+    assertThat(segment.uncached(9, 4_000, settings).orElseThrow().recent()).isFalse();
+    assertThat(segment.uncached(50, 4_000, settings).orElseThrow().recent()).isTrue();
   }
 
   @Test
