@@ -111,9 +111,9 @@ class DirectWritesTest {
     cluster.disk(leader).cacheOnlyReads();
     assertThat(completesInOneTurn(committed.size() - 20)).as("a read at the end").isTrue();
     assertThat(directLogs()).isOne();
-    assertThat(completesInOneTurn(0)).as("the first read of old records").isFalse();
+    assertThat(completesInOneTurn(50)).as("the first read of old records").isFalse();
     assertThat(directLogs()).as("the lagging reader ends direct writes").isZero();
-    assertThat(completesInOneTurn(0)).as("the second read").isTrue();
+    assertThat(completesInOneTurn(50)).as("the second read").isTrue();
   }
 
   private boolean completesInOneTurn(long offset) {
