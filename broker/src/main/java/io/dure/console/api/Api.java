@@ -18,6 +18,8 @@ import io.dure.console.security.SecurityApi;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /**
@@ -104,8 +106,6 @@ public final class Api implements Page {
             Map.entry("/api/records", ofTopic(AclOperation.READ, quotas.consuming(records::page))),
             Map.entry("/api/record", ofTopic(AclOperation.READ, quotas.consuming(records::one))),
             Map.entry("/api/groups", new GroupList(nodeView, visibleGroups, groups, queues)::list),
-            Map.entry("/api/deleted/restore", deleted::restore),
-            Map.entry("/api/deleted/purge", deleted::purge),
             Map.entry("/api/group/reset", groupActions::preview),
             Map.entry("/api/group", oneGroup),
             Map.entry(
@@ -136,6 +136,13 @@ public final class Api implements Page {
             Map.entry("/api/group/redrive", ofTopic(AclOperation.READ, queues::redrive)),
             Map.entry("/api/group/undo", groupActions::undo),
             Map.entry("/api/group/delete", groupActions::delete));
+  }
+
+  /** Returns the paths that accept POST requests. */
+  Set<String> changePaths() {
+    Set<String> paths = new TreeSet<>(changes.keySet());
+    paths.addAll(security.changes().keySet());
+    return paths;
   }
 
   /** Wraps a page that requires DESCRIBE on the cluster. */

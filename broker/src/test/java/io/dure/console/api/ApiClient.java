@@ -11,6 +11,7 @@ import io.dure.console.node.GroupLag;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 
 /** Calls the API of a fake node as one user. A result is the status, a space, and the body. */
 final class ApiClient {
@@ -39,7 +40,11 @@ final class ApiClient {
     return send(Query.of("POST", "/api/" + path, "", parameters));
   }
 
-  private String send(Query query) {
+  Set<String> changePaths() {
+    return api.changePaths();
+  }
+
+  String send(Query query) {
     try {
       Response response = api.answer(query);
       return response.status() + " " + new String(response.body(), StandardCharsets.UTF_8);
