@@ -42,6 +42,12 @@ public final class StorageKeys {
                   + " written without the page cache. Consumers that lag further behind read from"
                   + " the disk. If set to -1, the size is an eighth of the heap, up to 256 MiB."
                   + " If set to 0, all partitions use the page cache.");
+  public static final Setting<Boolean> IO_URING =
+      KEYS.node("log.io.uring.enable", BOOLEAN, "true")
+          .text(
+              "Enables io_uring for the flushes of busy partitions, if the system allows it. If set"
+                  + " to false, the broker makes no io_uring system call, and threads perform all"
+                  + " flushes.");
   public static final Setting<Long> WAITING_BYTES =
       KEYS.node("produce.waiting.max.bytes", int64(1L << 20, 1L << 40).in("bytes"), 128L << 20)
           .text(

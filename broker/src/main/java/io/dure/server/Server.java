@@ -11,6 +11,7 @@ import io.dure.broker.queue.DeadLetterResumer;
 import io.dure.config.ConfigException;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
+import io.dure.config.StorageKeys;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
@@ -22,6 +23,7 @@ import io.dure.net.tls.Tls;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
+import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.SystemRng;
@@ -333,7 +335,7 @@ final class Server {
             rng,
             List.copyOf(threads.loops()),
             threads.flusher(),
-            threads::asyncWrites,
+            config.get(StorageKeys.IO_URING) ? threads::asyncWrites : _ -> AsyncWrites.NONE,
             threads.reader(),
             threads.chores(),
             peers,

@@ -110,7 +110,7 @@ class ConfigurationPageTest {
     Collections.addAll(exempt, NodeKeys.CREATE_TOPICS, NodeKeys.CREATE_USERS);
     assertThat(Settings.STARTUP)
         .filteredOn(setting -> !exempt.contains(setting))
-        .hasSizeLessThanOrEqualTo(67);
+        .hasSizeLessThanOrEqualTo(68);
   }
 
   private static String page() {

@@ -124,7 +124,7 @@ class PowerLossIT {
   }
 
   /** Only direct writes extend a segment this far beyond its records. */
-  private static boolean isPreallocated(Path data, String topic) {
+  static boolean isPreallocated(Path data, String topic) {
     Path segment = data.resolve(topic + "-0/00000000000000000000.log");
     ByteBuffer last = ByteBuffer.allocate(1 << 20);
     try (FileChannel file = FileChannel.open(segment)) {
