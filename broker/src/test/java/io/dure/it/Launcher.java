@@ -21,6 +21,7 @@ final class Launcher {
         1,
         List.of(
             "-XX:TieredStopAtLevel=1", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"));
+    command.addAll(BrokerLoops.arguments());
     return command;
   }
 
