@@ -38,6 +38,7 @@ public final class SimCluster {
   private final Set<Link> blockedLinks = new HashSet<>();
   // Arrival time of the last frame on a connection; the next frame must not overtake it.
   private final Map<Link, Long> lastArrivalUs = new HashMap<>();
+  private SimLinks links = new SimLinks();
   private SimNode.Tuning tuning = settings -> settings;
   private SimNode.Timeouts timeouts = SimNode.Timeouts.DEFAULT;
 
@@ -68,6 +69,12 @@ public final class SimCluster {
     return this;
   }
 
+  /** Sets the racks and the links between them. Call before the nodes start. */
+  public SimCluster withLinks(SimLinks wanted) {
+    links = wanted;
+    return this;
+  }
+
   public SimScheduler scheduler() {
     return scheduler;
   }
@@ -94,16 +101,18 @@ public final class SimCluster {
   /** Starts a node, as a new process if it ran before. */
   public SimNode start(NodeId id) {
     SimDisk disk = disk(id);
+    SimNode.Tuning placed = settings -> tuning.apply(links.placed(settings));
     SimNode node =
         new SimNode(
-            id, founders, loops, scheduler, rng.split(), disk, this::send, tuning, timeouts);
+            id, founders, loops, scheduler, rng.split(), disk, this::send, placed, timeouts);
     node.setProtocol(protocols.get());
     nodes.put(id, node);
     node.start();
     for (SimNode other : alive()) {
       if (!other.id().equals(id)) {
-        scheduler.afterMs(2, () -> connect(node, other));
-        scheduler.afterMs(3, () -> connect(other, node));
+        long linkMs = links.connectMs(id, other.id());
+        scheduler.afterMs(linkMs + 2, () -> connect(node, other));
+        scheduler.afterMs(linkMs + 3, () -> connect(other, node));
       }
     }
     return node;
@@ -137,8 +146,8 @@ public final class SimCluster {
     if (blockedLinks.contains(link) || life == null || life.isDead()) {
       return;
     }
-    long atUs =
-        Math.max(scheduler.nowUs() + rng.between(50, 400), lastArrivalUs.getOrDefault(link, 0L));
+    long crossedUs = links.transmit(from, to, frame.length, scheduler.nowUs());
+    long atUs = Math.max(crossedUs + rng.between(50, 400), lastArrivalUs.getOrDefault(link, 0L));
     lastArrivalUs.put(link, atUs);
     SimNode sender = nodes.get(from);
     scheduler.afterUs(
@@ -180,7 +189,7 @@ public final class SimCluster {
     nodes.get(id).die();
     for (SimNode other : alive()) {
       scheduler.afterMs(
-          rng.between(1, 20),
+          links.exitDetectionMs(id, other.id()) + rng.between(1, 20),
           () -> {
             if (!other.isDead() && nodes.get(id).isDead()) {
               other.node().peerGone(id);

@@ -77,6 +77,7 @@ final class NodeWorld {
   private final RestoreWorkload restores;
   private final AclWorkload acls;
   private final Addresses addresses;
+  private final Sites sites;
   private final PermittedLosses losses;
   private final LostReplicasScenario lostReplicas;
   private final LostVotersScenario lostVoters;
@@ -148,9 +149,16 @@ final class NodeWorld {
       disks.values().forEach(SimDisk::cacheOnlyReads);
     }
     this.addresses = new Addresses(new SimRng(seed ^ 0xADD2E55L), nodes);
+    this.sites = new Sites(new SimRng(seed ^ 0x517E5L), nodes.size());
     this.streams =
         new Streams(
-            scheduler, rng.split(), this::isUp, addresses::canDial, this::receive, this::connected);
+            scheduler,
+            rng.split(),
+            sites.links(),
+            this::isUp,
+            addresses::canDial,
+            this::receive,
+            this::connected);
     this.faultInjector = new NodeFaultInjector(this, scheduler, rng.split(), faults);
     this.fullDisks = new FullDiskInjector(disks, scheduler, new SimRng(seed ^ 0xF0115L), this::log);
     this.shutdowns = new ShutdownInjector(this, scheduler, new SimRng(seed ^ 0x5709L));
@@ -229,6 +237,7 @@ final class NodeWorld {
   void start(FaultyCluster.Listener ofNodes) {
     listener = ofNodes;
     log("%d nodes with %d loops each, %s".formatted(nodes.size(), loops, faults));
+    log(sites.toString());
     nodes.forEach(this::bringUp);
     await("a controller", 5_000, () -> controller().isPresent());
     founded = true;
@@ -482,7 +491,9 @@ final class NodeWorld {
               streams::send,
               settings ->
                   loadBalancing
-                      .tuned(addresses.started(settings, incarnation.number() > 1))
+                      .tuned(
+                          addresses.started(
+                              sites.links().placed(settings), incarnation.number() > 1))
                       .withSnapshotRecords(30)
                       .withFounding(founding())
                       .withOpenBatchSize(1)
@@ -592,7 +603,7 @@ final class NodeWorld {
     NodeIncarnation incarnation = incarnations.get(node);
     for (NodeId other : nodes) {
       scheduler.afterMs(
-          rng.between(1, 40),
+          sites.links().exitDetectionMs(node, other) + rng.between(1, 40),
           () -> {
             if (isUp(other) && !isUp(node) && incarnations.get(node).equals(incarnation)) {
               sims.get(other).node().peerGone(node);

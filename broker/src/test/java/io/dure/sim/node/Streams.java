@@ -1,6 +1,7 @@
 package io.dure.sim.node;
 
 import io.dure.base.NodeId;
+import io.dure.sim.SimLinks;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ final class Streams {
 
   private final SimScheduler scheduler;
   private final SimRng rng;
+  private final SimLinks links;
   private final Predicate<NodeId> alive;
   private final BiPredicate<NodeId, NodeId> canDial;
   private final Receiver receiver;
@@ -59,12 +61,14 @@ final class Streams {
   Streams(
       SimScheduler scheduler,
       SimRng rng,
+      SimLinks links,
       Predicate<NodeId> alive,
       BiPredicate<NodeId, NodeId> canDial,
       Receiver receiver,
       BiConsumer<NodeId, NodeId> onConnected) {
     this.scheduler = scheduler;
     this.rng = rng;
+    this.links = links;
     this.alive = alive;
     this.canDial = canDial;
     this.receiver = receiver;
@@ -83,7 +87,8 @@ final class Streams {
       return;
     }
     long earliest = Math.max(stream.lastArrivalUs, stream.pausedUntilUs);
-    stream.lastArrivalUs = Math.max(scheduler.nowUs() + rng.between(50, 400), earliest);
+    long crossedUs = links.transmit(from, to, frame.length, scheduler.nowUs());
+    stream.lastArrivalUs = Math.max(crossedUs + rng.between(50, 400), earliest);
     scheduler.afterUs(stream.lastArrivalUs - scheduler.nowUs(), () -> arrive(link, stream, frame));
   }
 
@@ -172,7 +177,8 @@ final class Streams {
 
   private void connectLater(Link link, long minMs, long maxMs) {
     int incarnation = incarnations.getOrDefault(link.from, 0);
-    scheduler.afterMs(rng.between(minMs, maxMs), () -> connect(link, incarnation));
+    long delayMs = links.connectMs(link.from, link.to) + rng.between(minMs, maxMs);
+    scheduler.afterMs(delayMs, () -> connect(link, incarnation));
   }
 
   private void connect(Link link, int incarnation) {
