@@ -1,6 +1,7 @@
 package io.dure.replication;
 
 import io.dure.base.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's view of the progress of one follower or learner in one epoch. Mutable; owned by the
@@ -11,7 +12,6 @@ import io.dure.base.NodeId;
  */
 final class FollowerProgress {
   private static final long NOT_LAGGING = -1;
-  private static final long[] NOTHING_SENT = {};
 
   /**
    * A learner is nearly caught up if it has everything that the log contained at most this long
@@ -31,10 +31,10 @@ final class FollowerProgress {
   private long nextOffset;
   private long sentHighWatermark = -1;
   private boolean resendHighWatermark = true;
-  private final int window;
-  private long[] inFlightEnds = NOTHING_SENT;
-  private int inFlightHead;
-  private int inFlight;
+  private final int windowBytes;
+
+  /** Absent until records are sent, and in an idle replica. */
+  private @Nullable SendWindow window;
 
   private long lagTarget;
   private long laggingSinceMs = NOT_LAGGING;
@@ -45,7 +45,7 @@ final class FollowerProgress {
     this.node = node;
     this.voter = voter;
     this.retry = new Retry(settings);
-    this.window = settings.windowMessages();
+    this.windowBytes = settings.windowBytes();
   }
 
   boolean votes() {
@@ -79,12 +79,17 @@ final class FollowerProgress {
     return nextOffset;
   }
 
-  boolean windowOpen() {
-    return inFlight < window;
+  boolean isWindowFull() {
+    return window != null && window.isFull(windowBytes);
+  }
+
+  /** See {@link SendWindow#isPaced}. */
+  boolean isPaced(long nowMs) {
+    return window != null && window.isPaced(nowMs);
   }
 
   boolean anythingInFlight() {
-    return inFlight > 0;
+    return window != null && !window.isEmpty();
   }
 
   /**
@@ -92,11 +97,11 @@ final class FollowerProgress {
    * of joining from a follower that has all records.
    */
   boolean isResponsePending(long logEnd) {
-    return !begun || inFlight > 0 || (!joined && nextOffset == logEnd);
+    return !begun || anythingInFlight() || (!joined && nextOffset == logEnd);
   }
 
   boolean nothingInFlight() {
-    return inFlight == 0 && !sending;
+    return !anythingInFlight() && !sending;
   }
 
   boolean hasHighWatermark(long highWatermark) {
@@ -142,16 +147,15 @@ final class FollowerProgress {
    * Records that the host sent records up to {@code end} (exclusive), and returns whether it sent
    * any.
    */
-  boolean onSent(long end) {
+  boolean onSent(long end, int sizeBytes, long nowMs) {
     sending = false;
     if (end <= nextOffset) {
       return false;
     }
-    if (inFlightEnds.length == 0) {
-      inFlightEnds = new long[window];
+    if (window == null) {
+      window = new SendWindow();
     }
-    inFlightEnds[(inFlightHead + inFlight) % window] = end;
-    inFlight++;
+    window.onSent(end, sizeBytes, nowMs);
     nextOffset = end;
     return true;
   }
@@ -175,9 +179,8 @@ final class FollowerProgress {
       joined = nowJoined;
       durableEnd = end;
     }
-    while (inFlight > 0 && inFlightEnds[inFlightHead] <= end) {
-      inFlightHead = (inFlightHead + 1) % window;
-      inFlight--;
+    if (window != null) {
+      window.onDurable(end);
     }
     return changed;
   }
@@ -217,14 +220,13 @@ final class FollowerProgress {
 
   /** Frees the window's memory if nothing is in flight. */
   void releaseMemory() {
-    if (inFlight == 0) {
-      inFlightEnds = NOTHING_SENT;
+    if (!anythingInFlight()) {
+      window = null;
     }
   }
 
   private void clearInFlight() {
     sending = false;
-    inFlightHead = 0;
-    inFlight = 0;
+    window = null;
   }
 }

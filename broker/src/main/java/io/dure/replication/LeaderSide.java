@@ -167,7 +167,7 @@ final class LeaderSide {
     if (next < context.history().start()) {
       restart(follower);
     } else if (next < context.history().end()) {
-      if (follower.windowOpen()) {
+      if (!follower.isWindowFull() && !follower.isPaced(context.nowMs())) {
         follower.startSending();
         follower.onHighWatermarkSentWithRecords(mark);
         context.emit(new ReplicaEffect.SendRecords(follower.node, context.epoch(), next, mark));
@@ -178,12 +178,24 @@ final class LeaderSide {
     }
   }
 
-  void onSent(FollowerProgress follower, long end) {
+  /** See {@link Replica#hasPacedRecords}. */
+  boolean hasPacedRecords(Leadership leadership) {
+    List<FollowerProgress> followers = leadership.followers();
+    for (int i = 0; i < followers.size(); i++) {
+      FollowerProgress follower = followers.get(i);
+      if (follower.isPaced(context.nowMs()) && follower.nextOffset() < context.history().end()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void onSent(FollowerProgress follower, long end, int sizeBytes) {
     if (!follower.sending()) {
       return;
     }
     boolean first = !follower.anythingInFlight();
-    if (!follower.onSent(end)) {
+    if (!follower.onSent(end, sizeBytes, context.nowMs())) {
       follower.onHighWatermarkSentWithRecords(-1);
       return;
     }

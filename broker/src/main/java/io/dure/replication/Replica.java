@@ -67,6 +67,9 @@ public final class Replica {
    */
   public static final int NO_PUBLISHED_EPOCH = Integer.MAX_VALUE;
 
+  /** The interval between messages with records to a follower that has many in flight. */
+  public static final long PACING_MS = 2;
+
   private static final Role UNATTACHED = new Role.Unattached();
 
   private final ReplicaContext context;
@@ -150,7 +153,7 @@ public final class Replica {
       case ReplicaEvent.AcknowledgedEarly e -> onAcknowledgedEarly(e.generation(), e.end());
       case ReplicaEvent.Persisted e -> onPersisted(e.state());
       case ReplicaEvent.Sent e ->
-          asLeaderOf(e.epoch(), e.to(), (_, f) -> leading.onSent(f, e.end()));
+          asLeaderOf(e.epoch(), e.to(), (_, f) -> leading.onSent(f, e.end(), e.sizeBytes()));
       case ReplicaEvent.StartMoved e -> onStartMoved(e.start());
       case ReplicaEvent.PeerConnected e -> onPeerConnected(e.peer());
       case ReplicaEvent.Tick e -> onTick(e.nowMs());
@@ -285,6 +288,15 @@ public final class Replica {
       case Role.Following _, Role.AwaitingReset _ -> false;
       case Role.Leading(Leadership leadership) -> leading.isIdle(leadership);
     };
+  }
+
+  /**
+   * Returns whether this leader delays records so that they share a message. The first event after
+   * {@link #PACING_MS} that is an append or a tick sends them.
+   */
+  public boolean hasPacedRecords() {
+    return role instanceof Role.Leading(Leadership leadership)
+        && leading.hasPacedRecords(leadership);
   }
 
   /**

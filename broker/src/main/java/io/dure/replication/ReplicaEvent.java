@@ -2,6 +2,7 @@ package io.dure.replication;
 
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
+import io.dure.log.format.BatchSpan;
 
 /** An event that the host passes to a replica. */
 public sealed interface ReplicaEvent {
@@ -75,7 +76,15 @@ public sealed interface ReplicaEvent {
    * (exclusive). If it could not send any, {@code end} is the requested offset, and the replica
    * retries later. This must be the next event after the effects.
    */
-  record Sent(NodeId to, int epoch, long end) implements ReplicaEvent {}
+  record Sent(NodeId to, int epoch, long end, int sizeBytes) implements ReplicaEvent {
+    public static Sent of(ReplicaEffect.SendRecords wanted, BatchSpan records) {
+      return new Sent(wanted.to(), wanted.epoch(), records.end(), records.sizeBytes());
+    }
+
+    public static Sent nothing(ReplicaEffect.SendRecords wanted) {
+      return new Sent(wanted.to(), wanted.epoch(), wanted.from(), 0);
+    }
+  }
 
   /**
    * The log no longer contains the records before {@code start}: retention, DeleteRecords or a

@@ -5,8 +5,8 @@ import io.dure.base.Check;
 /**
  * The timeouts and the send window of a replica. No safety rule depends on them.
  *
- * @param windowMessages the maximum number of messages with records that were sent to one follower
- *     and are not yet durable there
+ * @param windowBytes a follower receives no more records while this many bytes were sent to it and
+ *     are not yet durable there
  * @param beginTimeoutMs how long to wait for the first response to a Begin or a Follow; doubles
  *     with every retry
  * @param maxTimeoutMs the upper bound on that doubling, and how long to wait for a response to a
@@ -17,17 +17,17 @@ import io.dure.base.Check;
  * @param inSyncSettleMs how long a change of the ISR must last before it is reported
  */
 public record ReplicaSettings(
-    int windowMessages,
+    int windowBytes,
     long beginTimeoutMs,
     long maxTimeoutMs,
     long recordsTimeoutMs,
     long inSyncLagMs,
     long inSyncSettleMs) {
   public static final ReplicaSettings DEFAULT =
-      new ReplicaSettings(8, 200, 2_000, 1_000, 10_000, 200);
+      new ReplicaSettings(8 << 20, 200, 2_000, 1_000, 10_000, 200);
 
   public ReplicaSettings {
-    Check.that(windowMessages > 0, "windowMessages must be positive, but is %d", windowMessages);
+    Check.that(windowBytes > 0, "windowBytes must be positive, but is %d", windowBytes);
     Check.that(
         beginTimeoutMs > 0 && maxTimeoutMs >= beginTimeoutMs,
         "the Begin timeout must be positive and must not exceed the maximum timeout");

@@ -477,7 +477,7 @@ class QuorumTest {
     assertThat(quorum.step(new QuorumEvent.ForReplica(new ReplicaEvent.Flushed(0, 1))))
         .doesNotContain(of(new ReplicaEffect.Committed(1)));
     assertThat(quorum.canChangeVotersTo(List.of(SELF))).isFalse();
-    quorum.step(new QuorumEvent.ForReplica(new ReplicaEvent.Sent(TWO, 0, 1)));
+    quorum.step(new QuorumEvent.ForReplica(new ReplicaEvent.Sent(TWO, 0, 1, 100)));
     assertThat(fromLeader(quorum, TWO, new ReplicaMessage.FollowerAck(0, true, 1)))
         .contains(of(new ReplicaEffect.Committed(1)));
     assertThat(quorum.canChangeVotersTo(List.of(SELF))).isTrue();

@@ -155,6 +155,41 @@ class LeadingTest {
   }
 
   @Test
+  void recordsBeyondEightMessagesAreSentAfterThePacingInterval() {
+    Replica leader = leading(1);
+    receive(leader, TWO, new ReplicaMessage.Began(1, 0));
+    for (int end = 1; end <= 20; end++) {
+      append(leader, end);
+    }
+
+    var rest = new ReplicaEffect.SendRecords(TWO, 1, 8, 0);
+    assertThat(leader.hasPacedRecords()).isTrue();
+    assertThat(tick(leader, Replica.PACING_MS - 1)).doesNotContain(rest);
+    assertThat(tick(leader, Replica.PACING_MS)).contains(rest);
+  }
+
+  @Test
+  void windowIsLimitedByBytes() {
+    assertWindowHolds(4 << 20, 2);
+    assertWindowHolds(64 << 10, 128);
+    assertWindowHolds(100, 2_048);
+  }
+
+  private static void assertWindowHolds(int messageBytes, int messages) {
+    Replica leader = leading(1);
+    receive(leader, TWO, new ReplicaMessage.Began(1, 0));
+    for (int end = 1; end <= messages + 10; end++) {
+      leader.advanceTime(end * Replica.PACING_MS);
+      if (!leader.step(new ReplicaEvent.Appended(end)).isEmpty()) {
+        leader.step(new ReplicaEvent.Sent(TWO, 1, end, messageBytes));
+      }
+    }
+
+    assertThat(receive(leader, TWO, new ReplicaMessage.FollowerAck(1, true, 1)))
+        .contains(new ReplicaEffect.SendRecords(TWO, 1, messages, 0));
+  }
+
+  @Test
   void highWatermarkIsSentImmediatelyWhenNoRecordsArePending() {
     Replica leader = leading(1);
     settle(leader, receive(leader, TWO, new ReplicaMessage.Began(1, 0)), 0);

@@ -103,7 +103,7 @@ final class ReplicaFixture {
   static void settle(Replica leader, List<ReplicaEffect> effects, long end) {
     for (ReplicaEffect effect : effects) {
       if (effect instanceof ReplicaEffect.SendRecords(NodeId to, int epoch, long _, long _)) {
-        leader.step(new ReplicaEvent.Sent(to, epoch, end));
+        leader.step(new ReplicaEvent.Sent(to, epoch, end, 100));
       }
     }
   }

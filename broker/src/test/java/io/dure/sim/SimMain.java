@@ -6,6 +6,7 @@ import io.dure.sim.core.CoreSimulation;
 import io.dure.sim.mirror.MirrorSimulation;
 import io.dure.sim.node.NodeSimulation;
 import io.dure.sim.queue.QueueSimulation;
+import io.dure.sim.sites.SitesMain;
 import io.dure.sim.sweep.SweepMain;
 import io.dure.sim.txn.TxnSimulation;
 import java.io.PrintStream;
@@ -18,7 +19,8 @@ import java.util.List;
  * {@code --level cores}, {@code nodes}, {@code queues}, {@code mirror}, {@code txn} or {@code
  * compaction} selects those of one level, {@code --only NAME} a single one. {@code --seed S}
  * repeats one seed with its trace. {@code --sabotage} runs {@link SabotageMain} with the other
- * options, {@code --sweep} runs {@link SweepMain}. Exit status 1 on a violation.
+ * options, {@code --sweep} runs {@link SweepMain}, and {@code --sites} {@link SitesMain}. Exit
+ * status 1 on a violation.
  */
 public final class SimMain {
   private static final int LAST_STEPS = 30;
@@ -35,6 +37,10 @@ public final class SimMain {
     }
     if (System.getProperty("dure.test.log") == null) {
       System.setProperty("dure.test.log", "OFF"); // the nodes log every fault
+    }
+    if (options.remove("--sites")) {
+      SitesMain.printTable();
+      System.exit(0);
     }
     if (options.remove("--sabotage")) {
       SabotageMain.main(options.toArray(String[]::new));

@@ -58,7 +58,7 @@ public final class SimNode {
     public static final Timeouts SHORT =
         new Timeouts(
             new QuorumSettings(150, 80, 20, 60, 20, 15, 200, 30, 0, 0),
-            new ReplicaSettings(4, 40, 300, 200, 500, 30),
+            new ReplicaSettings(48 << 10, 40, 300, 200, 500, 30),
             new ControllerSettings(
                 200,
                 0,

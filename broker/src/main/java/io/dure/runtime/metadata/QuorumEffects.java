@@ -105,9 +105,7 @@ final class QuorumEffects {
         }
         send(e.to(), e.message());
       }
-      case ReplicaEffect.SendRecords e ->
-          host.onNext(
-              new QuorumEvent.ForReplica(new ReplicaEvent.Sent(e.to(), e.epoch(), sendRecords(e))));
+      case ReplicaEffect.SendRecords e -> host.onNext(new QuorumEvent.ForReplica(sendRecords(e)));
       case ReplicaEffect.Committed e -> onCommitted(e.highWatermark());
       case ReplicaEffect.BecameLeader e -> {
         ledEpoch = e.epoch();
@@ -126,10 +124,10 @@ final class QuorumEffects {
   }
 
   /**
-   * Sends records and returns their end offset (exclusive). Corrupt records are not sent; the core
-   * retries until a snapshot has replaced them.
+   * Sends records. Corrupt records are not sent; the core retries until a snapshot has replaced
+   * them.
    */
-  private long sendRecords(ReplicaEffect.SendRecords wanted) {
+  private ReplicaEvent.Sent sendRecords(ReplicaEffect.SendRecords wanted) {
     BatchSpan records;
     try {
       records =
@@ -141,10 +139,10 @@ final class QuorumEffects {
         throw e;
       }
       host.scrubber().onCorruptRead(e);
-      return wanted.from();
+      return ReplicaEvent.Sent.nothing(wanted);
     }
     send(wanted.to(), new ReplicaMessage.Append(wanted.epoch(), records, wanted.highWatermark()));
-    return records.end();
+    return ReplicaEvent.Sent.of(wanted, records);
   }
 
   private void send(NodeId to, ReplicaMessage message) {

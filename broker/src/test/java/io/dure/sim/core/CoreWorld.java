@@ -33,7 +33,8 @@ final class CoreWorld {
   record Outcome(
       long steps, long committed, long epochs, long setChanges, long messages, long virtualMs) {}
 
-  private static final ReplicaSettings REPLICA = new ReplicaSettings(4, 50, 400, 150, 1_000, 100);
+  private static final ReplicaSettings REPLICA =
+      new ReplicaSettings(16 << 10, 50, 400, 150, 1_000, 100);
   private static final int MIN_FAULT_STEPS = 3_000;
 
   private final SimRng rng;

@@ -360,7 +360,7 @@ final class SimNode {
   private ReplicaEvent.Sent sendRecords(ReplicaEffect.SendRecords e) {
     long to = Math.min(log.end(), e.from() + 1 + world.rng().below(8));
     send(e.to(), new ReplicaMessage.Append(e.epoch(), log.span(e.from(), to), e.highWatermark()));
-    return new ReplicaEvent.Sent(e.to(), e.epoch(), to);
+    return new ReplicaEvent.Sent(e.to(), e.epoch(), to, 0);
   }
 
   /** Called when a new replica starts with the current log. */

@@ -6,6 +6,7 @@ import io.dure.base.PartitionId;
 import io.dure.log.format.BatchSpan;
 import io.dure.metadata.PartitionImage;
 import io.dure.replication.ReplicaEffect;
+import io.dure.replication.ReplicaEvent.Sent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
@@ -68,19 +69,18 @@ final class FollowerSender {
   }
 
   /**
-   * Sends records to a follower. Returns the end offset (exclusive) of the records sent, or {@code
-   * wanted.from()} if none were sent because too much is already queued, the follower is not
+   * Sends records to a follower. None are sent if too much is already queued, the follower is not
    * prepared for purged records, the records were deleted, or they are corrupt and must be repaired
    * first. The core then retries or has the follower reset its log.
    *
    * @param upTo the log end offset (exclusive) as known to the core
    */
-  long records(ReplicaEffect.SendRecords wanted, long upTo, PartitionImage image) {
+  Sent records(ReplicaEffect.SendRecords wanted, long upTo, PartitionImage image) {
     if (wanted.from() < startOffset() || !context.sender().hasRoom(wanted.to(), maxQueuedBytes())) {
-      return wanted.from();
+      return Sent.nothing(wanted);
     }
     if (!preparedCopies.maySend(wanted)) {
-      return wanted.from();
+      return Sent.nothing(wanted);
     }
     Optional<BatchSpan> records;
     try {
@@ -94,12 +94,12 @@ final class FollowerSender {
         throw e;
       }
       onDamage.accept(wanted.from());
-      return wanted.from();
+      return Sent.nothing(wanted);
     }
     records.ifPresent(span ->
         message(
             wanted.to(), new ReplicaMessage.Append(wanted.epoch(), span, wanted.highWatermark())));
-    return records.map(BatchSpan::end).orElse(wanted.from());
+    return records.map(span -> Sent.of(wanted, span)).orElseGet(() -> Sent.nothing(wanted));
   }
 
   /**

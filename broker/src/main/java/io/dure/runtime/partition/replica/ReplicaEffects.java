@@ -3,6 +3,7 @@ package io.dure.runtime.partition.replica;
 import io.dure.base.Assurance;
 import io.dure.base.PartitionId;
 import io.dure.durability.DurabilityEvent;
+import io.dure.replication.Replica;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
@@ -30,6 +31,7 @@ final class ReplicaEffects {
   private final LeaderStateReporter leaderState;
   private final FollowerSender followers;
   private Optional<FenceRequest> newestFence = Optional.empty();
+  private boolean isPacingTickScheduled;
 
   ReplicaEffects(
       ReplicaHost host,
@@ -71,10 +73,8 @@ final class ReplicaEffects {
           followers.message(e.to(), e.message());
         }
       }
-      case ReplicaEffect.SendRecords e -> {
-        long sentTo = followers.records(e, host.replica().history().end(), partition.image());
-        host.onNext(new ReplicaEvent.Sent(e.to(), e.epoch(), sentTo));
-      }
+      case ReplicaEffect.SendRecords e ->
+          host.onNext(followers.records(e, host.replica().history().end(), partition.image()));
       case ReplicaEffect.RespondToFence e ->
           newestFence.ifPresent(request -> owner.onFenced(request, fenceResponse(e)));
       case ReplicaEffect.Committed e -> onCommitted(e.highWatermark());
@@ -97,6 +97,19 @@ final class ReplicaEffects {
         reportToController();
       }
     }
+  }
+
+  /** Schedules an early tick for paced records, which would otherwise wait for the next append. */
+  void tickIfPaced() {
+    if (!isPacingTickScheduled && host.replica().hasPacedRecords()) {
+      isPacingTickScheduled = true;
+      context.loop().schedule(Replica.PACING_MS, this::onPacingTick);
+    }
+  }
+
+  private void onPacingTick() {
+    isPacingTickScheduled = false;
+    host.on(new ReplicaEvent.Tick(context.clock().nowMs()));
   }
 
   private void persist(ReplicaState state) {

@@ -488,6 +488,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     }
     try {
       stepAll();
+      work().effects().tickIfPaced();
       clients().leaderChange().drain();
     } catch (DiskException e) {
       writeFailed(e);

@@ -1,0 +1,56 @@
+package io.dure.sim.sites;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.replication.ReplicaMessage;
+import io.dure.runtime.peer.PeerMessage;
+import io.dure.sim.SimCluster;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replication and elections between distant brokers. All times are virtual. */
+class LongLinkTest {
+  @ParameterizedTest
+  @ValueSource(longs = {60, 150})
+  void steadyWritesCommitInOneRoundTrip(long roundTripMs) {
+    var cluster = new DistantCluster(DistantCluster.threeSites(1, roundTripMs));
+
+    assertThat(cluster.commitP99Ms(1_000, 1_000, 100)).isBetween(roundTripMs, roundTripMs + 10);
+  }
+
+  @Test
+  void burstOnIdlePartitionCommitsInOneRoundTrip() {
+    var cluster = new DistantCluster(DistantCluster.threeSites(1, 150));
+
+    assertThat(cluster.commitP99Ms(50, 10, 100)).isBetween(150L, 160L);
+  }
+
+  @Test
+  void frequentWritesShareMessages() {
+    for (long roundTripMs : new long[] {0, 150}) {
+      var cluster = new DistantCluster(DistantCluster.threeSites(1, roundTripMs));
+      List<PeerMessage> received = record(cluster.nodes());
+
+      cluster.commitP99Ms(2_000, 50, 100);
+
+      long perFollower = count(received, ReplicaMessage.Append.class) / 2;
+      assertThat(perFollower).isLessThan(2_000 / 3);
+    }
+  }
+
+  /** Returns the messages that the running nodes receive from now on. */
+  private static List<PeerMessage> record(SimCluster nodes) {
+    List<PeerMessage> received = new ArrayList<>();
+    nodes.dropMessages(message -> !received.add(message));
+    return received;
+  }
+
+  private static long count(List<PeerMessage> messages, Class<? extends ReplicaMessage> type) {
+    return messages.stream()
+        .filter(each -> each instanceof PeerMessage.Replication m && type.isInstance(m.message()))
+        .count();
+  }
+}
