@@ -14,6 +14,8 @@ case "${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" in
   *[Uu][Tt][Ff]*) [ "$(locale charmap 2>&1)" = UTF-8 ] || export LC_ALL=C.UTF-8 ;;
 esac
 
+# @COLLECTOR@
+
 colour=
 case "${1:-}" in
   start)
@@ -34,10 +36,13 @@ case "${1:-}" in
     done
     ;;
 esac
+select_collector "${cache:-command}"
 export DURE_LAUNCHER="$home/bin/dure"
 set -- -Ddure.command=dure -cp "$home/app/dure.jar" "$main" "$@"
-[ -z "$cache" ] || [ ! -f "$home/app/$cache.aot" ] \
-  || set -- "-XX:AOTCache=$home/app/$cache.aot" -Xlog:disable -Xlog:all=error:stderr "$@"
+if [ -n "$cache" ] && [ -f "$home/app/$cache.aot" ]; then
+  set -- "-XX:AOTCache=$home/app/$cache.aot" "$@"
+  flags="$flags @CACHE_LOG_FLAGS@"
+fi
 # The flags contain no spaces.
 # shellcheck disable=SC2086
-exec "$home/runtime/bin/java" $flags $colour ${DURE_JVM_OPTS:-} "$@"
+exec "$home/runtime/bin/java" $flags $COLLECTOR $colour ${DURE_JVM_OPTS:-} "$@"

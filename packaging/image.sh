@@ -59,7 +59,7 @@ install_base_system() {
   mkdir -p "$directory"/{etc,tmp,proc,sys,dev,opt,usr/bin,var/lib/dure,var/lib/kafka/data,bitnami/kafka,kafka}
   [[ -x "$directory/bin/busybox" ]] || die 'the busybox package does not contain /bin/busybox'
   local name
-  for name in sh cat ls grep sed readlink wget mkdir ps kill sleep env id df du head tail rm nc hostname awk cut tr; do
+  for name in sh cat ls grep sed readlink wget mkdir ps kill sleep env id df du head tail rm nc hostname awk cut tr nproc; do
     ln -sf busybox "$directory/bin/$name"
   done
   printf 'root:x:0:0:root:/:/bin/sh\ndure:x:%d:%d:dure:/var/lib/dure:/bin/sh\n' "$IMAGE_USER" "$IMAGE_USER" > "$directory/etc/passwd"

@@ -101,6 +101,7 @@ repack() {
 
 launcher() {
   sed -e "s|@BROKER_MAIN@|$BROKER_MAIN|" -e "s|@RECOVER_MAIN@|$RECOVER_MAIN|" -e "s|@COMMAND_MAIN@|$COMMAND_MAIN|" \
+    -e "/@COLLECTOR@/r $ROOT/scripts/collector.sh" -e '/@COLLECTOR@/d' -e "s|@CACHE_LOG_FLAGS@|${CACHE_LOG_FLAGS[*]}|" \
     -e "s|@BROKER_FLAGS@|${BROKER_FLAGS[*]}|" -e "s|@COMMAND_FLAGS@|${COMMAND_FLAGS[*]}|" "$ROOT/packaging/dure.sh"
 }
 

@@ -3,6 +3,9 @@
 
 readonly MIN_JAVA=25
 
+# shellcheck source=scripts/collector.sh
+source "$ROOT/scripts/collector.sh"
+
 die() {
   printf '%s\n' "$*" >&2
   exit 1
@@ -121,8 +124,9 @@ build_module() {
   maven "$ROOT" -q -Dquick -Dmaven.test.skip=true -pl "$1" -am package >&2
 }
 
-# Flags for both brokers and commands. The startup caches are valid only with these flags.
-readonly COMMON_FLAGS=(-XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:-UsePerfData --enable-native-access=ALL-UNNAMED)
+# Flags for both brokers and commands. The startup caches are valid only with these flags, and with any
+# collector except ZGC; see select_collector.
+readonly COMMON_FLAGS=(-XX:+UseCompactObjectHeaders -XX:-UsePerfData --enable-native-access=ALL-UNNAMED)
 # A broker keeps records in the page cache, not on the heap. It spends most of its time in the kernel and has few hot
 # methods, so with the default FreqInlineSize of 325 bytes the compiler spends seconds on inlining that brings little
 # benefit. Its objects live either for one request or permanently; by default the JVM would copy the latter in 15
@@ -259,15 +263,15 @@ train_start_caches() {
   local app="$1" work address pid other cache status=0
   rm -rf "$TRAINING_LOGS"
   work="$(mktemp -d)" || return 1
-  "$JDK/bin/java" "${BROKER_FLAGS[@]}" -XX:AOTCacheOutput="$work/broker.aot" -cp "$app/dure.jar" "$BROKER_MAIN" \
+  "$JDK/bin/java" -XX:+UseSerialGC "${BROKER_FLAGS[@]}" -XX:AOTCacheOutput="$work/broker.aot" -cp "$app/dure.jar" "$BROKER_MAIN" \
     --listen 127.0.0.1:0 --data "$work/data" --console 127.0.0.1:0 > "$work/out" 2> "$work/broker.log" < /dev/null &
   pid=$!
   if address="$(await_ready "$pid" "$work/out")"; then
-    "$JDK/bin/java" "${BROKER_FLAGS[@]}" -cp "$app/dure.jar" "$BROKER_MAIN" --join "$address" \
+    "$JDK/bin/java" -XX:+UseSerialGC "${BROKER_FLAGS[@]}" -cp "$app/dure.jar" "$BROKER_MAIN" --join "$address" \
       --listen 127.0.0.1:0 --data "$work/other" --console off > "$work/other.out" 2> "$work/other.log" < /dev/null &
     other=$!
     await_ready "$other" "$work/other.out" > /dev/null || true
-    "$JDK/bin/java" "${COMMAND_FLAGS[@]}" -XX:AOTCacheOutput="$work/command.aot" -cp "$app/dure.jar" "$COMMAND_MAIN" \
+    "$JDK/bin/java" -XX:+UseSerialGC "${COMMAND_FLAGS[@]}" -XX:AOTCacheOutput="$work/command.aot" -cp "$app/dure.jar" "$COMMAND_MAIN" \
       exercise -b "$address" > "$work/command.log" 2>&1 < /dev/null || true
     kill -KILL "$other" 2> /dev/null || true
     wait "$other" 2> /dev/null || true
@@ -308,9 +312,12 @@ await_ready() {
   return 1
 }
 
-# Sets CACHE_FLAGS to use a startup cache, if one exists. The JVM silently ignores an incompatible cache.
+# With these flags the JVM silently ignores a cache that is incompatible, as with ZGC or a heap of 32 GB.
+readonly CACHE_LOG_FLAGS=(-Xlog:disable '-Xlog:all=error,aot=off,cds=off:stderr')
+
+# Sets CACHE_FLAGS to use a startup cache, if one exists.
 find_start_cache() {
   local cache="$ROOT/target/app/$1.aot"
   CACHE_FLAGS=()
-  [[ ! -f "$cache" ]] || CACHE_FLAGS=(-XX:AOTCache="$cache" -Xlog:disable -Xlog:all=error:stderr)
+  [[ ! -f "$cache" ]] || CACHE_FLAGS=(-XX:AOTCache="$cache" "${CACHE_LOG_FLAGS[@]}")
 }

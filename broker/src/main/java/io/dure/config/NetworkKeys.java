@@ -64,7 +64,8 @@ public final class NetworkKeys {
       KEYS.node("num.network.threads", int32(1, 1_024))
           .text(
               "The number of event loops. Each event loop handles a share of the connections and"
-                  + " partitions.");
+                  + " partitions, and also does the work of Kafka's I/O threads. Kafka's default of"
+                  + " 3 is therefore treated as a minimum if num.io.threads is also set.");
 
   public static final Setting<Integer> QUOTA_SAMPLES =
       KEYS.node("quota.window.num", int32(1, 1_000), 11)

@@ -40,7 +40,8 @@ public final class StorageKeys {
           .text(
               "The memory outside the heap for the newest records of busy partitions, which are"
                   + " written without the page cache. Consumers that lag further behind read from"
-                  + " the disk. If set to -1, the size is an eighth of the heap, up to 256 MiB."
+                  + " the disk. If set to -1, the size is an eighth of the heap, up to 256 MiB"
+                  + " or 32 MiB per event loop, whichever is more."
                   + " If set to 0, all partitions use the page cache.");
   public static final Setting<Boolean> IO_URING =
       KEYS.node("log.io.uring.enable", BOOLEAN, "true")

@@ -116,6 +116,7 @@ public final class Node {
           new LoopContext(
               settings,
               loop,
+              environment.loops().size(),
               sender,
               environment.flushes(),
               environment.reads(),
@@ -189,8 +190,7 @@ public final class Node {
         new TailCache(
             environment.disk(),
             settings.direct(),
-            settings.direct().cacheBytes(environment.memory().budget().heapBytes())
-                / environment.loops().size(),
+            settings.direct().cacheBytes() / environment.loops().size(),
             environment.flushes(),
             environment.asyncWrites().apply(loop)));
   }

@@ -52,7 +52,7 @@ final class NodeFactory {
         config.get(StorageKeys.SCRUB_INTERVAL_MS),
         config.get(StorageKeys.UNCLEAN_RESTART_WAIT_MS),
         JournalSettings.DEFAULT,
-        DirectSettings.of(config.get(StorageKeys.TAIL_CACHE_BYTES)),
+        DirectSettings.of(config.sizing().tailCacheBytes()),
         identity.meta().controllerOnly());
   }
 

@@ -11,6 +11,7 @@ import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.YieldingReads;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.runtime.uring.RingWrites;
+import io.dure.server.config.Sizing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +19,6 @@ import java.util.Map;
 
 /** The broker's threads: the event loops with their sockets, and the flushers. */
 final class NodeThreads implements AutoCloseable {
-  private static final int FLUSH_THREADS = 8;
-
-  /** Two threads, so that a long compaction does not delay the removal of deleted logs. */
-  private static final int BACKGROUND_THREADS = 2;
-
   private final List<EventLoop> loops = new ArrayList<>();
   private final List<SocketLoop> sockets = new ArrayList<>();
   private final Map<Loop, AsyncWrites> asyncWrites = new HashMap<>();
@@ -30,12 +26,12 @@ final class NodeThreads implements AutoCloseable {
   private final Flusher reader;
   private final Flusher chores;
 
-  NodeThreads(int loopCount, FileDisk disk, Clock clock, FatalHandler fatal) {
-    flusher = new Flusher("flusher", FLUSH_THREADS, fatal);
+  NodeThreads(Sizing sizing, FileDisk disk, Clock clock, FatalHandler fatal) {
+    flusher = new Flusher("flusher", sizing.flushThreads(), fatal);
     // Each additional read in progress would lengthen the queue in which flushes wait.
-    reader = new Flusher("reader", loopCount, fatal);
-    chores = new Flusher("chores", BACKGROUND_THREADS, fatal);
-    for (int i = 0; i < loopCount; i++) {
+    reader = new Flusher("reader", sizing.loops(), fatal);
+    chores = new Flusher("chores", sizing.backgroundThreads(), fatal);
+    for (int i = 0; i < sizing.loops(); i++) {
       var source = new SocketLoop();
       var writes = new RingWrites(source, source.selector(), disk, flusher::record);
       var loop = new EventLoop("loop-" + i, writes, clock, fatal);

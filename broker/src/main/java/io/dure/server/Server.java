@@ -144,7 +144,7 @@ final class Server {
     var process = new UUID(rng.nextLong(), rng.nextLong());
     unprotectedAddresses = listeners.unprotectedAddresses(config.authorizer().isPresent());
     identity = new NodeIdentity(config, disk, disk.root().toString(), process, listeners.brokers());
-    threads = new NodeThreads(config.get(NetworkKeys.LOOPS), disk, clock, fatalErrors);
+    threads = new NodeThreads(config.sizing(), disk, clock, fatalErrors);
     peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::handleJoin);
     peers =
         new PeerLinks(
@@ -192,6 +192,8 @@ final class Server {
         identity.node().value(),
         identity.address(),
         disk.root());
+    log.info("{}", config.sizing().summary());
+    config.sizing().warning().ifPresent(warning -> log.warn("{}", warning));
     config.notices().forEach(notice -> log.warn("{}", notice));
     listeners
         .tls()

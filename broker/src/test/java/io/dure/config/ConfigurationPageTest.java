@@ -152,7 +152,7 @@ class ConfigurationPageTest {
 
   private static String defaultValue(Setting<?> setting) {
     if (setting.equals(NetworkKeys.LOOPS)) {
-      return "half the number of processors";
+      return "half the number of processors, at most one per 32 MiB of heap";
     }
     String value = setting.defaultValue();
     if (value.equals(Long.toString(Long.MAX_VALUE))) {

@@ -25,9 +25,20 @@ final class InstalledProgram {
   private static final String RESOURCES = "/io/dure/runtime/";
   private static final String PORTABLE = "portable";
 
-  /** Runs its first argument as the JVM, and applies DURE_JVM_OPTS as the launcher does. */
+  /** On a larger machine, the JVM selects G1. */
+  private static final String COLLECTOR =
+      Runtime.getRuntime().availableProcessors() < 4 ? "-XX:+UseSerialGC" : "";
+
+  /**
+   * Runs its first argument as the JVM, and applies DURE_JVM_OPTS as the launcher does. A collector
+   * in these options replaces the default.
+   */
   private static final String JAVA_SCRIPT =
-      "set -f; exec \"$0\" -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError"
+      "set -f; gc="
+          + COLLECTOR
+          + "; for each in $DURE_JVM_OPTS; do"
+          + " case $each in -XX:+Use*GC) gc= ;; esac; done;"
+          + " exec \"$0\" $gc -XX:+ExitOnOutOfMemoryError"
           + " --enable-native-access=ALL-UNNAMED $DURE_JVM_OPTS \"$@\"";
 
   private InstalledProgram() {}

@@ -4,16 +4,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The command that starts a broker. The options of {@code dure start} are appended to it. */
 public final class BrokerProgram {
   private static final List<String> JVM_FLAGS =
       List.of(
-          "-XX:+UseSerialGC",
           "-XX:+ExitOnOutOfMemoryError",
           "--enable-native-access=ALL-UNNAMED",
           "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
+
+  private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
 
   private BrokerProgram() {}
 
@@ -36,9 +38,12 @@ public final class BrokerProgram {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_FLAGS);
-    Stream.of(environment.getOrDefault("DURE_JVM_OPTS", "").split("\\s+", -1))
-        .filter(option -> !option.isEmpty())
-        .forEach(command::add);
+    String options = environment.getOrDefault("DURE_JVM_OPTS", "");
+    // The JVM does not start with two collectors, and selects G1 on a large machine.
+    if (Runtime.getRuntime().availableProcessors() < 4 && !COLLECTOR.matcher(options).find()) {
+      command.add("-XX:+UseSerialGC");
+    }
+    Stream.of(options.split("\\s+", -1)).filter(option -> !option.isEmpty()).forEach(command::add);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
     return command;
   }

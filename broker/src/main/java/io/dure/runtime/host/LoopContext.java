@@ -22,10 +22,13 @@ import io.dure.runtime.storage.ReplicaStates;
 /**
  * The resources shared by the hosts of one event loop: the loop, the disk and the channels to other
  * nodes.
+ *
+ * @param loopCount the number of event loops of the node
  */
 public record LoopContext(
     NodeSettings settings,
     Loop loop,
+    int loopCount,
     PeerSender sender,
     FlushQueue flushes,
     FlushQueue reads,

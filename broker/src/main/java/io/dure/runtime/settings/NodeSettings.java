@@ -112,7 +112,7 @@ public record NodeSettings(
         SCRUB_INTERVAL_MS,
         UNCLEAN_RESTART_WAIT_MS,
         JournalSettings.DEFAULT,
-        DirectSettings.of(-1),
+        DirectSettings.of(32L << 20),
         false);
   }
 

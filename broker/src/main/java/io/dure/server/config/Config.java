@@ -34,6 +34,7 @@ public final class Config {
   private final List<String> notices;
   private final List<ListenerConfig> listeners;
   private final Optional<VoterConfig> voters;
+  private final Sizing sizing;
 
   /** A Kafka setting that expresses a millisecond setting in a larger unit. */
   private record LargerUnit(String inMs, long unitMs) {}
@@ -57,7 +58,9 @@ public final class Config {
       List<String> ignoredKeys,
       List<String> notices,
       List<ListenerConfig> listeners,
-      Optional<VoterConfig> voters) {
+      Optional<VoterConfig> voters,
+      Sizing sizing) {
+    this.sizing = sizing;
     this.voters = voters;
     this.listeners = List.copyOf(listeners);
     this.topicDefaults = Map.copyOf(topicDefaults);
@@ -69,6 +72,10 @@ public final class Config {
 
   /** Validates all settings and throws on the first invalid one. */
   public static Config of(Map<String, String> written) throws ConfigException {
+    return of(written, Sizing.Machine.ofThisProcess());
+  }
+
+  static Config of(Map<String, String> written, Sizing.Machine machine) throws ConfigException {
     List<String> notices = new ArrayList<>();
     Map<String, String> asGiven =
         VoterSettings.prepare(
@@ -101,10 +108,13 @@ public final class Config {
       if (hasEffect(setting, given)) {
         rest.remove(setting.key());
       }
-      if (value != null || !defaultOf(setting).isEmpty()) {
-        values.put(setting.key(), setting.read(value == null ? defaultOf(setting) : value));
+      if (value != null || !setting.defaultValue().isEmpty()) {
+        values.put(setting.key(), setting.read(given));
       }
     }
+    Sizing sizing = Sizing.choose(machine, given);
+    values.put(NetworkKeys.LOOPS.key(), sizing.loops());
+    given.replace(NetworkKeys.LOOPS.key(), Integer.toString(sizing.loops()));
     values.put(NodeKeys.LOG_DIRS.key(), DataLocation.read(given));
     rest.remove(NodeKeys.LISTENERS.key());
     rest.remove(NodeKeys.ADVERTISED_LISTENERS.key());
@@ -126,7 +136,8 @@ public final class Config {
       unused.lines().forEach(line -> notices.add("ignoring settings that have no effect: " + line));
     }
     var config =
-        new Config(given, values, topicDefaults(given), ignoredKeys, notices, listeners, voters);
+        new Config(
+            given, values, topicDefaults(given), ignoredKeys, notices, listeners, voters, sizing);
     config.checkConsistency();
     return config;
   }
@@ -150,7 +161,7 @@ public final class Config {
   /** Returns the default value on this machine. */
   static String defaultOf(Setting<?> setting) {
     return setting.equals(NetworkKeys.LOOPS)
-        ? Integer.toString(Math.max(1, Runtime.getRuntime().availableProcessors() / 2))
+        ? Integer.toString(Sizing.Machine.ofThisProcess().defaultLoops())
         : setting.defaultValue();
   }
 
@@ -268,6 +279,11 @@ public final class Config {
         ? Optional.of(
             new Authorizer(SecurityKeys.SUPER_USERS.get(given), get(SecurityKeys.ALLOW_EVERYONE)))
         : Optional.empty();
+  }
+
+  /** Returns the threads and caches for this machine. */
+  public Sizing sizing() {
+    return sizing;
   }
 
   /** Returns the listeners to open. The first is also the inter-broker listener. */

@@ -163,7 +163,8 @@ public final class Compactor {
   private void begin(ReplicaHost host, long cleanedByOthers) {
     long committed = host.partition().highWatermark();
     long wallMs = context.clock().plausibleWallMs();
-    int maxKeys = Compaction.maxKeys(context.memory().budget().heapBytes());
+    // Every loop may be compacting at the same time.
+    int maxKeys = Compaction.maxKeys(context.memory().budget().heapBytes() / context.loopCount());
     tryRead(host, () -> host.log().beginCompaction(committed, wallMs, maxKeys, cleanedByOthers))
         .flatMap(begun -> begun)
         .ifPresent(compaction -> {
