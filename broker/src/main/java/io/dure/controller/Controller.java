@@ -1,5 +1,6 @@
 package io.dure.controller;
 
+import io.dure.base.CheckFailed;
 import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.controller.api.Command;
@@ -186,6 +187,8 @@ public final class Controller {
   private static void step(State.Active active, ControllerEvent event) {
     switch (event) {
       case ControllerEvent.Activated _, ControllerEvent.Deposed _ -> {}
+      case ControllerEvent.CommandReceived(long id, Command.DescribeBalance _, _) ->
+          active.balancerExecutor.describe(id);
       case ControllerEvent.CommandReceived e ->
           active.context.reply(e.id(), decideOrReject(active, e));
       case ControllerEvent.RegistrationRequested e ->
@@ -195,6 +198,11 @@ public final class Controller {
       case ControllerEvent.QuorumWaited e -> active.partitionElections.onQuorumWaited(e);
       case ControllerEvent.InSyncReported e -> active.inSync.onInSyncReported(e);
       case ControllerEvent.LoadsReported e -> active.balancerExecutor.onLoadsReported(e);
+      case ControllerEvent.Computed e -> {
+        if (e.controllerEpoch() == active.context.controllerEpoch()) {
+          e.continuation().run();
+        }
+      }
       case ControllerEvent.OpenedReported e -> active.inSync.onOpenedReported(e);
       case ControllerEvent.CannotLeadReported e -> active.stuckLeaders.onReported(e);
       case ControllerEvent.BrokerContacted e -> {
@@ -245,7 +253,8 @@ public final class Controller {
           new Reassignments(context, active.partitionElections).alter(c);
       case Command.ElectLeaders c ->
           new RequestedElections(context, active.partitionElections).elect(c);
-      case Command.DescribeBalance _ -> active.balancerExecutor.describe();
+      case Command.DescribeBalance _ ->
+          throw new CheckFailed("the balancer responds to this command");
       case Command.UnregisterBroker c -> new BrokerUnregistration(context).remove(c);
       case Command.AlterConfigs c -> new ConfigChanges(context).alter(c);
       case Command.UpdateFeatures c -> new FeatureLevels(context).update(c);

@@ -121,6 +121,7 @@ public final class Node {
               environment.flushes(),
               environment.reads(),
               environment.backgroundTasks(),
+              environment.planning(),
               environment.disk(),
               environment.clock(),
               peerLiveness,

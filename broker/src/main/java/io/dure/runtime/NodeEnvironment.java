@@ -20,6 +20,7 @@ import java.util.function.Function;
  * @param asyncWrites returns the writes that an event loop can start without {@code flushes}
  * @param reads loads the records that consumers request from the device
  * @param backgroundTasks runs long-running disk I/O: compaction, scrubbing and file deletion
+ * @param planning runs the controller's computations, which must not wait for disk I/O
  */
 public record NodeEnvironment(
     Disk disk,
@@ -30,6 +31,7 @@ public record NodeEnvironment(
     Function<Loop, AsyncWrites> asyncWrites,
     FlushQueue reads,
     FlushQueue backgroundTasks,
+    FlushQueue planning,
     Outbox outbox,
     MemoryAccounts memory,
     FatalHandler fatal) {

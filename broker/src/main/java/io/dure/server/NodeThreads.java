@@ -25,12 +25,14 @@ final class NodeThreads implements AutoCloseable {
   private final Flusher flusher;
   private final Flusher reader;
   private final Flusher chores;
+  private final Flusher planner;
 
   NodeThreads(Sizing sizing, FileDisk disk, Clock clock, FatalHandler fatal) {
     flusher = new Flusher("flusher", sizing.flushThreads(), fatal);
     // Each additional read in progress would lengthen the queue in which flushes wait.
     reader = new Flusher("reader", sizing.loops(), fatal);
     chores = new Flusher("chores", sizing.backgroundThreads(), fatal);
+    planner = new Flusher("planner", 1, fatal);
     for (int i = 0; i < sizing.loops(); i++) {
       var source = new SocketLoop();
       var writes = new RingWrites(source, source.selector(), disk, flusher::record);
@@ -76,6 +78,11 @@ final class NodeThreads implements AutoCloseable {
     return chores;
   }
 
+  /** Returns the executor for the controller's plans. Its thread starts with the first plan. */
+  Flusher planner() {
+    return planner;
+  }
+
   void start() {
     loops.forEach(EventLoop::start);
   }
@@ -86,5 +93,6 @@ final class NodeThreads implements AutoCloseable {
     flusher.close();
     reader.close();
     chores.close();
+    planner.close();
   }
 }

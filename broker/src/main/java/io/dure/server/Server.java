@@ -340,6 +340,7 @@ final class Server {
             config.get(StorageKeys.IO_URING) ? threads::asyncWrites : _ -> AsyncWrites.NONE,
             threads.reader(),
             threads.chores(),
+            threads.planner(),
             peers,
             memory,
             fatalErrors);

@@ -48,6 +48,8 @@ public final class RealController {
         cluster.write(append.records().toArray(MetadataRecord[]::new));
       } else if (effect instanceof ControllerEffect.Reply reply) {
         replies.add(reply.commandResult());
+      } else if (effect instanceof ControllerEffect.Compute compute) {
+        step(compute.work().get());
       }
     }
   }

@@ -14,6 +14,7 @@ import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ConfigResource;
 import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * A controller with a metadata log that commits every record immediately, and the controller's view
@@ -38,7 +40,7 @@ public final class TestCluster {
   public final List<ControllerEffect> waitReports = new ArrayList<>();
   public final List<ControllerEffect.RegistrationRejected> rejections = new ArrayList<>();
   public final List<Integer> batchSizes = new ArrayList<>();
-  final Map<Long, CommandResult> responses = new LinkedHashMap<>();
+  public final Map<Long, CommandResult> responses = new LinkedHashMap<>();
   public final Map<NodeId, UUID> processes = new LinkedHashMap<>();
   public ClusterImage image = ClusterImage.EMPTY;
   public Controller controller;
@@ -46,8 +48,12 @@ public final class TestCluster {
   /** The memory budget for controllers that are activated later. */
   MemoryBudget budget = MemoryBudget.ofHeap(Long.MAX_VALUE);
 
+  /** Receives the computations that the controller requests. By default they complete at once. */
+  public Consumer<ControllerEffect.Compute> planner = compute -> step(compute.work().get());
+
   public int controllerEpoch;
   public long nowMs = 1_000;
+  private final Map<Integer, String> racks = new LinkedHashMap<>();
   private Set<NodeId> voters;
   private final ControllerSettings settings;
   private long commands;
@@ -96,6 +102,7 @@ public final class TestCluster {
   }
 
   public void step(ControllerEvent event) {
+    List<ControllerEffect.Compute> computations = new ArrayList<>();
     for (ControllerEffect effect : controller.step(event)) {
       switch (effect) {
         case ControllerEffect.Append append -> {
@@ -109,11 +116,13 @@ public final class TestCluster {
         }
         case ControllerEffect.Reply reply -> responses.put(reply.id(), reply.commandResult());
         case ControllerEffect.SendFence fence -> fences.add(fence);
+        case ControllerEffect.Compute compute -> computations.add(compute);
         case ControllerEffect.RegistrationRejected rejected -> rejections.add(rejected);
         case ControllerEffect.WaitsForReplicas _, ControllerEffect.WaitExpired _ ->
             waitReports.add(effect);
       }
     }
+    computations.forEach(each -> planner.accept(each));
   }
 
   /** Registers a new process of the node. */
@@ -123,17 +132,28 @@ public final class TestCluster {
     processes.put(node(node), process);
   }
 
+  /** Registers a new process of the node, which remains in this rack from now on. */
+  public void register(int node, String rack) {
+    racks.put(node, rack);
+    register(node);
+  }
+
   public void registerAs(int node, UUID process) {
     registerAs(node, process, Feature.supported());
   }
 
   public void registerAs(int node, UUID process, List<FeatureRange> features) {
+    registerAs(node, process, features, Optional.ofNullable(racks.get(node)));
+  }
+
+  private void registerAs(
+      int node, UUID process, List<FeatureRange> features, Optional<String> rack) {
     step(
         new ControllerEvent.RegistrationRequested(
             node(node),
             process,
             new Endpoint("127.0.0.1", 9092 + node),
-            Optional.empty(),
+            rack,
             features,
             false,
             false));
@@ -182,6 +202,19 @@ public final class TestCluster {
     return create(
         new Command.NewTopic(
             freshId(), name, partitions, replicationFactor, List.of(), Map.of(), false));
+  }
+
+  /** Sets a cluster-wide setting. */
+  public CommandResult.Result setForAllBrokers(String key, String value) {
+    var alteration =
+        new Command.Alteration(
+            new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS),
+            false,
+            List.of(new Command.ConfigChange(key, Command.Change.SET, value)));
+    return ((CommandResult.ConfigsAltered)
+            execute(new Command.AlterConfigs(List.of(alteration), false)))
+        .resources()
+        .getFirst();
   }
 
   public void purgeDeletedTopics() {

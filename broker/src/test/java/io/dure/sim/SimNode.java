@@ -154,6 +154,7 @@ public final class SimNode {
                 loop -> new SimAsyncWrites(disk, this::flush, loop, rng),
                 this::flush,
                 this::flush,
+                this::plan,
                 outbox,
                 memory,
                 stop),
@@ -191,6 +192,12 @@ public final class SimNode {
     ByteBuffer all = ByteBuffer.allocate(parts.stream().mapToInt(ByteBuffer::remaining).sum());
     parts.forEach(all::put);
     return all.array();
+  }
+
+  /** One plan in eight is so slow that the metadata or the controller is likely to change first. */
+  private void plan(Runnable work, Executor owner, Runnable done) {
+    long maxUs = rng.chance(125) ? 500_000 : 20_000;
+    scheduler.afterUs(rng.between(100, maxUs), () -> finish(work, owner, done));
   }
 
   private void flush(Runnable work, Executor owner, Runnable done) {

@@ -5,6 +5,7 @@ import io.dure.base.PartitionId;
 import io.dure.metadata.MetadataRecord;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /** An action for the controller's host to run. The effects of a step are run in order. */
 public sealed interface ControllerEffect {
@@ -39,6 +40,12 @@ public sealed interface ControllerEffect {
   }
 
   record PartitionFence(PartitionId partition, int epoch) {}
+
+  /**
+   * Run {@code work} on another thread, and pass the event that it returns to the controller. The
+   * work reads only immutable values and may take seconds.
+   */
+  record Compute(Supplier<ControllerEvent.Computed> work) implements ControllerEffect {}
 
   /** Log that elections are waiting up to {@code remainingMs} for replicas on these brokers. */
   record WaitsForReplicas(List<NodeId> missing, int partitions, long remainingMs)

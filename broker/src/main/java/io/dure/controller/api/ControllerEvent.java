@@ -186,6 +186,14 @@ public sealed interface ControllerEvent {
     }
   }
 
+  /**
+   * A {@link ControllerEffect.Compute} has completed.
+   *
+   * @param controllerEpoch the epoch of the controller that requested it; any other ignores it
+   * @param continuation passes the result to the part of that controller that is waiting for it
+   */
+  record Computed(int controllerEpoch, Runnable continuation) implements ControllerEvent {}
+
   /** The current time; sent every 20 to 100 ms. */
   record Tick(long nowMs) implements ControllerEvent {}
 }

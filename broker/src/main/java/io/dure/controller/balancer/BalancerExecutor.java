@@ -1,50 +1,32 @@
 package io.dure.controller.balancer;
 
-import io.dure.balance.BrokerDuty;
 import io.dure.balance.ImbalanceTolerance;
-import io.dure.balance.Layout;
 import io.dure.balance.Move;
-import io.dure.balance.Planner;
+import io.dure.balance.PartitionWeights;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.controller.api.BalanceSettings;
-import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.election.PartitionElections;
 import io.dure.controller.election.RequestedReplicationFactor;
 import io.dure.controller.membership.BrokerUnregistration;
 import io.dure.controller.state.ControllerContext;
-import io.dure.controller.topic.Reassignments;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
-import io.dure.metadata.TopicImage;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * Executes the planner's moves, a few at a time, as ordinary reassignments. No plan is stored: each
  * pass starts from the current image, so a new controller continues the work, and manual
  * reassignments are taken into account.
+ *
+ * <p>Everything that reads all partitions runs off the event loop, on a {@link PlanInput}. The work
+ * on the loop is proportional to the number of brokers and of started moves.
  */
 public final class BalancerExecutor {
-  /** The number of moves that are planned at a time; not all of them may start immediately. */
-  private static final int MAX_PLANNED_MOVES = 100;
-
-  /**
-   * The maximum number of concurrent reassignments that copy no data, such as those that only
-   * change the preferred leader.
-   */
-  private static final int MAX_CONCURRENT_REORDERS = 50;
-
-  /**
-   * The maximum number of planned moves, and of reassignments in progress, in the response to a dry
-   * run.
-   */
-  private static final int MAX_REPORTED = 2_000;
-
   /**
    * A pass reads all partitions, so the interval between passes grows by 1 ms per this many
    * partitions.
@@ -52,29 +34,33 @@ public final class BalancerExecutor {
   private static final int PARTITIONS_PER_MS = 20;
 
   private final ControllerContext context;
-  private final Reassignments reassignments;
+  private final PartitionElections partitionElections;
   private final BrokerDuties brokerDuties;
   private final LoadBalancingTrigger loadBalancingTrigger;
+  private final DryRuns dryRuns;
   private long lastCheckMs;
-  private PlanInput lastInput = new PlanInput(ClusterImage.EMPTY, Map.of());
+  private boolean planning;
+  private Optional<Pass> lastPass = Optional.empty();
 
-  /** The input of the last plan. The plan does not change unless its input does. */
-  private record PlanInput(ClusterImage image, Map<NodeId, BrokerDuty> duties) {
-    boolean isSame(ClusterImage now, Map<NodeId, BrokerDuty> currentDuties) {
-      return Identity.same(image, now) && duties.equals(currentDuties);
+  /** The inputs of a plan. The plan does not change unless they do. */
+  private record Pass(PlanInput input, ImbalanceTolerance tolerance) {
+    boolean isSame(Pass other) {
+      return Identity.same(input.image(), other.input.image())
+          && input.duties().equals(other.input.duties())
+          && tolerance.equals(other.tolerance);
     }
   }
 
+  /** A plan, and its moves that are within the {@link MoveLimits}. */
+  private record Plan(List<Move> moves, List<Move> admitted) {}
+
   public BalancerExecutor(ControllerContext context, PartitionElections partitionElections) {
     this.context = context;
-    this.reassignments = new Reassignments(context, partitionElections);
+    this.partitionElections = partitionElections;
     this.brokerDuties = new BrokerDuties(context);
     this.loadBalancingTrigger = new LoadBalancingTrigger(context);
+    this.dryRuns = new DryRuns(context, loadBalancingTrigger, this::input);
     lastCheckMs = context.nowMs();
-  }
-
-  private BalanceSettings settings() {
-    return context.balanceSettings();
   }
 
   /** Records the loads reported by a leader. */
@@ -82,131 +68,69 @@ public final class BalancerExecutor {
     loadBalancingTrigger.onLoadsReported(report);
   }
 
+  /** Responds to a DescribeBalance command in a later step. */
+  public void describe(long commandId) {
+    dryRuns.request(commandId);
+  }
+
   public void tick() {
     brokerDuties.tick();
+    loadBalancingTrigger.tick(this::input);
     long everyMs =
         context.settings().balance().checkIntervalMs()
             + context.image().partitionCount() / PARTITIONS_PER_MS;
-    if (context.nowMs() - lastCheckMs < everyMs) {
+    if (planning || context.nowMs() - lastCheckMs < everyMs) {
       return;
     }
     lastCheckMs = context.nowMs();
-    BalanceSettings settings = settings();
     unregisterDecommissioned();
-    Map<NodeId, BrokerDuty> now = brokerDuties.of(settings.graceMs());
-    boolean turn =
-        loadBalancingTrigger.tick(
-            () -> plan(now, settings, settings.imbalanceTolerance(), MAX_PLANNED_MOVES));
-    if (settings.enabled() && (turn || !lastInput.isSame(context.image(), now))) {
-      lastInput = new PlanInput(context.image(), now);
-      List<Move> moves = plan(now, settings, loadBalancingTrigger.tolerance(), MAX_PLANNED_MOVES);
-      loadBalancingTrigger.planned(moves);
-      start(moves, settings);
+    var pass = new Pass(input(), loadBalancingTrigger.tolerance());
+    if (pass.input.settings().enabled() && lastPass.filter(pass::isSame).isEmpty()) {
+      lastPass = Optional.of(pass);
+      planning = true;
+      PartitionWeights weights = loadBalancingTrigger.weights();
+      context.compute(() -> plan(pass, weights), plan -> onPlanned(pass, plan));
     }
   }
 
-  private List<Move> plan(
-      Map<NodeId, BrokerDuty> currentDuties,
-      BalanceSettings settings,
-      ImbalanceTolerance imbalanceTolerance,
-      int maxMoves) {
-    return Planner.plan(layout(currentDuties, settings), imbalanceTolerance, maxMoves);
-  }
-
-  private Layout layout(Map<NodeId, BrokerDuty> currentDuties, BalanceSettings settings) {
-    return Layout.of(
+  private PlanInput input() {
+    BalanceSettings settings = context.balanceSettings();
+    return new PlanInput(
         context.image(),
-        currentDuties,
-        loadBalancingTrigger.weights(),
-        context.settings().defaultReplicationFactor(),
-        settings.movePlaced());
+        brokerDuties.of(settings.graceMs()),
+        settings,
+        context.settings().defaultReplicationFactor());
   }
 
-  /**
-   * Returns the moves that the balancer would make, even if it is disabled, and the reassignments
-   * in progress; at most {@link #MAX_REPORTED} of each.
-   */
-  public CommandResult.Balance describe() {
-    BalanceSettings settings = settings();
-    Map<NodeId, BrokerDuty> now = brokerDuties.of(settings.graceMs());
-    List<CommandResult.OngoingReassignment> ongoing = new ArrayList<>();
-    for (TopicImage topic : context.image().topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        if (partition.isChanging() && ongoing.size() < MAX_REPORTED) {
-          ongoing.add(
-              new CommandResult.OngoingReassignment(
-                  topic.name(),
-                  partition.id().index(),
-                  partition.replicas(),
-                  partition.target().isEmpty() ? partition.replicas() : partition.target(),
-                  partition.manuallyAssigned()));
-        }
-      }
-    }
-    return new CommandResult.Balance(
-        settings.enabled(),
-        now,
-        loadBalancingTrigger.isKnown() ? loadBalancingTrigger.brokerLoads() : Map.of(),
-        plan(now, settings, loadBalancingTrigger.dryRunTolerance(), MAX_REPORTED),
-        ongoing);
+  private static Plan plan(Pass pass, PartitionWeights weights) {
+    List<Move> moves = pass.input.plan(weights, pass.tolerance, PlanInput.MAX_PLANNED_MOVES);
+    return new Plan(moves, MoveLimits.admitted(moves, pass.input));
   }
 
-  // ---- starting moves ----
+  private void onPlanned(Pass pass, Plan plan) {
+    planning = false;
+    lastCheckMs = context.nowMs();
+    loadBalancingTrigger.planned(pass.tolerance, plan.moves);
+    PlanInput now = input();
+    start(plan.admitted.stream().filter(move -> pass.input.isStillValid(move, now)).toList());
+  }
 
-  private void start(List<Move> moves, BalanceSettings settings) {
-    if (moves.isEmpty()) {
-      return;
-    }
-    Map<NodeId, Integer> busy = new HashMap<>();
-    int reordered = 0;
-    for (TopicImage topic : context.image().topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        if (!partition.target().isEmpty()) {
-          List<NodeId> learners = stillCopying(partition);
-          learners.forEach(node -> busy.merge(node, 1, Integer::sum));
-          partition.leader().ifPresent(node -> busy.merge(node, learners.size(), Integer::sum));
-          reordered += partition.learners().isEmpty() ? 1 : 0;
-        }
-      }
-    }
+  /** Starts the moves in one batch, because each batch copies the partition lists of its topics. */
+  private void start(List<Move> moves) {
+    ClusterImage before = context.image();
     for (Move move : moves) {
-      PartitionImage partition = context.image().partition(move.partition()).orElseThrow();
-      List<NodeId> learners =
-          move.to().stream().filter(node -> !partition.hasMember(node)).toList();
-      if (learners.isEmpty()) {
-        if (reordered < MAX_CONCURRENT_REORDERS) {
-          reordered++;
-          start(partition, move);
-        }
-      } else if (fits(learners, partition, busy, settings.movesPerBroker())) {
-        learners.forEach(node -> busy.merge(node, 1, Integer::sum));
-        partition.leader().ifPresent(node -> busy.merge(node, learners.size(), Integer::sum));
-        start(partition, move);
-      }
+      PartitionImage partition = before.partition(move.partition()).orElseThrow();
+      RequestedReplicationFactor.recordIfReduced(
+          context, partition, move.from().size(), move.to().size());
+      context.enqueue(new MetadataRecord.TargetSet(move.partition(), move.to()));
     }
-  }
-
-  private void start(PartitionImage partition, Move move) {
-    RequestedReplicationFactor.recordIfReduced(
-        context, partition, move.from().size(), move.to().size());
-    reassignments.setTarget(partition, move.to());
-  }
-
-  /**
-   * Returns the learners that are not yet in sync. The other learners are only waiting for the next
-   * batch of {@code VotingSetChanges} and cause little load.
-   */
-  private static List<NodeId> stillCopying(PartitionImage partition) {
-    return partition.learners().stream()
-        .filter(node -> !partition.inSync().contains(node))
-        .toList();
-  }
-
-  private static boolean fits(
-      List<NodeId> learners, PartitionImage partition, Map<NodeId, Integer> busy, int most) {
-    boolean leaderIsFree =
-        partition.leader().filter(node -> busy.getOrDefault(node, 0) >= most).isEmpty();
-    return leaderIsFree && learners.stream().allMatch(node -> busy.getOrDefault(node, 0) < most);
+    context.flush();
+    for (Move move : moves) {
+      PartitionImage old = before.partition(move.partition()).orElseThrow();
+      partitionElections.onNewMembers(
+          context.image().partition(move.partition()).orElseThrow(),
+          move.to().stream().filter(node -> !old.hasMember(node)).toList());
+    }
   }
 
   // ---- decommissioned brokers ----

@@ -4,13 +4,14 @@ import io.dure.balance.ImbalanceTolerance;
 import io.dure.balance.Move;
 import io.dure.balance.PartitionWeights;
 import io.dure.balance.Reason;
-import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.controller.api.BalanceSettings;
-import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.state.ControllerContext;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -33,8 +34,13 @@ final class LoadBalancingTrigger {
    */
   private static final int MAX_REBALANCING_INTERVALS = 60;
 
+  /** The maximum number of erased partitions whose loads one tick discards. */
+  private static final int DISCARDS_PER_TICK = 1_000;
+
   private final ControllerContext context;
-  private final ReportedLoads reported = new ReportedLoads();
+  private ReportedLoads reported = ReportedLoads.EMPTY;
+  private Iterator<PartitionId> erased = Collections.emptyIterator();
+  private boolean checking;
   private boolean known;
   private long nextCheckMs;
   private State state = new State.Watching(0);
@@ -50,6 +56,10 @@ final class LoadBalancingTrigger {
     record CoolingDown(long endMs) implements State {}
   }
 
+  /** The result of a check, which reads all partitions and therefore runs off the event loop. */
+  private record Check(
+      ReportedLoads loads, boolean known, boolean imbalanced, List<PartitionId> erased) {}
+
   LoadBalancingTrigger(ControllerContext context) {
     this.context = context;
     nextCheckMs = context.nowMs() + settings().loadCheckIntervalMs();
@@ -60,7 +70,7 @@ final class LoadBalancingTrigger {
   }
 
   void onLoadsReported(ControllerEvent.LoadsReported report) {
-    reported.onLoadsReported(context, report);
+    reported = reported.with(report, context.image());
   }
 
   /** Returns the partition weights for the next plan. */
@@ -71,13 +81,9 @@ final class LoadBalancingTrigger {
     return known ? reported : PartitionWeights.UNKNOWN;
   }
 
-  /** Returns whether the sizes and traffic of nearly all partitions are known. */
-  boolean isKnown() {
-    return known;
-  }
-
-  Map<NodeId, CommandResult.BrokerLoad> brokerLoads() {
-    return reported.brokerLoads(context.image());
+  /** Returns the sizes and traffic, if those of nearly all partitions are known. */
+  Optional<ReportedLoads> knownLoads() {
+    return known ? Optional.of(reported) : Optional.empty();
   }
 
   /** Returns the imbalance that the next plan tolerates. */
@@ -95,27 +101,43 @@ final class LoadBalancingTrigger {
     return state instanceof State.Watching ? settings().imbalanceTolerance() : tolerance();
   }
 
-  /**
-   * Updates the state, and returns whether the next plan may differ from the last one.
-   *
-   * @param plan computes the moves that would be made if disk usage and traffic were considered
-   */
-  boolean tick(Supplier<List<Move>> plan) {
-    long nowMs = context.nowMs();
-    if (nowMs < nextCheckMs) {
-      return false;
+  void tick(Supplier<PlanInput> inputs) {
+    for (int i = 0; i < DISCARDS_PER_TICK && erased.hasNext(); i++) {
+      reported = reported.without(erased.next());
     }
+    if (!checking && context.nowMs() >= nextCheckMs) {
+      checking = true;
+      PlanInput input = inputs.get();
+      ReportedLoads loads = reported;
+      boolean watching = state instanceof State.Watching;
+      context.compute(() -> check(input, loads, watching), this::onChecked);
+    }
+  }
+
+  private static Check check(PlanInput input, ReportedLoads loads, boolean watching) {
+    boolean known = loads.covers(input.image());
+    ImbalanceTolerance tolerance = input.settings().imbalanceTolerance();
+    boolean imbalanced =
+        known
+            && watching
+            && hasLoadMoves(input.plan(loads, tolerance, PlanInput.MAX_PLANNED_MOVES));
+    return new Check(loads, known, imbalanced, loads.erased(input.image()));
+  }
+
+  private void onChecked(Check check) {
+    long nowMs = context.nowMs();
+    checking = false;
     nextCheckMs = nowMs + settings().loadCheckIntervalMs();
-    known = reported.pruneAndCheckCoverage(context);
+    known = check.known;
+    erased = check.erased.iterator();
     switch (state) {
       case State.Watching watching -> {
-        int found = known && hasLoadMoves(plan.get()) ? watching.found + 1 : 0;
+        int found = check.imbalanced ? watching.found + 1 : 0;
         long endMs = nowMs + settings().loadCheckIntervalMs() * MAX_REBALANCING_INTERVALS;
         state =
             found < REQUIRED_CHECKS
                 ? new State.Watching(found)
-                : new State.Rebalancing(reported.snapshot(), endMs);
-        return found >= REQUIRED_CHECKS;
+                : new State.Rebalancing(check.loads, endMs);
       }
       case State.Rebalancing rebalancing -> {
         if (nowMs >= rebalancing.endMs) {
@@ -128,15 +150,14 @@ final class LoadBalancingTrigger {
         }
       }
     }
-    return false;
   }
 
   /**
    * Ends the rebalancing if the last plan contains no move for disk usage or traffic, as no further
-   * improvement is possible.
+   * improvement is possible. A plan that began before the rebalancing has ignored these loads.
    */
-  void planned(List<Move> moves) {
-    if (state instanceof State.Rebalancing && !hasLoadMoves(moves)) {
+  void planned(ImbalanceTolerance tolerance, List<Move> moves) {
+    if (state instanceof State.Rebalancing && tolerance.moves() && !hasLoadMoves(moves)) {
       startCooldown();
     }
   }

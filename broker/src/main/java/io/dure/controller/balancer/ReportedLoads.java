@@ -3,20 +3,23 @@ package io.dure.controller.balancer;
 import io.dure.balance.PartitionWeights;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.SortedTree;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEvent;
-import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * The sizes and traffic of partitions, as reported by their leaders. Kept in memory only, because
- * leaders report again to a new controller. A report is accepted only from the current leader of a
- * partition, so delayed or duplicate reports are harmless, and the image bounds the number of
- * entries.
+ * The sizes and traffic of partitions, as reported by their leaders. Immutable, so that plans can
+ * read it off the event loop. Kept in memory only, because leaders report again to a new
+ * controller. A report is accepted only from the current leader of a partition, so delayed or
+ * duplicate reports are harmless, and the image bounds the number of entries.
  */
 final class ReportedLoads implements PartitionWeights {
   /**
@@ -25,53 +28,59 @@ final class ReportedLoads implements PartitionWeights {
    */
   private static final int MIN_REPORTED_TENTHS = 9;
 
-  /**
-   * Omits the report's partition ID, which would be retained in memory in addition to the image's
-   * instance.
-   */
-  private record Load(long bytes, long bytesPerSecond) {}
+  /** Refers to the image's instance of the ID, so that the report's instance is not retained. */
+  private record Load(PartitionId partition, long bytes, long bytesPerSecond) {}
 
-  private final Map<PartitionId, Load> loads;
+  static final ReportedLoads EMPTY =
+      new ReportedLoads(
+          SortedTree.empty(
+              Comparator.comparing((PartitionId id) -> id.topic().value())
+                  .thenComparingInt(PartitionId::index)));
 
-  ReportedLoads() {
-    this(new HashMap<>());
-  }
+  private final SortedTree<PartitionId, Load> loads;
 
-  private ReportedLoads(Map<PartitionId, Load> loads) {
+  private ReportedLoads(SortedTree<PartitionId, Load> loads) {
     this.loads = loads;
   }
 
-  void onLoadsReported(ControllerContext context, ControllerEvent.LoadsReported report) {
+  ReportedLoads with(ControllerEvent.LoadsReported report, ClusterImage image) {
+    SortedTree<PartitionId, Load> updated = loads;
     for (ControllerEvent.Load load : report.loads()) {
-      context
-          .image()
-          .partition(load.partition())
-          .filter(partition -> partition.leader().filter(report.from()::equals).isPresent())
-          .ifPresent(partition ->
-              loads.put(partition.id(), new Load(load.bytes(), load.bytesPerSecond())));
+      Optional<PartitionId> led =
+          image
+              .partition(load.partition())
+              .filter(partition -> partition.leader().filter(report.from()::equals).isPresent())
+              .map(PartitionImage::id);
+      if (led.isPresent()) {
+        updated = updated.with(led.get(), new Load(led.get(), load.bytes(), load.bytesPerSecond()));
+      }
     }
+    return new ReportedLoads(updated);
   }
 
-  /** Returns a copy that is not affected by later reports. */
-  ReportedLoads snapshot() {
-    return new ReportedLoads(new HashMap<>(loads));
+  ReportedLoads without(PartitionId partition) {
+    return new ReportedLoads(loads.without(partition));
   }
 
-  /**
-   * Returns whether every live leader has reported nearly all partitions that it leads. Also
-   * discards the loads of deleted partitions.
-   */
-  boolean pruneAndCheckCoverage(ControllerContext context) {
-    loads.keySet().removeIf(id -> context.image().partition(id).isEmpty());
+  /** Returns the reported partitions that no longer exist. */
+  List<PartitionId> erased(ClusterImage image) {
+    return loads.values().stream()
+        .map(Load::partition)
+        .filter(id -> image.partition(id).isEmpty())
+        .toList();
+  }
+
+  /** Returns whether every live leader has reported nearly all partitions that it leads. */
+  boolean covers(ClusterImage image) {
     Map<NodeId, int[]> knownAndAll = new HashMap<>();
-    for (TopicImage topic : context.image().topics()) {
+    for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
         partition
             .leader()
-            .filter(context.image()::isLive)
+            .filter(image::isLive)
             .ifPresent(leader -> {
               int[] counts = knownAndAll.computeIfAbsent(leader, _ -> new int[2]);
-              counts[0] += loads.containsKey(partition.id()) ? 1 : 0;
+              counts[0] += loads.get(partition.id()).isPresent() ? 1 : 0;
               counts[1]++;
             });
       }
@@ -107,13 +116,11 @@ final class ReportedLoads implements PartitionWeights {
 
   @Override
   public long bytes(PartitionId partition) {
-    Load load = loads.get(partition);
-    return load == null ? 0 : load.bytes();
+    return loads.get(partition).map(Load::bytes).orElse(0L);
   }
 
   @Override
   public long bytesPerSecond(PartitionId partition) {
-    Load load = loads.get(partition);
-    return load == null ? 0 : load.bytesPerSecond();
+    return loads.get(partition).map(Load::bytesPerSecond).orElse(0L);
   }
 }

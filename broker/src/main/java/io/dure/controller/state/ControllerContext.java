@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -349,6 +351,19 @@ public final class ControllerContext {
 
   public void emit(ControllerEffect effect) {
     effects.add(effect);
+  }
+
+  /**
+   * Runs {@code work} off the event loop, and passes its result to {@code then} in a later step,
+   * unless this controller is deposed first. The work must read only immutable values, and {@code
+   * then} must allow for changes since. A caller waits for one result before it requests the next.
+   */
+  public <T> void compute(Supplier<T> work, Consumer<T> then) {
+    emit(
+        new ControllerEffect.Compute(() -> {
+          T result = work.get();
+          return new ControllerEvent.Computed(controllerEpoch, () -> then.accept(result));
+        }));
   }
 
   public void rejectRegistration(NodeId node, UUID process, String reason) {

@@ -33,6 +33,7 @@ public record LoopContext(
     FlushQueue flushes,
     FlushQueue reads,
     FlushQueue backgroundTasks,
+    FlushQueue planning,
     Disk disk,
     Clock clock,
     PeerLiveness peerLiveness,

@@ -20,10 +20,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -191,6 +193,7 @@ public final class ControllerHost {
       case ControllerEffect.Append e -> append(e);
       case ControllerEffect.Reply e -> reply(e);
       case ControllerEffect.SendFence e -> context.sender().send(e.to(), fence(e));
+      case ControllerEffect.Compute e -> compute(e);
       case ControllerEffect.WaitsForReplicas e ->
           ElectionWaitLog.waiting(
               ElectionWaitLog.leadersOf(e.partitions()), e.missing(), e.remainingMs());
@@ -209,6 +212,16 @@ public final class ControllerHost {
         append.baseOffset(),
         log.end());
     log.append(append.records());
+  }
+
+  private void compute(ControllerEffect.Compute effect) {
+    var result = new AtomicReference<ControllerEvent>();
+    context
+        .planning()
+        .submit(
+            () -> context.runOrStop("the planner", () -> result.set(effect.work().get())),
+            context.loop(),
+            () -> submit(Objects.requireNonNull(result.get())));
   }
 
   private void reply(ControllerEffect.Reply reply) {

@@ -285,6 +285,7 @@ final class ElectionsUnderFaults {
   }
 
   private void toController(ControllerEvent event) {
+    List<ControllerEvent> computed = new ArrayList<>();
     for (ControllerEffect effect : controller.step(event)) {
       switch (effect) {
         case ControllerEffect.Append append -> {
@@ -303,12 +304,14 @@ final class ElectionsUnderFaults {
                   .apply(append.records(), append.baseOffset() + append.records().size()));
         }
         case ControllerEffect.SendFence fence -> fences.add(fence);
+        case ControllerEffect.Compute compute -> computed.add(compute.work().get());
         case ControllerEffect.Reply _,
             ControllerEffect.RegistrationRejected _,
             ControllerEffect.WaitsForReplicas _,
             ControllerEffect.WaitExpired _ -> {}
       }
     }
+    computed.forEach(this::toController);
   }
 
   private void checkAppointment(MetadataRecord.LeaderAppointed appointed) {

@@ -1,0 +1,87 @@
+package io.dure.controller.balancer;
+
+import io.dure.balance.BrokerDuty;
+import io.dure.balance.ImbalanceTolerance;
+import io.dure.balance.Layout;
+import io.dure.balance.Move;
+import io.dure.balance.PartitionWeights;
+import io.dure.balance.Planner;
+import io.dure.base.NodeId;
+import io.dure.controller.api.BalanceSettings;
+import io.dure.metadata.BrokerImage;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The state of the cluster that a plan is based on. Immutable, so any thread may plan from it. */
+record PlanInput(
+    ClusterImage image,
+    Map<NodeId, BrokerDuty> duties,
+    BalanceSettings settings,
+    int defaultReplicationFactor) {
+  /** The number of moves that are planned at a time; not all of them may start immediately. */
+  static final int MAX_PLANNED_MOVES = 100;
+
+  /** Runs the planner. This reads all partitions, so it must not run on the event loop. */
+  List<Move> plan(PartitionWeights weights, ImbalanceTolerance tolerance, int maxMoves) {
+    return Planner.plan(
+        Layout.of(image, duties, weights, defaultReplicationFactor, settings.movePlaced()),
+        tolerance,
+        maxMoves);
+  }
+
+  /**
+   * Returns whether a move that was planned from this state may start in the state {@code now}.
+   * Only changes that concern the move count, because the metadata of a large cluster may never
+   * remain unchanged for the duration of a plan.
+   */
+  boolean isStillValid(Move move, PlanInput now) {
+    // The number of replicas depends on all available brokers.
+    boolean resizes = move.from().size() != move.to().size();
+    return settings.equals(now.settings)
+        && (!resizes || duties.equals(now.duties))
+        && Stream.concat(move.from().stream(), move.to().stream())
+            .allMatch(node -> isSameBroker(node, now))
+        && assignment(move).equals(now.assignment(move));
+  }
+
+  private boolean isSameBroker(NodeId node, PlanInput now) {
+    return Objects.equals(duties.get(node), now.duties.get(node))
+        && rack(node).equals(now.rack(node));
+  }
+
+  private Optional<String> rack(NodeId node) {
+    return image.broker(node).flatMap(BrokerImage::rack);
+  }
+
+  /** The parts of a partition's metadata that a move depends on. */
+  private record Assignment(
+      Optional<NodeId> liveLeader,
+      List<NodeId> replicas,
+      List<NodeId> target,
+      boolean hasEarlierVoters,
+      boolean manual,
+      int requestedReplicationFactor,
+      boolean usesDefaultReplicationFactor) {}
+
+  private Optional<Assignment> assignment(Move move) {
+    return image.partition(move.partition()).map(this::assignment);
+  }
+
+  private Assignment assignment(PartitionImage partition) {
+    TopicImage topic = image.topic(partition.id().topic()).orElseThrow();
+    return new Assignment(
+        partition.leader().filter(image::isLive),
+        partition.replicas(),
+        partition.target(),
+        !partition.earlier().isEmpty(),
+        partition.manuallyAssigned(),
+        partition.requestedReplicationFactor(),
+        topic.usesDefaultReplicationFactor());
+  }
+}
