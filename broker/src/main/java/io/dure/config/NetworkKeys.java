@@ -4,6 +4,11 @@ import static io.dure.config.ValueType.int32;
 import static io.dure.config.ValueType.int64;
 import static io.dure.config.ValueType.onlyClass;
 
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
 /** The settings of a broker for connections, requests and quotas. */
 public final class NetworkKeys {
   public static final Section KEYS = new Section("Connections, requests and quotas");
@@ -53,6 +58,28 @@ public final class NetworkKeys {
               "The maximum number of concurrent connections. Further connections are closed"
                   + " immediately. The effective limit is at most two thirds of the open file limit"
                   + " of the process (ulimit -n).");
+  public static final Setting<Integer> MAX_CONNECTIONS_PER_IP =
+      KEYS.broker("max.connections.per.ip", int32(0), Integer.MAX_VALUE)
+          .text(
+              "The maximum number of concurrent client connections from one IP address. Further"
+                  + " connections are closed. Can be 0 only if there are overrides. Connections"
+                  + " between brokers are exempt.");
+  public static final Setting<Map<String, Integer>> MAX_CONNECTIONS_OVERRIDES =
+      KEYS.broker(
+              "max.connections.per.ip.overrides",
+              new ValueType<>(
+                  ValueType.Code.STRING, "a list of HOST:COUNT", NetworkKeys::hostLimits))
+          .text(
+              "The limits that replace max.connections.per.ip for individual IP addresses or host"
+                  + " names, for example gateway:1000,127.0.0.1:200. Host names are resolved at"
+                  + " startup and when a connection limit changes.");
+  public static final Setting<Integer> CONNECTION_RATE =
+      KEYS.broker("max.connection.creation.rate", int32(0), Integer.MAX_VALUE)
+          .with(Setting.Trait.PER_LISTENER)
+          .text(
+              "The maximum number of new client connections per second. Further connections are"
+                  + " delayed. With the prefix listener.name.NAME., the setting is an additional"
+                  + " limit for that listener. Connections between brokers are exempt.");
   public static final Setting<Long> PEER_QUEUE_BYTES =
       KEYS.node("peer.queue.max.bytes", int64(1L << 20, 1L << 32).in("bytes"), 32L << 20)
           .text(
@@ -79,4 +106,26 @@ public final class NetworkKeys {
                   + " throttle time for request_percentage.");
 
   private NetworkKeys() {}
+
+  /** Returns the reason for rejecting these limits per address if they admit no client at all. */
+  public static Optional<String> lockout(int perAddress, Map<String, Integer> overrides) {
+    return perAddress == 0 && overrides.isEmpty()
+        ? Optional.of(
+            "max.connections.per.ip=0 would reject every client; also set"
+                + " max.connections.per.ip.overrides")
+        : Optional.empty();
+  }
+
+  private static Map<String, Integer> hostLimits(String text) throws InvalidValue {
+    Map<String, Integer> limits = new LinkedHashMap<>();
+    for (String item : ValueType.items(text)) {
+      int colon = item.lastIndexOf(':'); // an IPv6 address also contains colons
+      String host = item.substring(0, Math.max(0, colon)).strip();
+      if (!host.matches("[0-9a-zA-Z%._:-]+")) {
+        throw new InvalidValue("'" + item + "' is not a host name or IP address with a count");
+      }
+      limits.put(host, int32(Integer.MIN_VALUE).read(item.substring(colon + 1)));
+    }
+    return Collections.unmodifiableMap(limits);
+  }
 }

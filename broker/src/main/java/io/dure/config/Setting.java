@@ -1,6 +1,7 @@
 package io.dure.config;
 
 import io.dure.base.CheckFailed;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +23,9 @@ public record Setting<T>(
     String text,
     Optional<Setting<T>> synonym,
     Set<Trait> traits) {
+  /** The start of the key of a setting for one listener, {@code listener.name.NAME.KEY}. */
+  public static final String LISTENER_PREFIX = "listener.name.";
+
   /** A rule that applies only to some settings. */
   public enum Trait {
     /** An out-of-range value is rejected at startup instead of being clamped. */
@@ -30,6 +34,8 @@ public record Setting<T>(
     RUNTIME_ONLY,
     /** At runtime, the broker setting can be set only cluster-wide. */
     CLUSTER_WIDE,
+    /** The broker setting can also be given for one listener; see {@link #forListener}. */
+    PER_LISTENER,
     /** DescribeConfigs omits the broker setting unless it is set; Kafka's tools rely on that. */
     DESCRIBED_IF_SET,
     /** An undocumented topic or group setting, which DescribeConfigs omits unless it is set. */
@@ -45,6 +51,12 @@ public record Setting<T>(
 
   public boolean is(Trait trait) {
     return traits.contains(trait);
+  }
+
+  /** Returns the variant of this setting for one listener. */
+  public Setting<T> forListener(String listener) {
+    String prefixed = LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + "." + key;
+    return new Setting<>(prefixed, scope, type, defaultValue, text, synonym, traits);
   }
 
   /** Parses and validates a startup value. */

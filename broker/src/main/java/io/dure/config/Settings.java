@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The registry of all settings. A setting has Kafka's key if it has the same meaning as in Kafka.
@@ -43,6 +45,9 @@ public final class Settings {
 
   private static final Map<Scope, Map<String, Setting<?>>> BY_KEY = index();
 
+  private static final Pattern FOR_LISTENER =
+      Pattern.compile("listener\\.name\\.([a-z0-9_-]{1,100})\\.(.+)");
+
   private Settings() {}
 
   private static boolean isListedAtStartup(Setting<?> setting) {
@@ -68,7 +73,18 @@ public final class Settings {
         .toList();
   }
 
+  /** Returns the setting with this key, which may be the variant for a listener. */
   public static Optional<Setting<?>> find(Scope scope, String key) {
+    Matcher prefixed = FOR_LISTENER.matcher(key);
+    if (prefixed.matches()) {
+      return declared(scope, prefixed.group(2))
+          .filter(setting -> setting.is(Setting.Trait.PER_LISTENER))
+          .map(setting -> setting.forListener(prefixed.group(1)));
+    }
+    return declared(scope, key);
+  }
+
+  private static Optional<Setting<?>> declared(Scope scope, String key) {
     return Optional.ofNullable(BY_KEY.getOrDefault(scope, Map.of()).get(key));
   }
 }

@@ -3,26 +3,27 @@ package io.dure.net;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 
 /**
  * An accepted socket.
  *
  * @param sockets the event loop that owns it
- * @param reserved whether it was accepted above {@code max.connections}, using the reserve for
- *     inter-broker connections
+ * @param rates the rates against which the connection must still be counted if it is from a client
  */
 record Accepted(
     SocketChannel socket,
     SocketLoop sockets,
     InboundConnections inbound,
     ListenerSecurity security,
-    boolean reserved) {
+    ConnectionSlots.Slot slot,
+    List<ConnectionRate> rates) {
   /**
    * Returns the same socket without TLS, for use while {@code ssl.allow.plaintext} admits all
    * clients.
    */
   Accepted inPlaintext() {
-    return new Accepted(socket, sockets, inbound, security.plaintext(), reserved);
+    return new Accepted(socket, sockets, inbound, security.plaintext(), slot, rates);
   }
 
   InetSocketAddress remote() throws IOException {

@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -60,11 +62,8 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
    */
   private final Runnable whenOpen = this::onOpen;
 
-  /**
-   * Whether the connection was accepted above {@code max.connections}, using the inter-broker
-   * reserve.
-   */
-  private final boolean reserved;
+  private final ConnectionSlots.Slot slot;
+  private final List<ConnectionRate> rates;
 
   /** The remote broker; empty for a client. */
   private Optional<PeerHello> peer = Optional.empty();
@@ -78,7 +77,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   /** Whether the last read happened while the client was throttled. */
   private boolean readInPause;
 
-  /** Whether the connection has been counted against its address's connection rate quota. */
+  /** Whether the connection has been counted against the connection rates. */
   private boolean counted;
 
   /** Whether a join request has been received. It is the last request on its connection. */
@@ -130,7 +129,8 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     var local = (InetSocketAddress) accepted.socket().getLocalAddress();
     var arrivedAt = new Endpoint(local.getAddress().getHostAddress(), local.getPort());
     this.lastTrafficMs = inbound.nowMs();
-    this.reserved = accepted.reserved();
+    this.slot = accepted.slot();
+    this.rates = accepted.rates();
     this.transport =
         transport.apply(sockets.register(accepted.socket(), SelectionKey.OP_READ, this));
     this.unsent = new SendQueue(sockets, this);
@@ -289,6 +289,11 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
 
   private boolean tryHandleAuthentication(ByteBuffer frame, ConnectionLogin to) {
     if (to.isFirstClientFrame(frame)) {
+      if (slot.excess().isPresent()) {
+        frames.free(frame);
+        close("");
+        return true;
+      }
       Optional<RequestSink> sink = inbound.sink();
       if (sink.isEmpty()) {
         frames.hold(frame);
@@ -350,9 +355,9 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
         frames.free(frame);
         onJoin(correlationId, token);
       }
-      case RequestFrame _ when reserved -> {
+      case RequestFrame _ when slot.excess().isPresent() -> {
         frames.free(frame);
-        closeOverLimit();
+        close("");
       }
       case RequestFrame _ when sink.isEmpty() -> {
         frames.hold(frame);
@@ -399,15 +404,21 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   }
 
   /**
-   * Delays the first request of a client whose address exceeds its connection rate quota. The
-   * accept itself is not delayed, because the connection may be from a broker.
+   * Delays the first request of a client that exceeds a connection rate, or closes the connection
+   * if the delay is too long. Returns true in both cases. The accept itself is not delayed, because
+   * the connection may be from a broker.
    */
   private boolean throttleConnection(RequestSink sink) {
     if (counted) {
       return false;
     }
     counted = true;
-    long waitMs = sink.connectionWaitMs(remote.getAddress());
+    OptionalLong delayMs = inbound.delayMs(sockets, remote.getAddress(), rates);
+    if (delayMs.isEmpty()) {
+      sockets.loop().execute(() -> close("")); // after the caller has held the frame
+      return true;
+    }
+    long waitMs = Math.max(delayMs.getAsLong(), sink.connectionWaitMs(remote.getAddress()));
     if (waitMs > 0) {
       sockets.loop().schedule(waitMs, frames::release);
     }
@@ -453,6 +464,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     sendHelloResponse(correlationId, response);
     if (response instanceof PeerHello.Response.Welcome) {
       peer = Optional.of(hello);
+      slot.exempt();
       watchBrokerCertificate();
       sockets.traffic().connected(-1);
       frames.limit(
@@ -557,11 +569,6 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     }
   }
 
-  private void closeOverLimit() {
-    inbound.onTooManyConnections();
-    close("");
-  }
-
   /** Rejects a client that is likely to retry indefinitely, with rate-limited logging. */
   private void reject(String reason) {
     inbound.rejections().rejected(remote.getAddress(), reason);
@@ -582,8 +589,8 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
           inbound.nowMs(); // the client is not idle; the broker is not reading its socket
     }
     long idleMs = idleMs();
-    if (reserved && idleMs > NetSettings.RESERVED_IDLE_MS) {
-      closeOverLimit();
+    if (slot.excess().isPresent() && idleMs > NetSettings.RESERVED_IDLE_MS) {
+      close("");
     } else if (!frames.checkWait() || !decodedClaim.checkProgress()) {
       onNoMemory();
     } else if (!frames.checkPace()) {
@@ -615,8 +622,11 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     sockets.unregister(this);
     if (peer.isEmpty()) {
       sockets.traffic().connected(-1);
+      slot.excess()
+          .filter(_ -> !joining)
+          .ifPresent(excess -> inbound.onExcess(sockets, remote.getAddress(), excess));
     }
-    inbound.disconnected();
+    slot.release();
     inbound.cancelWhenOpen(whenOpen);
     frames.close();
     decodedClaim.close();

@@ -3,6 +3,7 @@ package io.dure.net;
 import io.dure.base.Clock;
 import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
+import io.dure.config.NetworkKeys;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
@@ -12,8 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -53,8 +54,8 @@ final class InboundConnections {
   private final MemoryAccounts accounts;
   private final RequestSizes sizes;
   private final ResponseMemory responseMemory;
-  private final AtomicInteger connections = new AtomicInteger();
-  private volatile int maxConnections;
+  private final ConnectionSlots slots;
+  private final RejectionLog excesses;
   private volatile Optional<RequestSink> sink = Optional.empty();
   private final Set<Runnable> waitingForSink = new LinkedHashSet<>();
 
@@ -68,7 +69,8 @@ final class InboundConnections {
     this.rejections = new RejectionLog(clock);
     this.failedLogins = new RejectionLog(clock);
     this.settings = settings;
-    this.maxConnections = settings.maxConnections();
+    this.slots = new ConnectionSlots(settings.maxConnections());
+    this.excesses = new RejectionLog(clock);
     this.clock = clock;
     this.peers = peers;
     this.overloads = new RejectionLog(clock);
@@ -88,13 +90,8 @@ final class InboundConnections {
     return settings;
   }
 
-  /** Returns the effective limit, which may differ from the value in {@link #settings}. */
-  int maxConnections() {
-    return maxConnections;
-  }
-
-  void setMaxConnections(int limit) {
-    maxConnections = limit;
+  ConnectionSlots slots() {
+    return slots;
   }
 
   long nowMs() {
@@ -132,9 +129,30 @@ final class InboundConnections {
     overloads.overloaded(client, kind, detail);
   }
 
-  /** Logs that a connection is closed because of {@code max.connections}. */
-  void onTooManyConnections() {
-    overloads.tooManyConnections(maxConnections);
+  /** Counts and logs a connection that is closed because of a limit. Called on {@code sockets}. */
+  void onExcess(SocketLoop sockets, InetAddress client, ConnectionSlots.Excess excess) {
+    sockets.traffic().onRejected();
+    excesses.overLimit(client, excess);
+  }
+
+  /**
+   * Counts a new client connection against the rates. Returns its delay, or empty if it must be
+   * closed. Called on {@code sockets}.
+   */
+  OptionalLong delayMs(SocketLoop sockets, InetAddress client, List<ConnectionRate> rates) {
+    var delay = ConnectionRate.Delay.acquire(rates, nowMs());
+    if (delay.ms() > ConnectionRate.MAX_WAIT_MS) {
+      onExcess(
+          sockets,
+          client,
+          new ConnectionSlots.Excess(NetworkKeys.CONNECTION_RATE.key(), delay.perSecond()));
+      return OptionalLong.empty();
+    }
+    if (delay.ms() > 0) {
+      sockets.traffic().onDelayed();
+      excesses.delayed(delay.perSecond());
+    }
+    return OptionalLong.of(delay.ms());
   }
 
   PeerStreams peers() {
@@ -191,27 +209,5 @@ final class InboundConnections {
     synchronized (waitingForSink) {
       return waitingForSink.size();
     }
-  }
-
-  /**
-   * Counts a new connection. Returns false without counting it if there are too many. Some
-   * connections are accepted above the client limit because they may be from peers; see {@link
-   * #isOverClientLimit}.
-   */
-  boolean tryAdd() {
-    if (connections.incrementAndGet() > maxConnections + (long) NetSettings.PEER_RESERVE) {
-      connections.decrementAndGet();
-      return false;
-    }
-    return true;
-  }
-
-  /** Returns whether the client limit is exceeded, so that only peer connections may be added. */
-  boolean isOverClientLimit() {
-    return connections.get() > maxConnections;
-  }
-
-  void disconnected() {
-    connections.decrementAndGet();
   }
 }

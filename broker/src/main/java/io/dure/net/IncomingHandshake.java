@@ -122,8 +122,10 @@ final class IncomingHandshake implements SocketLoop.Channel {
 
   @Override
   public void check() {
-    long limitMs = accepted.reserved() ? NetSettings.RESERVED_IDLE_MS : NetSettings.HANDSHAKE_MS;
-    if (accepted.inbound().nowMs() - sinceMs > limitMs) {
+    long tookMs = accepted.inbound().nowMs() - sinceMs;
+    if (accepted.slot().excess().isPresent() && tookMs > NetSettings.RESERVED_IDLE_MS) {
+      close("");
+    } else if (tookMs > NetSettings.HANDSHAKE_MS) {
       close(transport.isPresent() ? "the TLS handshake timed out" : "");
     }
   }
@@ -138,7 +140,11 @@ final class IncomingHandshake implements SocketLoop.Channel {
       accepted.inbound().rejections().rejected(remote.getAddress(), reason);
     }
     sockets.unregister(this);
-    accepted.inbound().disconnected();
+    accepted
+        .slot()
+        .excess()
+        .ifPresent(excess -> accepted.inbound().onExcess(sockets, remote.getAddress(), excess));
+    accepted.slot().release();
     try {
       if (transport.isPresent()) {
         transport.get().close();

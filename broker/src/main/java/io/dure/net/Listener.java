@@ -3,19 +3,22 @@ package io.dure.net;
 import io.dure.base.Endpoint;
 import io.dure.wire.RequestSink;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A listening socket for clients and peers. Accepts connections on the first event loop and assigns
  * them to all loops round-robin. Peers are served immediately; client requests wait until {@link
- * #open}. All listeners share the same limits and request handler.
+ * #open}. All listeners share the same connection counts and request handler.
  */
 public final class Listener implements SocketLoop.Channel {
   private static final Logger log = LoggerFactory.getLogger(Listener.class);
@@ -27,6 +30,7 @@ public final class Listener implements SocketLoop.Channel {
   private final List<SocketLoop> loops;
   private final InboundConnections inboundConnections;
   private final ListenerSecurity security;
+  private volatile List<ConnectionRate> rates = List.of();
   private int next;
   private boolean acceptFailing;
 
@@ -91,7 +95,17 @@ public final class Listener implements SocketLoop.Channel {
 
   /** Sets the maximum number of client connections. Existing connections are not closed. */
   public void setMaxConnections(int connections) {
-    inboundConnections.setMaxConnections(connections);
+    inboundConnections.slots().setMaxConnections(connections);
+  }
+
+  /** Sets the limits per address, for all listeners. Existing connections are not closed. */
+  public void setMaxPerAddress(int limit, Map<InetAddress, Integer> overrides) {
+    inboundConnections.slots().setMaxPerAddress(limit, overrides);
+  }
+
+  /** Sets the rates that new client connections of this listener are counted against. */
+  public void setRates(List<ConnectionRate> limits) {
+    rates = List.copyOf(limits);
   }
 
   @Override
@@ -126,48 +140,65 @@ public final class Listener implements SocketLoop.Channel {
     }
   }
 
-  private void assign(SocketChannel socket) throws IOException {
-    if (!inboundConnections.tryAdd()) {
-      inboundConnections.onTooManyConnections();
-      socket.close();
+  private void assign(SocketChannel socket) {
+    InetAddress client = socket.socket().getInetAddress();
+    ConnectionSlots slots = inboundConnections.slots();
+    ConnectionSlots.Slot slot = slots.acquire(client, () -> endInput(socket));
+    if (slot.excess().isPresent() && (!security.forBrokers() || slots.isOverCapacity())) {
+      inboundConnections.onExcess(loops.getFirst(), client, slot.excess().get());
+      abandon(socket, slot);
       return;
     }
+    SocketLoop sockets = loops.get(next);
+    next = (next + 1) % loops.size();
+    if (security.forBrokers()) {
+      sockets.loop().run(() -> adopt(socket, sockets, slot, rates));
+      return;
+    }
+    // Only clients connect to this listener, so the delay can precede the TLS handshake.
+    OptionalLong delayMs = inboundConnections.delayMs(loops.getFirst(), client, rates);
+    Runnable adoption = () -> sockets.loop().run(() -> adopt(socket, sockets, slot, List.of()));
+    if (delayMs.isEmpty()) {
+      abandon(socket, slot);
+    } else if (delayMs.getAsLong() > 0) {
+      loops.getFirst().loop().schedule(delayMs.getAsLong(), adoption);
+    } else {
+      adoption.run();
+    }
+  }
+
+  private void adopt(
+      SocketChannel socket,
+      SocketLoop sockets,
+      ConnectionSlots.Slot slot,
+      List<ConnectionRate> uncounted) {
     try {
       socket.configureBlocking(false);
       socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
       socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-    } catch (IOException e) {
-      // The client has closed the connection. Continue accepting other connections.
-      inboundConnections.disconnected();
-      closeQuietly(socket);
-      return;
-    }
-    SocketLoop sockets = loops.get(next++ % loops.size());
-    sockets.loop().run(() -> adopt(socket, sockets));
-  }
-
-  private void adopt(SocketChannel socket, SocketLoop sockets) {
-    try {
-      var accepted =
-          new Accepted(
-              socket,
-              sockets,
-              inboundConnections,
-              security,
-              inboundConnections.isOverClientLimit());
+      var accepted = new Accepted(socket, sockets, inboundConnections, security, slot, uncounted);
       if (security.tls().isPresent()) {
         IncomingHandshake.adopt(accepted, security.tls().get());
       } else {
         Connection.adopt(accepted);
       }
     } catch (IOException e) {
-      inboundConnections.disconnected();
       log.debug("a connection was closed before it could be set up", e);
-      closeQuietly(socket);
+      abandon(socket, slot);
     }
   }
 
-  private static void closeQuietly(SocketChannel socket) {
+  /** Makes the owner of the socket read the end of the stream and close it. */
+  private static void endInput(SocketChannel socket) {
+    try {
+      socket.shutdownInput();
+    } catch (IOException e) {
+      log.debug("failed to shut down a socket", e);
+    }
+  }
+
+  private static void abandon(SocketChannel socket, ConnectionSlots.Slot slot) {
+    slot.release();
     try {
       socket.close();
     } catch (IOException e) {

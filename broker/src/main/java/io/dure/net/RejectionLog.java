@@ -61,13 +61,25 @@ final class RejectionLog {
     }
   }
 
-  /** Logs that the connection limit has been reached, rate-limited across all addresses. */
-  void tooManyConnections(int limit) {
-    if (tryAcquire(limit, clock.nowMs())) {
+  /** Logs that a connection exceeds a limit, rate-limited per address and limit. */
+  void overLimit(InetAddress client, ConnectionSlots.Excess excess) {
+    if (tryAcquire(List.of(client, excess), clock.nowMs())) {
       log.warn(
-          "rejecting new connections: the limit of {} has been reached; increase"
-              + " max.connections to accept more",
-          limit);
+          "rejecting new connections from {}: the limit of {} has been reached; increase {} to"
+              + " accept more",
+          client.getHostAddress(),
+          excess.limit(),
+          excess.setting());
+    }
+  }
+
+  /** Logs that connections are being delayed, rate-limited across all addresses. */
+  void delayed(int perSecond) {
+    if (tryAcquire(perSecond, clock.nowMs())) {
+      log.warn(
+          "delaying new connections: the limit of {} per second has been reached; increase"
+              + " max.connection.creation.rate to accept them faster",
+          perSecond);
     }
   }
 

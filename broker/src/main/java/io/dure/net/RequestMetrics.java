@@ -36,6 +36,8 @@ public final class RequestMetrics {
   private long inBytes;
   private long outBytes;
   private int connections;
+  private long rejectedConnections;
+  private long delayedConnections;
 
   RequestMetrics() {
     Arrays.setAll(requests, _ -> new Latencies());
@@ -100,6 +102,14 @@ public final class RequestMetrics {
     connections += more;
   }
 
+  void onRejected() {
+    rejectedConnections++;
+  }
+
+  void onDelayed() {
+    delayedConnections++;
+  }
+
   public void add(RequestMetrics other) {
     for (int i = 0; i < requests.length; i++) {
       requests[i].add(other.requests[i]);
@@ -107,6 +117,8 @@ public final class RequestMetrics {
     inBytes += other.inBytes;
     outBytes += other.outBytes;
     connections += other.connections;
+    rejectedConnections += other.rejectedConnections;
+    delayedConnections += other.delayedConnections;
   }
 
   /** Returns an empty instance to aggregate into. */
@@ -132,6 +144,16 @@ public final class RequestMetrics {
 
   public long outBytes() {
     return outBytes;
+  }
+
+  /** Returns the number of connections that were closed because of a connection limit. */
+  public long rejectedConnections() {
+    return rejectedConnections;
+  }
+
+  /** Returns the number of connections that {@code max.connection.creation.rate} delayed. */
+  public long delayedConnections() {
+    return delayedConnections;
   }
 
   /** Returns the number of open connections. */

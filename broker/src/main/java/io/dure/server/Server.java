@@ -450,6 +450,7 @@ final class Server {
     listeners.setMaxConnections(
         connectionLimit.limitFor(
             image.configs().effective(identity.node(), NetworkKeys.MAX_CONNECTIONS, connections)));
+    listeners.onConfigs(image.configs(), identity.node());
     if (!serving && node.filter(Node::isServing).isPresent()) {
       serving = true;
       entry.onServing();

@@ -104,6 +104,9 @@ class ConfigurationPageTest {
         SecurityKeys.AUTHORIZER,
         SecurityKeys.SUPER_USERS,
         SecurityKeys.ALLOW_EVERYONE,
+        NetworkKeys.MAX_CONNECTIONS_PER_IP,
+        NetworkKeys.MAX_CONNECTIONS_OVERRIDES,
+        NetworkKeys.CONNECTION_RATE,
         NetworkKeys.QUOTA_SAMPLES,
         NetworkKeys.QUOTA_SAMPLE_SECONDS);
     // These two correspond to environment variables of Kafka's container images.

@@ -247,6 +247,8 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
         10,
         20,
         1,
+        0,
+        0,
         2,
         100,
         1_000,

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -213,6 +214,8 @@ public final class DescribeConfigsHandler
     DescribeConfigsResult result = resultFor(resource);
     var keys = new TreeMap<String, Byte>();
     Settings.of(Scope.BROKER).forEach(key -> keys.put(key.key(), key.type().code().id()));
+    Stream.concat(stored(configs.ofAllBrokers()), stored(configs.ofBroker(cluster.self())))
+        .forEach(key -> keys.put(key.key(), key.type().code().id()));
     nodeConfigs.values().forEach(config -> keys.putIfAbsent(config.name(), config.type()));
     keys.forEach((key, type) -> {
       // If the client requests documentation, unset settings are included as well.
@@ -284,7 +287,7 @@ public final class DescribeConfigsHandler
       DescribeConfigsRequestData request,
       Map<String, String> set) {
     DescribeConfigsResult result = resultFor(resource);
-    for (Setting<?> key : Settings.of(Scope.BROKER)) {
+    for (Setting<?> key : stored(set).toList()) {
       String value = set.get(key.key());
       if (value != null && isRequested(resource, key.key())) {
         byte source = TopicSettings.Source.ALL_BROKERS.code();
@@ -301,6 +304,13 @@ public final class DescribeConfigsHandler
       }
     }
     return result;
+  }
+
+  /** Returns the broker settings that have a value, including those for one listener. */
+  private static Stream<Setting<?>> stored(Map<String, String> values) {
+    return values.keySet().stream()
+        .sorted()
+        .flatMap(key -> Settings.find(Scope.BROKER, key).stream());
   }
 
   private DescribeConfigsResult describeLoggers(

@@ -12,6 +12,8 @@ import io.dure.cli.terminal.SettingText;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
 import io.dure.security.AclOperation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -307,7 +309,11 @@ public final class ConfigCommand {
     List<String> known = ConfigView.read(admin, example).stream().map(ConfigView::key).toList();
     for (AlterConfigOp change : changes) {
       String key = change.configEntry().name();
-      if (!known.contains(key)) {
+      // A broker describes a setting for one listener only after it has been set.
+      boolean isForListener =
+          key.startsWith(Setting.LISTENER_PREFIX)
+              && Settings.find(target.kind().scope(), key).isPresent();
+      if (!known.contains(key) && !isForListener) {
         List<String> similar = SettingText.similar(key, known);
         String suggestion =
             similar.isEmpty() ? "" : " (did you mean " + String.join(", ", similar) + "?)";

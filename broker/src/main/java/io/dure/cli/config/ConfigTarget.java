@@ -6,6 +6,7 @@ import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
+import io.dure.config.Scope;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
@@ -40,6 +41,15 @@ record ConfigTarget(Kind kind, String name) {
 
     String word() {
       return word;
+    }
+
+    Scope scope() {
+      return switch (this) {
+        case TOPIC -> Scope.TOPIC;
+        case BROKER -> Scope.BROKER;
+        case GROUP -> Scope.GROUP;
+        case CLIENT_METRICS -> Scope.CLIENT_METRICS;
+      };
     }
   }
 

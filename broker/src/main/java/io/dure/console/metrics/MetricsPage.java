@@ -123,6 +123,14 @@ public final class MetricsPage implements Page {
         "Bytes queued for sending to other brokers",
         nodeMetrics.peerBytes());
     page.gauge("dure_connections", "Open client connections", nodeMetrics.connections());
+    page.counter(
+        "dure_connections_rejected",
+        "Connections closed because of a connection limit",
+        nodeMetrics.rejectedConnections());
+    page.counter(
+        "dure_connections_delayed",
+        "Connections delayed by max.connection.creation.rate",
+        nodeMetrics.delayedConnections());
     page.counter("dure_received_bytes", "Bytes received from clients", nodeMetrics.inBytes());
     page.counter("dure_sent_bytes", "Bytes sent to clients", nodeMetrics.outBytes());
   }

@@ -8,6 +8,8 @@ import java.util.Map;
  *
  * @param requests the latencies by request type, in display order
  * @param connections the number of open client connections
+ * @param rejectedConnections the number of connections closed because of a connection limit
+ * @param delayedConnections the number of connections delayed by a connection rate
  * @param replicas the number of replicas on this broker
  * @param records the records appended for producers as leader; {@code recordBytes} is their size
  * @param rejected the number of rejected producer batches
@@ -23,6 +25,8 @@ public record NodeMetrics(
     long inBytes,
     long outBytes,
     int connections,
+    long rejectedConnections,
+    long delayedConnections,
     int replicas,
     long records,
     long recordBytes,

@@ -5,6 +5,7 @@ import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;
 import io.dure.config.ClientMetricsKeys;
 import io.dure.config.GroupKeys;
+import io.dure.config.NetworkKeys;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
@@ -249,6 +250,17 @@ public final class ConfigChanges {
       if (unknownName.isPresent()) {
         return unknownName;
       }
+    }
+    Map<String, String> effective = new TreeMap<>(after);
+    if (!resource.equals(ConfigResource.ALL_BROKERS)) {
+      context.image().configs().ofAllBrokers().forEach(effective::putIfAbsent);
+    }
+    Optional<String> lockout =
+        NetworkKeys.lockout(
+            NetworkKeys.MAX_CONNECTIONS_PER_IP.get(effective),
+            NetworkKeys.MAX_CONNECTIONS_OVERRIDES.get(effective));
+    if (lockout.isPresent()) {
+      return lockout;
     }
     String minInSync = TopicKeys.MIN_INSYNC_REPLICAS.key();
     boolean quorumOfOne =

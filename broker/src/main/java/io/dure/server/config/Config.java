@@ -87,6 +87,9 @@ public final class Config {
     List<ListenerConfig> listeners = new ArrayList<>();
     for (KafkaListeners.Listener listener : kafka.all()) {
       listeners.add(ListenerSettings.read(asGiven, listener, read));
+      Setting<Integer> rate = NetworkKeys.CONNECTION_RATE.forListener(listener.name());
+      values.put(rate.key(), rate.read(asGiven));
+      read.add(rate.key());
     }
     Optional<VoterConfig> voters = VoterSettings.read(asGiven, kafka, read);
     var given = new HashMap<>(asGiven);
@@ -243,6 +246,13 @@ public final class Config {
                   get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS),
                   get(CoordinatorKeys.CONSUMER_SESSION_MS)));
     }
+    Optional<String> lockout =
+        NetworkKeys.lockout(
+            get(NetworkKeys.MAX_CONNECTIONS_PER_IP),
+            getOrDefault(NetworkKeys.MAX_CONNECTIONS_OVERRIDES));
+    if (lockout.isPresent()) {
+      throw new ConfigException(lockout.get());
+    }
     if (isGiven(NodeKeys.CLUSTER) && isGiven(NodeKeys.JOIN)) {
       throw new ConfigException(
           "--cluster and --join are mutually exclusive: use --cluster to create a cluster, or"
@@ -267,6 +277,11 @@ public final class Config {
   public <T> T get(Setting<T> setting) {
     return (T)
         Objects.requireNonNull(values.get(setting.key()), () -> "no value for " + setting.key());
+  }
+
+  /** Like {@link #get}, but also for a setting whose default is the empty string. */
+  public <T> T getOrDefault(Setting<T> setting) {
+    return isGiven(setting) ? get(setting) : setting.parsedDefault();
   }
 
   public List<String> list(Setting<List<String>> setting) {

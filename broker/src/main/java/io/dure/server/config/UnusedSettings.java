@@ -66,15 +66,6 @@ final class UnusedSettings {
               "use balance.enable=false to disable automatic leader balancing"),
           Map.entry(
               "log.cleaner.enable", "topics with cleanup.policy=compact are always compacted"),
-          Map.entry(
-              "max.connections.per.ip",
-              "use max.connections, which limits the total number of client connections"),
-          Map.entry(
-              "max.connections.per.ip.overrides",
-              "use max.connections, which limits the total number of client connections"),
-          Map.entry(
-              "max.connection.creation.rate",
-              "use max.connections, which limits the total number of client connections"),
           Map.entry("client.quota.callback.class", "only Kafka's built-in quotas are supported"),
           Map.entry("controller.quota.window.num", "quota.window.num applies to all quotas"),
           Map.entry(
@@ -135,7 +126,9 @@ final class UnusedSettings {
       return "client setting, not used by the broker";
     }
     if (Settings.find(Scope.BROKER, key).isPresent()) {
-      return "dynamic setting; set it at runtime with " + DURE + " config set broker all KEY=VALUE";
+      return key.startsWith(Setting.LISTENER_PREFIX)
+          ? "this broker has no such listener"
+          : "dynamic setting; set it at runtime with " + DURE + " config set broker all KEY=VALUE";
     }
     if (kafka.has(key) || key.startsWith("zookeeper.")) {
       return "not needed by Dure; no action is required";

@@ -212,6 +212,8 @@ public final class InProcessNodeView implements NodeView {
         requestMetrics.inBytes(),
         requestMetrics.outBytes(),
         requestMetrics.connections(),
+        requestMetrics.rejectedConnections(),
+        requestMetrics.delayedConnections(),
         partitions.replicas(),
         partitions.records(),
         partitions.bytes(),

@@ -5,6 +5,7 @@ import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
+import io.dure.metadata.ConfigsImage;
 import io.dure.net.BrokerSecurity;
 import io.dure.net.Listener;
 import io.dure.net.ListenerSecurity;
@@ -34,6 +35,7 @@ import java.util.Optional;
  * the inter-broker listener. Confined to the main thread.
  */
 public final class ServerListeners {
+  private final Config config;
   private final List<ListenerConfig> configs;
   private final List<ListenerSecurity> securities = new ArrayList<>();
   private final BrokerSecurity brokers;
@@ -49,8 +51,12 @@ public final class ServerListeners {
 
   private final List<Listener> open = new ArrayList<>();
 
+  /** Empty until the listeners are bound. */
+  private Optional<ClientLimits> limits = Optional.empty();
+
   /** Reads the certificates and users in the settings. Does not open any port. */
   public ServerListeners(Config config, NodeUsers users, Clock clock) throws ConfigException {
+    this.config = config;
     configs = config.listeners();
     for (ListenerConfig each : configs) {
       securities.add(security(each, users, clock, securities.isEmpty()));
@@ -182,19 +188,20 @@ public final class ServerListeners {
                 .formatted(address, e.getMessage()));
       }
     }
+    limits = Optional.of(new ClientLimits(config, open));
   }
 
   /** Returns the addresses advertised to clients. The listeners must be bound. */
   public ListenerAddresses addresses(NodeId self) {
     List<ListenerAddresses.LocalListener> own = new ArrayList<>();
     for (int i = 0; i < configs.size(); i++) {
-      ListenerConfig config = configs.get(i);
+      ListenerConfig listener = configs.get(i);
       Endpoint bound = open.get(i).address();
       own.add(
           new ListenerAddresses.LocalListener(
-              new ListenerAddress(config.name(), AdvertisedAddress.of(config, bound.port())),
+              new ListenerAddress(listener.name(), AdvertisedAddress.of(listener, bound.port())),
               bound,
-              AdvertisedAddress.followsClient(config)));
+              AdvertisedAddress.followsClient(listener)));
     }
     return new ListenerAddresses(self, own);
   }
@@ -206,6 +213,11 @@ public final class ServerListeners {
   /** Starts dispatching requests, including those that were held back. */
   public void serve(RequestSink requests) {
     open.getFirst().open(requests);
+  }
+
+  /** Applies the dynamic limits per address and connection rates. */
+  public void onConfigs(ConfigsImage dynamic, NodeId self) {
+    limits.orElseThrow().onConfigs(dynamic, self);
   }
 
   /** Sets the maximum number of client connections across all listeners. */

@@ -63,8 +63,8 @@ class EveryBrokerSettingTest {
           "unclean.leader.election.enable");
 
   /**
-   * Settings that apply to the broker itself. ConfigsIT, RunningNodeTest, ConsumerGroupTest and
-   * ShareSettingChangesTest test their effects.
+   * Settings that apply to the broker itself. ConfigsIT, ConnectionLimitsIT, RunningNodeTest,
+   * ConsumerGroupTest and ShareSettingChangesTest test their effects.
    */
   private static final List<String> BROKER_SETTINGS =
       List.of(
@@ -72,7 +72,10 @@ class EveryBrokerSettingTest {
           "errors.deadletterqueue.topic.name.prefix",
           "group.consumer.assignment.interval.ms",
           "log.cleaner.backoff.ms",
+          "max.connection.creation.rate",
           "max.connections",
+          "max.connections.per.ip",
+          "max.connections.per.ip.overrides",
           "producer.id.expiration.ms");
 
   /**
@@ -101,9 +104,6 @@ class EveryBrokerSettingTest {
           "log.cleaner.io.buffer.size",
           "log.cleaner.io.max.bytes.per.second",
           "log.cleaner.threads",
-          "max.connection.creation.rate",
-          "max.connections.per.ip",
-          "max.connections.per.ip.overrides",
           "metric.reporters",
           "num.io.threads",
           "num.network.threads",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.base.Endpoint;
 import io.dure.config.ConfigException;
 import io.dure.config.CoordinatorKeys;
+import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
@@ -21,6 +22,22 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the parsing and validation of settings, command-line options and defaults. */
 class ConfigTest {
   @TempDir Path directory;
+
+  @Test
+  void connectionLimitsAreValidatedAtStartup() throws ConfigException {
+    assertThatThrownBy(() -> config("-c", "max.connections.per.ip=0"))
+        .hasMessageContaining("also set max.connections.per.ip.overrides");
+    assertThatThrownBy(() -> config("-c", "max.connections.per.ip.overrides=gateway"))
+        .hasMessageContaining("HOST:COUNT");
+    String own = "listener.name.plaintext.max.connection.creation.rate";
+    String other = "listener.name.other.max.connection.creation.rate";
+
+    Config config = config("-c", own + "=5", "-c", other + "=5");
+
+    assertThat(config.getOrDefault(NetworkKeys.CONNECTION_RATE.forListener("PLAINTEXT")))
+        .isEqualTo(5);
+    assertThat(config.ignoredKeys()).containsExactly(other);
+  }
 
   @Test
   void allSettingsHaveDefaults() throws ConfigException {

@@ -1,0 +1,105 @@
+package io.dure.server.listener;
+
+import io.dure.base.NodeId;
+import io.dure.config.NetworkKeys;
+import io.dure.config.Setting;
+import io.dure.metadata.ConfigsImage;
+import io.dure.net.ConnectionRate;
+import io.dure.net.Listener;
+import io.dure.server.config.Config;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the limits per address and the connection rates to the listeners, at startup and whenever
+ * the dynamic settings change. Confined to the main thread, which may block to resolve host names.
+ */
+final class ClientLimits {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientLimits.class);
+
+  private final Config config;
+  private final List<Listener> listeners;
+  private final ConnectionRate brokerRate;
+  private final Map<Setting<Integer>, ConnectionRate> listenerRates = new HashMap<>();
+  private Optional<Map<String, String>> applied = Optional.empty();
+
+  /**
+   * @param listeners the listeners in the order of {@link Config#listeners}
+   */
+  ClientLimits(Config config, List<Listener> listeners) {
+    this.config = config;
+    this.listeners = List.copyOf(listeners);
+    brokerRate = newRate(config);
+    for (int i = 0; i < listeners.size(); i++) {
+      ConnectionRate own = newRate(config);
+      String name = config.listeners().get(i).name();
+      listenerRates.put(NetworkKeys.CONNECTION_RATE.forListener(name), own);
+      // As in Kafka, an inter-broker listener next to others is subject only to its own rate.
+      boolean exempt = i == 0 && listeners.size() > 1;
+      listeners.get(i).setRates(exempt ? List.of(own) : List.of(own, brokerRate));
+    }
+    apply(Map.of());
+  }
+
+  private static ConnectionRate newRate(Config config) {
+    return new ConnectionRate(
+        config.get(NetworkKeys.QUOTA_SAMPLES), config.get(NetworkKeys.QUOTA_SAMPLE_SECONDS));
+  }
+
+  void onConfigs(ConfigsImage configs, NodeId self) {
+    var dynamic = new HashMap<>(configs.ofAllBrokers());
+    dynamic.putAll(configs.ofBroker(self));
+    dynamic.keySet().removeIf(key -> !key.contains("max.connection"));
+    apply(dynamic);
+  }
+
+  private void apply(Map<String, String> dynamic) {
+    if (applied.filter(dynamic::equals).isPresent()) {
+      return;
+    }
+    applied = Optional.of(dynamic);
+    brokerRate.set(effective(NetworkKeys.CONNECTION_RATE, dynamic));
+    List<String> unknown = new ArrayList<>(dynamic.keySet());
+    unknown.removeIf(key -> !key.startsWith(Setting.LISTENER_PREFIX));
+    listenerRates.forEach((setting, rate) -> {
+      rate.set(effective(setting, dynamic));
+      unknown.remove(setting.key());
+    });
+    unknown.forEach(
+        key -> LOG.warn("{} has no effect on this broker, which has no such listener", key));
+    int perAddress = effective(NetworkKeys.MAX_CONNECTIONS_PER_IP, dynamic);
+    Map<String, Integer> overrides = effective(NetworkKeys.MAX_CONNECTIONS_OVERRIDES, dynamic);
+    NetworkKeys.lockout(perAddress, overrides)
+        .ifPresentOrElse(
+            reason -> LOG.warn("keeping the previous connection limits per address: {}", reason),
+            () -> listeners.getFirst().setMaxPerAddress(perAddress, resolve(overrides)));
+  }
+
+  private <T> T effective(Setting<T> setting, Map<String, String> dynamic) {
+    return setting.in(dynamic).orElseGet(() -> config.getOrDefault(setting));
+  }
+
+  /** Resolves the hosts. Of several overrides for one address, the last applies. */
+  private static Map<InetAddress, Integer> resolve(Map<String, Integer> overrides) {
+    Map<InetAddress, Integer> byAddress = new HashMap<>();
+    overrides.forEach((host, limit) -> {
+      try {
+        for (InetAddress address : InetAddress.getAllByName(host)) {
+          byAddress.put(address, limit);
+        }
+      } catch (UnknownHostException _) {
+        LOG.warn(
+            "ignoring {} in max.connections.per.ip.overrides, because the host cannot be resolved",
+            host);
+      }
+    });
+    return byAddress;
+  }
+}
