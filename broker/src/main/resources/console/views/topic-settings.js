@@ -12,12 +12,14 @@ addWords({
     ts_edit: 'Edit', ts_editone: 'Edit {key}', ts_save: 'Save', ts_default: 'Default', ts_usedefault: 'Use the default ({value})', ts_saved: 'Changed {key}.',
     ts_inherited: 'Other settings', ts_noeffect: 'Settings without effect ({n})', ts_nolimit: 'no limit', ts_bytes: '{n} bytes',
     ts_duration: 'A duration such as 30s, 12h or 7d. A number without a unit is in milliseconds.', ts_size: 'A size such as 500KiB, 10MiB or 1GiB. A number without a unit is in bytes.',
+    ts_ineffective: 'Changing this setting has no effect.', ts_stored: 'Stored {key}, but this setting has no effect.',
     ts_deletes: 'Changing this setting can delete existing records, which cannot be restored.',
   },
   ko: {
     ts_edit: '수정', ts_editone: '{key} 수정', ts_save: '저장', ts_default: '기본값', ts_usedefault: '기본값 사용({value})', ts_saved: '{key} 설정을 변경했습니다.',
     ts_inherited: '기타 설정', ts_noeffect: '효과가 없는 설정({n}개)', ts_nolimit: '제한 없음', ts_bytes: '{n}바이트',
     ts_duration: '30s, 12h, 7d와 같은 기간입니다. 단위가 없으면 밀리초입니다.', ts_size: '500KiB, 10MiB, 1GiB와 같은 크기입니다. 단위가 없으면 바이트입니다.',
+    ts_ineffective: '이 설정은 변경해도 효과가 없습니다.', ts_stored: '{key} 설정을 저장했지만 이 설정은 효과가 없습니다.',
     ts_deletes: '이 설정을 변경하면 기존 레코드가 삭제될 수 있으며, 삭제된 레코드는 복구할 수 없습니다.',
   },
 });
@@ -48,11 +50,12 @@ function edit(topic, setting, done) {
       setting.source === 'TOPIC'
         ? h('label', {}, h('input', {type: 'checkbox', name: 'unset', oninput: ({target}) => { value.disabled = target.checked; }}), t('ts_usedefault', {value: display(key, setting.default)}))
         : h('p', {class: 'soft'}, `${t('ts_default')}: ${display(key, setting.default)}`),
+      !setting.hasEffect && h('p', {class: 'warntext'}, t('ts_ineffective')),
       DELETING.includes(key) && h('p', {class: 'warntext'}, t('ts_deletes'))],
     command: (data) => data.has('unset') ? ['config', 'unset', 'topic', withName(topic), key] : ['config', 'set', 'topic', withName(topic), `${key}=${data.get('value').trim()}`],
     async submit(data) {
       await post('topic/settings', data.has('unset') ? {topic, key, unset: true} : {topic, key, value: data.get('value').trim()});
-      done(t('ts_saved', {key}));
+      done(t(setting.hasEffect || data.has('unset') ? 'ts_saved' : 'ts_stored', {key}));
     },
   });
   value.select();

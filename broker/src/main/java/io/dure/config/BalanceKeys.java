@@ -75,9 +75,9 @@ public final class BalanceKeys {
   public static final Setting<Long> DIRECTORY_THROTTLE =
       KEYS.broker("replica.alter.log.dirs.io.max.bytes.per.second", int64(0), Long.MAX_VALUE)
           .with(RUNTIME_ONLY, DESCRIBED_IF_SET)
-          .text(
-              "Has no effect, because a broker has only one data directory and replicas never"
-                  + " move between directories.");
+          .withoutEffect(
+              "a broker has only one data directory and replicas never"
+                  + " move between directories");
 
   private BalanceKeys() {}
 }

@@ -58,6 +58,7 @@ public final class Section {
   <T> Builder<T> group(String key, ValueType<T> type, Setting<T> synonym) {
     var builder = new Builder<>(key, Scope.GROUP, type, synonym.defaultValue());
     builder.synonym = Optional.of(synonym);
+    builder.noEffect = synonym.noEffect();
     return builder;
   }
 
@@ -76,6 +77,7 @@ public final class Section {
     private final ValueType<T> type;
     private final String defaultValue;
     private final Set<Setting.Trait> traits = EnumSet.noneOf(Setting.Trait.class);
+    private Optional<String> noEffect = Optional.empty();
     private Optional<String> synonymKey = Optional.empty();
     private Optional<String> synonymText = Optional.empty();
     private Optional<Setting<T>> synonym = Optional.empty();
@@ -110,11 +112,18 @@ public final class Section {
       return this;
     }
 
+    /** Like {@link #text}, for a setting that is accepted only for compatibility with Kafka. */
+    Setting<T> withoutEffect(String reason) {
+      noEffect = Optional.of(reason);
+      return text("Has no effect, because " + reason + ".");
+    }
+
     /** Adds the setting, and the broker synonym of a topic setting, to the section. */
     Setting<T> text(String text) {
       if (synonymKey.isPresent()) {
         var broker = new Builder<>(synonymKey.get(), Scope.BROKER, type, defaultValue);
         broker.traits.addAll(traits);
+        broker.noEffect = noEffect;
         if (synonymText.isEmpty()) {
           broker.traits.add(Setting.Trait.DERIVED);
         }
@@ -125,7 +134,8 @@ public final class Section {
                         "The default value of the topic setting " + key + ". " + text)));
       }
       var setting =
-          new Setting<>(key, scope, type, defaultValue, text, synonym, Set.copyOf(traits));
+          new Setting<>(
+              key, scope, type, defaultValue, text, noEffect, synonym, Set.copyOf(traits));
       settings.add(setting);
       return setting;
     }

@@ -13,6 +13,8 @@ import java.util.Set;
  * @param defaultValue the default as text; empty if there is no default or if it is determined at
  *     startup
  * @param text the description for operators
+ * @param noEffect the reason why the setting has no effect, if it is accepted only for
+ *     compatibility with Kafka
  * @param synonym the broker setting whose value applies if a topic or group has no override
  */
 public record Setting<T>(
@@ -21,6 +23,7 @@ public record Setting<T>(
     ValueType<T> type,
     String defaultValue,
     String text,
+    Optional<String> noEffect,
     Optional<Setting<T>> synonym,
     Set<Trait> traits) {
   /** The start of the key of a setting for one listener, {@code listener.name.NAME.KEY}. */
@@ -53,10 +56,20 @@ public record Setting<T>(
     return traits.contains(trait);
   }
 
+  /** Returns the warning for a user who changes this setting, or empty if it has an effect. */
+  public Optional<String> warning() {
+    return noEffect.map(reason -> key + " has no effect, because " + reason);
+  }
+
+  /** Returns whether the value is the default, in any spelling. */
+  public boolean isDefault(String value) {
+    return type.stored(value).equals(type.stored(defaultValue));
+  }
+
   /** Returns the variant of this setting for one listener. */
   public Setting<T> forListener(String listener) {
     String prefixed = LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + "." + key;
-    return new Setting<>(prefixed, scope, type, defaultValue, text, synonym, traits);
+    return new Setting<>(prefixed, scope, type, defaultValue, text, noEffect, synonym, traits);
   }
 
   /** Parses and validates a startup value. */

@@ -128,7 +128,7 @@ public final class ShareGroupKeys {
   static {
     KEYS.group("share.assignor.offload.enable", BOOLEAN, "true")
         .with(INTERNAL)
-        .text("Has no effect, because every member is assigned all partitions of its topics.");
+        .withoutEffect("every member is assigned all partitions of its topics");
   }
 
   private ShareGroupKeys() {}

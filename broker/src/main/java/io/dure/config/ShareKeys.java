@@ -63,8 +63,7 @@ public final class ShareKeys {
   public static final Bounded ASSIGNMENT_INTERVAL_MS =
       new Bounded(
           KEYS.node("group.share.assignment.interval.ms", int32(0).in("ms"), 1_000)
-              .text(
-                  "Has no effect, because every member is assigned all partitions of its topics."),
+              .withoutEffect("every member is assigned all partitions of its topics"),
           min("assignment.interval.ms", int32(0).in("ms"), 0),
           max("assignment.interval.ms", int32(0).in("ms"), 15_000));
   public static final Setting<String> DEAD_LETTER_PREFIX =

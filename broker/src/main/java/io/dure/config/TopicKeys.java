@@ -77,15 +77,15 @@ public final class TopicKeys {
   public static final Setting<Long> FILE_DELETE_DELAY_MS =
       KEYS.topic("file.delete.delay.ms", int64(0), 60_000)
           .synonym("log.segment.delete.delay.ms")
-          .text("Has no effect, because segment files are deleted immediately.");
+          .withoutEffect("segment files are deleted immediately");
   public static final Setting<Long> FLUSH_MESSAGES =
       KEYS.topic("flush.messages", int64(1), Long.MAX_VALUE)
           .synonym("log.flush.interval.messages")
-          .text("Has no effect, because the durability setting controls when records are flushed.");
+          .withoutEffect("the durability setting controls when records are flushed");
   public static final Setting<Long> FLUSH_MS =
       KEYS.topic("flush.ms", int64(0), Long.MAX_VALUE)
           .synonym("log.flush.interval.ms")
-          .text("Has no effect, because the durability setting controls when records are flushed.");
+          .withoutEffect("the durability setting controls when records are flushed");
   public static final Setting<List<String>> FOLLOWER_THROTTLED =
       KEYS.topic("follower.replication.throttled.replicas", REPLICAS)
           .withoutSynonym()
@@ -103,10 +103,10 @@ public final class TopicKeys {
                   + " leader.replication.throttled.rate.");
   public static final Setting<Long> LOCAL_RETENTION_BYTES =
       KEYS.topic("local.retention.bytes", int64(-2), -2)
-          .text("Has no effect, because tiered storage is not supported.");
+          .withoutEffect("tiered storage is not supported");
   public static final Setting<Long> LOCAL_RETENTION_MS =
       KEYS.topic("local.retention.ms", int64(-2), -2)
-          .text("Has no effect, because tiered storage is not supported.");
+          .withoutEffect("tiered storage is not supported");
   public static final Setting<Long> MAX_COMPACTION_LAG_MS =
       KEYS.topic("max.compaction.lag.ms", int64(1), Long.MAX_VALUE)
           .synonym("log.cleaner.max.compaction.lag.ms")
@@ -155,21 +155,21 @@ public final class TopicKeys {
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
       KEYS.topic("remote.log.copy.disable", BOOLEAN, "false")
           .withoutSynonym()
-          .text("Has no effect, because tiered storage is not supported.");
+          .withoutEffect("tiered storage is not supported");
   public static final Setting<Boolean> REMOTE_LOG_DELETE_ON_DISABLE =
       KEYS.topic("remote.log.delete.on.disable", BOOLEAN, "false")
           .withoutSynonym()
-          .text("Has no effect, because tiered storage is not supported.");
+          .withoutEffect("tiered storage is not supported");
   public static final Setting<Long> REMOTE_COPY_LAG_BYTES =
       KEYS.topic("remote.copy.lag.bytes", int64(-2), -1)
-          .text("Has no effect, because tiered storage is not supported.");
+          .withoutEffect("tiered storage is not supported");
   public static final Setting<Long> REMOTE_COPY_LAG_MS =
       KEYS.topic("remote.copy.lag.ms", int64(-2), 0)
-          .text("Has no effect, because tiered storage is not supported.");
+          .withoutEffect("tiered storage is not supported");
   public static final Setting<Boolean> REMOTE_STORAGE_ENABLE =
       KEYS.topic("remote.storage.enable", BOOLEAN, "false")
           .withoutSynonym()
-          .text("Enables tiered storage for the topic. Not supported.");
+          .withoutEffect("tiered storage is not supported; the value true is rejected");
   public static final Setting<Long> RESTORE_WINDOW_MS =
       KEYS.topic("restore.window.ms", int64(0, Long.MAX_VALUE / 2).in("ms"), 86_400_000)
           .synonym("restore.window.ms")
@@ -212,9 +212,8 @@ public final class TopicKeys {
   public static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
       KEYS.topic("unclean.leader.election.enable", BOOLEAN, "false")
           .synonym("unclean.leader.election.enable")
-          .text(
-              "Has no effect. A leader can be missing acknowledged records only with"
-                  + " durability=replicated.");
+          .withoutEffect(
+              "a leader can be missing acknowledged records only with" + " durability=replicated");
 
   /** Allows smaller segments than {@link #SEGMENT_BYTES}; Kafka's own tests use it. */
   public static final Setting<Integer> INTERNAL_SEGMENT_BYTES =

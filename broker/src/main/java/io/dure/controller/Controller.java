@@ -3,6 +3,7 @@ package io.dure.controller;
 import io.dure.base.CheckFailed;
 import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
+import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEffect;
@@ -40,6 +41,7 @@ import io.dure.controller.topic.TopicDeletions;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.TopicImage;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,6 +122,13 @@ public final class Controller {
 
   public boolean isActive() {
     return state instanceof State.Active;
+  }
+
+  /** Returns the name of a topic, which may not be committed yet; empty while not active. */
+  public Optional<String> topicName(TopicId topic) {
+    return state instanceof State.Active active
+        ? active.context().image().topic(topic).map(TopicImage::name)
+        : Optional.empty();
   }
 
   /** Processes one event. The effects must be run in order, all before the next step. */

@@ -1,6 +1,7 @@
 package io.dure.metadata;
 
 import io.dure.base.NodeId;
+import io.dure.config.Scope;
 import java.util.Comparator;
 
 /**
@@ -22,6 +23,15 @@ public record ConfigResource(Kind kind, String name) implements Comparable<Confi
 
     public int code() {
       return code;
+    }
+
+    /** Returns the scope of the settings of such a resource. */
+    public Scope scope() {
+      return switch (this) {
+        case BROKER -> Scope.BROKER;
+        case CLIENT_METRICS -> Scope.CLIENT_METRICS;
+        case GROUP -> Scope.GROUP;
+      };
     }
   }
 

@@ -283,7 +283,7 @@ final class InProcessClusterClient implements ClusterClient {
         config.configSource() == 5,
         defaultValue,
         description,
-        !description.startsWith("Has no effect") && !description.endsWith("Not supported."));
+        declared.flatMap(it -> it.noEffect()).isEmpty());
   }
 
   /** Returns the name of a Kafka config source code. */

@@ -9,6 +9,7 @@ import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.SettingText;
+import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
@@ -208,9 +209,17 @@ public final class ConfigCommand {
     @Override
     public Integer call() throws Exception {
       ConfigTarget target = ConfigTarget.of(kind, name);
-      alter(cluster, target, arguments().stream().map(this::change).toList());
+      List<AlterConfigOp> changes = arguments().stream().map(this::change).toList();
+      alter(cluster, target, changes);
+      List<String> warnings =
+          SettingWarnings.print(
+              target.kind().scope(),
+              changes.stream()
+                  .filter(change -> change.opType() == OpType.SET)
+                  .map(change -> change.configEntry().name())
+                  .toList());
       cluster.print(
-          object("target", target.toString(), verb(), arguments()),
+          object("target", target.toString(), verb(), arguments(), "warnings", warnings),
           verb() + " for " + target + ": " + String.join(" ", arguments()));
       return 0;
     }

@@ -12,6 +12,7 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.SettingText;
+import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
@@ -98,6 +99,7 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
             .toList();
     try (Admin admin = cluster.majorityAdmin()) {
       Map<String, KafkaFuture<Void>> results = admin.createTopics(topics).values();
+      List<String> warnings = SettingWarnings.print(Scope.TOPIC, configs.keySet());
       var json = new ArrayList<Map<String, Object>>();
       Set<String> errors = new LinkedHashSet<>();
       for (NewTopic topic : topics) {
@@ -107,7 +109,14 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
           List<ClusterView.Partition> made = awaitPartitions(admin, name);
           json.add(
               object(
-                  "name", name, "created", created, "partitions", ClusterView.partitionMaps(made)));
+                  "name",
+                  name,
+                  "created",
+                  created,
+                  "partitions",
+                  ClusterView.partitionMaps(made),
+                  "warnings",
+                  warnings));
           if (!cluster.json()) {
             TerminalOutput.standard()
                 .line(

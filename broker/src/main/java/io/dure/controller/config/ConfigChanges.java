@@ -121,7 +121,7 @@ public final class ConfigChanges {
       return unknownName.get();
     }
     Map<String, String> before = context.image().configs().of(resource);
-    Changed changed = changed(alteration, before, scope(resource.kind()), Setting::defaultValue);
+    Changed changed = changed(alteration, before, resource.kind().scope(), Setting::defaultValue);
     Optional<CommandResult.Result> rejectionReason =
         changed.rejectionReason().or(() -> rejectionReason(resource, before, changed.after()));
     if (rejectionReason.isPresent()) {
@@ -176,14 +176,6 @@ public final class ConfigChanges {
 
   private static Optional<CommandResult.Result> invalid(String reason) {
     return Optional.of(CommandResult.Result.rejected(WireError.INVALID_REQUEST, reason));
-  }
-
-  private static Scope scope(ConfigResource.Kind kind) {
-    return switch (kind) {
-      case BROKER -> Scope.BROKER;
-      case CLIENT_METRICS -> Scope.CLIENT_METRICS;
-      case GROUP -> Scope.GROUP;
-    };
   }
 
   private Optional<CommandResult.Result> rejectionReason(

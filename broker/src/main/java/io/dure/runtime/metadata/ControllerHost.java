@@ -80,6 +80,7 @@ public final class ControllerHost {
   private final MetadataLog log;
   private final Controller controller;
   private final ShareReporter memory;
+  private final IneffectiveSettingLog ineffectiveSettings;
   private final Map<Long, Pending> pending = new HashMap<>();
   private final ArrayDeque<DeferredResponse> deferred = new ArrayDeque<>();
   private final HashSet<UUID> rejectedProcesses = new HashSet<>();
@@ -96,6 +97,7 @@ public final class ControllerHost {
         new Controller(context.settings().self(), settings, context.memory().budget());
     this.memory =
         new ShareReporter(context.memory(), MemoryShare.METADATA, context.clock(), MEMORY_ADVICE);
+    this.ineffectiveSettings = new IneffectiveSettingLog(context.clock(), controller::topicName);
   }
 
   public boolean isActive() {
@@ -211,6 +213,7 @@ public final class ControllerHost {
         "the controller is appending at offset %d, but its log ends at %d",
         append.baseOffset(),
         log.end());
+    ineffectiveSettings.onAppended(append.records());
     log.append(append.records());
   }
 

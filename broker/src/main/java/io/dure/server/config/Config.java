@@ -123,7 +123,9 @@ public final class Config {
     rest.remove(NodeKeys.ADVERTISED_LISTENERS.key());
     raiseDefaultHeartbeat(given, values);
     rest.keySet().removeAll(LARGER_UNITS.keySet());
-    Settings.TOPIC_DEFAULTS.forEach(setting -> rest.remove(setting.key()));
+    Settings.TOPIC_DEFAULTS.stream()
+        .filter(setting -> hasEffect(setting, given))
+        .forEach(setting -> rest.remove(setting.key()));
     List<String> ignoredKeys = List.of();
     if (!asGiven.containsKey(NodeKeys.LISTENERS.key())) {
       AdvertisedAddress.unreachableByDefault(listeners.getFirst()).ifPresent(notices::add);
@@ -154,11 +156,15 @@ public final class Config {
         || OAuthKeys.KEYS.settings().contains(setting);
   }
 
-  /** Returns false for an ACL setting if no authorizer is configured. */
+  /**
+   * Returns false for a setting without effect, which includes an ACL setting if no authorizer is
+   * configured.
+   */
   private static boolean hasEffect(Setting<?> setting, Map<String, String> given) {
     boolean isAclSetting =
         setting.equals(SecurityKeys.SUPER_USERS) || setting.equals(SecurityKeys.ALLOW_EVERYONE);
-    return !isAclSetting || !given.getOrDefault(SecurityKeys.AUTHORIZER.key(), "").isBlank();
+    return setting.noEffect().isEmpty()
+        && (!isAclSetting || !given.getOrDefault(SecurityKeys.AUTHORIZER.key(), "").isBlank());
   }
 
   /** Returns the default value on this machine. */

@@ -122,6 +122,13 @@ final class UnusedSettings {
     if (known != null) {
       return known;
     }
+    Optional<String> reason =
+        Settings.find(Scope.BROKER, key)
+            .or(() -> Settings.find(Scope.NODE, key))
+            .flatMap(Setting::noEffect);
+    if (reason.isPresent()) {
+      return reason.get();
+    }
     if (RejectedSettings.isForClients(key)) {
       return "client setting, not used by the broker";
     }

@@ -203,7 +203,7 @@ class EveryTopicSettingTest {
           assertThat(sourceOf(test)).contains("void " + method + "(");
       case Handling.Rejected(String value) ->
           assertThat(TopicSettings.rejection(Map.of(name, Optional.of(value)), 3)).isPresent();
-      case Handling.NoEffect() -> assertThat(setting.text()).startsWith("Has no effect");
+      case Handling.NoEffect() -> assertThat(setting.noEffect()).isPresent();
     }
   }
 

@@ -50,6 +50,27 @@ class KafkaSettingsTest {
   }
 
   @Test
+  void declaredSettingsWithoutEffectAreReportedWithTheirReason() throws ConfigException {
+    Map<String, String> file =
+        Map.of(
+            "log.flush.interval.ms",
+            "5",
+            "group.share.assignment.interval.ms",
+            "5",
+            "unclean.leader.election.enable",
+            "false");
+
+    assertThat(Config.of(file).notices())
+        .satisfiesExactly(
+            line ->
+                assertThat(line)
+                    .contains("no effect: group.share.assignment.interval.ms: every member"),
+            line ->
+                assertThat(line)
+                    .contains("no effect: log.flush.interval.ms: the durability setting"));
+  }
+
+  @Test
   void everyKafkaDefaultIsAccepted() throws ConfigException {
     var kafka = new KafkaSettings();
     var all = new TreeMap<String, String>();
