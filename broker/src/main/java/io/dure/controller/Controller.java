@@ -1,5 +1,7 @@
 package io.dure.controller;
 
+import static io.dure.controller.state.CommandJob.decided;
+
 import io.dure.base.CheckFailed;
 import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
@@ -29,9 +31,13 @@ import io.dure.controller.security.AclChanges;
 import io.dure.controller.security.CredentialChanges;
 import io.dure.controller.security.JoinTokenChanges;
 import io.dure.controller.security.QuotaChanges;
+import io.dure.controller.state.Backlog;
+import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.Job;
 import io.dure.controller.state.MetadataAdmission;
 import io.dure.controller.state.UnsupportedLevelException;
+import io.dure.controller.state.Work;
 import io.dure.controller.topic.Assignments;
 import io.dure.controller.topic.DeletedTopics;
 import io.dure.controller.topic.PartitionCreations;
@@ -52,13 +58,15 @@ import java.util.Optional;
  * log; active only while this node leads that log.
  *
  * <pre>
- *   Idle ── Activated ─▶ Active ── Deposed ─▶ Idle
+ *   Idle ── Activated ─▶ Loading ─▶ Active ── Deposed ─▶ Idle
  * </pre>
  *
  * <p>It decides on an image that already contains everything it has appended. If an append fails or
  * the node no longer leads the metadata log, that image may contain records that are never
  * committed: the host then deposes the controller, and the next one starts from the committed
  * image.
+ *
+ * <p>A step does a bounded amount of work and leaves the rest in the {@link Backlog}.
  */
 public final class Controller {
   private static final int PRODUCER_ID_BLOCK = 1_000;
@@ -70,6 +78,11 @@ public final class Controller {
 
   private sealed interface State {
     record Idle() implements State {}
+
+    /** The image is being indexed, and events are held until that is complete. */
+    record Loading(
+        ControllerContext context, ControllerEvent.Activated activated, List<ControllerEvent> held)
+        implements State {}
 
     record Active(
         ControllerContext context,
@@ -121,7 +134,16 @@ public final class Controller {
   }
 
   public boolean isActive() {
-    return state instanceof State.Active;
+    return !(state instanceof State.Idle);
+  }
+
+  /** Returns whether the host must send {@link ControllerEvent.Resumed} in a later turn. */
+  public boolean hasBacklog() {
+    return switch (state) {
+      case State.Idle _ -> false;
+      case State.Loading _ -> true;
+      case State.Active active -> !active.context.backlog().isEmpty();
+    };
   }
 
   /** Returns the name of a topic, which may not be committed yet; empty while not active. */
@@ -142,19 +164,47 @@ public final class Controller {
     }
     return switch (state) {
       case State.Idle _ -> stepIdle(event);
+      case State.Loading loading -> {
+        refill(loading.context, event);
+        loading.held.add(event);
+        yield load(loading);
+      }
       case State.Active active -> {
+        refill(active.context, event);
         step(active, event);
         yield active.context.finish();
       }
     };
   }
 
+  private static void refill(ControllerContext context, ControllerEvent event) {
+    if (event instanceof ControllerEvent.Tick || event instanceof ControllerEvent.Resumed) {
+      context.backlog().refill();
+    }
+  }
+
   private List<ControllerEffect> activate(ControllerEvent.Activated activated) {
     ControllerContext context = new ControllerContext(self, activated, settings, admission);
+    context.backlog().submit(Backlog.Lane.ELECTIONS, context.load());
+    var loading = new State.Loading(context, activated, new ArrayList<>());
+    state = loading;
+    return load(loading);
+  }
+
+  private List<ControllerEffect> load(State.Loading loading) {
+    ControllerContext context = loading.context;
+    context.backlog().run();
+    if (!context.backlog().isEmpty()) {
+      return List.of();
+    }
     State.Active active = State.Active.over(context);
     state = active;
-    context.append(bootstrapRecords(context.image(), activated));
+    context.append(bootstrapRecords(context.image(), loading.activated));
     active.partitionElections.takeOver();
+    for (ControllerEvent event : loading.held) {
+      step(active, event);
+      context.flush();
+    }
     return context.finish();
   }
 
@@ -195,11 +245,11 @@ public final class Controller {
 
   private static void step(State.Active active, ControllerEvent event) {
     switch (event) {
-      case ControllerEvent.Activated _, ControllerEvent.Deposed _ -> {}
+      case ControllerEvent.Activated _, ControllerEvent.Deposed _, ControllerEvent.Resumed _ -> {}
       case ControllerEvent.CommandReceived(long id, Command.DescribeBalance _, _) ->
           active.balancerExecutor.describe(id);
       case ControllerEvent.CommandReceived e ->
-          active.context.reply(e.id(), decideOrReject(active, e));
+          active.context.backlog().submit(Backlog.Lane.COMMANDS, execute(active, e));
       case ControllerEvent.RegistrationRequested e ->
           notifyLive(active, active.brokerRegistrations.onRegistrationRequested(e));
       case ControllerEvent.FenceResponsesReceived e ->
@@ -227,6 +277,7 @@ public final class Controller {
         active.partitionElections.onLost(active.liveness.tick());
         active.inSync.tick();
         active.partitionElections.tick();
+        active.context.backlog().run();
         if (!active.partitionElections.isFailingOver()) {
           active.votingSetChanges.tick();
           active.preferredLeaderElection.tick();
@@ -240,22 +291,32 @@ public final class Controller {
     node.ifPresent(active.partitionElections::onLive);
   }
 
-  private static CommandResult decideOrReject(
-      State.Active active, ControllerEvent.CommandReceived received) {
-    try {
-      return decide(active, received.command(), received.wallMs());
-    } catch (UnsupportedLevelException e) {
-      return new CommandResult.Rejected(e.rejection());
-    }
+  /** Returns the job that decides a command and responds to it. */
+  private static Job execute(State.Active active, ControllerEvent.CommandReceived received) {
+    ControllerContext context = active.context;
+    Job job =
+        Job.NONE.then(() -> {
+          context.backlog().spend(Work.RESOURCE);
+          CommandJob command = start(active, received.command(), received.wallMs());
+          return command.job().whenDone(() -> context.reply(received.id(), command.result().get()));
+        });
+    return () -> {
+      try {
+        return job.advance();
+      } catch (UnsupportedLevelException e) {
+        context.reply(received.id(), new CommandResult.Rejected(e.rejection()));
+        return false;
+      }
+    };
   }
 
-  private static CommandResult decide(State.Active active, Command command, long wallMs) {
+  private static CommandJob start(State.Active active, Command command, long wallMs) {
     ControllerContext context = active.context;
     Assignments assignments = new Assignments(context);
     return switch (command) {
       case Command.CreateTopics c -> new TopicCreations(context, assignments).create(c);
       case Command.DeleteTopics c -> new TopicDeletions(context, wallMs).delete(c);
-      case Command.RestoreTopic c -> new DeletedTopics(context).restore(c);
+      case Command.RestoreTopic c -> decided(new DeletedTopics(context).restore(c));
       case Command.PurgeTopics c -> new DeletedTopics(context).purge(c);
       case Command.CreatePartitions c -> new PartitionCreations(context, assignments).create(c);
       case Command.AlterReassignments c ->
@@ -264,18 +325,18 @@ public final class Controller {
           new RequestedElections(context, active.partitionElections).elect(c);
       case Command.DescribeBalance _ ->
           throw new CheckFailed("the balancer responds to this command");
-      case Command.UnregisterBroker c -> new BrokerUnregistration(context).remove(c);
+      case Command.UnregisterBroker c -> decided(new BrokerUnregistration(context).remove(c));
       case Command.AlterConfigs c -> new ConfigChanges(context).alter(c);
-      case Command.UpdateFeatures c -> new FeatureLevels(context).update(c);
-      case Command.AllocateProducerIds _ -> allocateProducerIds(context);
-      case Command.CreateAcls c -> new AclChanges(context).create(c);
-      case Command.DeleteAcls c -> new AclChanges(context).delete(c);
-      case Command.AlterCredentials c -> new CredentialChanges(context).alter(c);
-      case Command.AlterQuotas c -> new QuotaChanges(context).alter(c);
-      case Command.ChangeJoinToken c -> new JoinTokenChanges(context).change(c);
-      case Command.ChangeMirror c -> new MirrorChanges(context).decide(c.change());
+      case Command.UpdateFeatures c -> decided(new FeatureLevels(context).update(c));
+      case Command.AllocateProducerIds _ -> decided(allocateProducerIds(context));
+      case Command.CreateAcls c -> decided(new AclChanges(context).create(c));
+      case Command.DeleteAcls c -> decided(new AclChanges(context).delete(c));
+      case Command.AlterCredentials c -> decided(new CredentialChanges(context).alter(c));
+      case Command.AlterQuotas c -> decided(new QuotaChanges(context).alter(c));
+      case Command.ChangeJoinToken c -> decided(new JoinTokenChanges(context).change(c));
+      case Command.ChangeMirror c -> decided(new MirrorChanges(context).decide(c.change()));
       case Command.UpdateMirroredPartitions c ->
-          new MirroredPartitionUpdates(context).update(c.updates());
+          decided(new MirroredPartitionUpdates(context).update(c.updates()));
     };
   }
 

@@ -39,6 +39,9 @@ public final class RealController {
 
   private CommandResult decide(Command command) {
     step(new ControllerEvent.CommandReceived(0, command, 0));
+    while (controller.hasBacklog()) {
+      step(new ControllerEvent.Resumed());
+    }
     return replies.getLast();
   }
 

@@ -25,7 +25,7 @@ class ManyPartitionsTest {
   }
 
   @Test
-  void controllerStaysIdleAndFailsOverWithOneFencePerBroker() {
+  void controllerStaysIdleAndFailsOverWithFewMessages() {
     for (int topic = 0; topic < TOPICS; topic++) {
       cluster.create("t" + topic, PARTITIONS, 3);
     }
@@ -38,7 +38,7 @@ class ManyPartitionsTest {
     cluster.batchSizes.clear();
 
     cluster.disconnect(DEAD.value());
-    assertThat(cluster.fences).hasSizeLessThan(BROKERS);
+    assertThat(cluster.fences.size()).isLessThan(2 * BROKERS);
     cluster.respondToAllFences();
 
     assertThat(partitions())

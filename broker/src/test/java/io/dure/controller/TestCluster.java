@@ -101,7 +101,16 @@ public final class TestCluster {
     takeOver(1);
   }
 
+  /** Processes the event and all work that it causes. */
   public void step(ControllerEvent event) {
+    stepOnce(event);
+    while (controller.hasBacklog()) {
+      stepOnce(new ControllerEvent.Resumed());
+    }
+  }
+
+  /** Processes the event, and may leave a backlog. */
+  public void stepOnce(ControllerEvent event) {
     List<ControllerEffect.Compute> computations = new ArrayList<>();
     for (ControllerEffect effect : controller.step(event)) {
       switch (effect) {

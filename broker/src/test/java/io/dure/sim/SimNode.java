@@ -73,6 +73,7 @@ public final class SimNode {
                 10_000,
                 200_000,
                 1_000,
+                1_000,
                 BalanceSettings.of(400, 2, 50),
                 GroupKeys.Brokers.DEFAULTS,
                 0));

@@ -194,6 +194,9 @@ public sealed interface ControllerEvent {
    */
   record Computed(int controllerEpoch, Runnable continuation) implements ControllerEvent {}
 
+  /** The event loop has served its other work, and the controller may continue its backlog. */
+  record Resumed() implements ControllerEvent {}
+
   /** The current time; sent every 20 to 100 ms. */
   record Tick(long nowMs) implements ControllerEvent {}
 }

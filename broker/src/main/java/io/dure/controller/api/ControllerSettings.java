@@ -25,6 +25,7 @@ import java.util.Map;
  * @param maxPartitionsPerRequest the maximum number of partitions that one request may create
  * @param maxPartitions the maximum number of partitions in the cluster
  * @param maxRecordsPerBatch the maximum number of leader changes in one batch of metadata records
+ * @param workPerStep the budget of a step, in units of about 0.1 µs of CPU time
  * @param balance the settings of the balancer, unless overridden in the metadata log
  * @param groups the limits for group overrides
  * @param uncleanRestartWaitMs how long an election with a bare majority waits for another replica
@@ -44,6 +45,7 @@ public record ControllerSettings(
     int maxPartitionsPerRequest,
     int maxPartitions,
     int maxRecordsPerBatch,
+    int workPerStep,
     BalanceSettings balance,
     GroupKeys.Brokers groups,
     long uncleanRestartWaitMs) {
@@ -62,6 +64,7 @@ public record ControllerSettings(
           10_000,
           200_000,
           1_000,
+          80_000,
           BalanceSettings.DEFAULTS,
           GroupKeys.Brokers.DEFAULTS,
           0);
@@ -79,6 +82,7 @@ public record ControllerSettings(
         maxRecordsPerBatch > 0,
         "maxRecordsPerBatch must be positive, but is %d",
         maxRecordsPerBatch);
+    Check.that(workPerStep > 0, "workPerStep must be positive, but is %d", workPerStep);
   }
 
   /** Returns a copy with the given topic defaults. */
@@ -143,6 +147,7 @@ public record ControllerSettings(
         maxPartitionsPerRequest,
         maxPartitions,
         maxRecordsPerBatch,
+        workPerStep,
         otherBalance,
         brokers,
         waitMs);

@@ -13,8 +13,10 @@ import io.dure.config.TopicKeys;
 import io.dure.config.ValueType;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
+import io.dure.controller.state.Work;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
@@ -42,22 +44,22 @@ public final class ConfigChanges {
     this.context = context;
   }
 
-  public CommandResult.ConfigsAltered alter(Command.AlterConfigs command) {
-    List<CommandResult.Result> results = new ArrayList<>();
-    for (Command.Alteration alteration : command.alterations()) {
-      results.add(
-          switch (alteration.target()) {
-            case Command.ConfigTarget.Topic(String name) ->
-                context
-                    .image()
-                    .topic(name)
-                    .map(topic -> alter(alteration, topic, command.validateOnly()))
-                    .orElseGet(() -> unknown(name));
-            case Command.ConfigTarget.Of(ConfigResource resource) ->
-                alter(alteration, resource, command.validateOnly());
-          });
-    }
-    return new CommandResult.ConfigsAltered(results);
+  public CommandJob alter(Command.AlterConfigs command) {
+    return CommandJob.forEach(
+        context,
+        command.alterations(),
+        alteration ->
+            switch (alteration.target()) {
+              case Command.ConfigTarget.Topic(String name) ->
+                  context
+                      .image()
+                      .topic(name)
+                      .map(topic -> alter(alteration, topic, command.validateOnly()))
+                      .orElseGet(() -> unknown(name));
+              case Command.ConfigTarget.Of(ConfigResource resource) ->
+                  alter(alteration, resource, command.validateOnly());
+            },
+        CommandResult.ConfigsAltered::new);
   }
 
   private static CommandResult.Result unknown(String topic) {
@@ -87,6 +89,7 @@ public final class ConfigChanges {
     }
     Map<String, Optional<String>> after = new LinkedHashMap<>();
     changed.after().forEach((key, value) -> after.put(key, Optional.of(value)));
+    context.backlog().spend(Work.ITEM, topic.partitions().size());
     int replicas =
         topic.partitions().stream().mapToInt(each -> each.replicas().size()).min().orElse(1);
     Optional<String> rejectionReason =

@@ -3,8 +3,12 @@ package io.dure.controller.election;
 import io.dure.base.NodeId;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.Job;
+import io.dure.controller.state.PartitionScan;
+import io.dure.controller.state.Work;
 import io.dure.metadata.PartitionImage;
-import io.dure.metadata.TopicImage;
+import java.util.List;
+import java.util.Set;
 
 /**
  * Moves leadership away from a process that is shutting down, by planned elections, while it still
@@ -14,10 +18,15 @@ import io.dure.metadata.TopicImage;
 public final class ControlledShutdowns {
   private final ControllerContext context;
   private final PartitionElections partitionElections;
+  private final BrokerScans scans;
+
+  /** The number of elections that the current scan has started. */
+  private int moved;
 
   public ControlledShutdowns(ControllerContext context, PartitionElections partitionElections) {
     this.context = context;
     this.partitionElections = partitionElections;
+    scans = new BrokerScans(context, this::scan);
   }
 
   public void onShutdownRequested(ControllerEvent.ShutdownRequested event) {
@@ -31,21 +40,30 @@ public final class ControlledShutdowns {
       return;
     }
     context.markStopping(event.node(), event.incarnation());
-    int moved = 0;
-    for (TopicImage topic : context.image().topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        if (moved < context.settings().maxRecordsPerBatch()
-            && canTransferLeadership(partition, event.node())) {
-          moved++;
-          partitionElections.startPlanned(partition);
-        }
-      }
-    }
+    scans.request(List.of(event.node()));
   }
 
-  private boolean canTransferLeadership(PartitionImage partition, NodeId from) {
-    return partition.leader().filter(from::equals).isPresent()
-        && !partitionElections.isOpen(partition.id())
+  private Job scan(Set<NodeId> stopping) {
+    moved = 0;
+    return new PartitionScan(
+        context,
+        (_, partition) -> {
+          if (moved < context.settings().maxRecordsPerBatch() * stopping.size()
+              && partition
+                  .leader()
+                  .filter(stopping::contains)
+                  .filter(context::isStopping)
+                  .isPresent()
+              && canTransferLeadership(partition)) {
+            moved++;
+            partitionElections.startPlanned(partition);
+          }
+        });
+  }
+
+  private boolean canTransferLeadership(PartitionImage partition) {
+    context.backlog().spend(Work.LOOKUP);
+    return !partitionElections.isOpen(partition.id())
         && partition.replicas().stream()
             .anyMatch(node ->
                 context.mayLead(node)

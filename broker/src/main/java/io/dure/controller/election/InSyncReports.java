@@ -2,7 +2,10 @@ package io.dure.controller.election;
 
 import io.dure.base.PartitionId;
 import io.dure.controller.api.ControllerEvent;
+import io.dure.controller.state.Backlog;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.Job;
+import io.dure.controller.state.Work;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
 import java.util.LinkedHashMap;
@@ -16,10 +19,12 @@ import java.util.Optional;
  */
 public final class InSyncReports {
   private final ControllerContext context;
-  private final Map<PartitionId, ControllerEvent.InSyncReported> waiting = new LinkedHashMap<>();
+  private final Backlog.Pass pass;
+  private Map<PartitionId, ControllerEvent.InSyncReported> waiting = new LinkedHashMap<>();
 
   public InSyncReports(ControllerContext context) {
     this.context = context;
+    pass = context.backlog().pass(Backlog.Lane.MAINTENANCE, this::writeAll);
   }
 
   /**
@@ -48,16 +53,25 @@ public final class InSyncReports {
   }
 
   public void tick() {
-    for (ControllerEvent.InSyncReported report : waiting.values()) {
-      partitionOf(report)
-          .filter(partition -> !partition.inSync().equals(report.inSync()))
-          .ifPresent(partition ->
-              context.enqueue(
-                  new MetadataRecord.InSyncChanged(
-                      report.partition(), report.epoch(), report.inSync())));
+    if (!waiting.isEmpty()) {
+      pass.request();
     }
-    waiting.clear();
-    context.flush();
+  }
+
+  private Job writeAll() {
+    Job job = Job.forEach(waiting.values(), this::write);
+    waiting = new LinkedHashMap<>();
+    return job;
+  }
+
+  private void write(ControllerEvent.InSyncReported report) {
+    context.backlog().spend(Work.LOOKUP);
+    partitionOf(report)
+        .filter(partition -> !partition.inSync().equals(report.inSync()))
+        .ifPresent(_ ->
+            context.enqueue(
+                new MetadataRecord.InSyncChanged(
+                    report.partition(), report.epoch(), report.inSync())));
   }
 
   /** Returns the partition if the report is valid and was sent by its current leader. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -33,6 +34,12 @@ final class MissingReplicaWaits {
 
   /** At most one entry for each open election. */
   private final Map<PartitionId, Wait> waits = new HashMap<>();
+
+  /** For each missing broker, the number of elections that wait for it. */
+  private final Map<NodeId, Integer> awaited = new TreeMap<>();
+
+  /** A wait for a broker that the next tick reports. */
+  private Optional<Wait> unreported = Optional.empty();
 
   private Optional<Wait> quorumWait = Optional.empty();
 
@@ -65,7 +72,13 @@ final class MissingReplicaWaits {
     Wait before = waits.get(partition.id());
     long sinceMs = before == null ? startMs(missing) : before.sinceMs();
     if (context.nowMs() - sinceMs < waitMs) {
-      waits.put(partition.id(), new Wait(missing, sinceMs));
+      var wait = new Wait(missing, sinceMs);
+      forget(partition.id());
+      waits.put(partition.id(), wait);
+      missing.forEach(node -> awaited.merge(node, 1, Integer::sum));
+      if (context.nowMs() - sinceMs >= REPORT_AFTER_MS && !reported.containsAll(missing)) {
+        unreported = Optional.of(wait);
+      }
       return true;
     }
     expiredBrokers.addAll(missing);
@@ -76,7 +89,11 @@ final class MissingReplicaWaits {
 
   /** Discards the wait of a partition whose election has ended. */
   void forget(PartitionId partition) {
-    waits.remove(partition);
+    Wait wait = waits.remove(partition);
+    if (wait != null) {
+      wait.missing()
+          .forEach(node -> awaited.computeIfPresent(node, (_, n) -> n > 1 ? n - 1 : null));
+    }
   }
 
   /**
@@ -130,19 +147,13 @@ final class MissingReplicaWaits {
     }
     if (waits.isEmpty()) {
       reported.clear();
-      return;
-    }
-    Optional<Wait> unreported =
-        waits.values().stream()
-            .filter(wait -> nowMs - wait.sinceMs() >= REPORT_AFTER_MS)
-            .filter(wait -> !reported.containsAll(wait.missing()))
-            .findAny();
-    if (unreported.isPresent()) {
-      waits.values().forEach(wait -> reported.addAll(wait.missing()));
+    } else if (unreported.isPresent()) {
+      reported.addAll(awaited.keySet());
       long endMs = unreported.get().sinceMs() + context.settings().uncleanRestartWaitMs();
       context.emit(
           new ControllerEffect.WaitsForReplicas(
               List.copyOf(reported), waits.size(), Math.max(0, endMs - nowMs)));
     }
+    unreported = Optional.empty();
   }
 }

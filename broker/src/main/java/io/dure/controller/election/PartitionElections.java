@@ -4,7 +4,11 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
+import io.dure.controller.state.Backlog;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.Job;
+import io.dure.controller.state.PartitionScan;
+import io.dure.controller.state.Work;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
@@ -14,8 +18,8 @@ import io.dure.metadata.VotingSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -64,6 +68,9 @@ public final class PartitionElections {
   private final ControllerContext context;
   private final StaleFenceProbes probes;
   private final MissingReplicaWaits waits;
+  private final BrokerScans lostScans;
+  private final BrokerScans liveScans;
+  private final Backlog.Pass tickPass;
   private final Map<PartitionId, PartitionElection> open = new LinkedHashMap<>();
 
   /** The elections that ticks have yet to examine in the current round. Some may have ended. */
@@ -79,6 +86,9 @@ public final class PartitionElections {
     this.context = context;
     this.probes = new StaleFenceProbes(context);
     this.waits = new MissingReplicaWaits(context);
+    lostScans = new BrokerScans(context, this::scanLost);
+    liveScans = new BrokerScans(context, this::scanLive);
+    tickPass = context.backlog().pass(Backlog.Lane.ELECTIONS, this::tickJob);
   }
 
   public void onQuorumWaited(ControllerEvent.QuorumWaited event) {
@@ -92,43 +102,50 @@ public final class PartitionElections {
    * broker's partitions must not wait for the others.
    */
   public void takeOver() {
-    for (TopicImage topic : context.image().topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        if (electIfLeaderless(partition)) {
-          probes.await(partition, partition.members());
-        } else {
-          unchecked.add(partition.id());
-        }
-      }
-    }
-    checksPerTick = Math.max(CHECKS_PER_TICK, unchecked.size() / CHECKS_PER_TICK);
-    context.flush();
+    context
+        .backlog()
+        .submit(
+            Backlog.Lane.ELECTIONS,
+            new PartitionScan(context, (_, partition) -> takeOver(partition)));
   }
 
-  private void checkNext() {
-    for (int left = checksPerTick; left > 0 && !unchecked.isEmpty(); left--) {
-      context
-          .image()
-          .partition(unchecked.remove())
-          .ifPresent(partition -> onNewMembers(partition, partition.members()));
+  private void takeOver(PartitionImage partition) {
+    if (electIfLeaderless(partition)) {
+      probes.await(partition, partition.members());
+    } else {
+      unchecked.add(partition.id());
+      checksPerTick = Math.max(CHECKS_PER_TICK, unchecked.size() / CHECKS_PER_TICK);
     }
+  }
+
+  private Job checkNext() {
+    List<PartitionId> next = new ArrayList<>();
+    while (next.size() < checksPerTick && !unchecked.isEmpty()) {
+      next.add(unchecked.remove());
+    }
+    return Job.forEach(
+        next,
+        id ->
+            context
+                .image()
+                .partition(id)
+                .ifPresent(partition -> onNewMembers(partition, partition.members())));
   }
 
   /** Elects new leaders for the partitions led by these brokers, which are no longer live. */
   public void onLost(Collection<NodeId> nodes) {
-    if (nodes.isEmpty()) {
-      return;
-    }
-    Set<NodeId> lost = new HashSet<>(nodes);
-    probes.forget(lost);
-    for (TopicImage topic : context.image().topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        if (partition.leader().filter(lost::contains).isPresent()) {
-          electIfLeaderless(partition);
-        }
-      }
-    }
-    context.flush();
+    probes.forget(nodes);
+    lostScans.request(nodes);
+  }
+
+  private Job scanLost(Set<NodeId> lost) {
+    return new PartitionScan(
+        context,
+        (_, partition) -> {
+          if (partition.leader().filter(lost::contains).isPresent()) {
+            electIfLeaderless(partition);
+          }
+        });
   }
 
   /**
@@ -248,23 +265,25 @@ public final class PartitionElections {
    * process led.
    */
   public void onLive(NodeId node) {
-    for (TopicImage topic : context.image().topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        if (!partition.hasMember(node)) {
-          continue;
-        }
-        PartitionElection partitionElection = open.get(partition.id());
-        if (partitionElection != null) {
-          requestFence(partitionElection, node);
-          probes.await(partition, List.of(node));
-        } else if (electIfLeaderless(partition)) {
-          probes.await(partition, List.of(node));
-        } else {
-          probes.requestFences(partition, List.of(node));
-        }
-      }
+    liveScans.request(List.of(node));
+  }
+
+  private Job scanLive(Set<NodeId> live) {
+    return new PartitionScan(
+        context,
+        (_, partition) -> {
+          if (!Collections.disjoint(live, partition.members())) {
+            onLive(partition, partition.members().stream().filter(live::contains).toList());
+          }
+        });
+  }
+
+  private void onLive(PartitionImage partition, List<NodeId> nodes) {
+    if (!isOpen(partition.id()) && electIfLeaderless(partition)) {
+      probes.await(partition, nodes);
+    } else {
+      onNewMembers(partition, nodes);
     }
-    context.flush();
   }
 
   /**
@@ -312,44 +331,46 @@ public final class PartitionElections {
   }
 
   public void onFenceResponses(ControllerEvent.FenceResponsesReceived event) {
+    if (event.controllerEpoch() == context.controllerEpoch()) {
+      context
+          .backlog()
+          .submit(
+              Backlog.Lane.ELECTIONS,
+              Job.forEach(event.responses(), response -> onFenceResponse(event, response)));
+    }
+  }
+
+  private void onFenceResponse(
+      ControllerEvent.FenceResponsesReceived event, ControllerEvent.FenceResponse response) {
+    context.backlog().spend(Work.LOOKUP);
     Optional<BrokerImage> from = context.image().broker(event.from());
-    boolean current = from.isPresent() && from.get().incarnation().equals(event.incarnation());
-    if (!current || event.controllerEpoch() != context.controllerEpoch()) {
+    if (from.isEmpty() || !from.get().incarnation().equals(event.incarnation())) {
       return;
     }
-    List<ControllerEvent.FenceResponse> others = new ArrayList<>();
-    for (ControllerEvent.FenceResponse response : event.responses()) {
-      if (response.epoch() != ControllerEvent.FenceResponse.DISK_FAILED) {
-        probes.onFenceResponse(event.from(), response.partition());
-      }
-      PartitionElection partitionElection = open.get(response.partition());
-      if (partitionElection != null) {
-        count(partitionElection, event, response);
-      } else if (response.epoch() != ControllerEvent.FenceResponse.DISK_FAILED) {
-        others.add(response);
-      }
+    if (response.epoch() != ControllerEvent.FenceResponse.DISK_FAILED) {
+      probes.end(event.from(), response.partition());
     }
-    context.flush();
-    for (ControllerEvent.FenceResponse response : others) {
-      onProbeResponse(event, response);
+    PartitionElection partitionElection = open.get(response.partition());
+    if (partitionElection != null) {
+      count(partitionElection, event, response);
+    } else if (behind(event.from(), response).isPresent()) {
+      // An earlier response in the same event may have completed this partition's election.
+      context.flush();
+      behind(event.from(), response)
+          .ifPresent(
+              partition -> count(start(partition, response.epoch(), false), event, response));
     }
   }
 
   /**
-   * Handles the response to a probe. A replica that knows a higher epoch than the image was fenced
-   * for an unfinished election, so an election for that epoch is started.
+   * Returns the partition if its replica knows a higher epoch than the image. Such a replica was
+   * fenced for an unfinished election, which must be repeated.
    */
-  private void onProbeResponse(
-      ControllerEvent.FenceResponsesReceived event, ControllerEvent.FenceResponse response) {
-    // An earlier response in the same event may have completed this partition's election.
-    context.flush();
-    Optional<PartitionImage> partition = context.image().partition(response.partition());
-    if (partition.isPresent()
-        && !isOpen(response.partition())
-        && partition.get().hasMember(event.from())
-        && response.epoch() > partition.get().epoch()) {
-      count(start(partition.get(), response.epoch(), false), event, response);
-    }
+  private Optional<PartitionImage> behind(NodeId from, ControllerEvent.FenceResponse response) {
+    return context
+        .image()
+        .partition(response.partition())
+        .filter(partition -> partition.hasMember(from) && response.epoch() > partition.epoch());
   }
 
   private void count(
@@ -388,31 +409,38 @@ public final class PartitionElections {
    * no response, and marks a partition as leaderless if its election takes too long.
    */
   public void tick() {
+    tickPass.request();
+  }
+
+  private Job tickJob() {
     long graceMs = Math.min(open.size() / ELECTIONS_PER_MS, MAX_FAILOVER_MS);
-    for (PartitionElection partitionElection : nextToExamine()) {
-      Optional<PartitionImage> partition = context.image().partition(partitionElection.partition());
-      if (partition.isEmpty()) {
-        close(partitionElection.partition());
-        continue;
-      }
-      if (decide(partitionElection, partition.get())) {
-        continue;
-      }
-      long nowMs = context.nowMs();
-      if (nowMs - partitionElection.requestedMs() >= context.settings().fenceResendMs() + graceMs) {
-        requestMissingFences(partitionElection, partition.get());
-      }
-      if (nowMs - partitionElection.startedMs() >= context.settings().leaderLostAfterMs() + graceMs
-          && partition.get().leader().isPresent()) {
-        context.enqueue(
-            new MetadataRecord.LeaderLost(partition.get().id(), partition.get().epoch()));
-      }
+    return Job.forEach(nextToExamine(), partitionElection -> examine(partitionElection, graceMs))
+        .then(() -> {
+          context.flush();
+          waits.tick();
+          return isFailingOver() ? Job.NONE : checkNext().then(() -> probes.resend(open.keySet()));
+        });
+  }
+
+  private void examine(PartitionElection partitionElection, long graceMs) {
+    if (!partitionElection.equals(open.get(partitionElection.partition()))) {
+      return;
     }
-    context.flush();
-    waits.tick();
-    if (!isFailingOver()) {
-      checkNext();
-      probes.tick(open.keySet());
+    Optional<PartitionImage> partition = context.image().partition(partitionElection.partition());
+    if (partition.isEmpty()) {
+      close(partitionElection.partition());
+      return;
+    }
+    if (decide(partitionElection, partition.get())) {
+      return;
+    }
+    long nowMs = context.nowMs();
+    if (nowMs - partitionElection.requestedMs() >= context.settings().fenceResendMs() + graceMs) {
+      requestMissingFences(partitionElection, partition.get());
+    }
+    if (nowMs - partitionElection.startedMs() >= context.settings().leaderLostAfterMs() + graceMs
+        && partition.get().leader().isPresent()) {
+      context.enqueue(new MetadataRecord.LeaderLost(partition.get().id(), partition.get().epoch()));
     }
   }
 
@@ -488,6 +516,7 @@ public final class PartitionElections {
   }
 
   private PartitionElection start(PartitionImage partition, PartitionElection partitionElection) {
+    context.backlog().spend(Work.LOOKUP);
     open.put(partition.id(), partitionElection);
     requestMissingFences(partitionElection, partition);
     return partitionElection;
@@ -535,6 +564,7 @@ public final class PartitionElections {
 
   /** Appoints the leader if there are enough responses, and returns whether it did. */
   private boolean decide(PartitionElection partitionElection, PartitionImage partition) {
+    context.backlog().spend(Work.ELECTION);
     FenceResponses responses = partitionElection.countedResponses(context, partition);
     if (!responses.isEnough()) {
       return decideAfterUnflushedLoss(partitionElection, partition);

@@ -2,9 +2,12 @@ package io.dure.controller.election;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.controller.state.Backlog;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.Job;
+import io.dure.controller.state.PartitionScan;
+import io.dure.controller.state.Work;
 import io.dure.metadata.PartitionImage;
-import io.dure.metadata.TopicImage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -24,12 +27,17 @@ public final class PreferredLeaderElection {
   private final PartitionElections partitionElections;
   private final StuckLeaders stuckLeaders;
   private final InterimLeaders interim;
-  private final Map<PartitionId, Long> readySinceMs = new HashMap<>();
-  private final Map<PartitionId, Attempt> attempts = new HashMap<>();
+  private final Backlog.Pass check;
+  private final Backlog.Pass scan;
+  private Map<PartitionId, Long> readySinceMs = new HashMap<>();
+  private Map<PartitionId, Attempt> attempts = new HashMap<>();
   private long lastCheckMs;
 
   /** The context revision at which every partition was led by its preferred replica. */
   private long settledRevision = NEVER;
+
+  /** The context revision at the start of the last check for interim leaders. */
+  private long checkedRevision = NEVER;
 
   /** An attempt, which is not retried before {@code retryAtMs}. */
   private record Attempt(long retryAtMs, long backoffMs) {}
@@ -40,6 +48,8 @@ public final class PreferredLeaderElection {
     this.partitionElections = partitionElections;
     this.stuckLeaders = stuckLeaders;
     interim = new InterimLeaders(context, stuckLeaders);
+    scan = context.backlog().pass(Backlog.Lane.MAINTENANCE, () -> new Scan().job());
+    check = context.backlog().pass(Backlog.Lane.MAINTENANCE, this::checkInterimLeaders);
     lastCheckMs = context.nowMs();
   }
 
@@ -49,28 +59,43 @@ public final class PreferredLeaderElection {
       return;
     }
     lastCheckMs = context.nowMs();
-    long revision = context.revision();
-    forgetDeletedTopics();
-    interim.update();
-    boolean settled = !interim.isNeeded();
-    int moved = 0;
-    for (TopicImage topic : context.image().topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        Optional<NodeId> wanted = wanted(partition);
-        if (wanted.isEmpty()) {
-          readySinceMs.remove(partition.id());
-          attempts.remove(partition.id());
-          continue;
-        }
-        settled = false;
-        if (moved < context.settings().maxRecordsPerBatch() && isDue(partition, wanted.get())) {
-          moved++;
-          recordAttempt(partition.id());
-          partitionElections.startPlanned(partition, wanted.get());
-        }
+    check.request();
+  }
+
+  private Job checkInterimLeaders() {
+    checkedRevision = context.revision();
+    return interim.update(scan::request);
+  }
+
+  /** One scan for partitions that need another leader. Only their state is carried over. */
+  private final class Scan {
+    private final Map<PartitionId, Long> earlierReadySinceMs = readySinceMs;
+    private final Map<PartitionId, Attempt> earlierAttempts = attempts;
+    private boolean settled = true;
+    private int moved;
+
+    Job job() {
+      readySinceMs = new HashMap<>();
+      attempts = new HashMap<>();
+      return new PartitionScan(context, (_, partition) -> visit(partition))
+          .whenDone(() -> settledRevision = settled && !interim.isNeeded() ? checkedRevision : NEVER);
+    }
+
+    private void visit(PartitionImage partition) {
+      Optional<NodeId> wanted = wanted(partition);
+      if (wanted.isEmpty()) {
+        return;
+      }
+      context.backlog().spend(Work.LOOKUP, 2);
+      settled = false;
+      readySinceMs.compute(partition.id(), (id, _) -> earlierReadySinceMs.get(id));
+      attempts.compute(partition.id(), (id, _) -> earlierAttempts.get(id));
+      if (moved < context.settings().maxRecordsPerBatch() && isDue(partition, wanted.get())) {
+        moved++;
+        recordAttempt(partition.id());
+        partitionElections.startPlanned(partition, wanted.get());
       }
     }
-    settledRevision = settled ? revision : NEVER;
   }
 
   private boolean isDue(PartitionImage partition, NodeId wanted) {
@@ -98,7 +123,7 @@ public final class PreferredLeaderElection {
     return partition.leader().filter(context.image()::isLive).isPresent()
         && context.canLead(wanted)
         && partition.inSync().contains(wanted)
-        && !stuckLeaders.couldNotLead(partition.id(), wanted)
+        && !stuckLeaders.excluded(partition.id()).contains(wanted)
         && !partitionElections.isOpen(partition.id());
   }
 
@@ -111,10 +136,5 @@ public final class PreferredLeaderElection {
           long backoffMs = Math.min(MAX_BACKOFF_MS, 2 * old.backoffMs);
           return new Attempt(context.nowMs() + backoffMs, backoffMs);
         });
-  }
-
-  private void forgetDeletedTopics() {
-    readySinceMs.keySet().removeIf(id -> context.image().partition(id).isEmpty());
-    attempts.keySet().removeIf(id -> context.image().partition(id).isEmpty());
   }
 }

@@ -3,7 +3,10 @@ package io.dure.controller.election;
 import io.dure.base.NodeId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.PartitionScan;
+import io.dure.controller.state.Work;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.wire.WireError;
@@ -30,26 +33,33 @@ public final class RequestedElections {
    * Runs the requested elections. If no partitions are specified, the result contains only the
    * partitions that needed an election.
    */
-  public CommandResult.PartitionsDecided elect(Command.ElectLeaders command) {
-    List<CommandResult.PartitionDecision> decided = new ArrayList<>();
+  public CommandJob elect(Command.ElectLeaders command) {
     if (command.partitions().isPresent()) {
-      for (Command.PartitionRef each : command.partitions().get()) {
-        decided.add(
-            new CommandResult.PartitionDecision(
-                each.topic(), each.partition(), elect(each, command.unclean())));
-      }
-      return new CommandResult.PartitionsDecided(decided);
+      return CommandJob.forEach(
+          context,
+          command.partitions().get(),
+          each ->
+              new CommandResult.PartitionDecision(
+                  each.topic(), each.partition(), elect(each, command.unclean())),
+          CommandResult.PartitionsDecided::new);
     }
-    for (TopicImage topic : context.image().forClients().topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        CommandResult.Result result = elect(partition, command.unclean());
-        if (result.error() != WireError.ELECTION_NOT_NEEDED) {
-          decided.add(
-              new CommandResult.PartitionDecision(topic.name(), partition.id().index(), result));
-        }
-      }
-    }
-    return new CommandResult.PartitionsDecided(decided);
+    List<CommandResult.PartitionDecision> decided = new ArrayList<>();
+    var scan =
+        new PartitionScan(
+            context,
+            (topic, partition) -> {
+              if (topic.isDeleted()) {
+                return;
+              }
+              context.backlog().spend(Work.LOOKUP);
+              CommandResult.Result result = elect(partition, command.unclean());
+              if (result.error() != WireError.ELECTION_NOT_NEEDED) {
+                decided.add(
+                    new CommandResult.PartitionDecision(
+                        topic.name(), partition.id().index(), result));
+              }
+            });
+    return new CommandJob(scan, () -> new CommandResult.PartitionsDecided(decided));
   }
 
   private CommandResult.Result elect(Command.PartitionRef ref, boolean unclean) {

@@ -4,6 +4,8 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.Job;
+import io.dure.controller.state.Work;
 import io.dure.metadata.PartitionImage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -56,6 +58,7 @@ final class StaleFenceProbes {
   void await(PartitionImage partition, Collection<NodeId> nodes) {
     for (NodeId node : nodes) {
       if (context.image().isLive(node)) {
+        context.backlog().spend(Work.LOOKUP);
         waiting
             .computeIfAbsent(node, _ -> new LinkedHashMap<>())
             .putIfAbsent(partition.id(), context.nowMs());
@@ -71,7 +74,8 @@ final class StaleFenceProbes {
     return Optional.ofNullable(waiting.getOrDefault(node, Map.of()).get(partition));
   }
 
-  void onFenceResponse(NodeId node, PartitionId partition) {
+  /** Ends the probe of a replica that has responded or no longer exists. */
+  void end(NodeId node, PartitionId partition) {
     Map<PartitionId, Long> partitions = waiting.get(node);
     if (partitions != null && partitions.remove(partition) != null && partitions.isEmpty()) {
       waiting.remove(node);
@@ -83,27 +87,31 @@ final class StaleFenceProbes {
   }
 
   /**
-   * Resends pending probes to nodes that still have a replica. Partitions that are {@code
-   * beingElected} are skipped, because the election queries their replicas, but their probes remain
-   * pending: an election may end before all replicas have responded.
+   * Returns the job that resends pending probes to nodes that still have a replica. Partitions that
+   * are {@code beingElected} are skipped, because the election queries their replicas, but their
+   * probes remain pending: an election may end before all replicas have responded.
    */
-  void tick(Set<PartitionId> beingElected) {
+  Job resend(Set<PartitionId> beingElected) {
     if (waiting.isEmpty() || context.nowMs() - requestedMs < context.settings().fenceResendMs()) {
-      return;
+      return Job.NONE;
     }
-    requestedMs = context.nowMs();
-    waiting.forEach((node, partitions) ->
-        partitions
-            .keySet()
-            .removeIf(id -> {
-              Optional<PartitionImage> partition =
-                  context.image().partition(id).filter(each -> each.hasMember(node));
-              if (partition.isPresent() && !beingElected.contains(id)) {
-                context.fence(
-                    node, new ControllerEffect.PartitionFence(id, partition.get().epoch()));
-              }
-              return partition.isEmpty();
-            }));
-    waiting.values().removeIf(Map::isEmpty);
+    return Job.nested(
+            List.copyOf(waiting.keySet()),
+            node ->
+                Job.forEach(
+                    List.copyOf(waiting.getOrDefault(node, Map.of()).keySet()),
+                    id -> resend(node, id, beingElected)))
+        .whenDone(() -> requestedMs = context.nowMs());
+  }
+
+  private void resend(NodeId node, PartitionId id, Set<PartitionId> beingElected) {
+    context.backlog().spend(Work.LOOKUP);
+    Optional<PartitionImage> partition =
+        context.image().partition(id).filter(each -> each.hasMember(node));
+    if (partition.isEmpty()) {
+      end(node, id);
+    } else if (!beingElected.contains(id)) {
+      context.fence(node, new ControllerEffect.PartitionFence(id, partition.get().epoch()));
+    }
   }
 }

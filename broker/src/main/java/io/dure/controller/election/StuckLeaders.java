@@ -75,15 +75,10 @@ public final class StuckLeaders {
         .ifPresent(partition -> onReported(partition, event.from()));
   }
 
-  /**
-   * Returns whether the replica has recently reported that it cannot lead and has since been
-   * replaced.
-   */
-  boolean couldNotLead(PartitionId partition, NodeId replica) {
+  /** Returns the replicas that have recently reported that they cannot lead, and were replaced. */
+  List<NodeId> excluded(PartitionId partition) {
     Reports all = reports.get(partition);
-    return all != null
-        && all.leaders.contains(replica)
-        && context.nowMs() - all.lastMs < EXCLUSION_MS;
+    return all != null && context.nowMs() - all.lastMs < EXCLUSION_MS ? List.copyOf(all.leaders) : List.of();
   }
 
   private void onReported(PartitionImage partition, NodeId leader) {

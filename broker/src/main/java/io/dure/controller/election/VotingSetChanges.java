@@ -1,7 +1,11 @@
 package io.dure.controller.election;
 
 import io.dure.base.PartitionId;
+import io.dure.controller.state.Backlog;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.Job;
+import io.dure.controller.state.PartitionScan;
+import io.dure.controller.state.Work;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.VotingSet;
@@ -50,7 +54,8 @@ public final class VotingSetChanges {
 
   private final ControllerContext context;
   private final PartitionElections partitionElections;
-  private final Map<PartitionId, Attempt> attempts = new HashMap<>();
+  private final Backlog.Pass pass;
+  private Map<PartitionId, Attempt> attempts = new HashMap<>();
   private long lastCheckMs;
   private long batchStartMs = NO_BATCH;
 
@@ -63,6 +68,7 @@ public final class VotingSetChanges {
   public VotingSetChanges(ControllerContext context, PartitionElections partitionElections) {
     this.context = context;
     this.partitionElections = partitionElections;
+    pass = context.backlog().pass(Backlog.Lane.MAINTENANCE, () -> new Scan().job());
     lastCheckMs = context.nowMs();
   }
 
@@ -100,36 +106,61 @@ public final class VotingSetChanges {
       return;
     }
     lastCheckMs = nowMs;
-    long revision = context.revision();
-    boolean settled = true;
-    attempts.keySet().removeIf(id -> context.image().partition(id).isEmpty());
-    List<PartitionImage> gathered = new ArrayList<>();
-    int urgent = 0;
-    for (TopicImage topic : context.image().topics()) {
-      int minInSync = context.minInSync(topic.configs());
-      for (PartitionImage partition : topic.partitions()) {
-        if (isSettled(minInSync, partition)) {
-          attempts.remove(partition.id());
-          continue;
+    pass.request();
+  }
+
+  /** One scan for partitions that need another voting set. */
+  private final class Scan {
+    private final long revision = context.revision();
+
+    /** The attempts of earlier scans. Only those of partitions that are not settled are kept. */
+    private final Map<PartitionId, Attempt> earlier = attempts;
+
+    private final List<PartitionId> batch = new ArrayList<>();
+    private boolean settled = true;
+    private int urgent;
+    private int minInSync;
+
+    Job job() {
+      attempts = new HashMap<>();
+      return new PartitionScan(context, this::visit).whenDone(this::finish);
+    }
+
+    private void visit(TopicImage topic, PartitionImage partition) {
+      if (partition.id().index() == 0) {
+        context.backlog().spend(Work.LOOKUP);
+        minInSync = context.minInSync(topic.configs());
+      }
+      if (isSettled(minInSync, partition)) {
+        return;
+      }
+      context.backlog().spend(Work.LOOKUP);
+      settled = false;
+      attempts.compute(partition.id(), (id, _) -> earlier.get(id));
+      if (!isDue(partition)) {
+        return;
+      }
+      if (!isUrgent(partition)) {
+        if (batch.size() < batchSize()) {
+          batch.add(partition.id());
         }
-        settled = false;
-        if (isDue(partition)) {
-          if (!isUrgent(partition)) {
-            gathered.add(partition);
-          } else if (urgent++ < context.settings().maxRecordsPerBatch()) {
-            begin(partition);
-          }
-        }
+      } else if (urgent++ < context.settings().maxRecordsPerBatch()) {
+        begin(partition);
       }
     }
-    settledRevision = settled ? revision : NEVER;
-    if (gathered.isEmpty()) {
-      batchStartMs = NO_BATCH;
-    } else if (batchStartMs == NO_BATCH) {
-      batchStartMs = nowMs;
-    } else if (nowMs - batchStartMs >= context.settings().changeBatchDelayMs()) {
-      batchStartMs = NO_BATCH;
-      gathered.stream().limit(batchSize()).forEach(this::begin);
+
+    private void finish() {
+      settledRevision = settled ? revision : NEVER;
+      if (batch.isEmpty()) {
+        batchStartMs = NO_BATCH;
+      } else if (batchStartMs == NO_BATCH) {
+        batchStartMs = context.nowMs();
+      } else if (context.nowMs() - batchStartMs >= context.settings().changeBatchDelayMs()) {
+        batchStartMs = NO_BATCH;
+        for (PartitionId id : batch) {
+          context.image().partition(id).filter(it -> isDue(it)).ifPresent(it -> begin(it));
+        }
+      }
     }
   }
 

@@ -11,13 +11,6 @@ public final class BrokerLoads {
   private final Map<NodeId, Integer> leaders = new HashMap<>();
   private final Map<NodeId, Integer> replicaCount = new HashMap<>();
 
-  public BrokerLoads() {}
-
-  public BrokerLoads(BrokerLoads other) {
-    leaders.putAll(other.leaders);
-    replicaCount.putAll(other.replicaCount);
-  }
-
   public void add(PartitionImage partition) {
     add(partition.members());
   }

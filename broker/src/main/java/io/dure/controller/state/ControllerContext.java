@@ -50,6 +50,7 @@ public final class ControllerContext {
   private final BrokerLoads loads = new BrokerLoads();
   private final LeaderCounts leaders = new LeaderCounts();
   private final RemovedReplicas removedReplicas;
+  private final Backlog backlog;
   private final Map<String, String> namesByCanonical = new HashMap<>();
   private final Map<NodeId, Incarnation> stopping = new HashMap<>();
   private ClusterImage image;
@@ -73,13 +74,25 @@ public final class ControllerContext {
     image = activated.image();
     removedReplicas = new RemovedReplicas(loads, image.endOffset());
     nowMs = activated.nowMs();
-    for (TopicImage topic : image.topics()) {
-      topic.partitions().forEach(loads::add);
-      topic.partitions().forEach(leaders::add);
-      if (!topic.isDeleted()) {
-        namesByCanonical.put(TopicNames.canonical(topic.name()), topic.name());
-      }
-    }
+    backlog = new Backlog(settings.workPerStep(), this::flush);
+  }
+
+  /** Returns the job that indexes the image. It must complete before the context is used. */
+  public Job load() {
+    return new PartitionScan(
+        this,
+        (topic, partition) -> {
+          backlog.spend(Work.LOOKUP);
+          loads.add(partition);
+          leaders.add(partition);
+          if (partition.id().index() == 0 && !topic.isDeleted()) {
+            namesByCanonical.put(TopicNames.canonical(topic.name()), topic.name());
+          }
+        });
+  }
+
+  public Backlog backlog() {
+    return backlog;
   }
 
   public NodeId self() {
@@ -251,6 +264,7 @@ public final class ControllerContext {
    */
   public void append(List<MetadataRecord> records) {
     flush();
+    backlog.spend(Work.RECORD, records.size());
     write(records);
   }
 
@@ -259,6 +273,7 @@ public final class ControllerContext {
    * ends. Until then the image does not contain it.
    */
   public void enqueue(MetadataRecord record) {
+    backlog.spend(Work.RECORD);
     pending.add(record);
     leaders.on(record);
     if (pending.size() >= settings.maxRecordsPerBatch()) {
@@ -291,6 +306,7 @@ public final class ControllerContext {
       return;
     }
     List<MetadataRecord> records = withLevels(requested);
+    backlog.spend(Work.BATCH);
     long baseOffset = image.endOffset();
     ClusterImage before = image;
     admission.onAppend(before, records);
@@ -321,6 +337,7 @@ public final class ControllerContext {
       before
           .topic(deleted.topic())
           .ifPresent(topic -> {
+            backlog.spend(Work.LOOKUP, topic.partitions().size());
             topic.partitions().forEach(loads::remove);
             topic.partitions().forEach(each -> leaders.remove(each.id()));
             releaseName(topic);
@@ -375,12 +392,13 @@ public final class ControllerContext {
    * message.
    */
   public void fence(NodeId broker, ControllerEffect.PartitionFence fence) {
+    backlog.spend(Work.FENCE);
     fences.computeIfAbsent(broker, _ -> new ArrayList<>()).add(fence);
   }
 
-  /** Ends the step: appends the pending records and returns the effects. */
+  /** Ends the step: runs the backlog, appends the pending records and returns the effects. */
   public List<ControllerEffect> finish() {
-    flush();
+    backlog.run();
     fences.forEach((broker, all) -> {
       for (int from = 0; from < all.size(); from += MAX_FENCES_PER_MESSAGE) {
         int to = Math.min(all.size(), from + MAX_FENCES_PER_MESSAGE);

@@ -2,6 +2,7 @@ package io.dure.controller.state;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
@@ -24,7 +25,7 @@ final class RemovedReplicas {
 
   private final BrokerLoads loads;
   private final long activationOffset;
-  private final Map<Member, Long> droppedAt = new HashMap<>();
+  private final Map<TopicId, Map<Member, Long>> droppedAt = new HashMap<>();
 
   /**
    * @param activationOffset the end offset (exclusive) of the metadata log when this controller
@@ -42,7 +43,9 @@ final class RemovedReplicas {
   long since(PartitionId partition, NodeId node) {
     return droppedAt.isEmpty()
         ? activationOffset
-        : droppedAt.getOrDefault(new Member(partition, node), activationOffset);
+        : droppedAt
+            .getOrDefault(partition.topic(), Map.of())
+            .getOrDefault(new Member(partition, node), activationOffset);
   }
 
   void changed(List<MetadataRecord> records, ClusterImage before, ClusterImage after) {
@@ -54,8 +57,8 @@ final class RemovedReplicas {
         touched.add(r.partition());
       } else if (record instanceof MetadataRecord.TargetSet r) {
         touched.add(r.partition());
-      } else if (record instanceof MetadataRecord.TopicDeleted r && !droppedAt.isEmpty()) {
-        droppedAt.keySet().removeIf(member -> member.partition().topic().equals(r.topic()));
+      } else if (record instanceof MetadataRecord.TopicDeleted r) {
+        droppedAt.remove(r.topic());
       }
     }
     for (PartitionId id : touched) {
@@ -72,7 +75,9 @@ final class RemovedReplicas {
     loads.add(after);
     for (NodeId node : before.members()) {
       if (!after.hasMember(node)) {
-        droppedAt.put(new Member(after.id(), node), endOffset);
+        droppedAt
+            .computeIfAbsent(after.id().topic(), _ -> new HashMap<>())
+            .put(new Member(after.id(), node), endOffset);
       }
     }
   }

@@ -3,6 +3,7 @@ package io.dure.controller.topic;
 import io.dure.base.NodeId;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.Work;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -72,6 +73,7 @@ public final class Assignments {
     // brokers.
     List<NodeId> ring =
         open.size() >= replicationFactor ? open : live.size() >= replicationFactor ? live : known;
+    context.backlog().spend(Work.LOOKUP, existing.size() + partitions * replicationFactor);
     List<List<NodeId>> replicas = existing.stream().map(PartitionImage::replicas).toList();
     return new Outcome.Placed(
         new Placement(ring, context.loads(), replicas, racks())

@@ -3,6 +3,7 @@ package io.dure.controller.topic;
 import io.dure.base.MemoryAllowance;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
@@ -48,18 +49,24 @@ public final class DeletedTopics {
   }
 
   /** Erases topics. If one of them has been restored, it is skipped and an error is returned. */
-  public CommandResult purge(Command.PurgeTopics command) {
-    boolean skipped = false;
-    for (Command.Deletion deletion : command.deletions()) {
-      if (isCurrent(deletion)) {
-        context.append(List.of(new MetadataRecord.TopicDeleted(deletion.topic())));
-      } else {
-        skipped |= context.image().topic(deletion.topic()).isPresent();
-      }
+  public CommandJob purge(Command.PurgeTopics command) {
+    return CommandJob.forEach(
+        context,
+        command.deletions(),
+        this::purge,
+        erased ->
+            erased.contains(false)
+                ? rejected(
+                    WireError.INVALID_REQUEST, "The topic was restored before it could be erased.")
+                : new CommandResult.DeletedTopicsChanged());
+  }
+
+  /** Returns whether the topic no longer exists. */
+  private boolean purge(Command.Deletion deletion) {
+    if (isCurrent(deletion)) {
+      context.append(List.of(new MetadataRecord.TopicDeleted(deletion.topic())));
     }
-    return skipped
-        ? rejected(WireError.INVALID_REQUEST, "The topic was restored before it could be erased.")
-        : new CommandResult.DeletedTopicsChanged();
+    return context.image().topic(deletion.topic()).isEmpty();
   }
 
   private boolean isCurrent(Command.Deletion deletion) {
@@ -81,8 +88,8 @@ public final class DeletedTopics {
       return context.memoryRejection(MemoryAllowance.Growth.NEW, records);
     }
     if (!validateOnly) {
-      obstacles.forEach(
-          topic -> context.append(List.of(new MetadataRecord.TopicDeleted(topic.id()))));
+      obstacles.forEach(topic -> context.enqueue(new MetadataRecord.TopicDeleted(topic.id())));
+      context.flush();
     }
     return Optional.empty();
   }

@@ -5,6 +5,7 @@ import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.election.PartitionElections;
+import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
@@ -24,43 +25,47 @@ public final class PartitionCreations {
   private final ControllerContext context;
   private final Assignments assignments;
 
+  /** The number of partitions that the command has requested so far. */
+  private long added;
+
   public PartitionCreations(ControllerContext context, Assignments assignments) {
     this.context = context;
     this.assignments = assignments;
   }
 
-  public CommandResult.PartitionsCreated create(Command.CreatePartitions command) {
+  public CommandJob create(Command.CreatePartitions command) {
     Set<String> repeated =
         TopicNames.duplicates(command.topics().stream().map(Command.Growth::topic).toList());
-    List<CommandResult.TopicGrowth> results = new ArrayList<>();
-    MirrorsImage mirrors = context.image().mirrors();
-    long added = 0;
-    for (Command.Growth growth : command.topics()) {
-      Optional<TopicImage> topic = context.image().topic(growth.topic());
-      CommandResult.Result result;
-      if (repeated.contains(growth.topic())) {
-        result = CommandResult.Result.rejected(WireError.INVALID_REQUEST, "Duplicate topic name.");
-      } else if (topic.isEmpty()) {
-        result =
-            CommandResult.Result.rejected(
-                WireError.UNKNOWN_TOPIC_OR_PARTITION,
-                "The topic '" + growth.topic() + "' does not exist.");
-      } else if (mirrors.isReadOnly(topic.get().id())) {
-        result =
-            new CommandResult.Result(
-                WireError.POLICY_VIOLATION, mirrors.readOnlyReason(topic.get().id()));
-      } else {
-        added += Math.max(0, growth.totalPartitions() - topic.get().partitions().size());
-        result =
-            added > context.settings().maxPartitionsPerRequest()
-                ? CommandResult.Result.rejected(
-                    WireError.POLICY_VIOLATION,
-                    "Excessively large number of partitions per request.")
-                : grow(topic.get(), growth, command.validateOnly());
-      }
-      results.add(new CommandResult.TopicGrowth(growth.topic(), result));
+    return CommandJob.forEach(
+        context,
+        command.topics(),
+        growth ->
+            new CommandResult.TopicGrowth(
+                growth.topic(),
+                repeated.contains(growth.topic())
+                    ? CommandResult.Result.rejected(
+                        WireError.INVALID_REQUEST, "Duplicate topic name.")
+                    : create(growth, command.validateOnly())),
+        CommandResult.PartitionsCreated::new);
+  }
+
+  private CommandResult.Result create(Command.Growth growth, boolean validateOnly) {
+    Optional<TopicImage> topic = context.image().topic(growth.topic());
+    if (topic.isEmpty()) {
+      return CommandResult.Result.rejected(
+          WireError.UNKNOWN_TOPIC_OR_PARTITION,
+          "The topic '" + growth.topic() + "' does not exist.");
     }
-    return new CommandResult.PartitionsCreated(results);
+    MirrorsImage mirrors = context.image().mirrors();
+    if (mirrors.isReadOnly(topic.get().id())) {
+      return new CommandResult.Result(
+          WireError.POLICY_VIOLATION, mirrors.readOnlyReason(topic.get().id()));
+    }
+    added += Math.max(0, growth.totalPartitions() - topic.get().partitions().size());
+    return added > context.settings().maxPartitionsPerRequest()
+        ? CommandResult.Result.rejected(
+            WireError.POLICY_VIOLATION, "Excessively large number of partitions per request.")
+        : grow(topic.get(), growth, validateOnly);
   }
 
   /** Adds partitions with the default placement, also to a read-only topic. */

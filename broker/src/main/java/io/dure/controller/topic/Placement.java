@@ -4,7 +4,8 @@ import io.dure.base.Check;
 import io.dure.base.NodeId;
 import io.dure.controller.state.BrokerLoads;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -19,9 +20,16 @@ import java.util.Map;
  */
 final class Placement {
   private final List<NodeId> ring;
-  private final BrokerLoads cluster;
-  private final BrokerLoads topic = new BrokerLoads();
-  private final Map<NodeId, String> racks;
+
+  // The following are indexed by position in the ring, because each replica examines all brokers.
+  private final int[] clusterLeaders;
+  private final int[] clusterReplicas;
+  private final int[] topicLeaders;
+  private final int[] topicReplicas;
+
+  /** The position of the first broker in the same rack. A broker without a rack has its own. */
+  private final int[] rackOf;
+
   private int lastLeader = -1;
 
   /**
@@ -39,10 +47,21 @@ final class Placement {
       BrokerLoads cluster,
       List<List<NodeId>> existing,
       Map<NodeId, String> racks) {
-    this.racks = Map.copyOf(racks);
     this.ring = List.copyOf(ring);
-    this.cluster = new BrokerLoads(cluster);
+    var topic = new BrokerLoads();
     existing.forEach(topic::add);
+    clusterLeaders = ring.stream().mapToInt(cluster::leaders).toArray();
+    clusterReplicas = ring.stream().mapToInt(cluster::replicaCount).toArray();
+    topicLeaders = ring.stream().mapToInt(topic::leaders).toArray();
+    topicReplicas = ring.stream().mapToInt(topic::replicaCount).toArray();
+    rackOf = new int[ring.size()];
+    Map<String, Integer> firstOfRack = new HashMap<>();
+    Arrays.setAll(
+        rackOf,
+        at -> {
+          String rack = racks.get(ring.get(at));
+          return rack == null ? at : firstOfRack.computeIfAbsent(rack, _ -> at);
+        });
     if (!existing.isEmpty()) {
       lastLeader = ring.indexOf(existing.getLast().getFirst());
     }
@@ -59,62 +78,76 @@ final class Placement {
         replicationFactor,
         ring.size());
     long total =
-        ring.stream().mapToLong(cluster::replicaCount).sum()
-            + (long) partitions * replicationFactor;
+        Arrays.stream(clusterReplicas).asLongStream().sum() + (long) partitions * replicationFactor;
     int clusterShare = roundUp(total, ring.size());
     List<List<NodeId>> placed = new ArrayList<>(partitions);
     for (int i = 0; i < partitions; i++) {
-      List<NodeId> replicas = next(replicationFactor, clusterShare);
-      cluster.add(replicas);
-      topic.add(replicas);
-      placed.add(replicas);
+      placed.add(next(replicationFactor, clusterShare));
     }
     return placed;
   }
 
+  /** Returns the leader and then the followers in ring order, and adds them to the loads. */
   private List<NodeId> next(int replicationFactor, int clusterShare) {
-    NodeId leader =
-        ringAfter(lastLeader).stream()
-            .min(
-                Comparator.<NodeId>comparingInt(topic::leaders)
-                    .thenComparingInt(cluster::leaders)
-                    .thenComparing(node -> cluster.replicaCount(node) >= clusterShare))
-            .orElseThrow();
-    lastLeader = ring.indexOf(leader);
-    List<NodeId> replicas = new ArrayList<>(replicationFactor);
-    replicas.add(leader);
-    while (replicas.size() < replicationFactor) {
-      // On a tie, min returns the first broker in the ring.
-      ringAfter(lastLeader).stream()
-          .filter(node -> !replicas.contains(node))
-          .min(
-              Comparator.<NodeId, Boolean>comparing(node -> sharesRack(node, replicas))
-                  .thenComparingInt(topic::replicaCount)
-                  .thenComparingInt(cluster::replicaCount))
-          .ifPresent(replicas::add);
+    int leader = nextLeader(clusterShare);
+    lastLeader = leader;
+    clusterLeaders[leader]++;
+    topicLeaders[leader]++;
+    boolean[] chosen = new boolean[ring.size()];
+    boolean[] usedRacks = new boolean[ring.size()];
+    int[] distances = new int[replicationFactor];
+    for (int i = 0; i < replicationFactor; i++) {
+      int at = i == 0 ? leader : nextFollower(chosen, usedRacks);
+      chosen[at] = true;
+      usedRacks[rackOf[at]] = true;
+      clusterReplicas[at]++;
+      topicReplicas[at]++;
+      distances[i] = Math.floorMod(at - leader, ring.size());
     }
-    return inRingOrder(replicas, lastLeader);
+    Arrays.sort(distances);
+    NodeId[] replicas = new NodeId[replicationFactor];
+    Arrays.setAll(replicas, i -> ring.get((leader + distances[i]) % ring.size()));
+    return List.of(replicas);
   }
 
-  private boolean sharesRack(NodeId node, List<NodeId> replicas) {
-    String rack = racks.get(node);
-    return rack != null && replicas.stream().anyMatch(each -> rack.equals(racks.get(each)));
+  private int nextLeader(int clusterShare) {
+    int best = -1;
+    long bestRank = Long.MAX_VALUE;
+    for (int i = 1; i <= rackOf.length; i++) {
+      int at = afterLeader(i);
+      long rank =
+          ((long) topicLeaders[at] << 32)
+              + ((long) clusterLeaders[at] << 1)
+              + (clusterReplicas[at] >= clusterShare ? 1 : 0);
+      if (rank < bestRank) {
+        best = at;
+        bestRank = rank;
+      }
+    }
+    return best;
   }
 
-  /** Sorts the followers in ring order, starting after the leader, which stays first. */
-  private List<NodeId> inRingOrder(List<NodeId> replicas, int leader) {
-    int size = ring.size();
-    return replicas.stream()
-        .sorted(Comparator.comparingInt(node -> Math.floorMod(ring.indexOf(node) - leader, size)))
-        .toList();
+  private int nextFollower(boolean[] chosen, boolean[] usedRacks) {
+    int best = -1;
+    long bestRank = Long.MAX_VALUE;
+    for (int i = 1; i <= rackOf.length; i++) {
+      int at = afterLeader(i);
+      long rank =
+          (usedRacks[rackOf[at]] ? 1L << 62 : 0)
+              + ((long) topicReplicas[at] << 31)
+              + clusterReplicas[at];
+      if (rank < bestRank && !chosen[at]) {
+        best = at;
+        bestRank = rank;
+      }
+    }
+    return best;
   }
 
-  /** Returns the ring, starting after {@code index}. */
-  private List<NodeId> ringAfter(int index) {
-    int start = (index + 1) % ring.size();
-    List<NodeId> turned = new ArrayList<>(ring.subList(start, ring.size()));
-    turned.addAll(ring.subList(0, start));
-    return turned;
+  /** Returns the position {@code distance} places after the last leader. */
+  private int afterLeader(int distance) {
+    int at = lastLeader + distance;
+    return at < rackOf.length ? at : at - rackOf.length;
   }
 
   private static int roundUp(long dividend, int divisor) {

@@ -4,7 +4,9 @@ import io.dure.base.NodeId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.election.PartitionElections;
+import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.Work;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -26,15 +28,16 @@ public final class Reassignments {
     this.partitionElections = partitionElections;
   }
 
-  public CommandResult.PartitionsDecided alter(Command.AlterReassignments command) {
-    return new CommandResult.PartitionsDecided(
-        command.partitions().stream()
-            .map(each ->
-                new CommandResult.PartitionDecision(
-                    each.topic(),
-                    each.partition(),
-                    alter(each, command.allowReplicationFactorChange())))
-            .toList());
+  public CommandJob alter(Command.AlterReassignments command) {
+    return CommandJob.forEach(
+        context,
+        command.partitions(),
+        each ->
+            new CommandResult.PartitionDecision(
+                each.topic(),
+                each.partition(),
+                alter(each, command.allowReplicationFactorChange())),
+        CommandResult.PartitionsDecided::new);
   }
 
   private CommandResult.Result alter(
@@ -51,6 +54,8 @@ public final class Reassignments {
           WireError.UNKNOWN_TOPIC_OR_PARTITION,
           "Unable to find partition " + request.topic() + ":" + request.partition() + ".");
     }
+    // Each batch copies the topic's list of partitions.
+    context.backlog().spend(Work.ITEM, partitions.size() / 16);
     PartitionImage partition = partitions.get(request.partition());
     return request
         .replicas()

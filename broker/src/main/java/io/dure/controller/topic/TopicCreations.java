@@ -6,6 +6,7 @@ import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.election.PartitionElections;
+import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
@@ -33,7 +34,7 @@ public final class TopicCreations {
     this.assignments = assignments;
   }
 
-  public CommandResult.TopicsCreated create(Command.CreateTopics command) {
+  public CommandJob create(Command.CreateTopics command) {
     Set<String> repeated =
         TopicNames.duplicates(command.topics().stream().map(Command.NewTopic::name).toList());
     long wanted =
@@ -41,21 +42,21 @@ public final class TopicCreations {
             .mapToLong(
                 topic -> Math.max(Math.max(1, topic.partitions()), topic.assignments().size()))
             .sum();
-    List<CommandResult.TopicCreation> results = new ArrayList<>();
-    for (Command.NewTopic topic : command.topics()) {
-      if (repeated.contains(topic.name())) {
-        results.add(rejected(topic, WireError.INVALID_REQUEST, "Duplicate topic name."));
-      } else if (wanted > context.settings().maxPartitionsPerRequest()) {
-        results.add(
-            rejected(
-                topic,
-                WireError.POLICY_VIOLATION,
-                "Excessively large number of partitions per request."));
-      } else {
-        results.add(create(topic, List.of(), command.validateOnly()));
-      }
-    }
-    return new CommandResult.TopicsCreated(results);
+    return CommandJob.forEach(
+        context,
+        command.topics(),
+        topic -> {
+          if (repeated.contains(topic.name())) {
+            return rejected(topic, WireError.INVALID_REQUEST, "Duplicate topic name.");
+          }
+          return wanted > context.settings().maxPartitionsPerRequest()
+              ? rejected(
+                  topic,
+                  WireError.POLICY_VIOLATION,
+                  "Excessively large number of partitions per request.")
+              : create(topic, List.of(), command.validateOnly());
+        },
+        CommandResult.TopicsCreated::new);
   }
 
   /** Creates a topic and appends {@code companion} in the same batch. */

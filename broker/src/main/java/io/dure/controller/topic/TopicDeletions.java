@@ -4,6 +4,7 @@ import io.dure.base.TopicId;
 import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
@@ -31,16 +32,17 @@ public final class TopicDeletions {
     this.wallMs = wallMs;
   }
 
-  public CommandResult.TopicsDeleted delete(Command.DeleteTopics command) {
+  public CommandJob delete(Command.DeleteTopics command) {
     Set<TopicId> ambiguous = specifiedByNameAndId(command);
-    return new CommandResult.TopicsDeleted(
-        command.topics().stream()
-            .map(ref ->
-                topic(ref)
-                    .filter(topic -> ambiguous.contains(topic.id()))
-                    .map(TopicDeletions::reject)
-                    .orElseGet(() -> delete(ref)))
-            .toList());
+    return CommandJob.forEach(
+        context,
+        command.topics(),
+        ref ->
+            topic(ref)
+                .filter(topic -> ambiguous.contains(topic.id()))
+                .map(TopicDeletions::reject)
+                .orElseGet(() -> delete(ref)),
+        CommandResult.TopicsDeleted::new);
   }
 
   private Set<TopicId> specifiedByNameAndId(Command.DeleteTopics command) {

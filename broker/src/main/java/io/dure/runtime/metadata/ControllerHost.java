@@ -54,6 +54,9 @@ public final class ControllerHost {
   /** The maximum number of pending commands. Further commands are rejected. */
   private static final int MAX_PENDING = 10_000;
 
+  /** Not 0, because the loop must serve its connections before the controller continues. */
+  private static final long RESUME_DELAY_MS = 1;
+
   /** The controller's view of the metadata log. */
   interface MetadataLog {
     /** Appends one atomic batch and returns the new log end offset (exclusive). */
@@ -86,6 +89,7 @@ public final class ControllerHost {
   private final HashSet<UUID> rejectedProcesses = new HashSet<>();
   private final ArrayDeque<ControllerEvent> events = new ArrayDeque<>();
   private boolean stepping;
+  private boolean resumeScheduled;
   private boolean active;
   private long nextId;
   private long committed;
@@ -185,6 +189,15 @@ public final class ControllerHost {
     }
     stepping = false;
     memory.countRejections(controller.takeMemoryRejections(), "the controller");
+    if (controller.hasBacklog() && events.isEmpty() && !resumeScheduled) {
+      resumeScheduled = true;
+      context.loop().schedule(RESUME_DELAY_MS, this::resume);
+    }
+  }
+
+  private void resume() {
+    resumeScheduled = false;
+    submit(new ControllerEvent.Resumed());
   }
 
   private void run(ControllerEffect effect) {

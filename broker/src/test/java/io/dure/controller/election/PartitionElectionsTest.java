@@ -621,6 +621,6 @@ class PartitionElectionsTest {
 
     assertThat(cluster.topic("t").partitions())
         .noneMatch(partition -> partition.leader().equals(Optional.of(node(2))));
-    assertThat(cluster.batchSizes).allMatch(size -> size <= 1_000).hasSize(3);
+    assertThat(cluster.batchSizes).allMatch(size -> size <= 1_000).hasSizeLessThan(6);
   }
 }

@@ -178,6 +178,7 @@ class TopicCommandsTest {
             10_000,
             10,
             1_000,
+            ControllerSettings.DEFAULTS.workPerStep(),
             BalanceSettings.DEFAULTS,
             GroupKeys.Brokers.DEFAULTS,
             0);
