@@ -1,27 +1,19 @@
 package io.dure.controller.election;
 
-import io.dure.controller.state.Work;
-import io.dure.balance.BrokerDuty;
-import io.dure.balance.Layout;
-import io.dure.balance.Move;
-import io.dure.balance.Planner;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.Job;
 import io.dure.controller.state.PartitionScan;
+import io.dure.controller.state.Work;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.PartitionImage;
-import io.dure.metadata.TopicImage;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Chooses interim leaders while the preferred leaders of some partitions cannot lead or are waiting
@@ -85,7 +77,11 @@ final class InterimLeaders {
                 stuck.put(partition.id(), excluded);
               }
             })
-        .whenDone(() -> planIfDue(new InterimPlan(context.image(), eligible, stuck, context.balanceSettings().enabled()), then));
+        .whenDone(() ->
+            planIfDue(
+                new InterimPlan(
+                    context.image(), eligible, stuck, context.balanceSettings().enabled()),
+                then));
   }
 
   private void planIfDue(InterimPlan plan, Runnable then) {

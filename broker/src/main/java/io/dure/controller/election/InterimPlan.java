@@ -6,9 +6,6 @@ import io.dure.balance.Move;
 import io.dure.balance.Planner;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.controller.state.ControllerContext;
-import io.dure.controller.state.Job;
-import io.dure.controller.state.PartitionScan;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -16,7 +13,6 @@ import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +44,11 @@ final class InterimPlan {
    * @param eligible the brokers that can lead
    * @param stuck the replicas that have recently failed to lead
    */
-  InterimPlan(ClusterImage image, Set<NodeId> eligible, Map<PartitionId, List<NodeId>> stuck, boolean balancerEnabled) {
+  InterimPlan(
+      ClusterImage image,
+      Set<NodeId> eligible,
+      Map<PartitionId, List<NodeId>> stuck,
+      boolean balancerEnabled) {
     this.image = image;
     this.eligible = eligible;
     this.stuck = stuck;
@@ -134,7 +134,8 @@ final class InterimPlan {
   private void balance(List<LedPartition> all, boolean eachTopic, Predicate<PartitionImage> free) {
     var brokers = new ArrayList<Layout.Broker>();
     for (BrokerImage broker : image.brokers()) {
-      BrokerDuty brokerDuty = eligible.contains(broker.node()) ? BrokerDuty.OPEN : BrokerDuty.ABSENT;
+      BrokerDuty brokerDuty =
+          eligible.contains(broker.node()) ? BrokerDuty.OPEN : BrokerDuty.ABSENT;
       brokers.add(new Layout.Broker(broker.node(), Optional.empty(), brokerDuty));
     }
     var partitions = new ArrayList<Layout.Partition>();

@@ -78,7 +78,8 @@ public final class PreferredLeaderElection {
       readySinceMs = new HashMap<>();
       attempts = new HashMap<>();
       return new PartitionScan(context, (_, partition) -> visit(partition))
-          .whenDone(() -> settledRevision = settled && !interim.isNeeded() ? checkedRevision : NEVER);
+          .whenDone(
+              () -> settledRevision = settled && !interim.isNeeded() ? checkedRevision : NEVER);
     }
 
     private void visit(PartitionImage partition) {

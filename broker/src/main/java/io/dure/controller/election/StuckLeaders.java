@@ -78,7 +78,9 @@ public final class StuckLeaders {
   /** Returns the replicas that have recently reported that they cannot lead, and were replaced. */
   List<NodeId> excluded(PartitionId partition) {
     Reports all = reports.get(partition);
-    return all != null && context.nowMs() - all.lastMs < EXCLUSION_MS ? List.copyOf(all.leaders) : List.of();
+    return all != null && context.nowMs() - all.lastMs < EXCLUSION_MS
+        ? List.copyOf(all.leaders)
+        : List.of();
   }
 
   private void onReported(PartitionImage partition, NodeId leader) {
