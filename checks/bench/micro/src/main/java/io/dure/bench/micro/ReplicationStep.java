@@ -26,6 +26,7 @@ import org.openjdk.jmh.annotations.State;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ReplicationStep {
+  private static final int BATCH_BYTES = 1024;
   private static final int EPOCH = 1;
   private static final NodeId SELF = new NodeId(1);
   private static final List<NodeId> FOLLOWERS = List.of(new NodeId(2), new NodeId(3));
@@ -58,7 +59,7 @@ public class ReplicationStep {
     end++;
     for (ReplicaEffect effect : leader.step(new ReplicaEvent.Appended(end))) {
       if (effect instanceof ReplicaEffect.SendRecords(NodeId to, int epoch, long _, long _)) {
-        leader.step(new ReplicaEvent.Sent(to, epoch, end));
+        leader.step(new ReplicaEvent.Sent(to, epoch, end, BATCH_BYTES));
       }
     }
     leader.step(new ReplicaEvent.Flushed(0, end));
