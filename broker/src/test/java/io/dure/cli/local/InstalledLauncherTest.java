@@ -24,7 +24,10 @@ class InstalledLauncherTest {
     Files.writeString(java, "#!/bin/sh\nprintf %s \"$LC_ALL\"\n");
     assertThat(java.toFile().setExecutable(true)).isTrue();
     Path launcher = Files.createDirectories(home.resolve("bin")).resolve("dure");
-    Files.writeString(launcher, Files.readString(Path.of("../packaging/dure.sh")));
+    Files.writeString(
+        launcher,
+        Files.readString(Path.of("../packaging/dure.sh"))
+            .replace("# @COLLECTOR@", Files.readString(Path.of("../scripts/collector.sh"))));
     var builder = new ProcessBuilder("/bin/sh", launcher.toString(), "status");
     builder.environment().keySet().retainAll(Set.of("PATH"));
     builder.environment().putAll(variables);
