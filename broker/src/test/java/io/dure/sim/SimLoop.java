@@ -7,24 +7,47 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * An event loop of a simulated node, in virtual time. It pauses while the node is frozen and stops
  * when the node dies.
+ *
+ * <p>A turn takes effect at once, and the loop is then busy for the duration of that turn. Tasks
+ * and timers accumulate in the meantime, and run together in the next turn.
  */
 public final class SimLoop implements Loop {
+  /** Decides how long the turns of a loop take. */
+  public interface Timing {
+    /** Called before a turn. The result is called after it, and returns microseconds. */
+    LongSupplier begin();
+  }
+
+  /** The duration of a turn that waits for a stalled disk, until {@link #unblock}. */
+  static final long BLOCKED = -1;
+
   private final SimScheduler scheduler;
+  private final Timing timing;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> dueTimers = new ArrayDeque<>();
   private List<Runnable> turnEndTasks = new ArrayList<>();
   private boolean turnDue;
   private boolean running;
+  private long busyUntilUs;
+  private boolean blocked;
   private boolean frozen;
   private boolean dead;
   private Runnable afterTurn = () -> {};
   private Optional<Consumer<DiskException>> onDiskFailure = Optional.empty();
 
+  /** Creates a loop whose turns take no time. */
   public SimLoop(SimScheduler scheduler) {
+    this(scheduler, () -> () -> 0);
+  }
+
+  SimLoop(SimScheduler scheduler, Timing timing) {
     this.scheduler = scheduler;
+    this.timing = timing;
   }
 
   @Override
@@ -50,7 +73,14 @@ public final class SimLoop implements Loop {
 
   @Override
   public void schedule(long delayMs, Runnable task) {
-    scheduler.afterMs(delayMs, () -> execute(task));
+    scheduler.afterMs(
+        delayMs,
+        () -> {
+          if (!dead) {
+            dueTimers.add(task);
+            wake();
+          }
+        });
   }
 
   /** Runs {@code task} after every turn. */
@@ -72,16 +102,23 @@ public final class SimLoop implements Loop {
     wake();
   }
 
+  /** Ends a turn that has waited for the disk. */
+  void unblock() {
+    blocked = false;
+    wake();
+  }
+
   public void die() {
     dead = true;
     tasks.clear();
+    dueTimers.clear();
     turnEndTasks.clear();
   }
 
   private void wake() {
-    if (!turnDue && !frozen) {
+    if (!turnDue && !frozen && !blocked) {
       turnDue = true;
-      scheduler.afterUs(1, this::turn);
+      scheduler.afterUs(Math.max(1, busyUntilUs - scheduler.nowUs()), this::turn);
     }
   }
 
@@ -91,13 +128,13 @@ public final class SimLoop implements Loop {
       return;
     }
     running = true;
+    LongSupplier durationUs = timing.begin();
     try {
-      while (!tasks.isEmpty() || !turnEndTasks.isEmpty()) {
-        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-          task.run();
-          if (dead) {
-            return;
-          }
+      while (!tasks.isEmpty() || !dueTimers.isEmpty() || !turnEndTasks.isEmpty()) {
+        runAll(tasks);
+        runAll(dueTimers);
+        if (dead) {
+          return;
         }
         List<Runnable> now = turnEndTasks;
         turnEndTasks = new ArrayList<>();
@@ -111,6 +148,15 @@ public final class SimLoop implements Loop {
     } finally {
       running = false;
     }
+    long us = durationUs.getAsLong();
+    blocked = us == BLOCKED;
+    busyUntilUs = scheduler.nowUs() + us;
     afterTurn.run();
+  }
+
+  private static void runAll(ArrayDeque<Runnable> queue) {
+    for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
+      task.run();
+    }
   }
 }

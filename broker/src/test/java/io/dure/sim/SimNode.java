@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -82,6 +83,7 @@ public final class SimNode {
   private final NodeId id;
   private final SimScheduler scheduler;
   private final SimRng rng;
+  private final SimDisk disk;
   private final Clock clock;
   private final List<SimLoop> loops = new ArrayList<>();
   private final Node node;
@@ -93,6 +95,7 @@ public final class SimNode {
   private Optional<String> fatal = Optional.empty();
   private Runnable onFatal = () -> {};
   private long maxFlushUs = 2_000;
+  private LongSupplier turnUs = () -> 0;
   private final List<Runnable> whenThawed = new ArrayList<>();
 
   /** Carries frames to other nodes. */
@@ -125,9 +128,10 @@ public final class SimNode {
     this.id = id;
     this.scheduler = scheduler;
     this.rng = rng;
+    this.disk = disk;
     this.clock = newClock();
     for (int i = 0; i < loopCount; i++) {
-      loops.add(new SimLoop(scheduler));
+      loops.add(new SimLoop(scheduler, this::beginTurn));
     }
     NodeSettings settings =
         tuning.apply(
@@ -195,6 +199,15 @@ public final class SimNode {
     return all.array();
   }
 
+  /** A turn that takes time also waits for the flushes that it performs itself. */
+  private LongSupplier beginTurn() {
+    long flushes = disk.flushes();
+    return () -> {
+      long us = turnUs.getAsLong();
+      return us == 0 ? 0 : us + (disk.flushes() - flushes) * rng.between(100, maxFlushUs);
+    };
+  }
+
   /** One plan in eight is so slow that the metadata or the controller is likely to change first. */
   private void plan(Runnable work, Executor owner, Runnable done) {
     long maxUs = rng.chance(125) ? 500_000 : 20_000;
@@ -232,6 +245,11 @@ public final class SimNode {
   /** Sets the maximum duration of a flush. */
   public void maxFlushUs(long us) {
     maxFlushUs = us;
+  }
+
+  /** Sets the duration of each turn of the event loops. By default, turns take no time. */
+  public void turnUs(LongSupplier us) {
+    turnUs = us;
   }
 
   /** Runs {@code task} after every turn of an event loop of this node, until the node dies. */

@@ -98,7 +98,7 @@ final class NodeWorld {
   private FaultyCluster.Listener listener = FaultyCluster.Listener.NONE;
   private boolean founded;
   private boolean faultsEnded;
-  private final int loops;
+  private final Processors processors;
   private final DirectSettings direct;
 
   /** The event counters of a run. */
@@ -137,7 +137,7 @@ final class NodeWorld {
     this.loadBalancing = new LoadBalancing(seed);
     this.trace = new Trace(scheduler, sink);
     this.faults = NodeFaults.pick(rng);
-    this.loops = 1 + rng.below(2);
+    this.processors = new Processors(new SimRng(seed ^ 0xC02E5L), 1 + rng.below(2));
     var ids = new ArrayList<NodeId>();
     for (int i = 1; i <= (rng.below(6) == 0 ? 5 : 3); i++) {
       ids.add(new NodeId(i));
@@ -236,7 +236,7 @@ final class NodeWorld {
   /** Starts all nodes and waits for a controller. */
   void start(FaultyCluster.Listener ofNodes) {
     listener = ofNodes;
-    log("%d nodes with %d loops each, %s".formatted(nodes.size(), loops, faults));
+    log("%d nodes with %s, %s".formatted(nodes.size(), processors, faults));
     log(sites.toString());
     nodes.forEach(this::bringUp);
     await("a controller", 5_000, () -> controller().isPresent());
@@ -484,7 +484,7 @@ final class NodeWorld {
           new SimNode(
               node,
               founders,
-              loops,
+              processors.loops(),
               scheduler,
               rng.split(),
               disks.get(node),
@@ -526,6 +526,7 @@ final class NodeWorld {
     acls.started(incarnation, clusters.get(node));
     listener.onStart(sim, clusters.get(node));
     sim.maxFlushUs(faults.maxFlushMs() * 1000L);
+    sim.turnUs(processors::turnUs);
     sim.afterEachTurn(() -> {
       disks.get(node).inspect(() -> observer.inspect(incarnation, sim));
       disks.get(node).inspect(() -> listener.afterTurn(sim));
