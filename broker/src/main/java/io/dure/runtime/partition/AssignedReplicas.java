@@ -48,6 +48,7 @@ final class AssignedReplicas {
   private final ReplicaOpenQueue openQueue;
   private final ReplicaRemoval removal;
   private final Map<PartitionId, ReplicaHost> hosts = new HashMap<>();
+  private final Set<PartitionId> awaitingDirectory = new HashSet<>(0);
   private ClusterImage image = ClusterImage.EMPTY;
   private Optional<Incarnation> incarnation = Optional.empty();
   private long retryMs;
@@ -113,6 +114,17 @@ final class AssignedReplicas {
   /** Returns the incarnation of this process, or empty until it is registered. */
   Optional<Incarnation> incarnation() {
     return incarnation;
+  }
+
+  /**
+   * Returns whether the replica is open, failed, or queued for opening or for its directory.
+   * Between two turns, this is true for every assigned replica.
+   */
+  boolean isTracked(PartitionId partition) {
+    return hosts.containsKey(partition)
+        || failed.contains(partition)
+        || openQueue.contains(partition)
+        || awaitingDirectory.contains(partition);
   }
 
   // ---- committed metadata ----
@@ -309,13 +321,16 @@ final class AssignedReplicas {
   }
 
   private boolean claim(String directory, PartitionId partition) {
-    return context
-        .directories()
-        .claim(
-            directory,
-            partition,
-            context.loop(),
-            () -> newerTopicOf(partition).ifPresent(this::onTopic));
+    Runnable retry =
+        () -> {
+          awaitingDirectory.remove(partition);
+          newerTopicOf(partition).ifPresent(this::onTopic);
+        };
+    boolean claimed = context.directories().claim(directory, partition, context.loop(), retry);
+    if (!claimed) {
+      awaitingDirectory.add(partition);
+    }
+    return claimed;
   }
 
   /**

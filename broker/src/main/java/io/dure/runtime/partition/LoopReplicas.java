@@ -136,6 +136,11 @@ public final class LoopReplicas {
     return assigned.open().values();
   }
 
+  /** Visible for the simulator's invariant checks. */
+  AssignedReplicas assigned() {
+    return assigned;
+  }
+
   FailedReplicas failed() {
     return assigned.failed();
   }
@@ -273,7 +278,8 @@ public final class LoopReplicas {
 
     @Override
     public void reopen(PartitionId partition) {
-      failed().retry(partition);
+      // Until the end of this turn, the closed replica would be found instead of a new one.
+      context.loop().atTurnEnd(() -> failed().retry(partition));
     }
   }
 }

@@ -119,6 +119,10 @@ final class ReplicaOpenQueue {
     return directories;
   }
 
+  boolean contains(PartitionId partition) {
+    return waiting.containsKey(partition);
+  }
+
   boolean isEmpty() {
     return waiting.isEmpty();
   }

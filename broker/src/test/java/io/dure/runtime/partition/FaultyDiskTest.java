@@ -239,6 +239,27 @@ class FaultyDiskTest {
         .contains(" end " + kept + " ");
   }
 
+  @Test
+  void replicasThatAreSetAsideInLongTurnsAreReopened() {
+    start(3, 30, "flushed");
+    stopStale();
+    DiskCopy older = cluster.disk(DAMAGED).copy();
+    commit(1);
+    cluster.runForMs(3_000);
+    killRunning();
+    cluster.disk(DAMAGED).restore(older);
+    cluster.start(DAMAGED);
+    cluster.start(STALE);
+    cluster.runForMs(5_000);
+
+    cluster.start(HEALTHY).turnUs(() -> 60_000);
+    cluster.runForMs(10_000);
+
+    assertThat(cluster.disk(HEALTHY).list("")).anyMatch(name -> name.endsWith(".stray"));
+    assertThat(NodeProbe.forgottenReplica(cluster.node(HEALTHY), HEALTHY)).isEmpty();
+    assertThat(NodeProbe.hasOpenedAll(cluster.node(HEALTHY), HEALTHY)).isTrue();
+  }
+
   private int joinedEpoch(NodeId node) {
     var joined = new int[] {-1};
     NodeProbe.each(

@@ -3,6 +3,8 @@ package io.dure.runtime.partition;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
 import io.dure.quorum.Quorum;
 import io.dure.runtime.Node;
 import io.dure.runtime.metadata.MetadataHost;
@@ -116,6 +118,24 @@ public final class NodeProbe {
             .filter(partition -> partition.hasMember(self))
             .count();
     return node.replicasByLoop().stream().mapToLong(loop -> loop.hosts().size()).sum() >= assigned;
+  }
+
+  /** Returns a replica that is assigned to the node but is neither open, queued nor failed. */
+  public static Optional<PartitionId> forgottenReplica(Node node, NodeId self) {
+    List<LoopReplicas> loops = node.replicasByLoop();
+    for (int i = 0; i < loops.size(); i++) {
+      LoopReplicas loop = loops.get(i);
+      for (TopicImage topic : loop.assigned().image().topics()) {
+        for (PartitionImage partition : topic.partitions()) {
+          if (partition.hasMember(self)
+              && PartitionRouter.loopOf(partition.id(), loops.size()) == i
+              && !loop.assigned().isTracked(partition.id())) {
+            return Optional.of(partition.id());
+          }
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private static boolean isComplete(io.dure.replication.Replica replica) {

@@ -103,6 +103,12 @@ final class Observer {
     }
     Map<PartitionId, Observation> before = seen.get(sim.id());
     inspectVoters(incarnation, before, sim);
+    NodeProbe.forgottenReplica(sim.node(), sim.id())
+        .ifPresent(partition -> {
+          throw new Violation(
+              "%s has forgotten its replica of %s, which is neither open, queued nor failed"
+                  .formatted(incarnation, world.topics().nameOf(partition)));
+        });
     Set<PartitionId> here = new HashSet<>();
     NodeProbe.each(
         sim.node(),
