@@ -27,12 +27,8 @@ class StalePlanTest {
   private void planForFourthBroker() {
     cluster.create("t", 12, 3);
     cluster.register(4);
-    awaitPlan(1, 2, 3, 4);
-  }
-
-  private void awaitPlan(int... live) {
     cluster.planner = running::add;
-    cluster.advanceTime(3_000, live);
+    cluster.advanceTime(3_000, 1, 2, 3, 4);
     assertThat(running).as("one plan at a time").hasSize(1);
   }
 
@@ -101,12 +97,28 @@ class StalePlanTest {
 
   @Test
   void planDoesNotDropReplicasAfterSpareBrokerJoined() {
-    cluster.create("t", 12, 3);
-    cluster.setForAllBrokers("brokers.decommissioned", "3");
-    awaitPlan(1, 2, 3);
+    planWithoutThirdBroker();
     cluster.register(4);
 
     assertThat(complete()).isEmpty();
+    assertThat(complete()).isEmpty();
+  }
+
+  @Test
+  void planDropsReplicasIfNoSpareBrokerJoined() {
+    planWithoutThirdBroker();
+    complete();
+    complete();
+
+    assertThat(cluster.partition("t", 0).target()).hasSameElementsAs(nodes(1, 2));
+  }
+
+  private void planWithoutThirdBroker() {
+    cluster.create("t", 12, 3);
+    cluster.setForAllBrokers("brokers.decommissioned", "3");
+    cluster.planner = running::add;
+    cluster.advanceTime(3_000, 1, 2, 3);
+    assertThat(running).as("one plan of moves and one of interim leaders").hasSize(2);
   }
 
   /** The controllers of one node share its memory accounts, which the plan must not charge. */
