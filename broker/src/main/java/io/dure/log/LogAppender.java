@@ -70,7 +70,7 @@ record LogAppender(
       at += (int) BatchFormat.sizeBytes(bytes, at);
     }
     logState.addRecent(span, active, position);
-    points.appended(bytes.remaining());
+    points.appended();
   }
 
   private static EpochHistory extended(EpochHistory history, BatchSpan span) {

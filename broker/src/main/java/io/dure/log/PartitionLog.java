@@ -302,6 +302,11 @@ public final class PartitionLog implements AutoCloseable {
     return points.beginFlush();
   }
 
+  /** Makes the next flush advance the recovery point. */
+  public void requestRecoveryPoint() {
+    points.requestRecoveryPoint();
+  }
+
   /** Records that {@code ticket} has run successfully. */
   public void flushed(FlushTicket ticket) {
     points.flushed(ticket);

@@ -33,7 +33,6 @@ final class RecoveryPointManager {
 
   private boolean startPending;
   private int sinceDurable;
-  private long appendedSince;
   private boolean recoveryPointRequested;
   private List<DiskFile> flushAlso = List.of();
   private long directoryVersion = 1;
@@ -50,14 +49,12 @@ final class RecoveryPointManager {
     this.logState = logState;
     this.recoveryPointFiles = recoveryPointFiles;
     this.last = found.recoveryPoint();
-    this.appendedSince = found.scannedBytes();
     this.awaitsFirstAppend = found.history().end() == 0;
   }
 
   // ---- scheduling ----
 
-  void appended(int bytes) {
-    appendedSince += bytes;
+  void appended() {
     if (awaitsFirstAppend) {
       // The append may have created the segment file and the directory after an earlier flush.
       awaitsFirstAppend = false;
@@ -67,7 +64,16 @@ final class RecoveryPointManager {
 
   /** Returns the number of bytes that recovery would have to read after a restart. */
   long bytesSince() {
-    return appendedSince;
+    RecoveryPoint.Extent covered = last.last();
+    long bytes = 0;
+    for (int i = logState.segments.size() - 1; i >= 0; i--) {
+      Segment segment = logState.segments.get(i);
+      if (segment.base() <= covered.base()) {
+        return bytes + Math.max(0, segment.sizeBytes() - covered.sizeBytes());
+      }
+      bytes += segment.sizeBytes();
+    }
+    return bytes;
   }
 
   /**
@@ -142,11 +148,10 @@ final class RecoveryPointManager {
             unflushedEpochFile(),
             epochsVersion);
     long end = logState.history().end();
-    if (!recoveryPointRequested && appendedSince < logState.settings().checkpointBytes()) {
+    if (!recoveryPointRequested && bytesSince() < logState.settings().checkpointBytes()) {
       return new FlushTicket(scope, logState.generation(), end, Optional.empty(), Optional.empty());
     }
     recoveryPointRequested = false;
-    appendedSince = 0;
     return new FlushTicket(
         scope, logState.generation(), end, Optional.of(atLogEnd()), encodedProducers());
   }
@@ -199,7 +204,6 @@ final class RecoveryPointManager {
       if (logState.active().sizeBytes() == 0) {
         flushDirectories(); // a recovery point may list only files that survive a power loss
       }
-      appendedSince = 0;
       write(atLogEnd(), encodedProducers());
     }
   }
@@ -333,7 +337,6 @@ final class RecoveryPointManager {
             knownProducers(),
             start);
     writeBothSync();
-    appendedSince = 0;
   }
 
   private int knownProducers() {
@@ -408,7 +411,6 @@ final class RecoveryPointManager {
         .ifPresent(bytes -> logState.snapshots().writeSync(logState.history().end(), bytes));
     last = atLogEnd();
     writeSync();
-    appendedSince = 0;
     recoveryPointRequested = false;
   }
 

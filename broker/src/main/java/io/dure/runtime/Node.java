@@ -18,6 +18,7 @@ import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.durability.DurabilityContext;
 import io.dure.runtime.durability.Journal;
 import io.dure.runtime.durability.JournaledLogs;
+import io.dure.runtime.durability.RecoveryBacklog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.loop.ByteBudget;
@@ -187,6 +188,7 @@ public final class Node {
         journal,
         new JournalLimits(settings.journal().minAppends(), settings.journal().entryBytes()),
         new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::flushThreshold),
+        new RecoveryBacklog(settings.recoveryBacklogBytes() / environment.loops().size()),
         settings.direct().limits(),
         new TailCache(
             environment.disk(),

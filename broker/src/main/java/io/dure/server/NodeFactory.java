@@ -45,6 +45,7 @@ final class NodeFactory {
         config.get(StorageKeys.COMPACTION_CHECK_MS),
         config.get(CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS),
         NodeSettings.IDLE_MS,
+        NodeSettings.RECOVERY_BACKLOG_BYTES,
         NodeSettings.LOAD_ROUND_MS,
         NodeSettings.OPEN_BATCH_SIZE,
         config.get(StorageKeys.DISK_RESERVE_BYTES),

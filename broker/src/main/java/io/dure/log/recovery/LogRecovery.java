@@ -47,7 +47,6 @@ public final class LogRecovery {
   private EpochHistory history = EpochHistory.EMPTY;
   private ProducerTable producers = new ProducerTable();
   private long checkpointEnd;
-  private long scannedBytes;
   private final long minEnd;
   private final EpochCheck epochCheck;
   private boolean damaged;
@@ -80,15 +79,13 @@ public final class LogRecovery {
    *     point that omits them is durable; it may currently be only in the page cache.
    * @param recoveryPoint the recovery point from which recovery started; all data below its end is
    *     durable
-   * @param scannedBytes the number of bytes read past the recovery point
    */
   public record Result(
       List<Segment> segments,
       List<Segment> leftovers,
       EpochHistory history,
       ProducerTable producers,
-      RecoveryPoint recoveryPoint,
-      long scannedBytes) {}
+      RecoveryPoint recoveryPoint) {}
 
   public Result run() {
     if (!disk.exists(directory)) {
@@ -201,7 +198,7 @@ public final class LogRecovery {
 
   private Result result(RecoveryPoint recoveryPoint) {
     segments.forEach(Segment::closeFile);
-    return new Result(segments, leftovers, history, producers, recoveryPoint, scannedBytes);
+    return new Result(segments, leftovers, history, producers, recoveryPoint);
   }
 
   /**
@@ -365,7 +362,6 @@ public final class LogRecovery {
       history =
           history.append(BatchFormat.leaderEpoch(chunk, at), BatchFormat.endOffset(chunk, at));
       producers.apply(chunk, at).ifPresent(aborted -> abortedOf(segment).add(aborted));
-      scannedBytes += size;
       at += size;
     }
     long end = segment.sizeBytes();

@@ -17,5 +17,6 @@ public record DurabilityContext(
     Journal journal,
     JournalLimits journalLimits,
     JournaledLogs journaledLogs,
+    RecoveryBacklog recoveryBacklog,
     DirectLimits directLimits,
     TailCache tails) {}

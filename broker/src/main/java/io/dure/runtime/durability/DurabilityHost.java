@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * to the log, the mark, the journal and the stored end offset. Accessed only from the log's event
  * loop; disk I/O runs on the flush threads or asynchronously.
  */
-public final class DurabilityHost implements JournaledLogs.Log {
+public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.Log {
   private static final Logger LOG = LoggerFactory.getLogger(DurabilityHost.class);
 
   /** The replica that owns the log. */
@@ -127,6 +127,19 @@ public final class DurabilityHost implements JournaledLogs.Log {
       on(new DurabilityEvent.DirectRefused());
     }
     on(new DurabilityEvent.Appended(records));
+    updateBacklog();
+  }
+
+  /** Must be called after the log has released its idle resources. */
+  public void onIdle() {
+    on(new DurabilityEvent.Idle());
+    updateBacklog();
+  }
+
+  private void updateBacklog() {
+    if (stopped.isEmpty()) {
+      context.recoveryBacklog().update(this);
+    }
   }
 
   /** Handles a change of the log's settings. */
@@ -198,6 +211,17 @@ public final class DurabilityHost implements JournaledLogs.Log {
     } else {
       context.loop().execute(done);
     }
+  }
+
+  @Override
+  public long bytesToRecover() {
+    return log.bytesSinceCheckpoint();
+  }
+
+  @Override
+  public void advanceRecoveryPoint() {
+    log.requestRecoveryPoint();
+    on(new DurabilityEvent.Changed());
   }
 
   /** Runs {@code task} while no flush is in progress: now, or right after the current flush. */
@@ -277,6 +301,7 @@ public final class DurabilityHost implements JournaledLogs.Log {
       return;
     }
     log.flushed(ticket);
+    context.recoveryBacklog().onFlushed(this);
     if (log.isStartPending()) {
       on(new DurabilityEvent.Changed());
     }
@@ -365,6 +390,7 @@ public final class DurabilityHost implements JournaledLogs.Log {
   public void stop(Runnable onTaskEnded) {
     stopped = Optional.of(onTaskEnded);
     context.journaledLogs().remove(this);
+    context.recoveryBacklog().remove(this);
     afterFlush = List.of();
   }
 

@@ -26,6 +26,8 @@ import java.util.function.Consumer;
  * @param producerExpiryMs the inactivity after which a partition expires an idempotent producer
  * @param idleMs the idle time after which a partition frees the disk space reserved for appends and
  *     advances its recovery point to the log end
+ * @param recoveryBacklogBytes the limit on the bytes past the recovery points of all logs together,
+ *     which a restart after an unclean shutdown reads and rewrites
  * @param loadRoundMs the interval at which the size and write rate of a partition are measured
  * @param openBatchSize the number of replicas that a loop opens before it does other work
  * @param diskReserveBytes the free space below which produce requests are rejected; if negative, it
@@ -53,6 +55,7 @@ public record NodeSettings(
     long compactionCheckMs,
     long producerExpiryMs,
     long idleMs,
+    long recoveryBacklogBytes,
     long loadRoundMs,
     int openBatchSize,
     long diskReserveBytes,
@@ -74,6 +77,12 @@ public record NodeSettings(
    * 64 KiB each.
    */
   public static final long IDLE_MS = 30_000;
+
+  /**
+   * The default limit on the bytes past the recovery points. A lower limit shortens a restart, but
+   * thousands of busy logs would write their recovery points more often.
+   */
+  public static final long RECOVERY_BACKLOG_BYTES = 512L << 20;
 
   /**
    * The default load measurement interval. Balancing disks and traffic takes minutes in any case.
@@ -105,6 +114,7 @@ public record NodeSettings(
         15_000,
         86_400_000,
         IDLE_MS,
+        RECOVERY_BACKLOG_BYTES,
         LOAD_ROUND_MS,
         OPEN_BATCH_SIZE,
         -1,
@@ -145,6 +155,10 @@ public record NodeSettings(
 
   public NodeSettings withIdleMs(long value) {
     return with(draft -> draft.idleMs = value);
+  }
+
+  public NodeSettings withRecoveryBacklogBytes(long value) {
+    return with(draft -> draft.recoveryBacklogBytes = value);
   }
 
   public NodeSettings withLoadRoundMs(long value) {
@@ -195,6 +209,7 @@ public record NodeSettings(
     private long compactionCheckMs;
     private long producerExpiryMs;
     private long idleMs;
+    private long recoveryBacklogBytes;
     private long loadRoundMs;
     private int openBatchSize;
     private long diskReserveBytes;
@@ -218,6 +233,7 @@ public record NodeSettings(
       compactionCheckMs = of.compactionCheckMs;
       producerExpiryMs = of.producerExpiryMs;
       idleMs = of.idleMs;
+      recoveryBacklogBytes = of.recoveryBacklogBytes;
       loadRoundMs = of.loadRoundMs;
       openBatchSize = of.openBatchSize;
       diskReserveBytes = of.diskReserveBytes;
@@ -243,6 +259,7 @@ public record NodeSettings(
           compactionCheckMs,
           producerExpiryMs,
           idleMs,
+          recoveryBacklogBytes,
           loadRoundMs,
           openBatchSize,
           diskReserveBytes,

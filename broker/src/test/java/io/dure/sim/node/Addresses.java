@@ -63,6 +63,7 @@ final class Addresses {
         settings.compactionCheckMs(),
         settings.producerExpiryMs(),
         settings.idleMs(),
+        settings.recoveryBacklogBytes(),
         settings.loadRoundMs(),
         settings.openBatchSize(),
         settings.diskReserveBytes(),

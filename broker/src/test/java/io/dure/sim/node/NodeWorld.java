@@ -498,6 +498,7 @@ final class NodeWorld {
                       .withFounding(founding())
                       .withOpenBatchSize(1)
                       .withIdleMs(2_000)
+                      .withRecoveryBacklogBytes(4_000)
                       .withUncleanRestartWaitMs(400)
                       .withJournal(JOURNAL)
                       .withDirect(direct)

@@ -404,7 +404,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
 
   /** Called when the log has been idle for a long time and is flushed. */
   void onLongIdle() {
-    durability().on(new DurabilityEvent.Idle());
+    durability().onIdle();
     durability().storeEnd();
     replica.releaseMemory(history());
   }
