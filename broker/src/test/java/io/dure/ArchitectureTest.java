@@ -101,6 +101,7 @@ class ArchitectureTest {
               "uring",
               "durability",
               "peer",
+              "stall",
               "host",
               "metadata",
               "partition"),

@@ -2,8 +2,10 @@ package io.dure.net;
 
 import io.dure.config.NetworkKeys;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
@@ -119,6 +121,18 @@ final class ConnectionSlots {
 
   private long capacity() {
     return maxConnections + (long) NetSettings.PEER_RESERVE;
+  }
+
+  /** Evicts all connections that are not known to be from brokers. */
+  void evictClients() {
+    List<Slot> clients = new ArrayList<>();
+    synchronized (this) {
+      for (Usage usage : byAddress.values()) {
+        clients.addAll(usage.admitted());
+        clients.addAll(usage.reserved());
+      }
+    }
+    clients.forEach(slot -> slot.evict.run());
   }
 
   /** Returns the number of addresses in the table. */

@@ -108,6 +108,28 @@ public final class Listener implements SocketLoop.Channel {
     rates = List.copyOf(limits);
   }
 
+  /** Disconnects the clients of all listeners, even if their event loops are blocked. */
+  public void disconnectClients() {
+    inboundConnections.slots().evictClients();
+  }
+
+  /**
+   * Closes the connections that a blocked event loop has not accepted. Callable from any thread.
+   */
+  public void closeBacklog() {
+    try {
+      for (int i = 0; i < BACKLOG; i++) {
+        SocketChannel socket = server.accept();
+        if (socket == null) {
+          return;
+        }
+        socket.close();
+      }
+    } catch (IOException e) {
+      log.debug("failed to close the waiting connections", e);
+    }
+  }
+
   @Override
   public void onReady(SelectionKey key) {
     for (int i = 0; i < ACCEPTS_PER_TURN; i++) {
@@ -143,7 +165,7 @@ public final class Listener implements SocketLoop.Channel {
   private void assign(SocketChannel socket) {
     InetAddress client = socket.socket().getInetAddress();
     ConnectionSlots slots = inboundConnections.slots();
-    ConnectionSlots.Slot slot = slots.acquire(client, () -> endInput(socket));
+    ConnectionSlots.Slot slot = slots.acquire(client, () -> shutDown(socket));
     if (slot.excess().isPresent() && (!security.forBrokers() || slots.isOverCapacity())) {
       inboundConnections.onExcess(loops.getFirst(), client, slot.excess().get());
       abandon(socket, slot);
@@ -188,9 +210,10 @@ public final class Listener implements SocketLoop.Channel {
     }
   }
 
-  /** Makes the owner of the socket read the end of the stream and close it. */
-  private static void endInput(SocketChannel socket) {
+  /** Ends the stream for both sides. The owner of the socket then closes it. */
+  private static void shutDown(SocketChannel socket) {
     try {
+      socket.shutdownOutput();
       socket.shutdownInput();
     } catch (IOException e) {
       log.debug("failed to shut down a socket", e);

@@ -131,6 +131,7 @@ public final class Quorum {
       case QuorumEvent.ForReplica(ReplicaEvent inner) -> onReplicaEvent(inner);
       case QuorumEvent.Persisted(QuorumState state) -> quorumElection.onPersisted(state);
       case QuorumEvent.PeerGone(NodeId peer) -> quorumElection.onPeerGone(peer);
+      case QuorumEvent.PeerWithdrawn(NodeId peer) -> quorumElection.onPeerUnavailable(peer);
       case QuorumEvent.BrokersChanged(Set<NodeId> now) -> onBrokersChanged(now);
       case QuorumEvent.VotersAppended(VoterSets.Change change) -> onVotersAppended(change);
       case QuorumEvent.VotersKnown(List<NodeId> known, long end) -> voters.onSnapshot(known, end);

@@ -80,15 +80,20 @@ final class QuorumElection {
     }
   }
 
+  /** Called when the peer's process has exited. */
+  void onPeerGone(NodeId peer) {
+    context.initialConnections.onPeer(peer);
+    context.contact.onProcessExited(peer, context.voters(), context.nowMs());
+    onPeerUnavailable(peer);
+  }
+
   /**
-   * Called when the peer's process has exited. If it was the leader, the first voter in order
+   * Called when the peer is known not to respond. If it was the leader, the first voter in order
    * becomes a candidate immediately, and each subsequent voter slightly later, to avoid split
    * votes.
    */
-  void onPeerGone(NodeId peer) {
+  void onPeerUnavailable(NodeId peer) {
     context.liveness.onGone(peer);
-    context.initialConnections.onPeer(peer);
-    context.contact.onProcessExited(peer, context.voters(), context.nowMs());
     if (mayBeCandidate()
         && context.leader().equals(Optional.of(peer))
         && context.attempt.isIdle()) {

@@ -24,6 +24,12 @@ public sealed interface QuorumEvent {
    */
   record PeerGone(NodeId peer) implements QuorumEvent {}
 
+  /**
+   * The peer has stalled, and announces that it has stopped responding. Voters need not wait for
+   * the election timeout, but its process is still running.
+   */
+  record PeerWithdrawn(NodeId peer) implements QuorumEvent {}
+
   /** All brokers. Brokers that are not voters replicate the metadata log as learners. */
   record BrokersChanged(Set<NodeId> brokers) implements QuorumEvent {
     public BrokersChanged {

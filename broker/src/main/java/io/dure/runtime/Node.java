@@ -39,6 +39,7 @@ import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.peer.PeerSender;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.stall.Withdrawal;
 import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.DiskSpaceGuard;
 import io.dure.runtime.storage.NewDirectories;
@@ -85,6 +86,7 @@ public final class Node {
   private final BrokerRequests requests;
   private final ConcurrentHashMap<String, Partitions.LeadershipListener> listeners =
       new ConcurrentHashMap<>();
+  private final PeerGate gate;
   private final PeerEventRouter peerEvents;
   private final ImagePublisher images;
   private volatile Executor storageUpgradeGate = Runnable::run;
@@ -103,6 +105,13 @@ public final class Node {
     this.settings = settings;
     this.environment = environment;
     this.peerLiveness = new PeerLiveness(settings.self(), environment.clock());
+    this.gate =
+        new PeerGate(
+            settings.self(),
+            environment,
+            peerLiveness,
+            this::peerEvents,
+            () -> metadata().voters());
     PartitionDirectories.deleteAllRetired(environment.disk());
     this.diskSpace = new DiskSpaceGuard(environment.disk(), settings.diskReserveBytes());
     this.states = ReplicaStates.open(environment.disk(), environment.flushes(), settings);
@@ -111,8 +120,7 @@ public final class Node {
     NewDirectories newDirectories = new NewDirectories(environment.disk());
     ReplicationThrottle replicationThrottle = new ReplicationThrottle();
     for (Loop loop : environment.loops()) {
-      PeerSender sender =
-          new PeerSender(settings.self(), loop, environment.outbox(), this::onPeerMessage);
+      PeerSender sender = new PeerSender(settings.self(), loop, gate, this::onPeerMessage);
       contexts.add(
           new LoopContext(
               settings,
@@ -257,9 +265,13 @@ public final class Node {
 
   // ---- peers ----
 
+  private PeerEventRouter peerEvents() {
+    return peerEvents;
+  }
+
   /** Handles a message from a peer. Messages from one connection must be passed in order. */
   public void onPeerMessage(NodeId from, PeerMessage message) {
-    peerEvents.onMessage(from, message);
+    gate.onMessage(from, message);
   }
 
   /**
@@ -267,7 +279,7 @@ public final class Node {
    * accepts messages again after dropping some.
    */
   public void peerConnected(NodeId peer) {
-    peerEvents.onPeerConnected(peer);
+    gate.onPeerConnected(peer);
   }
 
   /**
@@ -275,7 +287,21 @@ public final class Node {
    * refused.
    */
   public void peerGone(NodeId peer) {
-    peerEvents.onPeerGone(peer);
+    gate.onPeerGone(peer);
+  }
+
+  /**
+   * Withdraws the node from the cluster if an event loop or the disk has stalled, or returns it.
+   * Must be called every {@link Withdrawal#CHECK_MS}, from one thread that is not an event loop.
+   */
+  public void checkForStalls() {
+    if (hasCaughtUp() && !closed) {
+      gate.withdrawal().check(environment.clock().nowMs());
+    }
+  }
+
+  public Withdrawal withdrawal() {
+    return gate.withdrawal();
   }
 
   /**

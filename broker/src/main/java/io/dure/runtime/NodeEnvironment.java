@@ -9,6 +9,7 @@ import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.Outbox;
+import io.dure.runtime.stall.ThreadActivity;
 import java.util.List;
 import java.util.function.Function;
 
@@ -21,6 +22,7 @@ import java.util.function.Function;
  * @param reads loads the records that consumers request from the device
  * @param backgroundTasks runs long-running disk I/O: compaction, scrubbing and file deletion
  * @param planning runs the controller's computations, which must not wait for disk I/O
+ * @param activity the progress of {@code loops} and {@code flushes}
  */
 public record NodeEnvironment(
     Disk disk,
@@ -32,6 +34,7 @@ public record NodeEnvironment(
     FlushQueue reads,
     FlushQueue backgroundTasks,
     FlushQueue planning,
+    ThreadActivity activity,
     Outbox outbox,
     MemoryAccounts memory,
     FatalHandler fatal) {

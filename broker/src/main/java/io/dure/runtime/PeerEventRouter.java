@@ -60,7 +60,6 @@ final class PeerEventRouter {
   }
 
   void onMessage(NodeId from, PeerMessage message) {
-    metadataContext.peerLiveness().onHeard(from);
     switch (message) {
       case PeerMessage.Replication m -> {
         if (m.partition().equals(PartitionId.METADATA)) {
@@ -86,6 +85,7 @@ final class PeerEventRouter {
         metadataContext.peerLiveness().onDiskLowReported(from, m.diskLow());
         onMetadataLoop(() -> metadata.onAlive(from, m.process()));
       }
+      case PeerMessage.Stall _ -> {} // handled by the gate
     }
   }
 
@@ -103,10 +103,22 @@ final class PeerEventRouter {
   }
 
   void onPeerGone(NodeId peer) {
-    metadataContext.peerLiveness().onGone(peer);
+    onPeerLost(
+        peer,
+        () -> {
+          brokerLifecycle.onPeerGone(peer);
+          metadata.onPeerGone(peer);
+        });
+  }
+
+  /** Heartbeats to the peer continue, because it returns at once if they stop. */
+  void onPeerWithdrawn(NodeId peer) {
+    onPeerLost(peer, () -> metadata.onPeerWithdrawn(peer));
+  }
+
+  private void onPeerLost(NodeId peer, Runnable first) {
     onMetadataLoop(() -> {
-      brokerLifecycle.onPeerGone(peer);
-      metadata.onPeerGone(peer);
+      first.run();
       controllerRpcClient.onPeerReset(peer);
       brokerRpcClient.onPeerReset(peer);
     });

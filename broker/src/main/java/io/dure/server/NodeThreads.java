@@ -9,6 +9,7 @@ import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Flusher;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.YieldingReads;
+import io.dure.runtime.stall.ThreadActivity;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.runtime.uring.RingWrites;
 import io.dure.server.config.Sizing;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The broker's threads: the event loops with their sockets, and the flushers. */
-final class NodeThreads implements AutoCloseable {
+final class NodeThreads implements ThreadActivity, AutoCloseable {
   private final List<EventLoop> loops = new ArrayList<>();
   private final List<SocketLoop> sockets = new ArrayList<>();
   private final Map<Loop, AsyncWrites> asyncWrites = new HashMap<>();
@@ -81,6 +82,21 @@ final class NodeThreads implements AutoCloseable {
   /** Returns the executor for the controller's plans. Its thread starts with the first plan. */
   Flusher planner() {
     return planner;
+  }
+
+  @Override
+  public long turns(int loop) {
+    return loops.get(loop).turns();
+  }
+
+  @Override
+  public long cpuMs(int loop) {
+    return loops.get(loop).cpuMs();
+  }
+
+  @Override
+  public long longestFlushMs() {
+    return flusher.longestRunningMs();
   }
 
   void start() {

@@ -111,6 +111,7 @@ final class Server {
 
   private final NodeIdentity identity;
   private final NodeThreads threads;
+  private final Watchdog watchdog;
   private final PeerEventForwarder peerEvents;
   private final PeerLinks peers;
   private final NodeConsole console;
@@ -145,6 +146,7 @@ final class Server {
     unprotectedAddresses = listeners.unprotectedAddresses(config.authorizer().isPresent());
     identity = new NodeIdentity(config, disk, disk.root().toString(), process, listeners.brokers());
     threads = new NodeThreads(config.sizing(), disk, clock, fatalErrors);
+    watchdog = new Watchdog(listeners::disconnectClients, task -> post(task::run), fatalErrors);
     peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::handleJoin);
     peers =
         new PeerLinks(
@@ -231,6 +233,7 @@ final class Server {
             () -> node,
             fatalErrors,
             List.of(
+                watchdog::close,
                 console::close,
                 () -> handlers.ifPresent(apis -> apis.mirrors().close()),
                 peers::close,
@@ -341,6 +344,7 @@ final class Server {
             threads.reader(),
             threads.chores(),
             threads.planner(),
+            threads,
             peers,
             memory,
             fatalErrors);
@@ -400,6 +404,7 @@ final class Server {
     fresh.onImage(image -> post(() -> onImage(image)));
     peerEvents.start(fresh);
     node = Optional.of(fresh);
+    watchdog.start(fresh);
     apis.mirrors().onImage();
     home.schedule(MAX_OPEN_DELAY_MS, () -> post(this::openForRequests));
     post(() -> onImage(fresh.image()));

@@ -48,6 +48,7 @@ public final class SimDisk implements Disk {
   private int flushesUntilFailure = -1;
   private String flushFailsBelow = "";
   private long flushes;
+  private long writes;
 
   private boolean outOfFiles;
   private boolean cachesOnlyReads;
@@ -272,6 +273,11 @@ public final class SimDisk implements Disk {
   /** Returns the number of flushes of files and directories. */
   public long flushes() {
     return flushes;
+  }
+
+  /** Returns the number of writes to files. */
+  public long writes() {
+    return writes;
   }
 
   /** Returns the content of a file, durable or not. */
@@ -637,6 +643,7 @@ public final class SimDisk implements Disk {
       if (!inode.isWritable(position, source.remaining())) {
         throw new DiskException(name + ": input/output error: simulated");
       }
+      writes++;
       inode.write(position, source);
     }
 

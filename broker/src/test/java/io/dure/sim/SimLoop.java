@@ -34,6 +34,7 @@ public final class SimLoop implements Loop {
   private boolean turnDue;
   private boolean running;
   private long busyUntilUs;
+  private long turns;
   private boolean blocked;
   private boolean frozen;
   private boolean dead;
@@ -102,6 +103,11 @@ public final class SimLoop implements Loop {
     wake();
   }
 
+  /** Returns the number of turns that have ended. */
+  long turns() {
+    return blocked || scheduler.nowUs() < busyUntilUs ? turns - 1 : turns;
+  }
+
   /** Ends a turn that has waited for the disk. */
   void unblock() {
     blocked = false;
@@ -149,6 +155,7 @@ public final class SimLoop implements Loop {
       running = false;
     }
     long us = durationUs.getAsLong();
+    turns++;
     blocked = us == BLOCKED;
     busyUntilUs = scheduler.nowUs() + us;
     afterTurn.run();

@@ -25,12 +25,15 @@ import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.peer.PeerProtocol;
 import io.dure.runtime.peer.RpcHandler;
 import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.stall.ThreadActivity;
+import io.dure.runtime.stall.Withdrawal;
 import io.dure.runtime.storage.DescriptorPool;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -80,6 +83,14 @@ public final class SimNode {
                 0));
   }
 
+  /** The operations that wait while a disk is stalled. */
+  public enum DiskStall {
+    /** The device completes nothing, but the page cache still accepts writes. */
+    FLUSHES,
+    /** Writes wait too, because the page cache is full or the file system's journal is blocked. */
+    WRITES
+  }
+
   private final NodeId id;
   private final SimScheduler scheduler;
   private final SimRng rng;
@@ -97,6 +108,9 @@ public final class SimNode {
   private long maxFlushUs = 2_000;
   private LongSupplier turnUs = () -> 0;
   private final List<Runnable> whenThawed = new ArrayList<>();
+  private Optional<DiskStall> stall = Optional.empty();
+  private OptionalLong oldestStalledFlushMs = OptionalLong.empty();
+  private final List<Runnable> whenResumed = new ArrayList<>();
 
   /** Carries frames to other nodes. */
   public interface Wire {
@@ -156,10 +170,11 @@ public final class SimNode {
                 rng,
                 List.copyOf(loops),
                 this::flush,
-                loop -> new SimAsyncWrites(disk, this::flush, loop, rng),
-                this::flush,
-                this::flush,
+                loop -> new SimAsyncWrites(disk, this::access, loop, rng),
+                this::access,
+                this::access,
                 this::plan,
+                new Activity(),
                 outbox,
                 memory,
                 stop),
@@ -202,7 +217,12 @@ public final class SimNode {
   /** A turn that takes time also waits for the flushes that it performs itself. */
   private LongSupplier beginTurn() {
     long flushes = disk.flushes();
+    long writes = disk.writes();
     return () -> {
+      boolean wrote = stall.equals(Optional.of(DiskStall.WRITES)) && disk.writes() > writes;
+      if (wrote || (stall.isPresent() && disk.flushes() > flushes)) {
+        return SimLoop.BLOCKED;
+      }
       long us = turnUs.getAsLong();
       return us == 0 ? 0 : us + (disk.flushes() - flushes) * rng.between(100, maxFlushUs);
     };
@@ -215,7 +235,54 @@ public final class SimNode {
   }
 
   private void flush(Runnable work, Executor owner, Runnable done) {
-    scheduler.afterUs(rng.between(100, maxFlushUs), () -> finish(work, owner, done));
+    if (stall.isPresent() && oldestStalledFlushMs.isEmpty()) {
+      oldestStalledFlushMs = OptionalLong.of(scheduler.nowMs());
+    }
+    access(work, owner, done);
+  }
+
+  private void access(Runnable work, Executor owner, Runnable done) {
+    if (stall.isPresent()) {
+      whenResumed.add(() -> access(work, owner, done));
+    } else {
+      scheduler.afterUs(rng.between(100, maxFlushUs), () -> finish(work, owner, done));
+    }
+  }
+
+  /** Simulated turns use no CPU time, so every long turn counts as blocked. */
+  private final class Activity implements ThreadActivity {
+    @Override
+    public long turns(int loop) {
+      return loops.get(loop).turns();
+    }
+
+    @Override
+    public long cpuMs(int loop) {
+      return 0;
+    }
+
+    @Override
+    public long longestFlushMs() {
+      return scheduler.nowMs() - oldestStalledFlushMs.orElse(scheduler.nowMs());
+    }
+  }
+
+  /** Makes new disk operations wait. An event loop that performs one is blocked after that turn. */
+  public void stallDisk(DiskStall kind) {
+    stall = Optional.of(kind);
+  }
+
+  public void resumeDisk() {
+    stall = Optional.empty();
+    oldestStalledFlushMs = OptionalLong.empty();
+    loops.forEach(SimLoop::unblock);
+    whenResumed.forEach(Runnable::run);
+    whenResumed.clear();
+  }
+
+  /** Returns whether the node has withdrawn because of a stall. */
+  public boolean isWithdrawn() {
+    return node.withdrawal().reason().isPresent();
   }
 
   private void finish(Runnable work, Executor owner, Runnable done) {
@@ -303,6 +370,16 @@ public final class SimNode {
 
   public void start() {
     node.start();
+    watch();
+  }
+
+  private void watch() {
+    if (!dead) {
+      if (!frozen) {
+        node.checkForStalls();
+      }
+      scheduler.afterMs(Withdrawal.CHECK_MS, this::watch);
+    }
   }
 
   public void receive(NodeId from, byte[] frame) {

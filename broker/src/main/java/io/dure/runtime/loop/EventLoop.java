@@ -3,9 +3,11 @@ package io.dure.runtime.loop;
 import io.dure.base.Check;
 import io.dure.base.Clock;
 import io.dure.base.ErrorText;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -43,6 +45,7 @@ public final class EventLoop implements Loop, AutoCloseable {
   private final Clock clock;
   private final FatalHandler fatal;
   private final Thread thread;
+  private final AtomicLong turns = new AtomicLong();
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition mailboxHasSpace = lock.newCondition();
@@ -149,9 +152,21 @@ public final class EventLoop implements Loop, AutoCloseable {
     }
   }
 
+  /** Returns the number of completed turns. Callable from any thread. */
+  public long turns() {
+    return turns.getOpaque();
+  }
+
+  /** Returns the CPU time of the loop's thread, or 0 if unknown. Callable from any thread. */
+  public long cpuMs() {
+    return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()) / 1_000_000;
+  }
+
   private void runLoop() {
     try {
-      while (turn()) {}
+      while (turn()) {
+        turns.setOpaque(turns.getPlain() + 1);
+      }
     } catch (Throwable e) {
       fatal.stop("a task on thread " + thread.getName() + " failed: " + ErrorText.of(e), e);
     } finally {

@@ -4,7 +4,9 @@ import io.dure.base.Check;
 import io.dure.base.Latencies;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -30,6 +32,9 @@ public final class Flusher implements FlushQueue, AutoCloseable {
   private final ArrayDeque<Work> priorityQueue = new ArrayDeque<>();
   private final List<Thread> threads = new ArrayList<>();
   private final Latencies latencies = new Latencies();
+
+  /** The start of the task that each busy thread is running, oldest first. */
+  private final SequencedMap<Thread, Long> runningSinceNs = new LinkedHashMap<>();
 
   /**
    * The idle threads. The most recently idle thread gets the next task, because its caches are
@@ -96,9 +101,11 @@ public final class Flusher implements FlushQueue, AutoCloseable {
     long tookNs = -1;
     while (true) {
       Work next;
+      long beganNs;
       lock.lock();
       try {
         if (tookNs >= 0) {
+          runningSinceNs.remove(Thread.currentThread());
           latencies.record(tookNs);
         }
         while (priorityQueue.isEmpty() && queue.isEmpty() && !closed) {
@@ -110,11 +117,12 @@ public final class Flusher implements FlushQueue, AutoCloseable {
           return;
         }
         next = priorityQueue.isEmpty() ? queue.poll() : priorityQueue.poll();
+        beganNs = System.nanoTime();
+        runningSinceNs.put(Thread.currentThread(), beganNs);
       } finally {
         lock.unlock();
       }
       Check.that(next != null, "the flush queue is empty");
-      long beganNs = System.nanoTime();
       try {
         next.work().run();
       } catch (Throwable e) {
@@ -153,6 +161,18 @@ public final class Flusher implements FlushQueue, AutoCloseable {
     lock.lock();
     try {
       return latencies.count();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns how long the oldest task in progress has been running, or 0 if there is none. */
+  public long longestRunningMs() {
+    lock.lock();
+    try {
+      return runningSinceNs.isEmpty()
+          ? 0
+          : (System.nanoTime() - runningSinceNs.firstEntry().getValue()) / 1_000_000;
     } finally {
       lock.unlock();
     }

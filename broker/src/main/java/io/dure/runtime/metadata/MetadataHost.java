@@ -280,6 +280,11 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     on(new QuorumEvent.PeerGone(peer));
   }
 
+  public void onPeerWithdrawn(NodeId peer) {
+    processes.onPeerGone(peer);
+    on(new QuorumEvent.PeerWithdrawn(peer));
+  }
+
   private void tick() {
     if (closed) {
       return;

@@ -39,6 +39,7 @@ public final class PeerLiveness {
      */
     private volatile long liveSinceMs = NEVER;
 
+    private volatile long slowMs = NEVER;
     private volatile boolean diskLow;
     private final AdaptiveTimeout adaptiveTimeout =
         new AdaptiveTimeout(SILENCE_MS, MAX_DOUBLINGS); // guarded by its own monitor
@@ -92,6 +93,22 @@ public final class PeerLiveness {
 
   public void onGone(NodeId peer) {
     state(peer).gone();
+  }
+
+  /** Records that the peer has reported a slow event loop or disk. */
+  public void onSlow(NodeId peer) {
+    state(peer).slowMs = clock.nowMs();
+  }
+
+  /**
+   * Returns true if the peer is sending messages and is not slow.
+   *
+   * @param lateMs the time for which this node may not have read the peer's messages
+   */
+  public boolean isHealthy(NodeId peer, long lateMs) {
+    long sinceMs = clock.nowMs() - lateMs - SILENCE_MS;
+    PeerState state = state(peer);
+    return state.heardMs >= sinceMs && state.slowMs < state.heardMs - SILENCE_MS;
   }
 
   public void onDiskLowReported(NodeId peer, boolean low) {

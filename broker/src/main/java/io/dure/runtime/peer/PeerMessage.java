@@ -230,4 +230,13 @@ public sealed interface PeerMessage {
    */
   @Id(17)
   record Heartbeat(UUID process, boolean diskLow) implements PeerMessage {}
+
+  /**
+   * An event loop or the disk of the sender is slow. Repeated while that lasts.
+   *
+   * @param withdrawn whether the sender drops all other messages, in both directions, so that it
+   *     should be replaced. Its next message of any other kind means that it has returned
+   */
+  @Id(18)
+  record Stall(boolean withdrawn) implements PeerMessage {}
 }

@@ -215,6 +215,12 @@ public final class ServerListeners {
     open.getFirst().open(requests);
   }
 
+  /** Disconnects all clients, without the help of an event loop. */
+  public void disconnectClients() {
+    open.forEach(Listener::closeBacklog);
+    open.getFirst().disconnectClients();
+  }
+
   /** Applies the dynamic limits per address and connection rates. */
   public void onConfigs(ConfigsImage dynamic, NodeId self) {
     limits.orElseThrow().onConfigs(dynamic, self);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that every message round-trips and that malformed input is rejected safely. */
 class PeerCodecTest {
-  private static final int KINDS = 22;
+  private static final int KINDS = 23;
 
   private final Random random = new Random(42);
 
@@ -178,6 +178,7 @@ class PeerCodecTest {
       case 19 -> new PeerMessage.CannotLead(partition(), epoch());
       case 21 -> new PeerMessage.Quorum(new QuorumMessage.TimeoutNow(epoch()));
       case 18 -> new PeerMessage.Stopping(new Incarnation(offset()));
+      case 22 -> new PeerMessage.Stall(random.nextBoolean());
       default -> new PeerMessage.Heartbeat(uuid(), random.nextBoolean());
     };
   }

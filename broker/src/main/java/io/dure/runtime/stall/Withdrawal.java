@@ -1,0 +1,97 @@
+package io.dure.runtime.stall;
+
+import io.dure.runtime.peer.PeerMessage;
+import java.util.Optional;
+
+/**
+ * Decides when a node with a stalled loop or disk withdraws from the cluster, and when it returns.
+ * A withdrawn node exchanges no messages with its peers. To them it looks like a failed node, so
+ * the ordinary elections replace it, and safety does not depend on this class.
+ *
+ * <p>{@link #check} is called only from the watchdog, and the other methods from any thread.
+ */
+public final class Withdrawal {
+  /** The interval at which {@link #check} must be called. */
+  public static final long CHECK_MS = 100;
+
+  /** The time without a stall before the node returns, after its first and later withdrawals. */
+  private static final long[] PROBATION_MS = {2_000, 15_000, 60_000};
+
+  /** After this long in the cluster, a withdrawal counts as the first one again. */
+  private static final long STABLE_MS = 120_000;
+
+  /** The node and its peers. Called from the watchdog, so no method may wait for a loop. */
+  public interface Host {
+    /**
+     * Returns whether the cluster can elect leaders without this node.
+     *
+     * @param lateMs the time for which the messages of peers may not have been read
+     */
+    boolean isDispensable(long lateMs);
+
+    /** Sends the message to all peers, even while the node is withdrawn. */
+    void announce(PeerMessage.Stall message);
+
+    /** Stops the exchange of messages. */
+    void onWithdrawn();
+
+    /** Resumes the exchange of messages, some of which have been lost in both directions. */
+    void onReturned();
+  }
+
+  private final StallDetector detector;
+  private final Host host;
+  private volatile Optional<String> reason = Optional.empty();
+  private volatile long count;
+  private int repeats;
+  private long stalledMs;
+  private long returnedMs = Long.MIN_VALUE / 2;
+  private long lastLateMs;
+
+  public Withdrawal(ThreadActivity activity, int loops, Host host) {
+    this.detector = new StallDetector(activity, loops);
+    this.host = host;
+  }
+
+  /** Returns the cause if the node is withdrawn. */
+  public Optional<String> reason() {
+    return reason;
+  }
+
+  /** Returns the number of withdrawals of this process. */
+  public long count() {
+    return count;
+  }
+
+  public void check(long nowMs) {
+    StallDetector.Sample sample = detector.sample(nowMs);
+    // A loop that has just resumed has not read its connections yet.
+    long lateMs = Math.max(sample.lateMs(), lastLateMs);
+    lastLateMs = sample.lateMs();
+    Optional<String> stall =
+        sample.worst().filter(StallDetector.Delay::isStall).map(StallDetector.Delay::toString);
+    if (sample.worst().isPresent()) {
+      stalledMs = nowMs;
+    }
+    if (reason.isEmpty()) {
+      if (stall.isPresent() && host.isDispensable(lateMs)) {
+        withdraw(stall.get(), nowMs);
+      }
+    } else if (nowMs - stalledMs >= PROBATION_MS[repeats] || !host.isDispensable(lateMs)) {
+      reason = Optional.empty();
+      returnedMs = nowMs;
+      host.onReturned();
+    }
+    // Announcements would only accumulate while the loop that sends them is blocked.
+    if ((reason.isPresent() || sample.worst().isPresent()) && sample.firstLoopRuns()) {
+      host.announce(new PeerMessage.Stall(reason.isPresent()));
+    }
+  }
+
+  private void withdraw(String cause, long nowMs) {
+    repeats = nowMs - returnedMs > STABLE_MS ? 0 : Math.min(repeats + 1, PROBATION_MS.length - 1);
+    reason = Optional.of(cause);
+    count = count + 1;
+    host.onWithdrawn();
+  }
+}
