@@ -144,7 +144,7 @@ final class Clients {
   /** Returns the leader according to a random node, whose metadata may be stale. */
   Optional<NodeId> reportedLeader(PartitionId partition) {
     SimNode asked = world.sim(rng.pick(world.nodes()));
-    return asked == null || asked.isDead() || asked.isFrozen()
+    return asked == null || asked.isDead() || asked.isFrozen() || asked.isWithdrawn()
         ? Optional.empty()
         : asked
             .node()

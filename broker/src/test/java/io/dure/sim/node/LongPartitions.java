@@ -48,7 +48,7 @@ final class LongPartitions {
         TIMEOUT_MS,
         world::areAllDisksRecovered);
     // A killed process that acknowledged from memory leaves incomplete replicas, too.
-    world.await("all replicas are complete", TIMEOUT_MS, this::areAllComplete);
+    world.await("all replicas are complete", TIMEOUT_MS, world::areAllComplete);
     blockRandomLinks();
     long untilMs = world.nowMs() + (rng.below(3) == 0 ? rng.between(5, 60) : 5) * 1_000;
     while (world.nowMs() < untilMs) {
@@ -59,14 +59,6 @@ final class LongPartitions {
       world.unblock(link.one, link.other);
       world.unblock(link.other, link.one);
     }
-  }
-
-  private boolean areAllComplete() {
-    return world.nodes().stream()
-        .allMatch(node ->
-            world.isUp(node)
-                && NodeProbe.hasOpenedAll(world.sim(node).node(), node)
-                && NodeProbe.isComplete(world.sim(node).node()));
   }
 
   boolean happened() {

@@ -71,6 +71,7 @@ final class NodeWorld {
   private final FullDiskInjector fullDisks;
   private final ShutdownInjector shutdowns;
   private final DiskDamageInjector damagedDisks;
+  private final DiskStalls stalls;
   private final LongPartitions longPartitions;
   private final EndOffsetReaders ends;
   private final Operators operators;
@@ -165,6 +166,7 @@ final class NodeWorld {
     this.damagedDisks =
         new DiskDamageInjector(
             this, disks, committed, durability, scheduler, new SimRng(seed ^ 0xDA3A6EDL));
+    this.stalls = new DiskStalls(this, scheduler, new SimRng(seed ^ 0x57A11L));
     this.longPartitions = new LongPartitions(this, scheduler, new SimRng(seed ^ 0x10C07L));
     this.ends = new EndOffsetReaders(this, scheduler, new SimRng(seed ^ 0xE4D5L));
     this.operators = new Operators(this, scheduler, new SimRng(seed ^ 0x09E2A702L));
@@ -249,9 +251,11 @@ final class NodeWorld {
     fullDisks.begin();
     shutdowns.begin();
     damagedDisks.begin();
+    stalls.begin();
     scheduler.runForMs(FAULT_PHASE_MS);
     endFaults();
     onEnd.run();
+    stalls.awaitReturn();
     longPartitions.run();
   }
 
@@ -264,6 +268,7 @@ final class NodeWorld {
     fullDisks.begin();
     shutdowns.begin();
     damagedDisks.begin();
+    stalls.begin();
     ends.begin();
     operators.begin();
     restores.begin();
@@ -271,10 +276,14 @@ final class NodeWorld {
     scheduler.runForMs(FAULT_PHASE_MS);
     endFaults();
     restores.end();
+    stalls.awaitReturn();
     longPartitions.run();
     new ConvergenceCheck(this, committed).check();
     acls.check();
     new FailoverCheck(this, longPartitions.happened()).check(placementRng.pick(nodes));
+    if (stalls.check()) {
+      new ConvergenceCheck(this, committed).check();
+    }
     if (pageCacheLosses.isEnabled()
         ? pageCacheLosses.run()
         : lostReplicas.run() | lostVoters.run()) {
@@ -397,6 +406,7 @@ final class NodeWorld {
     fullDisks.end();
     shutdowns.end();
     damagedDisks.end();
+    stalls.end();
     operators.end();
     acls.end();
     faultsEnded = true;
@@ -454,6 +464,14 @@ final class NodeWorld {
 
   int moves() {
     return addresses.moves();
+  }
+
+  boolean areAllComplete() {
+    return nodes.stream()
+        .allMatch(node ->
+            isUp(node)
+                && NodeProbe.hasOpenedAll(sims.get(node).node(), node)
+                && NodeProbe.isComplete(sims.get(node).node()));
   }
 
   boolean areAllDisksRecovered() {

@@ -55,6 +55,9 @@ final class Switches {
    */
   static final int BIT_ROT_ROUNDS = Integer.getInteger("sim.rots", 1);
 
+  /** {@code -Dsim.stalls=true}: a disk of the healthy cluster stalls in every run. */
+  static final boolean ALWAYS_STALL = Boolean.getBoolean("sim.stalls");
+
   /** Enables {@link LongPartitions}. */
   static final boolean LONG_PARTITIONS = true;
 
