@@ -56,10 +56,7 @@ record LoopVolume(Path image, Path path) implements AutoCloseable {
    * in use by any process.
    */
   void remount() throws Throwable {
-    // The ioctl shuts down the file system that contains the path, so verify that it is the loop
-    // device.
-    assertThat(Files.getAttribute(path, "unix:dev"))
-        .isNotEqualTo(Files.getAttribute(image, "unix:dev"));
+    requireMounted();
     shutDown();
     assertThat(run("umount", path.toString()) && mountImage())
         .as("the file system is remounted")
@@ -81,6 +78,21 @@ record LoopVolume(Path image, Path path) implements AutoCloseable {
         "-c",
         "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"",
         file.toString());
+  }
+
+  /** Blocks all writes to the file system until the result is closed. */
+  AutoCloseable freeze() throws Exception {
+    requireMounted();
+    assumeTrue(run("fsfreeze", "--freeze", path.toString()), "skipped: fsfreeze is unavailable");
+    return () -> assertThat(run("fsfreeze", "--unfreeze", path.toString())).isTrue();
+  }
+
+  /**
+   * The operations affect the file system that contains the path, which must be the loop device.
+   */
+  private void requireMounted() throws IOException {
+    assertThat(Files.getAttribute(path, "unix:dev"))
+        .isNotEqualTo(Files.getAttribute(image, "unix:dev"));
   }
 
   private void shutDown() throws Throwable {

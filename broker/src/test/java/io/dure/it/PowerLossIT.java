@@ -153,7 +153,7 @@ class PowerLossIT {
    * Verifies that all records are read in order. Record n was sent to partition n modulo the
    * partition count.
    */
-  private static void assertAllRead(ClusterFork cluster, String topic, int partitions, int count) {
+  static void assertAllRead(ClusterFork cluster, String topic, int partitions, int count) {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", cluster.bootstrap(), "auto.offset.reset", "earliest");
     try (var consumer =

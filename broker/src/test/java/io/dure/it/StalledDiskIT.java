@@ -1,0 +1,115 @@
+package io.dure.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Tests three brokers, one of whose block devices stops completing requests. The device of each
+ * broker is a file on a second file system, which is frozen.
+ */
+class StalledDiskIT {
+  private static final int PARTITIONS = 6;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  @TempDir Path directory;
+
+  /** In reverse order of mounting. */
+  private final ArrayDeque<LoopVolume> mounted = new ArrayDeque<>();
+
+  @AfterEach
+  void unmount() throws InterruptedException {
+    for (LoopVolume volume : mounted) {
+      volume.close();
+    }
+  }
+
+  @Test
+  void writesContinueAndTheBrokerReturnsWithItsDisk() throws Exception {
+    longestLatencyMs(4, true, true, 100);
+  }
+
+  @Tag("soak")
+  @ParameterizedTest
+  @CsvSource({
+    "1, true, true", "1, true, false", "1, false, true", "1, false, false",
+    "4, true, true", "4, true, false", "4, false, true", "4, false, false",
+    "8, true, true", "8, true, false", "8, false, true", "8, false, false"
+  })
+  void writesResumeWithinFiveSeconds(int loops, boolean ioUring, boolean controller)
+      throws Exception {
+    long ms = longestLatencyMs(loops, ioUring, controller, 1_000);
+
+    System.out.printf(
+        "%d loops, io_uring %b, controller %b: longest latency %d ms%n",
+        loops, ioUring, controller, ms);
+    assertThat(ms).isLessThan(5_000);
+  }
+
+  /** Stalls a disk until {@code records} have been acknowledged without its broker. */
+  private long longestLatencyMs(int loops, boolean ioUring, boolean controller, int records)
+      throws Exception {
+    List<LoopVolume> devices = List.of(mountData(1), mountData(2), mountData(3));
+    try (var cluster =
+            ClusterFork.start(
+                3, directory, "num.network.threads=" + loops, "log.io.uring.enable=" + ioUring);
+        Admin admin = cluster.admin()) {
+      admin.createTopics(List.of(new NewTopic("t", PARTITIONS, (short) 3))).all().get();
+      var load = new SteadyLoad(cluster.bootstrap(), Map.of(), "t", PARTITIONS, 15, 100 << 10);
+      long longestMs;
+      try (load) {
+        load.awaitMore(records / 2);
+        int leader = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+        int stalled = controller ? leader : 1 + leader % 3;
+        load.startWindow();
+        try (var _ = devices.get(stalled - 1).freeze();
+            Admin healthy =
+                Admin.create(Map.of("bootstrap.servers", cluster.address(1 + stalled % 3)))) {
+          Awaitility.await()
+              .atMost(TIMEOUT)
+              .until(() -> cluster.broker(stalled).logTail().contains("this broker withdraws"));
+          load.awaitMore(records);
+          assertThat(partitions(healthy)).allMatch(each -> each.leader().id() != stalled);
+        }
+        Awaitility.await()
+            .atMost(TIMEOUT)
+            .until(() -> partitions(admin).stream().allMatch(each -> each.isr().size() == 3));
+        assertThat(admin.describeCluster().nodes().get()).hasSize(3);
+        longestMs = load.percentileMs(100);
+      }
+      assertThat(load.errors()).isEmpty();
+      PowerLossIT.assertAllRead(cluster, "t", PARTITIONS, load.acknowledged().size());
+      return longestMs;
+    }
+  }
+
+  /** Mounts the data directory of a broker, and returns the file system that holds its device. */
+  private LoopVolume mountData(int node) throws Exception {
+    LoopVolume outer = LoopVolume.mount(directory.resolve("device" + node));
+    mounted.push(outer);
+    LoopVolume inner = LoopVolume.mount(outer.path());
+    mounted.push(inner);
+    Files.createSymbolicLink(
+        directory.resolve("node" + node), Files.createDirectory(inner.path().resolve("data")));
+    return outer;
+  }
+
+  private static List<TopicPartitionInfo> partitions(Admin admin) throws Exception {
+    return admin.describeTopics(List.of("t")).allTopicNames().get().get("t").partitions();
+  }
+}
