@@ -260,6 +260,7 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
         0,
         0,
         0,
+        0,
         0);
   }
 

@@ -117,6 +117,10 @@ public final class MetricsPage implements Page {
         nodeMetrics.directLogs());
     page.gauge(
         "dure_flushes_waiting", "Flushes waiting for a flush thread", nodeMetrics.flushesWaiting());
+    page.counter(
+        "dure_withdrawals",
+        "Withdrawals from the cluster because an event loop or the disk stalled",
+        nodeMetrics.withdrawals());
     page.gauge("dure_tasks_waiting", "Tasks queued on the event loops", nodeMetrics.tasksWaiting());
     page.gauge(
         "dure_peer_queue_bytes",

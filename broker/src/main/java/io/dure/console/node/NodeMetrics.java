@@ -19,6 +19,7 @@ import java.util.Map;
  * @param flushesWaiting the number of flushes waiting for a flush thread
  * @param tasksWaiting the number of tasks in the mailboxes of the event loops
  * @param peerBytes the bytes queued for other brokers
+ * @param withdrawals the number of withdrawals because of a stalled event loop or disk
  */
 public record NodeMetrics(
     Map<String, Latencies> requests,
@@ -38,7 +39,8 @@ public record NodeMetrics(
     int directLogs,
     int flushesWaiting,
     int tasksWaiting,
-    long peerBytes) {
+    long peerBytes,
+    long withdrawals) {
   /**
    * The results of scrubbing, which rereads all stored records.
    *

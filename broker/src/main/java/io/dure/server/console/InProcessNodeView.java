@@ -100,6 +100,10 @@ public final class InProcessNodeView implements NodeView {
     if (here.isEmpty()) {
       return List.of("not all members listed in --cluster or --join have responded yet");
     }
+    Optional<String> stall = here.get().withdrawal().reason();
+    if (stall.isPresent()) {
+      return List.of("this broker has withdrawn until its disk responds again: " + stall.get());
+    }
     List<String> missing = new ArrayList<>();
     MetadataStatus status = here.get().metadata();
     if (reachableLeader(here.get()).isEmpty()) {
@@ -228,7 +232,8 @@ public final class InProcessNodeView implements NodeView {
         node.get().map(Node::directLogs).orElse(0),
         flusher.waiting(),
         tasks,
-        peerBytes());
+        peerBytes(),
+        node.get().map(here -> here.withdrawal().count()).orElse(0L));
   }
 
   private static Map<String, Latencies> byName(RequestMetrics requestMetrics) {

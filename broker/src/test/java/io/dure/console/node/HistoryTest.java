@@ -24,7 +24,25 @@ class HistoryTest {
     var scrub = new NodeMetrics.Scrub(0, 0, 0);
     history.sample(
         new NodeMetrics(
-            Map.of(), 0, 0, 0, 0, 0, 0, records, 0, 0, 0, scrub, commits.copy(), none, 0, 0, 0, 0),
+            Map.of(),
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            records,
+            0,
+            0,
+            0,
+            scrub,
+            commits.copy(),
+            none,
+            0,
+            0,
+            0,
+            0,
+            0),
         START_MS + afterMs);
   }
 
