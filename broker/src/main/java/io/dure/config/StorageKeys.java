@@ -57,7 +57,9 @@ public final class StorageKeys {
                   + " temporarily rejected.");
   public static final Setting<Integer> SNAPSHOT_RECORDS =
       KEYS.node("metadata.snapshot.max.records", int32(100, 10_000_000), 20_000)
-          .text("The number of metadata records after which a new snapshot is written.");
+          .text(
+              "The number of metadata records after which a new snapshot is written. It is multiplied by"
+                  + " the number of partitions divided by 20,000, rounded up.");
   public static final Setting<Long> RETENTION_CHECK_MS =
       KEYS.node("log.retention.check.interval.ms", int64(1).in("ms"), 300_000)
           .text(

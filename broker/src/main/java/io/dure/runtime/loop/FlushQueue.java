@@ -1,6 +1,10 @@
 package io.dure.runtime.loop;
 
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Runs blocking disk I/O. */
 public interface FlushQueue {
@@ -10,6 +14,15 @@ public interface FlushQueue {
    * stops: {@code done} never runs, and nothing is retried.
    */
   void submit(Runnable work, Executor owner, Runnable done);
+
+  /** Like {@link #submit}, but passes the result of {@code work} to {@code done}. */
+  default <T> void compute(Supplier<T> work, Executor owner, Consumer<T> done) {
+    var result = new AtomicReference<T>();
+    submit(
+        () -> result.set(work.get()),
+        owner,
+        () -> done.accept(Objects.requireNonNull(result.get())));
+  }
 
   /**
    * Like {@link #submit}, but ahead of other queued work. Intended for files that all partitions

@@ -33,6 +33,18 @@ final class MetadataSnapshots {
     }
   }
 
+  /** A snapshot with the content of its file. */
+  record Encoded(Stored name, byte[] bytes) {
+    /** Returns the image, or empty if the content is corrupt or of a later release. */
+    Optional<ClusterImage> decode() {
+      try {
+        return Optional.of(ImageSnapshot.read(bytes));
+      } catch (MetadataFormatException e) {
+        return Optional.empty();
+      }
+    }
+  }
+
   private final Disk disk;
   private final String directory;
 
@@ -85,7 +97,18 @@ final class MetadataSnapshots {
     return Optional.empty();
   }
 
-  byte[] read(Stored snapshot) {
+  /**
+   * Reads the newest snapshot without checking it. This call blocks, and excludes {@link #write},
+   * which deletes snapshots.
+   */
+  synchronized Optional<Encoded> readNewest() {
+    List<Stored> all = list();
+    return all.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Encoded(all.getLast(), read(all.getLast())));
+  }
+
+  private byte[] read(Stored snapshot) {
     try (DiskFile file = disk.open(directory + "/" + snapshot.fileName())) {
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
       file.read(0, bytes);
@@ -98,7 +121,7 @@ final class MetadataSnapshots {
   }
 
   /** Writes a snapshot, and deletes the oldest snapshots once it is durable. This call blocks. */
-  void write(Stored snapshot, byte[] bytes) {
+  synchronized void write(Stored snapshot, byte[] bytes) {
     String name = directory + "/" + snapshot.fileName();
     String next = name + ".next";
     disk.delete(next);

@@ -7,6 +7,7 @@ import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.metadata.MetadataSnapshots.Encoded;
 import io.dure.runtime.metadata.MetadataSnapshots.Stored;
 import io.dure.runtime.metadata.SnapshotTransfer.DelayedReset;
 import io.dure.runtime.peer.PeerMessage;
@@ -17,9 +18,13 @@ import java.util.function.Supplier;
 /**
  * Takes snapshots of the committed metadata, sends them to followers that lag too far behind,
  * installs snapshots from the leader, and deletes the log prefix that they cover. Writes one
- * snapshot at a time. Accessed only from the metadata loop.
+ * snapshot at a time. Accessed only from the metadata loop; snapshots are encoded, decoded and
+ * written on flush threads, because that takes time in proportion to the image.
  */
 final class MetadataSnapshotter {
+  /** The configured interval between snapshots applies to each this many partitions. */
+  private static final int PARTITIONS_PER_INTERVAL = 20_000;
+
   private final LoopContext context;
   private final GroupCommitLog groupCommitLog;
   private final MetadataSnapshots snapshots;
@@ -66,12 +71,21 @@ final class MetadataSnapshotter {
    * snapshot was started.
    */
   boolean takeIfDue() {
-    if (writing || image.get().endOffset() - end < context.settings().snapshotRecords()) {
+    if (writing || !isDue(image.get(), end, context.settings().snapshotRecords())) {
       return false;
     }
     long keepFrom = end;
     take(() -> dropLogBefore(keepFrom));
     return true;
+  }
+
+  /**
+   * Returns whether the image is far enough ahead of the last snapshot. The interval grows with the
+   * image, so that the cost of snapshots per record does not.
+   */
+  static boolean isDue(ClusterImage image, long snapshotEnd, long configuredRecords) {
+    int intervals = Math.max(1, Math.ceilDiv(image.partitionCount(), PARTITIONS_PER_INTERVAL));
+    return image.endOffset() - snapshotEnd >= configuredRecords * intervals;
   }
 
   /** Replaces the corrupt log prefix up to {@code damageEnd} (exclusive) with a snapshot. */
@@ -92,11 +106,7 @@ final class MetadataSnapshotter {
     write(new Stored(now.endOffset(), lastEpoch), () -> ImageSnapshot.write(now), then);
   }
 
-  /**
-   * Writes a snapshot in the background.
-   *
-   * @param bytes called on a flush thread, because encoding many partitions would stall the loop
-   */
+  /** Writes a snapshot on a flush thread, which also calls {@code bytes}. */
   private void write(Stored name, Supplier<byte[]> bytes, Runnable then) {
     writing = true;
     context
@@ -139,17 +149,29 @@ final class MetadataSnapshotter {
     if (piece.end() <= image.get().endOffset() || writing) {
       return;
     }
-    transfer
-        .onPiece(from, piece)
-        .ifPresent(arrived ->
-            write(
-                arrived.name(),
-                arrived::bytes,
-                () -> {
-                  if (!closed) {
-                    install.accept(arrived.image());
-                  }
-                }));
+    transfer.onPiece(from, piece).ifPresent(this::decodeAndStore);
+  }
+
+  /** Ignores a snapshot that cannot be decoded; the leader sends it again. */
+  private void decodeAndStore(Encoded arrived) {
+    writing = true;
+    context
+        .flushes()
+        .compute(
+            arrived::decode,
+            context.loop(),
+            decoded -> {
+              writing = false;
+              if (decoded.isPresent() && !closed) {
+                write(arrived.name(), arrived::bytes, () -> installIfOpen(decoded.get()));
+              }
+            });
+  }
+
+  private void installIfOpen(ClusterImage snapshot) {
+    if (!closed) {
+      install.accept(snapshot);
+    }
   }
 
   /**

@@ -1,22 +1,19 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.NodeId;
-import io.dure.metadata.ClusterImage;
-import io.dure.metadata.ImageSnapshot;
-import io.dure.metadata.MetadataFormatException;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.metadata.MetadataSnapshots.Encoded;
 import io.dure.runtime.metadata.MetadataSnapshots.Stored;
 import io.dure.runtime.peer.PeerMessage;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Transfers metadata snapshots between nodes. Before a leader asks a follower to reset its log to a
- * later start offset, it sends the newest snapshot. The follower defers the reset until the
+ * Transfers metadata snapshots between nodes. When a leader asks a follower to reset its log to a
+ * later start offset, it also sends the newest snapshot. The follower defers the reset until the
  * snapshot is durable. Accessed only from the metadata loop.
  */
 final class SnapshotTransfer {
@@ -35,9 +32,6 @@ final class SnapshotTransfer {
   private record PartialSnapshot(
       NodeId from, int epoch, long end, int lastEpoch, ByteBuffer bytes) {}
 
-  /** A complete snapshot. */
-  record ReceivedSnapshot(Stored name, byte[] bytes, ClusterImage image) {}
-
   private final LoopContext context;
   private final MetadataSnapshots snapshots;
   private final Map<NodeId, Long> sentMs = new HashMap<>();
@@ -50,15 +44,23 @@ final class SnapshotTransfer {
 
   /** Sends the newest snapshot, unless one was sent to the node recently. */
   void send(NodeId to, int epoch) {
-    List<Stored> all = snapshots.list();
     long nowMs = context.clock().nowMs();
     Long before = sentMs.get(to);
-    if (all.isEmpty() || (before != null && nowMs - before < RESEND_MS)) {
+    if (before != null && nowMs - before < RESEND_MS) {
       return;
     }
     sentMs.put(to, nowMs);
-    Stored newest = all.getLast();
-    ByteBuffer bytes = ByteBuffer.wrap(snapshots.read(newest));
+    context
+        .flushes()
+        .compute(
+            snapshots::readNewest,
+            context.loop(),
+            newest -> newest.ifPresent(snapshot -> sendChunks(to, epoch, snapshot)));
+  }
+
+  private void sendChunks(NodeId to, int epoch, Encoded snapshot) {
+    Stored newest = snapshot.name();
+    ByteBuffer bytes = ByteBuffer.wrap(snapshot.bytes());
     for (int at = 0; at < bytes.capacity(); at += CHUNK_BYTES) {
       int size = Math.min(CHUNK_BYTES, bytes.capacity() - at);
       context
@@ -83,7 +85,7 @@ final class SnapshotTransfer {
    * Handles a snapshot chunk. Chunks arrive in order; if one is missing, the entire snapshot is
    * discarded.
    */
-  Optional<ReceivedSnapshot> onPiece(NodeId from, PeerMessage.Snapshot piece) {
+  Optional<Encoded> onPiece(NodeId from, PeerMessage.Snapshot piece) {
     if (piece.position() == 0 && piece.totalBytes() <= MAX_BYTES) {
       arriving =
           Optional.of(
@@ -111,14 +113,7 @@ final class SnapshotTransfer {
       return Optional.empty();
     }
     arriving = Optional.empty();
-    try {
-      byte[] bytes = now.bytes().array();
-      ClusterImage image = ImageSnapshot.read(bytes);
-      return Optional.of(
-          new ReceivedSnapshot(new Stored(now.end(), now.lastEpoch()), bytes, image));
-    } catch (MetadataFormatException e) {
-      return Optional.empty();
-    }
+    return Optional.of(new Encoded(new Stored(now.end(), now.lastEpoch()), now.bytes().array()));
   }
 
   /** A log reset that is waiting for a snapshot. */

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * @param started the topic defaults that this node was started with, by broker key ({@link
  *     io.dure.config.Settings#TOPIC_DEFAULTS})
  * @param waitingBytes the per-loop limit on bytes appended as leader but not yet committed
- * @param snapshotRecords the number of committed records between metadata snapshots
+ * @param snapshotRecords the number of committed records between snapshots of small metadata
  * @param retentionCheckMs the interval between retention checks of a partition
  * @param compactionCheckMs the interval at which a loop checks for a log to compact
  * @param producerExpiryMs the inactivity after which a partition expires an idempotent producer
