@@ -85,6 +85,11 @@ public record ControllerSettings(
     Check.that(workPerStep > 0, "workPerStep must be positive, but is %d", workPerStep);
   }
 
+  /** Returns the size of the committed records that can be applied within the budget of a step. */
+  public int appliedBytesPerStep() {
+    return 2 * workPerStep;
+  }
+
   /** Returns a copy with the given topic defaults. */
   public ControllerSettings withTopicDefaults(int partitions, int replicationFactor) {
     return with(

@@ -1,7 +1,6 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.DataDirectoryHistory;
-import io.dure.base.Identity;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.log.PartitionLog;
@@ -67,21 +66,19 @@ final class CommittedMetadata {
   }
 
   /**
-   * Applies the records of {@code log} up to {@code end} (exclusive). Returns true if any record
-   * was new.
+   * Applies the next records of {@code log} below {@code end}: at most {@code maxBytes}, but at
+   * least one batch. Returns false if there are none.
    */
-  boolean applyTo(PartitionLog log, long end) {
+  boolean applyNext(PartitionLog log, long end, int maxBytes) {
     ClusterImage image = published.image();
-    ClusterImage newer =
-        MetadataReplay.replay(
-            log,
-            image,
-            end,
-            record -> previousIncarnations.onRecord(record).ifPresent(this::onProcessFoundInLog));
-    if (Identity.same(newer, image)) {
+    if (image.endOffset() >= end) {
       return false;
     }
-    publish(newer);
+    publish(
+        MetadataReplay.apply(
+            image,
+            log.readSpan(image.endOffset(), maxBytes, end),
+            record -> previousIncarnations.onRecord(record).ifPresent(this::onProcessFoundInLog)));
     return true;
   }
 

@@ -59,6 +59,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
   private final Quorum quorum;
   private final ControllerHost controller;
   private final MetadataSnapshotter snapshotter;
+  private final CommitApplier applier;
   private final QuorumEffects effects;
   private final MetadataScrubber scrub;
   private final ArrayDeque<QuorumEvent> events = new ArrayDeque<>(4);
@@ -137,7 +138,10 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     this.controller =
         new ControllerHost(context, this, controllerSettings.withUncleanRestartWaitMs(waitMs));
     this.processes = new BrokerProcesses(context, controller, this::image);
-    this.effects = new QuorumEffects(this, context, rng, groupCommitLog, snapshotter);
+    this.applier =
+        new CommitApplier(
+            this, context, groupCommitLog, snapshotter, controllerSettings.appliedBytesPerStep());
+    this.effects = new QuorumEffects(this, context, rng, groupCommitLog, snapshotter, applier);
     this.status = currentStatus();
   }
 
@@ -455,6 +459,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
   public void close(Runnable then) {
     closed = true;
     snapshotter.close();
+    applier.close();
     controller.depose();
     controller.onTruncated(0);
     groupCommitLog.close(then);

@@ -19,24 +19,15 @@ final class MetadataReplay {
    * Applies the records of {@code log} from the end of {@code image} to {@code upTo} (exclusive).
    */
   static ClusterImage replay(PartitionLog log, ClusterImage image, long upTo) {
-    return replay(log, image, upTo, _ -> {});
-  }
-
-  /**
-   * Like {@link #replay(PartitionLog, ClusterImage, long)}, but also passes each record to {@code
-   * seen}.
-   */
-  static ClusterImage replay(
-      PartitionLog log, ClusterImage image, long upTo, Consumer<MetadataRecord> seen) {
     ClusterImage newer = image;
     while (newer.endOffset() < upTo) {
-      newer = apply(newer, log.readSpan(newer.endOffset(), READ_BYTES, upTo), seen);
+      newer = apply(newer, log.readSpan(newer.endOffset(), READ_BYTES, upTo), _ -> {});
     }
     return newer;
   }
 
-  private static ClusterImage apply(
-      ClusterImage image, BatchSpan span, Consumer<MetadataRecord> seen) {
+  /** Applies the records that follow {@code image}, and passes each of them to {@code seen}. */
+  static ClusterImage apply(ClusterImage image, BatchSpan span, Consumer<MetadataRecord> seen) {
     var records = new ArrayList<MetadataRecord>();
     for (LogRecord record : LogRecord.in(span.bytes())) {
       records.add(MetadataCodec.decode(record.value().orElseThrow()));

@@ -32,6 +32,7 @@ final class QuorumEffects {
   private final Quorum quorum;
   private final GroupCommitLog groupCommitLog;
   private final ControllerHost controller;
+  private final CommitApplier applier;
   private final MetadataSnapshotter snapshotter;
   private int ledEpoch = -1;
   private long highWatermark;
@@ -41,7 +42,8 @@ final class QuorumEffects {
       LoopContext context,
       Rng rng,
       GroupCommitLog groupCommitLog,
-      MetadataSnapshotter snapshotter) {
+      MetadataSnapshotter snapshotter,
+      CommitApplier applier) {
     this.host = host;
     this.context = context;
     this.rng = rng;
@@ -49,6 +51,7 @@ final class QuorumEffects {
     this.groupCommitLog = groupCommitLog;
     this.controller = host.controller();
     this.snapshotter = snapshotter;
+    this.applier = applier;
     this.highWatermark = groupCommitLog.log().startOffset();
   }
 
@@ -111,7 +114,7 @@ final class QuorumEffects {
         ledEpoch = e.epoch();
         host.followers().clear();
       }
-      case ReplicaEffect.Opened e -> startController(e.epoch());
+      case ReplicaEffect.Opened e -> applier.whenApplied(() -> startController(e.epoch()));
       case ReplicaEffect.Resigned _ -> {
         ledEpoch = -1;
         groupCommitLog.dropRecentRecords();
@@ -151,14 +154,13 @@ final class QuorumEffects {
 
   private void onCommitted(long end) {
     highWatermark = Math.max(highWatermark, end); // a snapshot may cover more
-    if (host.committed().applyTo(groupCommitLog.log(), end) && snapshotter.takeIfDue()) {
-      // A voter whose log has lost records that its snapshot covers must not be elected.
-      groupCommitLog.durability().storeEnd();
-    }
-    controller.onCommitted(end);
+    applier.onCommitted(end);
   }
 
   private void startController(int epoch) {
+    if (epoch != ledEpoch) {
+      return; // resigned while the committed records were being applied
+    }
     long imageEnd = host.published().image().endOffset();
     Check.that(
         imageEnd == groupCommitLog.log().endOffset(),
