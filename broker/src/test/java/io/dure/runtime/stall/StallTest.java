@@ -145,6 +145,18 @@ class StallTest {
   }
 
   @Test
+  void withdrawnBrokerSendsNoHeartbeats() {
+    start(3, 4, 3);
+    cluster.dropMessages(message -> message instanceof PeerMessage.Stall);
+    SimNode stalled = node(false);
+    stalled.stallDisk(DiskStall.FLUSHES);
+
+    longestWrite(stalled, 5_000);
+
+    assertThat(node(true).node().reachable(stalled.id())).isFalse();
+  }
+
+  @Test
   void brokersWhoseSharedStorageStallsDoNotWithdraw() {
     start(3, 4, 3);
     cluster.alive().forEach(sim -> sim.stallDisk(DiskStall.FLUSHES));
