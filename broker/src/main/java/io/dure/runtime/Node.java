@@ -113,7 +113,8 @@ public final class Node {
             this::peerEvents,
             () -> metadata().voters());
     PartitionDirectories.deleteAllRetired(environment.disk());
-    this.diskSpace = new DiskSpaceGuard(environment.disk(), settings.diskReserveBytes());
+    this.diskSpace =
+        new DiskSpaceGuard(environment.disk(), settings.diskReserveBytes(), this::unwrittenBytes);
     this.states = ReplicaStates.open(environment.disk(), environment.flushes(), settings);
     this.journal = Journal.open(environment.disk(), environment.flushes(), settings.journal());
     DirectoryLocks directories = new DirectoryLocks();
@@ -204,6 +205,12 @@ public final class Node {
             settings.direct().cacheBytes() / environment.loops().size(),
             environment.flushes(),
             environment.asyncWrites().apply(loop)));
+  }
+
+  private long unwrittenBytes() {
+    return contexts.stream()
+        .mapToLong(context -> context.durability().tails().unwrittenBytes())
+        .sum();
   }
 
   /** Returns the number of logs whose appends bypass the page cache. */

@@ -79,6 +79,7 @@ final class CachedTail implements DirectTail {
     List<ByteBuffer> more = needed == 0 ? List.of() : cache.take(needed);
     synchronized (memory) {
       if (!stopped && more.size() == needed) {
+        cache.addUnwritten(bytes.remaining());
         chunks.append(bytes, more);
         return true;
       }
@@ -156,7 +157,10 @@ final class CachedTail implements DirectTail {
 
   private void advanceTo(long end) {
     synchronized (memory) {
-      written = Math.max(written, end);
+      if (end > written) {
+        cache.addUnwritten(written - end);
+        written = end;
+      }
     }
   }
 
@@ -204,7 +208,7 @@ final class CachedTail implements DirectTail {
           return;
         }
         lastWrite.run();
-        written = chunks.end();
+        advanceTo(chunks.end());
         stopped = true;
         unused = chunks.removeAll();
       }

@@ -4,6 +4,7 @@ import io.dure.base.Disk;
 import io.dure.base.DiskReserve;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,7 @@ public final class DiskSpaceGuard {
   static final int DESCRIPTOR_RECOVERY_CHECKS = 25;
 
   private final Disk disk;
+  private final LongSupplier unwrittenBytes;
   private final long reserve;
 
   /**
@@ -50,9 +52,11 @@ public final class DiskSpaceGuard {
    * Creates the guard.
    *
    * @param configuredReserve the reserve in bytes; if negative, it is derived from the volume size
+   * @param unwrittenBytes returns the appended bytes that the file system has not received yet
    */
-  public DiskSpaceGuard(Disk disk, long configuredReserve) {
+  public DiskSpaceGuard(Disk disk, long configuredReserve, LongSupplier unwrittenBytes) {
     this.disk = disk;
+    this.unwrittenBytes = unwrittenBytes;
     long totalBytes = disk.totalBytes();
     this.sized = totalBytes > 0;
     this.reserve = DiskReserve.of(configuredReserve, totalBytes);
@@ -65,7 +69,9 @@ public final class DiskSpaceGuard {
    */
   public void refreshFreeSpace() {
     checkDescriptors();
-    long now = sized ? disk.usableBytes() : Long.MAX_VALUE;
+    // In this order, bytes that are written in between count twice rather than not at all.
+    long unwritten = unwrittenBytes.getAsLong();
+    long now = sized ? Math.max(0, disk.usableBytes() - unwritten) : Long.MAX_VALUE;
     freeBytes.set(now);
     // Without a reserve, nothing depends on the exact value between two calls.
     refreshBelow = reserve == 0 ? Long.MIN_VALUE : now - reserve / CHECKS_PER_RESERVE;

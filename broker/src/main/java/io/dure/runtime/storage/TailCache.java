@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,10 @@ public final class TailCache implements DirectTail.Source {
   private final AsyncWrites asyncWrites;
   private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>(0);
   private final List<CachedTail> tails = new ArrayList<>(0);
+
+  /** Kept outside the tails, whose locks may be held while the disk stalls. */
+  private final AtomicLong unwrittenBytes = new AtomicLong();
+
   private boolean requested;
 
   /** Creates a cache of {@code bytes}, without allocating it. */
@@ -139,6 +144,15 @@ public final class TailCache implements DirectTail.Source {
 
   synchronized void onStopped(CachedTail tail) {
     tails.remove(tail);
+  }
+
+  void addUnwritten(long bytes) {
+    unwrittenBytes.addAndGet(bytes);
+  }
+
+  /** Returns the appended bytes that are not in their files yet. Never blocks. */
+  public long unwrittenBytes() {
+    return unwrittenBytes.get();
   }
 
   /** Returns the number of logs that are written directly. */

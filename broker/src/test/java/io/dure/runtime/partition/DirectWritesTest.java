@@ -1,6 +1,7 @@
 package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -11,12 +12,15 @@ import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.settings.DirectSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
+import io.dure.sim.SimDisk;
+import io.dure.sim.SimNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests whole nodes whose logs bypass the page cache. */
@@ -33,10 +37,11 @@ class DirectWritesTest {
   private NodeId leader;
 
   private void start(int nodes, Map<String, Optional<String>> configs) {
-    cluster =
-        new SimCluster(7, nodes, 1)
-            .withTuning(settings -> settings.withIdleMs(IDLE_MS).withDirect(ALWAYS))
-            .startAll();
+    start(nodes, configs, settings -> settings.withIdleMs(IDLE_MS).withDirect(ALWAYS));
+  }
+
+  private void start(int nodes, Map<String, Optional<String>> configs, SimNode.Tuning tuning) {
+    cluster = new SimCluster(7, nodes, 1).withTuning(tuning).startAll();
     client = new SimClient(cluster);
     client.awaitServing();
     partition = new PartitionId(client.createTopic("t", 1, nodes, configs), 0);
@@ -102,6 +107,31 @@ class DirectWritesTest {
     cluster.disk(leader).failWrites("t-0/");
     assertThat(client.produce(leader, partition, "x")).isInstanceOf(AppendOutcome.Rejected.class);
     assertThat(cluster.sim(leader).isDead()).isFalse();
+  }
+
+  @Test
+  void unwrittenAppendsCountTowardTheDiskReserve() {
+    long reserve = 40_000;
+    var largeCache = new DirectSettings(1 << 20, 4_096, 4_096, new DirectLimits(1, 1));
+    start(1, Map.of(), settings -> settings.withDirect(largeCache).withDiskReserveBytes(reserve));
+    assertThat(directLogs()).isOne();
+    SimDisk disk = cluster.disk(leader);
+    disk.capacity(disk.usedBytes() + 2 * reserve);
+    cluster.runForMs(500);
+
+    List<SimClient.Pending<AppendOutcome>> burst =
+        Stream.generate(() -> client.send(leader, partition, "x".repeat(1_000)))
+            .limit(200)
+            .toList();
+    cluster.runForMs(1_000);
+
+    assertThat(cluster.sim(leader).isDead()).isFalse();
+    assertThat(burst.getLast().get()).isInstanceOf(AppendOutcome.Rejected.class);
+    assertThat(disk.usableBytes()).isCloseTo(reserve, within(reserve / 4));
+
+    disk.capacity(disk.usedBytes() + reserve * 3 / 2);
+    cluster.runForMs(500);
+    assertThat(cluster.node(leader).diskIsLow()).as("written bytes count only once").isFalse();
   }
 
   @Test

@@ -14,7 +14,7 @@ class DiskSpaceGuardTest {
 
   private DiskSpaceGuard withFreeBytes(long bytes) {
     disk.capacity(bytes);
-    return new DiskSpaceGuard(disk, RESERVE);
+    return new DiskSpaceGuard(disk, RESERVE, () -> 0);
   }
 
   @Test
@@ -98,12 +98,12 @@ class DiskSpaceGuardTest {
   @Test
   void defaultReserveIsFivePercentUpToOneGibibyte() {
     disk.capacity(64 << 20);
-    DiskSpaceGuard small = new DiskSpaceGuard(disk, -1);
+    DiskSpaceGuard small = new DiskSpaceGuard(disk, -1, () -> 0);
     assertThat(small.acceptsRecords((64 << 20) - (64 << 20) / 20)).isTrue();
     assertThat(small.acceptsRecords((64 << 20) - (64 << 20) / 20 + 1)).isFalse();
 
     disk.capacity(1L << 40);
-    DiskSpaceGuard large = new DiskSpaceGuard(disk, -1);
+    DiskSpaceGuard large = new DiskSpaceGuard(disk, -1, () -> 0);
     assertThat(large.acceptsRecords((1L << 40) - (1L << 30))).isTrue();
     assertThat(large.acceptsRecords((1L << 40) - (1L << 30) + 1)).isFalse();
   }

@@ -102,6 +102,23 @@ class TailCacheTest {
   }
 
   @Test
+  void appendsCountAsUnwrittenUntilTheyAreFlushedMovedOrDiscarded() {
+    DirectTail first = begin("a", 700);
+    DirectTail second = begin("b", 0);
+    append(first, 700, 1_000);
+    append(second, 0, 50);
+    assertThat(cache.unwrittenBytes()).isEqualTo(350);
+    first.flush();
+    assertThat(cache.unwrittenBytes()).isEqualTo(50);
+    append(first, 1_000, 1_020);
+    first.stop();
+    assertThat(cache.unwrittenBytes()).isEqualTo(50);
+    disk.failWrites("b");
+    second.close();
+    assertThat(cache.unwrittenBytes()).isZero();
+  }
+
+  @Test
   void onlyReadersOfEvictedDirectWritesCountAsLagging() {
     disk.cacheOnlyReads();
     LogSettings settings = LogSettings.DEFAULT;
