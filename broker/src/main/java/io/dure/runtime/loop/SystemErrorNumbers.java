@@ -22,10 +22,13 @@ import java.util.function.IntFunction;
  */
 public final class SystemErrorNumbers {
   private static final int EIO = 5;
+  private static final int ENOMEM = 12;
+  private static final int EINVAL = 22;
   private static final int ENOSPC = 28;
   private static final int EMFILE = 24;
   private static final int ENFILE = 23;
   private static final int EDQUOT = isMac() ? 69 : 122;
+  private static final int EOPNOTSUPP = isMac() ? 102 : 95;
 
   private final IntFunction<Optional<String>> texts;
 
@@ -59,6 +62,13 @@ public final class SystemErrorNumbers {
   /** Returns true if the device reported an I/O error. */
   public boolean isDeviceError(IOException error) {
     return is(error, EIO, "Input/output error");
+  }
+
+  /** Returns true if the system would not attempt an operation, which implies no device failure. */
+  public boolean isDeclined(IOException error) {
+    return is(error, EINVAL, "Invalid argument")
+        || is(error, EOPNOTSUPP, "Operation not supported")
+        || is(error, ENOMEM, "Cannot allocate memory");
   }
 
   /** Returns true if this user has exceeded a disk quota. */

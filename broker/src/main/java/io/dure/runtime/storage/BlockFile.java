@@ -1,6 +1,7 @@
 package io.dure.runtime.storage;
 
 import io.dure.base.DiskFile;
+import io.dure.runtime.loop.SystemErrorNumbers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,6 +16,8 @@ import java.util.Optional;
  * system rejects the option.
  */
 final class BlockFile implements DiskFile {
+  private static final SystemErrorNumbers ERRORS = new SystemErrorNumbers();
+
   private final DiskFile file;
   private final Path path;
   private final int blockBytes;
@@ -53,8 +56,9 @@ final class BlockFile implements DiskFile {
   }
 
   /**
-   * Writes with direct I/O, and disables it on failure. Some file systems accept the option but
-   * reject writes later. Returns the number of bytes written.
+   * Writes with direct I/O, and disables it if the system declines: some file systems accept the
+   * option but reject writes later. Any other error fails the write. Returns the number of bytes
+   * written.
    */
   private long writeDirect(FileChannel channel, long position, List<ByteBuffer> sources) {
     long done = 0;
@@ -66,6 +70,9 @@ final class BlockFile implements DiskFile {
                 : channel.position(position + done).write(sources.toArray(ByteBuffer[]::new));
       }
     } catch (IOException rejected) {
+      if (!ERRORS.isDeclined(rejected)) {
+        throw FileDisk.failed("write to", path, rejected);
+      }
       closeDirect();
     }
     return done;
@@ -82,7 +89,7 @@ final class BlockFile implements DiskFile {
         direct.get().close();
       }
     } catch (IOException alreadyUseless) {
-      // Its writes were rejected, so nothing depends on it.
+      // It buffers nothing, so no write depends on closing it.
     }
     direct = Optional.empty();
   }
