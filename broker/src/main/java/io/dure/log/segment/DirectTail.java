@@ -29,6 +29,9 @@ public interface DirectTail extends DiskFile {
    */
   boolean append(long position, ByteBuffer bytes);
 
+  /** Returns whether the bytes from {@code position} on are currently read from memory. */
+  boolean holds(long position);
+
   /**
    * Tries to do the work of {@link #flush} without blocking a thread. Called on the event loop,
    * which then runs exactly one of the callbacks.

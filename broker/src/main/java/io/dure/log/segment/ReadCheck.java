@@ -5,11 +5,12 @@ import io.dure.log.format.EpochHistory;
 
 /**
  * Tracks which bytes of a segment are known to match their checksums: the bytes that this process
- * has appended or recovered, and the most recently read range. Reads are served directly from the
- * file, so all other bytes are verified first. Header fields that the checksum does not cover are
- * verified on every read; see {@link BatchCursor}. Confined to the log's event loop.
+ * has appended through the page cache or recovered, and the most recently read range. Reads are
+ * served directly from the file, so all other bytes are verified first. Header fields that the
+ * checksum does not cover are verified on every read; see {@link BatchCursor}. Confined to the
+ * log's event loop.
  */
-public final class ReadCheck {
+final class ReadCheck {
   private int appendedFrom;
   private int readFrom;
   private int readTo;
@@ -35,12 +36,20 @@ public final class ReadCheck {
   }
 
   /**
+   * Records an append up to {@code end} that bypasses the page cache. A concurrent readahead may
+   * leave stale pages for it there.
+   */
+  void onDirectAppend(int end) {
+    appendedFrom = end;
+  }
+
+  /**
    * Verifies the bytes of a slice that are not known to be intact.
    *
    * @param slice complete batches of the segment
    * @throws io.dure.base.DiskException if a batch is corrupt
    */
-  public void verify(LogSlice slice, EpochHistory history) {
+  void verify(LogSlice slice, EpochHistory history) {
     int from = (int) slice.position();
     int to = Math.min(from + slice.sizeBytes(), appendedFrom);
     if (from >= to || (from >= readFrom && to <= readTo)) {

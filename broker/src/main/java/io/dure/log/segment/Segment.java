@@ -4,6 +4,7 @@ import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
+import io.dure.log.format.EpochHistory;
 import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -208,7 +209,9 @@ public final class Segment {
   /** Writes batches at the end and indexes them; {@code bytes} keeps its position. */
   public void append(ByteBuffer bytes, LogSettings settings) {
     used = true;
-    if (tail.isEmpty() || !tail.get().append(sizeBytes, bytes)) {
+    if (tail.isPresent() && tail.get().append(sizeBytes, bytes)) {
+      readCheck.onDirectAppend(sizeBytes + bytes.remaining());
+    } else {
       endDirect();
       long dataEnd = (long) sizeBytes + bytes.remaining();
       if (dataEnd > allocatedBytes) {
@@ -300,11 +303,11 @@ public final class Segment {
         || (times > 0 && (times + 1L) * TimeIndex.ENTRY_BYTES > settings.indexBytes());
   }
 
-  /**
-   * Returns the tracker for the parts of the segment that must be verified before they are read.
-   */
-  public ReadCheck readCheck() {
-    return readCheck;
+  /** See {@link ReadCheck#verify}. Direct appends that are still in memory are not verified. */
+  public void verify(LogSlice slice, EpochHistory history) {
+    if (tail.isEmpty() || slice.position() < directFrom || !tail.get().holds(slice.position())) {
+      readCheck.verify(slice, history);
+    }
   }
 
   boolean hasSpare() {

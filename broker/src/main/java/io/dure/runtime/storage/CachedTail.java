@@ -274,6 +274,13 @@ final class CachedTail implements DirectTail {
   }
 
   @Override
+  public boolean holds(long position) {
+    synchronized (memory) {
+      return bytesInFile(position, 1) == 0;
+    }
+  }
+
+  @Override
   public int read(long position, ByteBuffer target) {
     int before = target.position();
     while (target.hasRemaining()) {
