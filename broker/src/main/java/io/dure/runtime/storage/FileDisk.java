@@ -76,7 +76,8 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   /**
-   * Opens and locks {@code directory}, creating it with mode 700 if necessary.
+   * Opens and locks {@code directory}, creating it with mode 700 if necessary. Waits for any writes
+   * that have outlived an earlier process.
    *
    * @throws DiskException if the directory cannot be used or is in use by another process
    */
@@ -87,7 +88,9 @@ public final class FileDisk implements Disk, AutoCloseable {
       FileChannel channel =
           FileChannel.open(
               root.resolve(LOCK_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      return new FileDisk(root, channel, lock(root, channel));
+      FileLock lock = lock(root, channel);
+      WritesLock.awaitRelease(root);
+      return new FileDisk(root, channel, lock);
     } catch (IOException rejected) {
       throw new DiskException(
           ("cannot use the data directory %s: %s; fix the problem or choose another directory"
@@ -301,6 +304,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         String name = child.getFileName().toString();
         if (!path.equals(root)
             || !(name.equals(LOCK_NAME)
+                || name.equals(WritesLock.NAME)
                 || name.equals(PROBE_NAME)
                 || name.equals(FileNames.MARKER))) {
           names.add(fileNames.fromStored(name));

@@ -28,6 +28,8 @@ public final class LinuxCalls {
   private static final int O_DIRECT =
       System.getProperty("os.arch").equals("aarch64") ? 0x10000 : 0x4000;
   private static final int O_CLOEXEC = 0x80000;
+  private static final int F_OFD_SETLK = 37;
+  private static final int FLOCK_BYTES = 32;
   private static final int PROT_READ_WRITE = 3;
   private static final int MAP_SHARED = 1;
   private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
@@ -43,6 +45,11 @@ public final class LinuxCalls {
   private final MethodHandle open =
       link("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
   private final MethodHandle close = link("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+  private final MethodHandle fcntl =
+      link(
+          "fcntl",
+          FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS),
+          Linker.Option.firstVariadicArg(2));
   private final MethodHandle syncfs = link("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
   private final MethodHandle fallocate =
       link("fallocate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG));
@@ -115,6 +122,22 @@ public final class LinuxCalls {
   /** Opens an existing file with O_DIRECT. Returns its descriptor, or -1. */
   public int openForDirectWrites(Path file) {
     return open(file, O_WRONLY | O_DIRECT);
+  }
+
+  /**
+   * Opens an existing file with a shared lock that lasts as long as anything refers to the open
+   * file, even after this process has exited. Returns its descriptor, or -1.
+   */
+  public int openLocked(Path file) {
+    int descriptor = open(file, O_RDONLY);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment readLockOfWholeFile = arena.allocate(FLOCK_BYTES, Long.BYTES); // all zeros
+      if (descriptor >= 0 && call(fcntl, descriptor, F_OFD_SETLK, readLockOfWholeFile) != 0) {
+        close(descriptor);
+        return -1;
+      }
+    }
+    return descriptor;
   }
 
   /** Closes a descriptor that has no unflushed writes. */

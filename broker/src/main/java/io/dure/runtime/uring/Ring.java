@@ -10,6 +10,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +32,8 @@ final class Ring {
   private static final int SETUP_COOP_TASKRUN = 1 << 8;
 
   private static final int ENTER_GETEVENTS = 1;
+  private static final int REGISTER_FILES = 2;
+  private static final int UNREGISTER_FILES = 3;
   private static final int REGISTER_EVENTFD = 4;
   private static final long OFF_SQES = 0x1000_0000L;
   private static final byte OP_WRITEV = 2;
@@ -108,8 +111,11 @@ final class Ring {
   /**
    * Creates a ring that signals {@code eventDescriptor} whenever a write completes. Returns empty
    * if the kernel is too old or forbids io_uring, as most container runtimes do by default.
+   *
+   * @param lockFile an existing file, which stays locked until the ring is closed or, if the
+   *     process is killed, until the last write has ended
    */
-  static Optional<Ring> open(LinuxCalls linux, int eventDescriptor) {
+  static Optional<Ring> open(LinuxCalls linux, int eventDescriptor, Path lockFile) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment params = arena.allocate(PARAMS_BYTES, Long.BYTES);
       params.set(JAVA_INT, PARAMS_FLAGS, SETUP_COOP_TASKRUN);
@@ -125,11 +131,26 @@ final class Ring {
       long event = arena.allocateFrom(JAVA_INT, eventDescriptor).address();
       if (queues.isEmpty()
           || entries.isEmpty()
-          || linux.syscall(SYS_REGISTER, descriptor, REGISTER_EVENTFD, event, 1) < 0) {
+          || linux.syscall(SYS_REGISTER, descriptor, REGISTER_EVENTFD, event, 1) < 0
+          || !holdLock(linux, descriptor, lockFile)) {
         linux.close(descriptor);
         return Optional.empty();
       }
       return Optional.of(new Ring(linux, descriptor, params, queues.get(), entries.get()));
+    }
+  }
+
+  /** Locks a file through a reference that only the ring has. */
+  private static boolean holdLock(LinuxCalls linux, int ring, Path file) {
+    int locked = linux.openLocked(file);
+    if (locked < 0) {
+      return false;
+    }
+    try (Arena arena = Arena.ofConfined()) {
+      long files = arena.allocateFrom(JAVA_INT, locked).address();
+      return linux.syscall(SYS_REGISTER, ring, REGISTER_FILES, files, 1) == 0;
+    } finally {
+      linux.close(locked);
     }
   }
 
@@ -190,7 +211,9 @@ final class Ring {
     linux.syscall(SYS_ENTER, descriptor, 0, 1, ENTER_GETEVENTS);
   }
 
+  /** Releases the lock explicitly, because the mappings keep the ring until they are collected. */
   void close() {
+    linux.syscall(SYS_REGISTER, descriptor, UNREGISTER_FILES, 0, 0);
     linux.close(descriptor);
   }
 }

@@ -4,6 +4,7 @@ import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.IoSource;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.runtime.storage.LinuxCalls;
+import io.dure.runtime.storage.WritesLock;
 import java.nio.ByteBuffer;
 import java.nio.channels.Selector;
 import java.nio.file.Path;
@@ -65,7 +66,9 @@ public final class RingWrites implements AsyncWrites, IoSource {
     Optional<Ring> opened =
         LinuxCalls.IF_SUPPORTED
             .filter(_ -> event.isPresent())
-            .flatMap(linux -> Ring.open(linux, event.getAsInt()));
+            .flatMap(linux ->
+                WritesLock.create(disk.root())
+                    .flatMap(lock -> Ring.open(linux, event.getAsInt(), lock)));
     if (opened.isPresent()) {
       LOG.info("direct writes use io_uring");
       install(opened.get());

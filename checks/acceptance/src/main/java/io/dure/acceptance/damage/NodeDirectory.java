@@ -42,8 +42,10 @@ final class NodeDirectory {
   /** Returns the files that may be damaged individually. */
   List<Path> files() throws IOException {
     try (Stream<Path> all = Files.walk(directory)) {
-      return all.filter(
-              it -> Files.isRegularFile(it) && !it.endsWith(LOCK) && !it.endsWith(IDENTITY))
+      return all.filter(it ->
+              Files.isRegularFile(it)
+                  && !it.getFileName().toString().startsWith(LOCK)
+                  && !it.endsWith(IDENTITY))
           .sorted()
           .toList();
     }
