@@ -168,13 +168,35 @@ final class LeaderSide {
       restart(follower);
     } else if (next < context.history().end()) {
       if (!follower.isWindowFull() && !follower.isPaced(context.nowMs())) {
-        follower.startSending();
-        follower.onHighWatermarkSentWithRecords(mark);
-        context.emit(new ReplicaEffect.SendRecords(follower.node, context.epoch(), next, mark));
+        sendRecords(follower);
       }
     } else if (follower.nothingInFlight() && !follower.hasHighWatermark(mark)) {
       follower.onHighWatermarkSent(mark);
       context.send(follower.node, new ReplicaMessage.CommitAdvanced(context.epoch(), mark));
+    }
+  }
+
+  private void sendRecords(FollowerProgress follower) {
+    long mark = context.highWatermark();
+    follower.startSending();
+    follower.onHighWatermarkSentWithRecords(mark);
+    context.emit(
+        new ReplicaEffect.SendRecords(follower.node, context.epoch(), follower.nextOffset(), mark));
+  }
+
+  /**
+   * Sends the paced records before the leader is fenced. A distant follower would otherwise always
+   * lack the newest records, and could not succeed the leader while clients write.
+   */
+  void sendPacedRecords(Leadership leadership) {
+    for (FollowerProgress follower : leadership.followers()) {
+      long next = follower.nextOffset();
+      if (follower.anythingInFlight()
+          && !follower.isWindowFull()
+          && next >= context.history().start()
+          && next < context.history().end()) {
+        sendRecords(follower);
+      }
     }
   }
 

@@ -316,6 +316,9 @@ public final class Replica {
    */
   private void onFenced(int epoch) {
     if (epoch > context.epoch()) {
+      if (role instanceof Role.Leading(Leadership leadership)) {
+        leading.sendPacedRecords(leadership);
+      }
       enter(epoch, UNATTACHED);
       fencedEpoch = epoch;
     }

@@ -169,6 +169,18 @@ class LeadingTest {
   }
 
   @Test
+  void fencedLeaderSendsPacedRecordsBeforeItResigns() {
+    Replica leader = leading(1);
+    receive(leader, TWO, new ReplicaMessage.Began(1, 0));
+    for (int end = 1; end <= 20; end++) {
+      append(leader, end);
+    }
+
+    assertThat(leader.step(new ReplicaEvent.Fenced(2)))
+        .startsWith(new ReplicaEffect.SendRecords(TWO, 1, 8, 0), new ReplicaEffect.Resigned(1));
+  }
+
+  @Test
   void windowIsLimitedByBytes() {
     assertWindowHolds(4 << 20, 2);
     assertWindowHolds(64 << 10, 128);
