@@ -8,8 +8,8 @@ import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds pairs of a heavily and a lightly loaded broker as candidates for a move. Only brokers that
- * may be assigned replicas are considered. Pairs that allow no move are excluded.
+ * Finds pairs of a heavily and a lightly loaded broker as candidates for a move. Pairs that allow
+ * no move are excluded.
  */
 final class BrokerRanking {
   /** The ranking stops returning pairs once more than this many have been excluded. */
@@ -17,7 +17,7 @@ final class BrokerRanking {
 
   record Pair(int most, int least) {}
 
-  private final List<Integer> brokers = new ArrayList<>();
+  private final List<Integer> brokers;
   private final IntToLongFunction load;
   private final IntToLongFunction tieBreak;
   private final Set<Pair> excluded = new HashSet<>();
@@ -25,14 +25,10 @@ final class BrokerRanking {
   /**
    * @param tieBreak orders brokers with the same load; a larger value counts as more load
    */
-  BrokerRanking(LayoutDraft draft, IntToLongFunction load, IntToLongFunction tieBreak) {
+  BrokerRanking(BrokerGroup group, IntToLongFunction load, IntToLongFunction tieBreak) {
     this.load = load;
     this.tieBreak = tieBreak;
-    for (int b = 0; b < draft.brokers(); b++) {
-      if (draft.isOpen(b)) {
-        brokers.add(b);
-      }
-    }
+    brokers = group.brokers();
   }
 
   /**

@@ -55,7 +55,7 @@ final class DiskUsageBalancer {
   /** Returns whether anything was moved. */
   boolean run() {
     boolean moved = false;
-    var brokerRanking = new BrokerRanking(draft, draft::disk, draft::replicaCount);
+    var brokerRanking = new BrokerRanking(draft.openBrokers(), draft::disk, draft::replicaCount);
     for (int i = 0; i < MAX_PAIRS && !draft.isFull(); i++) {
       var pair = brokerRanking.next(toleranceBytes);
       if (pair == null || draft.disk(pair.most()) <= mean + toleranceBytes) {

@@ -29,7 +29,12 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
     partitions = List.copyOf(partitions);
   }
 
-  public record Broker(NodeId node, Optional<String> rack, BrokerDuty brokerDuty) {}
+  /**
+   * A broker.
+   *
+   * @param leaderRank a partition is led by one of its replicas with the lowest rank
+   */
+  public record Broker(NodeId node, Optional<String> rack, BrokerDuty brokerDuty, int leaderRank) {}
 
   /**
    * A partition.
@@ -86,7 +91,8 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
         continue;
       }
       BrokerDuty brokerDuty = duties.getOrDefault(broker.node(), BrokerDuty.ABSENT);
-      brokers.add(new Broker(broker.node(), broker.rack(), brokerDuty));
+      brokers.add(
+          new Broker(broker.node(), broker.rack(), brokerDuty, image.leaderRank(broker.node())));
       open += brokerDuty == BrokerDuty.OPEN ? 1 : 0;
     }
     addUnknown(image, brokers);
@@ -133,7 +139,8 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
         }
       }
     }
-    unknown.forEach(node -> brokers.add(new Broker(node, Optional.empty(), BrokerDuty.ABSENT)));
+    unknown.forEach(node ->
+        brokers.add(new Broker(node, Optional.empty(), BrokerDuty.ABSENT, image.leaderRank(node))));
     brokers.sort(Comparator.comparing(Broker::node));
   }
 

@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -23,7 +25,12 @@ final class LayoutDraft {
   private final int maxMoves;
   private final boolean[] open;
   private final int[] rack;
+  private final int[] leaderRank;
   private final int openCount;
+
+  /** The open brokers by leader rank, best first. */
+  private final List<BrokerGroup> leaderGroups;
+
   private final int[] topicOf;
   private final int topics;
   private final int[][] before;
@@ -46,6 +53,7 @@ final class LayoutDraft {
     int partitions = layout.partitions().size();
     open = new boolean[brokers];
     rack = new int[brokers];
+    leaderRank = layout.brokers().stream().mapToInt(Layout.Broker::leaderRank).toArray();
     Map<NodeId, Integer> indexes = new HashMap<>();
     Map<String, Integer> racks = new HashMap<>();
     for (int b = 0; b < brokers; b++) {
@@ -58,6 +66,7 @@ final class LayoutDraft {
           broker.rack().map(name -> racks.computeIfAbsent(name, _ -> racks.size())).orElse(alone);
     }
     openCount = (int) IntStream.range(0, brokers).filter(b -> open[b]).count();
+    leaderGroups = openBy(b -> leaderRank[b]);
     topicOf = new int[partitions];
     before = new int[partitions][];
     replicas = new int[partitions][];
@@ -100,7 +109,39 @@ final class LayoutDraft {
     }
   }
 
+  private List<BrokerGroup> openBy(IntUnaryOperator key) {
+    Map<Integer, List<Integer>> groups = new TreeMap<>();
+    for (int b = 0; b < open.length; b++) {
+      if (open[b]) {
+        groups.computeIfAbsent(key.applyAsInt(b), _ -> new ArrayList<>()).add(b);
+      }
+    }
+    return groups.values().stream().map(BrokerGroup::new).toList();
+  }
+
   // ---- current state ----
+
+  BrokerGroup openBrokers() {
+    return new BrokerGroup(IntStream.range(0, open.length).filter(b -> open[b]).boxed().toList());
+  }
+
+  /** Returns the open brokers, grouped by leader rank, best first. */
+  List<BrokerGroup> leaderGroups() {
+    return leaderGroups;
+  }
+
+  int leaderRank(int broker) {
+    return leaderRank[broker];
+  }
+
+  /** Returns the best leader rank of the partition's replicas, ignoring {@code without}. */
+  int bestLeaderRank(int p, int without) {
+    int best = Integer.MAX_VALUE;
+    for (int b : replicas[p]) {
+      best = b == without ? best : Math.min(best, leaderRank[b]);
+    }
+    return best;
+  }
 
   int brokers() {
     return open.length;
@@ -177,10 +218,6 @@ final class LayoutDraft {
     return mean(disk);
   }
 
-  double meanTraffic() {
-    return mean(traffic);
-  }
-
   private double mean(long[] loads) {
     long all = 0;
     for (int b = 0; b < loads.length; b++) {
@@ -249,13 +286,19 @@ final class LayoutDraft {
 
   /**
    * Returns whether {@code to} may replace {@code from}. It must accept replicas, must not have a
-   * replica of the partition, and must not increase the number of replicas that share a rack.
+   * replica of the partition, must not increase the number of replicas that share a rack, and must
+   * not force the leader into a less preferred rack.
    */
   boolean fits(int p, int from, int to) {
     if (!open[to] || isOn(p, to)) {
       return false;
     }
-    return rack[to] == rack[from] || !sharesRack(p, from, to) || sharesRack(p, from, from);
+    return (rack[to] == rack[from] || !sharesRack(p, from, to) || sharesRack(p, from, from))
+        && keepsLeaderRank(p, from, to);
+  }
+
+  private boolean keepsLeaderRank(int p, int from, int to) {
+    return leaderRank[to] <= leaderRank[from] || bestLeaderRank(p, from) <= leaderRank[from];
   }
 
   /**
@@ -285,15 +328,18 @@ final class LayoutDraft {
 
   /**
    * Keeps a broker that replaced the preferred leader in that position only if it leads fewer
-   * partitions than its share. Otherwise the replica whose broker leads the fewest becomes the
-   * preferred leader.
+   * partitions than its share. Otherwise the replica with the same leader rank whose broker leads
+   * the fewest becomes the preferred leader.
    */
   private void evenLeaders(int[] now, int to) {
-    int share = (partitions() + openCount - 1) / openCount;
+    int share = Math.ceilDiv(partitions(), leaderGroups.getFirst().size());
     if (now[0] == to && leaderCount[to] >= share) {
       int least = to;
       for (int b : now) {
-        least = open[b] && leaderCount[b] < leaderCount[least] ? b : least;
+        least =
+            open[b] && leaderRank[b] == leaderRank[to] && leaderCount[b] < leaderCount[least]
+                ? b
+                : least;
       }
       bringToFront(now, least);
     }
@@ -304,7 +350,7 @@ final class LayoutDraft {
    * notice only leader changes.
    */
   boolean suitsLeaders(int p, int from, int to) {
-    int share = partitions() / openCount;
+    int share = partitions() / leaderGroups.getFirst().size();
     int topic = topicOf[p];
     boolean shouldGo =
         leaderCount[from] > share

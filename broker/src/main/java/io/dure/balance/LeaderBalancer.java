@@ -4,12 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
- * Balances the preferred leaders by reordering replicas, without copying data. Brokers differ by at
- * most one preferred leader, in total and, where possible, per topic. Traffic is then balanced
- * approximately.
+ * Balances the preferred leaders of a group of brokers by reordering replicas, without copying
+ * data. Brokers differ by at most one preferred leader, in total and, where possible, per topic.
+ * Traffic is then balanced approximately.
  *
  * <p>A broker can lead only partitions of which it has a replica. The surplus of one broker may
  * therefore have to reach another through a chain of brokers, each of which gives up one partition
@@ -23,9 +22,11 @@ final class LeaderBalancer {
   private static final int MAX_CANDIDATES = 500;
 
   private final LayoutDraft draft;
+  private final BrokerGroup group;
   private boolean changed;
 
-  LeaderBalancer(LayoutDraft draft) {
+  LeaderBalancer(LayoutDraft draft, BrokerGroup group) {
+    this.group = group;
     this.draft = draft;
   }
 
@@ -54,7 +55,7 @@ final class LeaderBalancer {
     boolean found = true;
     while (found && !draft.isFull()) {
       found = false;
-      int[] order = openByLeads();
+      int[] order = byLeaderCount();
       for (int i = 0; i < order.length && !found; i++) {
         int most = order[order.length - 1 - i];
         if (draft.leaderCount(most) - draft.leaderCount(order[0]) <= 1) {
@@ -65,10 +66,8 @@ final class LeaderBalancer {
     }
   }
 
-  private int[] openByLeads() {
-    return IntStream.range(0, draft.brokers())
-        .filter(draft::isOpen)
-        .boxed()
+  private int[] byLeaderCount() {
+    return group.brokers().stream()
         .sorted((a, b) -> Integer.compare(draft.leaderCount(a), draft.leaderCount(b)))
         .mapToInt(Integer::intValue)
         .toArray();
@@ -112,7 +111,7 @@ final class LeaderBalancer {
       for (int p : draft.hosted(from)) {
         if (draft.replicas(p)[0] == from && draft.isFree(p)) {
           for (int to : draft.replicas(p)) {
-            if (draft.isOpen(to) && via[to] < 0) {
+            if (group.contains(to) && via[to] < 0) {
               via[to] = from;
               reached.add(to);
             }
@@ -154,11 +153,11 @@ final class LeaderBalancer {
     boolean found = false;
     for (int p = 0; p < draft.partitions() && !draft.isFull(); p++) {
       int from = draft.replicas(p)[0];
-      if (!draft.isOpen(from) || !draft.isFree(p)) {
+      if (!group.contains(from) || !draft.isFree(p)) {
         continue;
       }
       for (int to : draft.replicas(p)) {
-        if (draft.isOpen(to) && draft.topicGap(p, from, to) >= 2) {
+        if (group.contains(to) && draft.topicGap(p, from, to) >= 2) {
           int back = draft.leaderCount(from) > draft.leaderCount(to) ? -1 : back(p, to, from);
           if (back != -2) {
             evenTopic(p, back, from, to);
@@ -206,8 +205,8 @@ final class LeaderBalancer {
   // ---- traffic ----
 
   private void traffic() {
-    var brokerRanking = new BrokerRanking(draft, draft::traffic, draft::leaderCount);
-    double mean = draft.meanTraffic();
+    var brokerRanking = new BrokerRanking(group, draft::traffic, draft::leaderCount);
+    double mean = group.mean(draft::traffic);
     long slack = draft.tolerance().trafficAboveMean(mean);
     for (int i = 0; i < MAX_EXCHANGES && !draft.isFull(); i++) {
       var pair = brokerRanking.next(slack);

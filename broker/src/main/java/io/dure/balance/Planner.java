@@ -5,8 +5,9 @@ import java.util.List;
 /**
  * Plans the moves that balance a cluster while copying as few bytes as possible. The goals, in
  * order of priority, are: no replicas on leaving brokers, the target replication factor, no two
- * replicas of a partition in one rack, even replica counts, roughly even disk usage, even leader
- * counts, and roughly even traffic.
+ * replicas of a partition in one rack, a replica with the best leader rank, even replica counts,
+ * roughly even disk usage, leaders with the best rank, and, among brokers of the same rank, even
+ * leader counts and roughly even traffic.
  *
  * <p>Planning is deterministic, and the layout that results from a plan yields an empty plan. The
  * most urgent moves come first. A plan may be truncated; the next plan contains the remaining
@@ -38,14 +39,17 @@ public final class Planner {
     for (int turn = 0; turn < MAX_ROUNDS && changed && !draft.isFull(); turn++) {
       changed = new ReplicaCountBalancer(draft).run();
       changed |= imbalanceTolerance.moves() && new DiskUsageBalancer(draft).run();
-      changed |= new LeaderBalancer(draft).run();
+      changed |= LeaderRackMoves.run(draft);
+      for (BrokerGroup group : draft.leaderGroups()) {
+        changed |= new LeaderBalancer(draft, group).run();
+      }
     }
     return draft.moves();
   }
 
   /**
-   * Returns the leader changes after which the leader counts of the brokers differ by at most one,
-   * regardless of traffic. No data is copied.
+   * Returns the leader changes after which the leader counts of brokers with the same leader rank
+   * differ by at most one, regardless of traffic. No data is copied.
    *
    * @param eachTopic whether to also balance the leaders of each topic where possible
    */
@@ -53,11 +57,14 @@ public final class Planner {
     LayoutDraft draft =
         new LayoutDraft(
             layout, ImbalanceTolerance.DEFAULT.withoutMoves(), layout.partitions().size());
-    var spread = new LeaderBalancer(draft);
-    if (eachTopic) {
-      spread.run();
-    } else {
-      spread.overall();
+    LeaderRackMoves.run(draft);
+    for (BrokerGroup group : draft.leaderGroups()) {
+      var spread = new LeaderBalancer(draft, group);
+      if (eachTopic) {
+        spread.run();
+      } else {
+        spread.overall();
+      }
     }
     return draft.moves();
   }

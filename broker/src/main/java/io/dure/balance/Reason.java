@@ -17,6 +17,7 @@ public record Reason(Code code, List<String> values) {
     DECOMMISSIONED_WITHOUT_TARGET,
     COPIES_MISSING,
     RACK,
+    LEADER_RACK,
     TOPIC_UNEVEN,
     TOPIC_EXCHANGE,
     COPIES_UNEVEN,

@@ -78,7 +78,8 @@ final class ReplicaCountBalancer {
   private void topic(int topic) {
     Map<Integer, MoveCandidates> offered = new HashMap<>();
     var brokerRanking =
-        new BrokerRanking(draft, b -> draft.topicReplicaCount(topic, b), draft::replicaCount);
+        new BrokerRanking(
+            draft.openBrokers(), b -> draft.topicReplicaCount(topic, b), draft::replicaCount);
     for (var pair = brokerRanking.next(1);
         pair != null && !draft.isFull();
         pair = brokerRanking.next(1)) {
@@ -122,7 +123,7 @@ final class ReplicaCountBalancer {
   // ---- in total ----
 
   private void overall() {
-    var brokerRanking = new BrokerRanking(draft, draft::replicaCount, draft::disk);
+    var brokerRanking = new BrokerRanking(draft.openBrokers(), draft::replicaCount, draft::disk);
     for (var pair = brokerRanking.next(1);
         pair != null && !draft.isFull();
         pair = brokerRanking.next(1)) {

@@ -1,8 +1,9 @@
 package io.dure.balance;
 
 /**
- * Moves replicas off leaving brokers, adds missing replicas, and separates replicas that share a
- * rack unnecessarily. Each replica is assigned to the broker that currently has the fewest.
+ * Moves replicas off leaving brokers, adds missing replicas, separates replicas that share a rack
+ * unnecessarily, and gives each partition a replica in the rack that should lead it. Each replica
+ * is assigned to the broker that currently has the fewest.
  */
 final class ReplicaEvacuation {
   private final LayoutDraft draft;
@@ -23,6 +24,7 @@ final class ReplicaEvacuation {
       }
       if (draft.isFree(p)) {
         separate(p);
+        enterLeaderRack(p);
       }
     }
   }
@@ -70,6 +72,19 @@ final class ReplicaEvacuation {
     }
   }
 
+  /** Moves the replica with the worst leader rank if the partition has none with the best rank. */
+  private void enterLeaderRack(int p) {
+    int bestRank = draft.leaderRank(draft.leaderGroups().getFirst().brokers().getFirst());
+    if (draft.bestLeaderRank(p, -1) > bestRank) {
+      int from = draft.replicas(p)[0];
+      for (int b : draft.replicas(p)) {
+        from = draft.leaderRank(b) >= draft.leaderRank(from) ? b : from;
+      }
+      int to = best(p, from);
+      draft.replace(p, from, to, Reason.of(Reason.Code.LEADER_RACK, draft.rackName(to)));
+    }
+  }
+
   /**
    * Returns the best broker for an additional replica, or for a replacement of {@code from}, or -1
    * if no broker qualifies.
@@ -89,6 +104,12 @@ final class ReplicaEvacuation {
     boolean shares = draft.sharesRack(p, from, one);
     if (shares != draft.sharesRack(p, from, other)) {
       return !shares;
+    }
+    int othersRank = draft.bestLeaderRank(p, from);
+    int rankWithOne = Math.min(othersRank, draft.leaderRank(one));
+    int rankWithOther = Math.min(othersRank, draft.leaderRank(other));
+    if (rankWithOne != rankWithOther) {
+      return rankWithOne < rankWithOther;
     }
     if (draft.replicaCount(one) != draft.replicaCount(other)) {
       return draft.replicaCount(one) < draft.replicaCount(other);

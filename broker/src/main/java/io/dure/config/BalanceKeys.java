@@ -53,6 +53,13 @@ public final class BalanceKeys {
               "The IDs of decommissioned brokers. Their replicas are moved to other brokers."
                   + " A decommissioned broker is unregistered once it is empty and stopped, unless"
                   + " it is a voter of the metadata quorum.");
+  public static final Setting<List<String>> LEADER_RACKS =
+      KEYS.broker("leader.racks", LIST)
+          .with(RUNTIME_ONLY, CLUSTER_WIDE)
+          .text(
+              "The racks in which partitions are led, most preferred first. A partition is led in"
+                  + " the first of these racks that has an in-sync replica, and in an unlisted rack"
+                  + " only if none has. By default, leaders are spread over all racks.");
   public static final Setting<Long> COPY_RATE =
       KEYS.broker("replica.copy.bytes.per.second", int64(0), 50 << 20)
           .with(RUNTIME_ONLY)

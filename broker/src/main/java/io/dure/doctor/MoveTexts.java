@@ -35,6 +35,10 @@ public enum MoveTexts {
         "rack %s has two replicas while another rack has none",
         "랙 %s에 복제본이 둘인데 하나도 없는 랙이 있습니다");
     add(
+        "LEADER_RACK",
+        "leader.racks prefers a leader in rack %s",
+        "leader.racks 설정이 랙 %s의 리더를 우선합니다");
+    add(
         "TOPIC_UNEVEN",
         "uneven replica counts for %s: broker %s has %s and broker %s has %s",
         "%s의 복제본 수 불균형: 브로커 %s에 %s개, 브로커 %s에 %s개");

@@ -172,6 +172,20 @@ public final class ClusterImage {
     return configs.isDrained(node) || configs.isLeaving(node);
   }
 
+  /** Returns the rank of the broker's rack in {@code leader.racks}; a lower rank is preferred. */
+  public int leaderRank(NodeId node) {
+    return configs.leaderRacks().isEmpty() ? 0 : configs.leaderRacks().rank(rack(node));
+  }
+
+  /** Returns the replica that leads whenever it can: the first with the best leader rank. */
+  public NodeId preferredLeader(List<NodeId> replicas) {
+    return configs.leaderRacks().preferredLeader(replicas, this::rack);
+  }
+
+  public Optional<String> rack(NodeId node) {
+    return brokers.get(node).flatMap(BrokerImage::rack);
+  }
+
   public Optional<TopicImage> topic(String name) {
     return topics.byName().get(name);
   }

@@ -1,5 +1,6 @@
 package io.dure.metadata;
 
+import io.dure.base.LeaderRacks;
 import io.dure.base.NodeId;
 import io.dure.base.SortedTree;
 import io.dure.config.BalanceKeys;
@@ -26,11 +27,13 @@ public final class ConfigsImage {
   private final Set<String> leaving;
 
   private final Set<String> drained;
+  private final LeaderRacks leaderRacks;
 
   private ConfigsImage(SortedTree<ConfigResource, Entry> entries) {
     this.entries = entries;
     this.leaving = listed(BalanceKeys.DECOMMISSIONED);
     this.drained = listed(BalanceKeys.DRAINED);
+    this.leaderRacks = new LeaderRacks(BalanceKeys.LEADER_RACKS.get(ofAllBrokers()));
   }
 
   private Set<String> listed(Setting<List<String>> setting) {
@@ -45,6 +48,10 @@ public final class ConfigsImage {
   /** Returns whether the broker is drained, so that it should not lead any partition. */
   boolean isDrained(NodeId node) {
     return !drained.isEmpty() && drained.contains(Integer.toString(node.value()));
+  }
+
+  public LeaderRacks leaderRacks() {
+    return leaderRacks;
   }
 
   /** Returns the settings of exactly this resource, by key. */

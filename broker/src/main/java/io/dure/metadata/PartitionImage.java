@@ -74,8 +74,8 @@ public record PartitionImage(
         0);
   }
 
-  /** Returns the replica that leads whenever it can. */
-  public NodeId preferredLeader() {
+  /** Returns the preferred leader, unless {@link ClusterImage#preferredLeader} overrides it. */
+  public NodeId firstReplica() {
     return replicas.getFirst();
   }
 
@@ -321,12 +321,12 @@ public record PartitionImage(
         new MetadataRecord.LeaderAppointed(
             id,
             epoch,
-            leader.orElse(preferredLeader()),
+            leader.orElse(firstReplica()),
             leaderIncarnation,
             replicas,
             commitQuorum,
             logStart));
-    if (!inSync.equals(leader.map(Set::of).orElse(Set.of(preferredLeader())))) {
+    if (!inSync.equals(leader.map(Set::of).orElse(Set.of(firstReplica())))) {
       records.add(new MetadataRecord.InSyncChanged(id, epoch, inSync));
     }
     if (leader.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.dure.balance;
 
+import io.dure.base.LeaderRacks;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -23,11 +24,28 @@ final class Clusters {
   }
 
   static Layout.Broker broker(int id, BrokerDuty brokerDuty) {
-    return new Layout.Broker(new NodeId(id), Optional.empty(), brokerDuty);
+    return new Layout.Broker(new NodeId(id), Optional.empty(), brokerDuty, 0);
   }
 
   static Layout.Broker broker(int id, String rack) {
-    return new Layout.Broker(new NodeId(id), Optional.of(rack), BrokerDuty.OPEN);
+    return new Layout.Broker(new NodeId(id), Optional.of(rack), BrokerDuty.OPEN, 0);
+  }
+
+  /** Returns brokers in the racks a, b, c and so on, which have these sizes. */
+  static List<Layout.Broker> racks(int... sizes) {
+    List<Layout.Broker> brokers = new ArrayList<>();
+    for (int rack = 0; rack < sizes.length; rack++) {
+      for (int i = 0; i < sizes[rack]; i++) {
+        brokers.add(broker(brokers.size() + 1, Character.toString('a' + rack)));
+      }
+    }
+    return brokers;
+  }
+
+  static Layout withLeaderRacks(Layout layout, String... names) {
+    var racks = new LeaderRacks(List.of(names));
+    return with(
+        layout, b -> new Layout.Broker(b.node(), b.rack(), b.brokerDuty(), racks.rank(b.rack())));
   }
 
   static Layout.Partition partition(int topic, int index, long bytes, Integer... on) {
@@ -81,7 +99,10 @@ final class Clusters {
   static Layout with(Layout layout, int broker, BrokerDuty brokerDuty) {
     return with(
         layout,
-        b -> b.node().value() == broker ? new Layout.Broker(b.node(), b.rack(), brokerDuty) : b);
+        b ->
+            b.node().value() == broker
+                ? new Layout.Broker(b.node(), b.rack(), brokerDuty, b.leaderRank())
+                : b);
   }
 
   static Layout plus(Layout layout, Layout.Broker... more) {

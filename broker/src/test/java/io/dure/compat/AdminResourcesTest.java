@@ -20,6 +20,7 @@ import io.dure.rpc.RequestCodec;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -217,7 +218,7 @@ class AdminResourcesTest {
   @Test
   void everyPreviousReleaseReasonIsParsedAndHasTexts() {
     List<String> values = List.of("1", "2", "3", "4", "5");
-    for (Reason.Code code : Reason.Code.values()) {
+    for (Reason.Code code : EnumSet.complementOf(EnumSet.of(Reason.Code.LEADER_RACK))) {
       BalanceReport.Reason read = ReasonText.read(previousReleaseText(code));
 
       assertThat(read.code()).isEqualTo(code.name());
@@ -241,6 +242,7 @@ class AdminResourcesTest {
           "broker 1 is to be emptied: no other broker is left for its copy";
       case COPIES_MISSING -> "1 of the 2 copies that are wanted are there";
       case RACK -> "two copies are in rack 1 while another rack has none";
+      case LEADER_RACK -> throw new AssertionError("unknown to the previous release");
       case TOPIC_UNEVEN -> "of 1 broker 2 has 3 copies and broker 4 has 5";
       case TOPIC_EXCHANGE ->
           "in exchange for a copy of another topic, of which broker 1 has too many";

@@ -128,7 +128,7 @@ final class LargeClusterScenarios {
 
   private boolean hasPreferredLeader(PartitionImage partition) {
     return cluster.isLed(partition)
-        && partition.leader().orElseThrow().equals(partition.preferredLeader());
+        && partition.leader().orElseThrow().equals(partition.firstReplica());
   }
 
   private void operations(int request) {

@@ -367,7 +367,7 @@ class UncleanRestartWaitTest {
     cluster.runForMs(100);
     partition = new PartitionId(topic, 0);
 
-    cluster.kill(client.controller().image().partition(partition).orElseThrow().preferredLeader());
+    cluster.kill(client.controller().image().partition(partition).orElseThrow().firstReplica());
     cluster.runForMs(1);
     cluster.dropMessages(_ -> false);
 

@@ -147,7 +147,10 @@ public final class ElectLeadersApi
     return partition.isPresent()
         && (isUnclean(request)
             ? partition.get().leader().isPresent()
-            : partition.get().leader().equals(Optional.of(partition.get().preferredLeader())));
+            : partition
+                .get()
+                .leader()
+                .equals(Optional.of(image.preferredLeader(partition.get().replicas()))));
   }
 
   /**

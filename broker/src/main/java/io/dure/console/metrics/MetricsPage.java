@@ -149,14 +149,13 @@ public final class MetricsPage implements Page {
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
         boolean leads = partition.leader().filter(self::equals).isPresent();
-        boolean first = partition.preferredLeader().equals(self);
         led += leads ? 1 : 0;
         followed += !leads && partition.hasMember(self) ? 1 : 0;
         // Every broker reports all offline partitions, because the broker that should lead them may
         // be down.
         offline += partition.leader().isEmpty() ? 1 : 0;
         behind += leads && !Events.isHealthy(partition, image) ? 1 : 0;
-        notPreferred += leads && !first ? 1 : 0;
+        notPreferred += leads && !image.preferredLeader(partition.replicas()).equals(self) ? 1 : 0;
       }
     }
     page.gauge("dure_partitions_led", "Partitions for which this broker is the leader", led);

@@ -243,7 +243,7 @@ public final class Events {
     Event.Kind kind =
         died
             ? Event.Kind.LEADER_DIED
-            : leader.equals(now.preferredLeader())
+            : leader.equals(newer.preferredLeader(now.replicas()))
                 ? Event.Kind.LEADER_HOME
                 : Event.Kind.LEADER_MOVED;
     return Optional.of(new EventKey(kind, from, text(leader)));

@@ -8,7 +8,6 @@ import io.dure.balance.PartitionWeights;
 import io.dure.balance.Planner;
 import io.dure.base.NodeId;
 import io.dure.controller.api.BalanceSettings;
-import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -44,6 +43,7 @@ record PlanInput(
     // The number of replicas depends on all available brokers.
     boolean resizes = move.from().size() != move.to().size();
     return settings.equals(now.settings)
+        && image.configs().leaderRacks().equals(now.image.configs().leaderRacks())
         && (!resizes || duties.equals(now.duties))
         && Stream.concat(move.from().stream(), move.to().stream())
             .allMatch(node -> isSameBroker(node, now))
@@ -52,11 +52,7 @@ record PlanInput(
 
   private boolean isSameBroker(NodeId node, PlanInput now) {
     return Objects.equals(duties.get(node), now.duties.get(node))
-        && rack(node).equals(now.rack(node));
-  }
-
-  private Optional<String> rack(NodeId node) {
-    return image.broker(node).flatMap(BrokerImage::rack);
+        && image.rack(node).equals(now.image.rack(node));
   }
 
   /** The parts of a partition's metadata that a move depends on. */

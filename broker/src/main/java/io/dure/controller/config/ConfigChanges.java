@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -221,6 +222,32 @@ public final class ConfigChanges {
         .map(number -> "%s contains broker %s, which is not registered".formatted(key, number));
   }
 
+  /**
+   * Only added racks must exist, so that a rack whose last broker has left does not prevent changes
+   * to other settings.
+   */
+  private Optional<String> validateLeaderRacks(
+      Map<String, String> before, Map<String, String> after) {
+    List<String> racks = BalanceKeys.LEADER_RACKS.get(after);
+    if (Set.copyOf(racks).size() < racks.size()) {
+      return Optional.of(BalanceKeys.LEADER_RACKS.key() + " contains a rack more than once");
+    }
+    Set<String> known = new TreeSet<>();
+    context.knownBrokers().forEach(node -> context.image().rack(node).ifPresent(known::add));
+    List<String> earlier = BalanceKeys.LEADER_RACKS.get(before);
+    return racks.stream()
+        .filter(rack -> !known.contains(rack) && !earlier.contains(rack))
+        .findFirst()
+        .map(rack ->
+            "%s contains rack '%s', but no registered broker has this broker.rack; %s"
+                .formatted(
+                    BalanceKeys.LEADER_RACKS.key(),
+                    rack,
+                    known.isEmpty()
+                        ? "no broker has a rack"
+                        : "the racks are " + String.join(", ", known)));
+  }
+
   private Optional<String> validateBrokerConfigs(
       ConfigResource resource, Map<String, String> before, Map<String, String> after) {
     for (Map.Entry<String, String> config : after.entrySet()) {
@@ -245,6 +272,10 @@ public final class ConfigChanges {
       if (unknownName.isPresent()) {
         return unknownName;
       }
+    }
+    Optional<String> invalidRacks = validateLeaderRacks(before, after);
+    if (invalidRacks.isPresent()) {
+      return invalidRacks;
     }
     Map<String, String> effective = new TreeMap<>(after);
     if (!resource.equals(ConfigResource.ALL_BROKERS)) {

@@ -17,9 +17,9 @@ import java.util.Set;
 
 /**
  * Chooses interim leaders while the preferred leaders of some partitions cannot lead or are waiting
- * for an offline broker. The leader counts of any two brokers differ by at most one, as far as the
- * replica assignments allow. Replica lists are not changed, so the preferred leaders can return
- * later.
+ * for an offline broker. The leader counts of any two brokers with the same leader rank differ by
+ * at most one, as far as the replica assignments allow. Replica lists are not changed, so the
+ * preferred leaders can return later.
  */
 final class InterimLeaders {
   /**
@@ -104,7 +104,7 @@ final class InterimLeaders {
   }
 
   private boolean isAffected(PartitionImage partition, Set<NodeId> eligible) {
-    return !eligible.contains(partition.preferredLeader())
+    return !eligible.contains(context.preferredLeader(partition))
         || (!partition.target().isEmpty()
             && !partition.target().stream().allMatch(context.image()::isLive));
   }

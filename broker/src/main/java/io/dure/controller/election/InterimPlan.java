@@ -60,7 +60,8 @@ final class InterimPlan {
     List<LedPartition> all = ledPartitions();
     moveOffIneligibleBrokers(all);
     restorePreferredLeaders(all);
-    balance(all, true, partition -> !eligible.contains(partition.preferredLeader()));
+    balance(
+        all, true, partition -> !eligible.contains(image.preferredLeader(partition.replicas())));
     if (balancerEnabled) {
       balance(all, false, partition -> !partition.manuallyAssigned());
     }
@@ -99,7 +100,9 @@ final class InterimPlan {
       if (!eligible.contains(leader)) {
         each.candidates().stream()
             .skip(1)
-            .min(Comparator.comparing(node -> leaderCounts.getOrDefault(node, 0)))
+            .min(
+                Comparator.comparingInt(image::leaderRank)
+                    .thenComparing(node -> leaderCounts.getOrDefault(node, 0)))
             .ifPresent(next -> move(each, leader, next, leaderCounts));
       }
     }
@@ -121,7 +124,7 @@ final class InterimPlan {
     Map<NodeId, Integer> leaderCounts = leaderCounts(all);
     for (LedPartition each : all) {
       NodeId leader = leaderOf(each);
-      NodeId preferred = each.partition().preferredLeader();
+      NodeId preferred = image.preferredLeader(each.partition().replicas());
       if (!leader.equals(preferred)
           && eligible.contains(preferred)
           && each.candidates().contains(preferred)
@@ -136,7 +139,9 @@ final class InterimPlan {
     for (BrokerImage broker : image.brokers()) {
       BrokerDuty brokerDuty =
           eligible.contains(broker.node()) ? BrokerDuty.OPEN : BrokerDuty.ABSENT;
-      brokers.add(new Layout.Broker(broker.node(), Optional.empty(), brokerDuty));
+      brokers.add(
+          new Layout.Broker(
+              broker.node(), Optional.empty(), brokerDuty, image.leaderRank(broker.node())));
     }
     var partitions = new ArrayList<Layout.Partition>();
     for (LedPartition each : all) {

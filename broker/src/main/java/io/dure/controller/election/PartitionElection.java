@@ -25,6 +25,8 @@ final class PartitionElection {
   private final Map<NodeId, ReceivedResponse> responses = new HashMap<>();
   private int epoch;
   private long requestedMs;
+  private Optional<NodeId> deferred = Optional.empty();
+  private long waitStartMs;
 
   /**
    * @param position empty if the replica's disk has failed
@@ -71,6 +73,7 @@ final class PartitionElection {
     this.stuck = List.copyOf(stuck);
     startedMs = nowMs;
     requestedMs = nowMs;
+    waitStartMs = nowMs;
   }
 
   PartitionId partition() {
@@ -105,6 +108,25 @@ final class PartitionElection {
 
   void onFencesRequested(long nowMs) {
     requestedMs = nowMs;
+  }
+
+  /** Exempts a replica from the fence until {@link #endDeferral}. */
+  void defer(NodeId node) {
+    deferred = Optional.of(node);
+  }
+
+  Optional<NodeId> deferred() {
+    return deferred;
+  }
+
+  void endDeferral(long nowMs) {
+    deferred = Optional.empty();
+    waitStartMs = nowMs;
+  }
+
+  /** Returns the time since which the election has waited for the replicas that it fenced last. */
+  long waitStartMs() {
+    return waitStartMs;
   }
 
   /**

@@ -381,6 +381,9 @@ public final class PartitionElections {
     if (partition.isEmpty() || !partition.get().hasMember(event.from())) {
       return;
     }
+    if (partition.get().leader().filter(event.from()::equals).isPresent()) {
+      fenceDeferred(partitionElection);
+    }
     if (response.epoch() == ControllerEvent.FenceResponse.DISK_FAILED) {
       partitionElection.onDiskFailed(event.from(), event.incarnation(), event.imageEnd());
       return;
@@ -430,6 +433,9 @@ public final class PartitionElections {
     if (partition.isEmpty()) {
       close(partitionElection.partition());
       return;
+    }
+    if (!isWithinPlannedWait(partitionElection)) {
+      fenceDeferred(partitionElection);
     }
     if (decide(partitionElection, partition.get())) {
       return;
@@ -489,7 +495,9 @@ public final class PartitionElections {
             .toList();
     List<MetadataRecord> records = new ArrayList<>(2);
     live.stream()
-        .min(Comparator.comparing(broker -> image.isDrained(broker.node())))
+        .min(
+            Comparator.comparing((BrokerImage broker) -> image.isDrained(broker.node()))
+                .thenComparingInt(broker -> image.leaderRank(broker.node())))
         .ifPresent(leader -> records.add(appointment(id, 0, leader, votingSet, 0)));
     if (live.size() > 1) {
       records.add(
@@ -518,8 +526,40 @@ public final class PartitionElections {
   private PartitionElection start(PartitionImage partition, PartitionElection partitionElection) {
     context.backlog().spend(Work.LOOKUP);
     open.put(partition.id(), partitionElection);
+    if (partitionElection.isPlanned()) {
+      deferDistantSuccessor(partitionElection, partition);
+    }
     requestMissingFences(partitionElection, partition);
     return partitionElection;
+  }
+
+  /**
+   * An intended leader in another rack is fenced only after the current leader has responded, so
+   * that it still accepts the records in flight. Otherwise it would lack them in every election
+   * while clients write.
+   */
+  private void deferDistantSuccessor(
+      PartitionElection partitionElection, PartitionImage partition) {
+    context.backlog().spend(Work.ELECTION);
+    ClusterImage image = context.image();
+    NodeId successor =
+        candidates(partitionElection, partition, VotingSetChanges.wanted(context, partition))
+            .getFirst();
+    if (partition
+        .leader()
+        .filter(leader -> !image.rack(leader).equals(image.rack(successor)))
+        .isPresent()) {
+      partitionElection.defer(successor);
+    }
+  }
+
+  private void fenceDeferred(PartitionElection partitionElection) {
+    partitionElection
+        .deferred()
+        .ifPresent(node -> {
+          partitionElection.endDeferral(context.nowMs());
+          requestFence(partitionElection, node);
+        });
   }
 
   private List<PartitionElection> nextToExamine() {
@@ -550,11 +590,12 @@ public final class PartitionElections {
   }
 
   private void requestFence(PartitionElection partitionElection, NodeId node) {
-    if (context
-        .image()
-        .broker(node)
-        .filter(broker -> broker.live() && !partitionElection.hasResponseFrom(broker, context))
-        .isPresent()) {
+    if (!partitionElection.deferred().equals(Optional.of(node))
+        && context
+            .image()
+            .broker(node)
+            .filter(broker -> broker.live() && !partitionElection.hasResponseFrom(broker, context))
+            .isPresent()) {
       context.fence(
           node,
           new ControllerEffect.PartitionFence(
@@ -614,24 +655,33 @@ public final class PartitionElections {
 
   /**
    * Returns the replicas of the target voting set in order of preference: the requested leader, the
-   * preferred leader and the current leader, if they can lead, followed by the replicas on the
-   * brokers with the fewest leaders.
+   * preferred leader and the current leader, if they can lead, followed by the others {@link
+   * ControllerContext#byLeadership}. The current leader has no precedence over a replica with a
+   * better leader rank.
    */
   private List<NodeId> candidates(
       PartitionElection partitionElection, PartitionImage partition, VotingSet wanted) {
     Set<NodeId> candidates = new LinkedHashSet<>();
+    List<NodeId> byLeadership = context.byLeadership(wanted.replicas());
+    int bestRank = context.image().leaderRank(byLeadership.getFirst());
     partitionElection.desiredLeader().ifPresent(candidates::add);
-    candidates.add(wanted.replicas().getFirst());
-    partition.leader().ifPresent(candidates::add);
+    candidates.add(context.image().preferredLeader(wanted.replicas()));
+    partition
+        .leader()
+        .filter(node -> context.image().leaderRank(node) == bestRank)
+        .ifPresent(candidates::add);
     candidates.removeIf(node -> !wanted.contains(node) || !context.canLead(node));
-    candidates.addAll(context.byLeadership(wanted.replicas()));
+    candidates.addAll(byLeadership);
     return List.copyOf(candidates);
   }
 
   private boolean mayImprove(
       PartitionElection partitionElection, FenceResponses responses, PartitionImage partition) {
     long live = partition.members().stream().filter(context.image()::isLive).count();
-    return responses.responses().size() < live
-        && context.nowMs() - partitionElection.startedMs() < PLANNED_WAIT_MS;
+    return responses.responses().size() < live && isWithinPlannedWait(partitionElection);
+  }
+
+  private boolean isWithinPlannedWait(PartitionElection partitionElection) {
+    return context.nowMs() - partitionElection.waitStartMs() < PLANNED_WAIT_MS;
   }
 }

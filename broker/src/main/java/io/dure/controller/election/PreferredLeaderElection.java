@@ -7,8 +7,10 @@ import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.Job;
 import io.dure.controller.state.PartitionScan;
 import io.dure.controller.state.Work;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -116,15 +118,49 @@ public final class PreferredLeaderElection {
     Optional<NodeId> wanted =
         interim.isNeeded()
             ? interim.betterLeader(partition.id())
-            : Optional.of(partition.preferredLeader());
-    return wanted.filter(node -> !partition.leader().equals(Optional.of(node)));
+            : Optional.of(context.preferredLeader(partition));
+    return inBetterRack(partition, wanted)
+        .or(() -> wanted)
+        .filter(node -> !partition.leader().equals(Optional.of(node)));
+  }
+
+  /**
+   * Returns a replica with a better leader rank than that of the broker that would otherwise lead.
+   * While the wanted leader catches up, a partition therefore does not stay in an unlisted rack,
+   * and an outdated interim plan does not move it there.
+   */
+  private Optional<NodeId> inBetterRack(PartitionImage partition, Optional<NodeId> wanted) {
+    ClusterImage image = context.image();
+    if (image.configs().leaderRacks().isEmpty()) {
+      return Optional.empty();
+    }
+    context.backlog().spend(Work.LOOKUP);
+    int rank =
+        wanted
+            .filter(node -> isCandidate(partition, node))
+            .or(partition::leader)
+            .map(image::leaderRank)
+            .orElse(0);
+    if (rank == 0) {
+      return Optional.empty();
+    }
+    context.backlog().spend(Work.LOOKUP);
+    List<NodeId> better =
+        partition.replicas().stream()
+            .filter(node -> image.leaderRank(node) < rank && isCandidate(partition, node))
+            .toList();
+    return context.byLeadership(better).stream().findFirst();
+  }
+
+  private boolean isCandidate(PartitionImage partition, NodeId node) {
+    return context.canLead(node)
+        && partition.inSync().contains(node)
+        && !stuckLeaders.excluded(partition.id()).contains(node);
   }
 
   private boolean isReady(PartitionImage partition, NodeId wanted) {
     return partition.leader().filter(context.image()::isLive).isPresent()
-        && context.canLead(wanted)
-        && partition.inSync().contains(wanted)
-        && !stuckLeaders.excluded(partition.id()).contains(wanted)
+        && isCandidate(partition, wanted)
         && !partitionElections.isOpen(partition.id());
   }
 

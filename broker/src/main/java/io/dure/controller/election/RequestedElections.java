@@ -82,10 +82,10 @@ public final class RequestedElections {
     if (unclean) {
       return led ? notNeeded("The partition already has a leader.") : recover(partition);
     }
-    if (partition.leader().filter(partition.preferredLeader()::equals).isPresent() && led) {
+    NodeId preferred = context.preferredLeader(partition);
+    if (partition.leader().filter(preferred::equals).isPresent() && led) {
       return notNeeded("Leader election not needed for topic partition.");
     }
-    NodeId preferred = partition.preferredLeader();
     if (!led
         || !context.image().isLive(preferred)
         || !partition.inSync().contains(preferred)

@@ -15,6 +15,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.NodeRoles;
+import io.dure.metadata.PartitionImage;
 import io.dure.metadata.ShareTopics;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -179,13 +180,23 @@ public final class ControllerContext {
   }
 
   /**
-   * Sorts the brokers: those that {@link #canLead} first, then by ascending number of partitions
-   * led. The sort is stable.
+   * Sorts the brokers: those that {@link #canLead} first, then by leader rank, then by ascending
+   * number of partitions led. The sort is stable.
    */
   public List<NodeId> byLeadership(Collection<NodeId> nodes) {
     return nodes.stream()
-        .sorted(Comparator.comparing((NodeId node) -> !canLead(node)).thenComparingInt(leaders::of))
+        .sorted(
+            Comparator.comparing((NodeId node) -> !canLead(node))
+                .thenComparingInt(image::leaderRank)
+                .thenComparingInt(leaders::of))
         .toList();
+  }
+
+  /** Returns {@link ClusterImage#preferredLeader}, and charges the backlog for its lookups. */
+  public NodeId preferredLeader(PartitionImage partition) {
+    backlog.spend(
+        Work.ITEM, image.configs().leaderRacks().isEmpty() ? 0 : partition.replicas().size());
+    return image.preferredLeader(partition.replicas());
   }
 
   /** Returns the balancer's settings, including dynamic overrides. */

@@ -76,7 +76,7 @@ public final class Assignments {
     context.backlog().spend(Work.LOOKUP, existing.size() + partitions * replicationFactor);
     List<List<NodeId>> replicas = existing.stream().map(PartitionImage::replicas).toList();
     return new Outcome.Placed(
-        new Placement(ring, context.loads(), replicas, racks())
+        new Placement(ring, context.loads(), replicas, racks(), image.configs().leaderRacks())
             .place(partitions, replicationFactor));
   }
 

@@ -1,6 +1,7 @@
 package io.dure.controller.topic;
 
 import io.dure.base.Check;
+import io.dure.base.LeaderRacks;
 import io.dure.base.NodeId;
 import io.dure.controller.state.BrokerLoads;
 import java.util.ArrayList;
@@ -8,15 +9,17 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Distributes the replicas of a topic's new partitions over the brokers.
  *
  * <p>The brokers form a ring ordered by ID. On an evenly loaded cluster the result is a rotation:
  * P0 on B1 (B2, B3), P1 on B2 (B3, B1), P2 on B3 (B1, B2), P3 on B1 again. Preferred leaders are
- * distributed evenly within the topic first and across all topics second. A follower is placed in a
- * rack without a replica if possible; then on the broker with the fewest replicas, of the topic
- * first and of the cluster second; then on the next broker in the ring.
+ * placed on the brokers with the best leader rank, evenly within the topic first and across all
+ * topics second. A follower is placed in a rack without a replica if possible; then on the broker
+ * with the fewest replicas, of the topic first and of the cluster second; then on the next broker
+ * in the ring.
  */
 final class Placement {
   private final List<NodeId> ring;
@@ -30,6 +33,9 @@ final class Placement {
   /** The position of the first broker in the same rack. A broker without a rack has its own. */
   private final int[] rackOf;
 
+  /** Whether the broker has the best leader rank in the ring. */
+  private final boolean[] mayLead;
+
   private int lastLeader = -1;
 
   /**
@@ -38,7 +44,7 @@ final class Placement {
    * @param existing the replicas of the topic's existing partitions
    */
   Placement(List<NodeId> ring, BrokerLoads cluster, List<List<NodeId>> existing) {
-    this(ring, cluster, existing, Map.of());
+    this(ring, cluster, existing, Map.of(), LeaderRacks.NONE);
   }
 
   /** Creates a rack-aware placement; {@code racks} contains only the brokers that have a rack. */
@@ -46,7 +52,8 @@ final class Placement {
       List<NodeId> ring,
       BrokerLoads cluster,
       List<List<NodeId>> existing,
-      Map<NodeId, String> racks) {
+      Map<NodeId, String> racks,
+      LeaderRacks leaderRacks) {
     this.ring = List.copyOf(ring);
     var topic = new BrokerLoads();
     existing.forEach(topic::add);
@@ -62,6 +69,15 @@ final class Placement {
           String rack = racks.get(ring.get(at));
           return rack == null ? at : firstOfRack.computeIfAbsent(rack, _ -> at);
         });
+    int[] ranks =
+        ring.stream()
+            .mapToInt(node -> leaderRacks.rank(Optional.ofNullable(racks.get(node))))
+            .toArray();
+    int bestRank = Arrays.stream(ranks).min().orElse(0);
+    mayLead = new boolean[ring.size()];
+    for (int at = 0; at < ranks.length; at++) {
+      mayLead[at] = ranks[at] == bestRank;
+    }
     if (!existing.isEmpty()) {
       lastLeader = ring.indexOf(existing.getLast().getFirst());
     }
@@ -119,7 +135,7 @@ final class Placement {
           ((long) topicLeaders[at] << 32)
               + ((long) clusterLeaders[at] << 1)
               + (clusterReplicas[at] >= clusterShare ? 1 : 0);
-      if (rank < bestRank) {
+      if (rank < bestRank && mayLead[at]) {
         best = at;
         bestRank = rank;
       }

@@ -218,7 +218,7 @@ public final class MetadataRecovery {
         new MetadataRecord.LeaderAppointed(
             partition.id(),
             epoch,
-            partition.preferredLeader(),
+            partition.firstReplica(),
             Incarnation.NONE,
             partition.replicas(),
             partition.commitQuorum(),

@@ -183,6 +183,7 @@ class EveryBrokerSettingTest {
         .allMatch(name ->
             name.startsWith("balance.")
                 || name.startsWith("brokers.")
+                || name.equals(BalanceKeys.LEADER_RACKS.key())
                 || name.equals(TopicKeys.DURABILITY.key())
                 || name.equals(TopicKeys.RESTORE_WINDOW_MS.key())
                 || name.equals(BalanceKeys.COPY_RATE.key()));

@@ -155,7 +155,7 @@ final class ElectionsUnderFaults {
     replicateAll();
     Optional<NodeId> leader = partition().flatMap(PartitionImage::leader);
     return committed.size() > before
-        && leader.equals(partition().map(PartitionImage::preferredLeader));
+        && leader.equals(partition().map(PartitionImage::firstReplica));
   }
 
   private void replicateAll() {
@@ -336,7 +336,7 @@ final class ElectionsUnderFaults {
     if (partition()
         .filter(p ->
             p.leader().isPresent()
-                && p.preferredLeader().equals(appointed.leader())
+                && p.firstReplica().equals(appointed.leader())
                 && image.isLive(p.leader().get()))
         .isPresent()) {
       plannedReturns++;

@@ -62,7 +62,7 @@ class InterimLeadersTest {
 
     assertThat(leaderCounts(1, 2, 3)).containsExactly(20L, 20L, 20L);
     assertThat(partitions())
-        .allMatch(p -> p.leader().equals(List.of(p.preferredLeader()).stream().findFirst()));
+        .allMatch(p -> p.leader().equals(List.of(p.firstReplica()).stream().findFirst()));
   }
 
   /**

@@ -30,7 +30,7 @@ class MissingReplicaWaitsTest {
     cluster.create("t", 6, 3);
     partitions =
         cluster.topic("t").partitions().stream()
-            .filter(partition -> partition.preferredLeader().equals(node(3)))
+            .filter(partition -> partition.firstReplica().equals(node(3)))
             .toList();
   }
 

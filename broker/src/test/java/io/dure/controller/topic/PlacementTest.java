@@ -3,6 +3,7 @@ package io.dure.controller.topic;
 import static io.dure.controller.TestCluster.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.LeaderRacks;
 import io.dure.base.NodeId;
 import io.dure.controller.state.BrokerLoads;
 import java.util.ArrayList;
@@ -130,7 +131,7 @@ class PlacementTest {
     List<NodeId> six = IntStream.rangeClosed(1, 6).mapToObj(NodeId::new).toList();
     six.forEach(node -> racks.put(node, "r" + (node.value() + 1) / 2));
     List<List<NodeId>> placed =
-        new Placement(six, new BrokerLoads(), List.of(), racks).place(12, 3);
+        new Placement(six, new BrokerLoads(), List.of(), racks, LeaderRacks.NONE).place(12, 3);
 
     assertThat(placed).allMatch(each -> each.stream().map(racks::get).distinct().count() == 3);
     for (NodeId node : six) {
@@ -139,7 +140,8 @@ class PlacementTest {
     }
     // With fewer racks than replicas, each partition still gets the requested number of brokers.
     six.forEach(node -> racks.put(node, "r" + node.value() % 2));
-    assertThat(new Placement(six, new BrokerLoads(), List.of(), racks).place(4, 3))
+    assertThat(
+            new Placement(six, new BrokerLoads(), List.of(), racks, LeaderRacks.NONE).place(4, 3))
         .allMatch(each -> each.stream().distinct().count() == 3)
         .allMatch(each -> each.stream().map(racks::get).distinct().count() == 2);
   }

@@ -84,7 +84,7 @@ class TopicCommandsTest {
             nodes(2, 3, 1),
             nodes(3, 1, 2));
     assertThat(cluster.topic("order-topic").partitions())
-        .allMatch(partition -> partition.leader().equals(Optional.of(partition.preferredLeader())));
+        .allMatch(partition -> partition.leader().equals(Optional.of(partition.firstReplica())));
   }
 
   @Test
@@ -336,13 +336,13 @@ class TopicCommandsTest {
     for (int i = 0; i < 3; i++) {
       cluster.create("t" + i, 1, 1);
     }
-    NodeId freed = cluster.partition("t1", 0).preferredLeader();
+    NodeId freed = cluster.partition("t1", 0).firstReplica();
 
     delete(new Command.TopicRef.ByName("t1"));
     cluster.purgeDeletedTopics();
     cluster.create("u", 1, 1);
 
-    assertThat(cluster.partition("u", 0).preferredLeader()).isEqualTo(freed);
+    assertThat(cluster.partition("u", 0).firstReplica()).isEqualTo(freed);
   }
 
   @Test

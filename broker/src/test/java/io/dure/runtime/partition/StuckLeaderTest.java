@@ -89,7 +89,7 @@ class StuckLeaderTest {
     cluster.runUntil(
         "the preferred replica leads again",
         30_000,
-        () -> client.leader(partition).equals(Optional.of(image(partition).preferredLeader())));
+        () -> client.leader(partition).equals(Optional.of(image(partition).firstReplica())));
     assertThat(client.values(client.leader(partition).orElseThrow(), partition))
         .containsExactly("first", "second");
   }

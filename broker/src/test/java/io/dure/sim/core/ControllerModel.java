@@ -130,8 +130,7 @@ final class ControllerModel {
 
   void start() {
     PartitionImage now = partition();
-    appoint(
-        0, now.preferredLeader(), new Incarnation(1), new VotingSet(now.replicas(), commitQuorum));
+    appoint(0, now.firstReplica(), new Incarnation(1), new VotingSet(now.replicas(), commitQuorum));
     tick();
   }
 

@@ -64,8 +64,9 @@ final class FailoverCheck {
   }
 
   /**
-   * Returns the partitions that have no leader although they could have one, and those whose leader
-   * leads at least two more partitions than another eligible replica.
+   * Returns the partitions that have no leader although they could have one, and those for which
+   * another eligible replica has a better leader rank, or the same rank and at least two leaders
+   * fewer.
    */
   private List<PartitionImage> unbalancedPartitions() {
     Optional<ClusterImage> image = world.committedImage();
@@ -81,9 +82,15 @@ final class FailoverCheck {
             p.leader().filter(world::isUp).isEmpty()
                 || p.replicas().stream()
                     .filter(node -> world.isUp(node) && p.inSync().contains(node))
-                    .anyMatch(node ->
-                        leads.getOrDefault(p.leader().get(), 0) - leads.getOrDefault(node, 0) > 1))
+                    .anyMatch(node -> isBetterLeader(image.get(), leads, node, p.leader().get())))
         .toList();
+  }
+
+  private static boolean isBetterLeader(
+      ClusterImage image, Map<NodeId, Integer> leads, NodeId node, NodeId leader) {
+    return image.leaderRank(node) == image.leaderRank(leader)
+        ? leads.getOrDefault(leader, 0) - leads.getOrDefault(node, 0) > 1
+        : image.leaderRank(node) < image.leaderRank(leader);
   }
 
   private boolean canHaveLeader(PartitionImage partition) {
@@ -100,7 +107,7 @@ final class FailoverCheck {
         .committedImage()
         .filter(image ->
             partitions(image).stream()
-                .allMatch(p -> p.leader().equals(Optional.of(p.preferredLeader()))))
+                .allMatch(p -> p.leader().equals(Optional.of(image.preferredLeader(p.replicas())))))
         .isPresent();
   }
 }

@@ -23,6 +23,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Admin requests to the controller for topics, partitions and replica placement. */
 final class TopicWorkload {
@@ -265,19 +267,44 @@ final class TopicWorkload {
     return some;
   }
 
-  /** Drains or decommissions a node, or returns all nodes to normal service. */
+  /**
+   * Drains or decommissions a node, or returns all nodes to normal service and prefers its rack.
+   */
   void changeBrokerStates() {
-    String node = Integer.toString(placementRng.pick(world.nodes()).value());
+    NodeId picked = placementRng.pick(world.nodes());
+    String node = Integer.toString(picked.value());
     world.counts().brokerStateChanges++;
     // At most one node at a time, because the others must have room for its replicas.
     switch (placementRng.below(3)) {
-      case 0 -> setBrokerStates("", "");
+      case 0 -> {
+        setBrokerStates("", "");
+        preferRackOf(picked);
+      }
       case 1 -> setBrokerStates(node, "");
       // Decommissioning one of three or four nodes would leave two voters, and then neither may
       // lose its disk.
       default ->
           setBrokerStates(
               "", damagedDisks.minReplicas() > 1 && world.nodes().size() < 5 ? "" : node);
+    }
+  }
+
+  /**
+   * Lists the node's rack, if it has one, in {@code leader.racks}, before that of the first node.
+   */
+  private void preferRackOf(NodeId node) {
+    String racks =
+        Stream.of(node, world.nodes().getFirst())
+            .flatMap(
+                each -> world.controller().flatMap(sim -> sim.node().image().rack(each)).stream())
+            .distinct()
+            .collect(Collectors.joining(","));
+    if (!racks.isEmpty()) {
+      configureBrokers(
+          "keep leaders in racks " + racks,
+          List.of(
+              new Command.ConfigChange(BalanceKeys.LEADER_RACKS.key(), Command.Change.SET, racks)),
+          () -> {});
     }
   }
 
@@ -291,18 +318,20 @@ final class TopicWorkload {
    * earlier requests are committed.
    */
   void setBrokerStates(String drained, String decommissioned, Runnable done) {
+    var set = Command.Change.SET;
+    configureBrokers(
+        "drain (%s) and decommission (%s)".formatted(drained, decommissioned),
+        List.of(
+            new Command.ConfigChange(BalanceKeys.DRAINED.key(), set, drained),
+            new Command.ConfigChange(BalanceKeys.DECOMMISSIONED.key(), set, decommissioned)),
+        done);
+  }
+
+  private void configureBrokers(String purpose, List<Command.ConfigChange> changes, Runnable done) {
     world
         .controller()
         .ifPresent(sim -> {
-          world.log(
-              sim.id(),
-              "receives a request to drain (%s) and decommission (%s)"
-                  .formatted(drained, decommissioned));
-          var set = Command.Change.SET;
-          var changes =
-              List.of(
-                  new Command.ConfigChange(BalanceKeys.DRAINED.key(), set, drained),
-                  new Command.ConfigChange(BalanceKeys.DECOMMISSIONED.key(), set, decommissioned));
+          world.log(sim.id(), "receives a request to " + purpose);
           var target = new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS);
           var alteration = new Command.Alteration(target, false, changes);
           sim.node()
