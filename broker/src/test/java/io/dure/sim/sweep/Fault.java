@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 /**
  * One fault of the victim's disk.
  *
- * @param path the file or directory; {@link #WHOLE_DISK} for the data directory
+ * @param path the file, the directory or the name of a {@linkplain FileGroups group of files};
+ *     {@link #WHOLE_DISK} for the data directory
  * @param detail distinguishes the faults of one kind and path; may be empty
  * @param injection applies the fault to the disk of a broker that is not running
  */

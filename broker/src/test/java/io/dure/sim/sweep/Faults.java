@@ -13,8 +13,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -51,17 +54,32 @@ final class Faults {
     current
         .files()
         .forEach((name, bytes) -> {
-          addSectorFaults(name, bytes);
-          addTruncations(name, bytes);
+          addContentFaults(name, List.of(name));
           if (isSegment(name)) {
             addHeaderFaults(name, bytes);
           }
         });
-    var paths = new TreeSet<>(pathsOf(current));
-    paths.forEach(path -> add(Kind.DELETE, path, "", copy -> remove(copy, path)));
-    versions.forEach(version -> paths.addAll(pathsOf(version.content())));
-    paths.forEach(this::addEarlierVersions);
+    FileGroups.of(current.files().keySet()).forEach(this::addContentFaults);
+    targetsOf(List.of(current))
+        .forEach((target, paths) ->
+            add(Kind.DELETE, target, "", copy -> paths.forEach(path -> remove(copy, path))));
+    targetsOf(
+            Stream.concat(Stream.of(current), versions.stream().map(DiskVersions.Version::content))
+                .toList())
+        .forEach(this::addEarlierVersions);
     return faults;
+  }
+
+  /** Returns the paths of each file, directory and group of files in any of the copies, by name. */
+  private static Map<String, List<String>> targetsOf(List<DiskCopy> copies) {
+    var files = new TreeSet<String>();
+    var targets = new TreeMap<String, List<String>>();
+    for (DiskCopy copy : copies) {
+      files.addAll(copy.files().keySet());
+      pathsOf(copy).forEach(path -> targets.put(path, List.of(path)));
+    }
+    targets.putAll(FileGroups.of(files));
+    return targets;
   }
 
   /** Each case has a different seed, so the random losses differ. */
@@ -77,79 +95,122 @@ final class Faults {
     disk.restore(disk.copy());
   }
 
-  /** A sector counts as written if it is not all zeros. */
-  private void addSectorFaults(String name, byte[] bytes) {
-    for (int start = 0; start < bytes.length; start += SECTOR) {
-      int from = start;
-      int end = writtenEnd(bytes, from, Math.min(bytes.length, from + SECTOR));
-      if (end > from) {
-        change(Kind.ZERO, name, "" + from, file -> Arrays.fill(file, from, end, (byte) 0));
-        var rng = new SimRng(Objects.hash(name, from, versions.size()));
-        addFlip(Kind.FLIP, name, from + rng.below(end - from), 1 << rng.below(Byte.SIZE));
-      }
+  /** Damages each of the files at the same position. */
+  private void addContentFaults(String target, List<String> files) {
+    var writtenEnds = new TreeMap<Integer, Integer>();
+    var sizes = new TreeSet<Integer>();
+    for (String name : files) {
+      byte[] bytes = Objects.requireNonNull(current.files().get(name));
+      writtenSectors(bytes).forEach((start, end) -> writtenEnds.merge(start, end, Math::max));
+      sizes.addAll(truncatedSizes(name, bytes));
+    }
+    writtenEnds.forEach((start, end) -> {
+      change(Kind.ZERO, target, files, "" + start, file -> zeroed(file, start, end));
+      var rng = new SimRng(Objects.hash(target, start, versions.size()));
+      addFlip(Kind.FLIP, target, files, start + rng.below(end - start), 1 << rng.below(Byte.SIZE));
+    });
+    for (int size : sizes) {
+      change(
+          Kind.TRUNCATE,
+          target,
+          files,
+          "" + size,
+          file -> Arrays.copyOf(file, Math.min(size, file.length)));
     }
   }
 
-  /** Truncates before and after each written sector, before each batch, and by one written byte. */
-  private void addTruncations(String name, byte[] bytes) {
-    var sizes = new TreeSet<>(List.of(0, Math.max(0, writtenEnd(bytes, 0, bytes.length) - 1)));
+  /** Returns the written end of each sector that is not all zeros, by the sector's position. */
+  private static Map<Integer, Integer> writtenSectors(byte[] bytes) {
+    var ends = new TreeMap<Integer, Integer>();
     for (int start = 0; start < bytes.length; start += SECTOR) {
-      if (writtenEnd(bytes, start, Math.min(bytes.length, start + SECTOR)) > start) {
-        sizes.addAll(List.of(start, start + SECTOR));
+      int end = writtenEnd(bytes, start, Math.min(bytes.length, start + SECTOR));
+      if (end > start) {
+        ends.put(start, end);
       }
     }
+    return ends;
+  }
+
+  /** Truncates before and after each written sector, before each batch, and by one written byte. */
+  private static Set<Integer> truncatedSizes(String name, byte[] bytes) {
+    var sizes = new TreeSet<>(List.of(0, Math.max(0, writtenEnd(bytes, 0, bytes.length) - 1)));
+    writtenSectors(bytes).keySet().forEach(start -> sizes.addAll(List.of(start, start + SECTOR)));
     if (isSegment(name)) {
       sizes.addAll(batchPositions(bytes));
     }
-    for (int size : sizes.headSet(bytes.length)) {
-      add(
-          Kind.TRUNCATE,
-          name,
-          "" + size,
-          copy -> copy.files().put(name, Arrays.copyOf(bytes, size)));
-    }
+    return sizes.headSet(bytes.length);
+  }
+
+  private static byte[] zeroed(byte[] file, int from, int end) {
+    Arrays.fill(file, Math.min(from, file.length), Math.min(end, file.length), (byte) 0);
+    return file;
   }
 
   /** Small changes are the most plausible ones. The last batch has no successor to reveal them. */
   private void addHeaderFaults(String name, byte[] bytes) {
     List<Integer> positions = batchPositions(bytes);
     for (int batch : positions) {
-      addFlip(Kind.HEADER, name, batch + BASE_OFFSET, 1);
-      addFlip(Kind.HEADER, name, batch + LENGTH, 1);
-      addFlip(Kind.HEADER, name, batch + LEADER_EPOCH, 1);
+      addHeaderFlip(name, batch + BASE_OFFSET, 1);
+      addHeaderFlip(name, batch + LENGTH, 1);
+      addHeaderFlip(name, batch + LEADER_EPOCH, 1);
     }
     if (!positions.isEmpty()) {
       int last = positions.getLast();
-      addFlip(Kind.HEADER, name, last + BASE_OFFSET, 64);
-      addFlip(Kind.HEADER, name, last + LENGTH - 1, 2);
-      addFlip(Kind.HEADER, name, last + MAGIC, 1);
+      addHeaderFlip(name, last + BASE_OFFSET, 64);
+      addHeaderFlip(name, last + LENGTH - 1, 2);
+      addHeaderFlip(name, last + MAGIC, 1);
       int epoch = bytes[last + LEADER_EPOCH];
       IntStream.of(2, epoch ^ (epoch + 1), epoch ^ (epoch + 2))
           .distinct()
           .filter(mask -> mask != 1)
-          .forEach(mask -> addFlip(Kind.HEADER, name, last + LEADER_EPOCH, mask));
+          .forEach(mask -> addHeaderFlip(name, last + LEADER_EPOCH, mask));
     }
   }
 
+  private void addHeaderFlip(String name, int position, int mask) {
+    addFlip(Kind.HEADER, name, List.of(name), position, mask);
+  }
+
   /** Also restores files that no longer exist. */
-  private void addEarlierVersions(String path) {
+  private void addEarlierVersions(String target, List<String> paths) {
     var seen = new HashSet<Map<String, ByteBuffer>>();
     seen.add(Map.of());
-    seen.add(contentOf(current, path));
+    seen.add(contentOf(current, paths));
     for (int index = 0; index < versions.size(); index++) {
       DiskCopy earlier = versions.get(index).content();
-      if (seen.add(contentOf(earlier, path))) {
-        add(Kind.RESTORE, path, "" + index, copy -> replace(copy, path, earlier));
+      if (seen.add(contentOf(earlier, paths))) {
+        add(
+            Kind.RESTORE,
+            target,
+            "" + index,
+            copy -> paths.forEach(path -> replace(copy, path, earlier)));
       }
     }
   }
 
-  private void addFlip(Kind kind, String name, int position, int mask) {
-    change(kind, name, position + "x" + mask, file -> file[position] ^= (byte) mask);
+  private void addFlip(Kind kind, String target, List<String> files, int position, int mask) {
+    change(
+        kind,
+        target,
+        files,
+        position + "x" + mask,
+        file -> {
+          if (position < file.length) {
+            file[position] ^= (byte) mask;
+          }
+          return file;
+        });
   }
 
-  private void change(Kind kind, String name, String detail, Consumer<byte[]> change) {
-    add(kind, name, detail, copy -> change.accept(Objects.requireNonNull(copy.files().get(name))));
+  private void change(
+      Kind kind, String target, List<String> files, String detail, UnaryOperator<byte[]> change) {
+    add(
+        kind,
+        target,
+        detail,
+        copy ->
+            files.forEach(
+                name -> copy.files().computeIfPresent(name, (_, bytes) -> change.apply(bytes))));
   }
 
   /** Adds a fault that changes both the page cache and the device. */
@@ -182,11 +243,11 @@ final class Faults {
         });
   }
 
-  private static Map<String, ByteBuffer> contentOf(DiskCopy copy, String path) {
+  private static Map<String, ByteBuffer> contentOf(DiskCopy copy, List<String> paths) {
     var content = new HashMap<String, ByteBuffer>();
     copy.files()
         .forEach((name, bytes) -> {
-          if (isWithin(name, path)) {
+          if (paths.stream().anyMatch(path -> isWithin(name, path))) {
             content.put(name, ByteBuffer.wrap(bytes));
           }
         });
