@@ -243,7 +243,7 @@ final class QuorumElection {
    * contains everything that this voter has acknowledged.
    */
   private boolean isUpToDate(QuorumMessage.VoteRequest request) {
-    int joined = context.replica.durable().joinedEpoch();
+    int joined = context.replica.electionEpoch();
     return request.joinedEpoch() > joined
         || (request.joinedEpoch() == joined && request.end() >= context.replica.history().end());
   }
@@ -355,7 +355,7 @@ final class QuorumElection {
         new QuorumMessage.VoteRequest(
             epoch,
             preVote,
-            context.replica.durable().joinedEpoch(),
+            context.replica.electionEpoch(),
             context.replica.history().end(),
             context.liveness.transferEpoch());
     for (NodeId voter : context.voters()) {

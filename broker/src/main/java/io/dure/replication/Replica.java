@@ -56,6 +56,10 @@ import java.util.Optional;
  *   <li>A power failure may preserve the records of an epoch and lose the epoch itself, because the
  *       two are flushed separately. The epoch is then taken from the log, and persisted before any
  *       response is sent.
+ *   <li>A log that has a record of an epoch has the whole log with which that epoch started. After
+ *       a restart, elections rank the replica by that epoch if the stored joined epoch is older
+ *       ({@link #electionEpoch}). The stored state may have lost its newest writes, and a stale
+ *       replica would then be elected.
  * </ul>
  *
  * <p>Offsets count records, and every "end" is exclusive.
@@ -116,6 +120,14 @@ public final class Replica {
    */
   public void compactedBefore(long end) {
     following.compactedBefore(end);
+  }
+
+  /**
+   * Declares that a checksum covers the epochs of the recovered log, up to {@code epoch}. Must be
+   * called before the first step.
+   */
+  public void verifiedThrough(int epoch) {
+    context.verifiedThrough(epoch);
   }
 
   /**
@@ -194,6 +206,14 @@ public final class Replica {
   /** Returns the state that is known to be on disk. */
   public ReplicaState durable() {
     return context.durable();
+  }
+
+  /**
+   * Returns the joined epoch that this replica reports in elections: the durable one, or the
+   * {@linkplain #verifiedThrough verified} epoch of its last record if that is newer.
+   */
+  public int electionEpoch() {
+    return context.electionEpoch();
   }
 
   /** Returns the epochs, start offset and end offset of the log, including all appends. */
@@ -330,8 +350,7 @@ public final class Replica {
     ReplicaState durable = context.durable();
     if (pendingFence == context.epoch() && durable.epoch() >= pendingFence) {
       context.emit(
-          new ReplicaEffect.RespondToFence(
-              pendingFence, durable.joinedEpoch(), context.history().end()));
+          new ReplicaEffect.RespondToFence(pendingFence, electionEpoch(), context.history().end()));
       pendingFence = -1;
     }
   }

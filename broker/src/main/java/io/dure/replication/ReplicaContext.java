@@ -1,6 +1,7 @@
 package io.dure.replication;
 
 import io.dure.base.Check;
+import io.dure.base.JoinedEpoch;
 import io.dure.base.NodeId;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
@@ -24,6 +25,7 @@ final class ReplicaContext {
   private ReplicaState durable;
   private int pendingPersists;
   private int publishedEpoch;
+  private int verifiedEpoch = -1;
   private EpochHistory history;
   private long generation;
   private boolean generationDurable;
@@ -56,7 +58,7 @@ final class ReplicaContext {
     this.logFlushedEnd = this.flushedEnd;
     this.highWatermark = history.start();
     if (history.lastEpoch() > restored.epoch()) {
-      // A power failure preserved the records on disk, but not yet their epoch.
+      // The write of the epoch was interrupted or lost.
       persist(new ReplicaState(history.lastEpoch(), restored.joinedEpoch()));
     }
   }
@@ -73,6 +75,20 @@ final class ReplicaContext {
 
   ReplicaState durable() {
     return durable;
+  }
+
+  void verifiedThrough(int epoch) {
+    verifiedEpoch = epoch;
+  }
+
+  /** See {@link Replica#electionEpoch}. */
+  int electionEpoch() {
+    int joined = durable.joinedEpoch();
+    if (joined == ReplicaState.INCOMPLETE) {
+      return joined;
+    }
+    int epoch = Math.max(JoinedEpoch.last(joined), Math.min(verifiedEpoch, history.lastEpoch()));
+    return durable.isIncomplete() ? JoinedEpoch.ofIncomplete(epoch) : epoch;
   }
 
   void adopt(int epoch) {

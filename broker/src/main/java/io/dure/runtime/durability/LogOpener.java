@@ -1,6 +1,7 @@
 package io.dure.runtime.durability;
 
 import io.dure.base.Disk;
+import io.dure.base.JoinedEpoch;
 import io.dure.base.PartitionId;
 import io.dure.durability.Completeness;
 import io.dure.durability.Evidence;
@@ -9,6 +10,7 @@ import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.recovery.EpochFile;
 import io.dure.log.settings.LogSettings;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.storage.LogDirectory;
@@ -17,6 +19,7 @@ import io.dure.runtime.storage.ReplicaStates;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
@@ -48,9 +51,29 @@ public record LogOpener(
             log.incompleteReason(),
             unflushed,
             log.endOffset());
-    var opened = new OpenedLog(id, directory, files, log, evidence);
+    var opened =
+        new OpenedLog(
+            id, directory, files, log, evidence, unjoinedEpoch(files, directory, log, state));
     preserveEvidence(opened);
     return opened;
+  }
+
+  /**
+   * Compares the log with the stored state. No checksum covers the epoch of a batch, so only the
+   * epochs in the {@link EpochFile} count: a flipped bit must not win an election.
+   */
+  private static OptionalInt unjoinedEpoch(
+      Disk files, String directory, PartitionLog log, ReplicaState state) {
+    int joined = JoinedEpoch.last(state.joinedEpoch());
+    int last = log.history().lastEpoch();
+    if (last <= joined) {
+      return OptionalInt.empty();
+    }
+    return new EpochFile(files, directory)
+        .read().orElse(List.of()).stream()
+            .mapToInt(EpochHistory.Entry::epoch)
+            .filter(epoch -> epoch > joined && epoch <= last)
+            .max();
   }
 
   /**

@@ -29,6 +29,15 @@ public final class CompletenessReporter {
     this.foundLoss = opened.loss();
     foundLoss.ifPresent(reason ->
         LOG.warn("{} is incomplete and cannot vote until it has caught up: {}", subject(), reason));
+    int adopted = opened.evidence().state().epoch();
+    if (foundLoss.isEmpty() && opened.unjoinedEpoch().orElse(adopted) > adopted) {
+      LOG.warn(
+          "{} has records of epoch {}, but replica-states ends at epoch {}; elections use the epoch"
+              + " of the records. The last writes of that file were interrupted or lost",
+          subject(),
+          opened.unjoinedEpoch().getAsInt(),
+          adopted);
+    }
   }
 
   private String subject() {

@@ -135,6 +135,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
             stored.opened().verdict() == Verdict.UNVERIFIED,
             quorumSettings.withUncleanRestartWaitMs(waitMs),
             replicaSettings);
+    stored.opened().unjoinedEpoch().ifPresent(quorum.replica()::verifiedThrough);
     this.controller =
         new ControllerHost(context, this, controllerSettings.withUncleanRestartWaitMs(waitMs));
     this.processes = new BrokerProcesses(context, controller, this::image);

@@ -279,7 +279,7 @@ public final class PartitionRouter implements Partitions {
   private static LogSummary holding(ReplicaHost host) {
     EpochHistory history = host.history();
     return new LogSummary(
-        JoinedEpoch.last(host.replica().state().joinedEpoch()),
+        JoinedEpoch.last(host.replica().electionEpoch()),
         history.lastEpoch(),
         host.log().startOffset(),
         history.end(),

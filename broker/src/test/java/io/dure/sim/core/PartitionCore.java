@@ -136,6 +136,7 @@ final class PartitionCore implements NodeCore {
             node.log().history(),
             node.logIsDurable() ? node.log().end() : -1,
             settings);
+    replica.verifiedThrough(node.log().history().lastEpoch());
     node.onReplicaOpened();
   }
 

@@ -46,6 +46,7 @@ final class QuorumCore implements NodeCore {
             !state.equals(QuorumState.INITIAL),
             settings.withUncleanRestartWaitMs(settings.electionTimeoutMs()),
             replicaSettings);
+    quorum.replica().verifiedThrough(node.log().history().lastEpoch());
     quorum.step(new QuorumEvent.BrokersChanged(Set.copyOf(brokers)));
   }
 

@@ -133,6 +133,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
             log.flushedEnd(),
             services.replicaSettings());
     replica.compactedBefore(log.lastCompactedEnd());
+    opened.unjoinedEpoch().ifPresent(replica::verifiedThrough);
     this.partition = new PartitionState(image, topic.internal(), context, replica);
     this.leaderState = new LeaderStateReporter(id, services);
     this.assurance = new ReplicaAssurance(opened.verdict());
