@@ -112,6 +112,11 @@ public final class Journal {
     return recovery.batches(partition, mark, logEnd);
   }
 
+  /** Like {@link #recovered}, but includes entries whose records the log may have truncated. */
+  public Stream<ByteBuffer> recoveredUnderAnyMark(PartitionId partition, long logEnd) {
+    return recovery.batchesUnderAnyMark(partition, logEnd);
+  }
+
   // ---- marks ----
 
   /** Returns a new mark number for a log that is about to rely on the journal. */

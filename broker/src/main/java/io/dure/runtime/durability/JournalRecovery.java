@@ -163,11 +163,19 @@ final class JournalRecovery {
     if (damaged || JournalGroup.fileOf(mark) > newest) {
       return Optional.empty();
     }
-    return Optional.of(
-        locations.getOrDefault(partition, List.of()).stream()
-            .filter(place -> place.mark() == mark && place.end() > logEnd)
-            .sorted(Comparator.comparingLong(EntryLocation::group))
-            .map(place -> place.file().batches(place.groupAt(), place.at(), place.bytes())));
+    return Optional.of(read(partition, place -> place.mark() == mark && place.end() > logEnd));
+  }
+
+  /** See {@link Journal#recoveredUnderAnyMark}. */
+  Stream<ByteBuffer> batchesUnderAnyMark(PartitionId partition, long logEnd) {
+    return damaged ? Stream.empty() : read(partition, place -> place.end() > logEnd);
+  }
+
+  private Stream<ByteBuffer> read(PartitionId partition, Predicate<EntryLocation> wanted) {
+    return locations.getOrDefault(partition, List.of()).stream()
+        .filter(wanted)
+        .sorted(Comparator.comparingLong(EntryLocation::group))
+        .map(place -> place.file().batches(place.groupAt(), place.at(), place.bytes()));
   }
 
   /** Frees the memory of a partition whose log is flushed or deleted. */

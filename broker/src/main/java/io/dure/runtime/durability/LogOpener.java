@@ -43,6 +43,9 @@ public record LogOpener(
     }
     PartitionLog log = PartitionLog.open(files, directory, settings, storedEnd, state.epoch());
     Unflushed unflushed = replayJournal(id, UnflushedMark.read(files, directory), log);
+    if (unflushed == Unflushed.NONE || unflushed == Unflushed.REPLAYED) {
+      replayWithoutMark(id, log, state.epoch());
+    }
     var evidence =
         new Evidence(
             state,
@@ -89,16 +92,33 @@ public record LogOpener(
     }
     Optional<Stream<ByteBuffer>> entries =
         journal.recovered(id, mark.get().journal().getAsLong(), log.endOffset());
-    return entries.isPresent() && entries.get().allMatch(batches -> append(log, batches))
+    return entries.isPresent()
+            && entries.get().allMatch(batches -> append(log, batches, Integer.MAX_VALUE))
         ? Unflushed.REPLAYED
         : Unflushed.JOURNAL_DAMAGED;
   }
 
   /**
-   * Appends the batches that are missing from the log. Returns false if they are not contiguous
-   * with the log.
+   * Recovers the records of a log whose mark is lost or outdated. Only a later leader truncates
+   * records, so the entries that continue the log in its adopted epoch are valid under any mark.
    */
-  private static boolean append(PartitionLog log, ByteBuffer batches) {
+  private void replayWithoutMark(PartitionId id, PartitionLog log, int adoptedEpoch) {
+    int epoch = log.history().lastEpoch();
+    long end = log.endOffset();
+    if (epoch < adoptedEpoch) {
+      return;
+    }
+    journal.recoveredUnderAnyMark(id, end).forEachOrdered(batches -> append(log, batches, epoch));
+    if (log.endOffset() > end) {
+      log.flushRecords(); // no mark keeps these entries in the journal
+    }
+  }
+
+  /**
+   * Appends the batches that are missing from the log. Returns false if they are not contiguous
+   * with the log, or if their epoch exceeds {@code maxEpoch}.
+   */
+  private static boolean append(PartitionLog log, ByteBuffer batches, int maxEpoch) {
     for (int at = 0; at < batches.limit(); at += (int) BatchFormat.sizeBytes(batches, at)) {
       long from = BatchFormat.baseOffset(batches, at);
       long end = BatchFormat.endOffset(batches, at);
@@ -106,7 +126,7 @@ public record LogOpener(
       if (end <= log.endOffset()) {
         continue;
       }
-      if (from != log.endOffset() || epoch < log.history().lastEpoch()) {
+      if (from != log.endOffset() || epoch < log.history().lastEpoch() || epoch > maxEpoch) {
         return false;
       }
       ByteBuffer batch = batches.slice(at, (int) BatchFormat.sizeBytes(batches, at));

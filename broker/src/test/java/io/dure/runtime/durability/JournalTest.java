@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.ManualFlushes;
 import io.dure.runtime.settings.JournalSettings;
 import io.dure.sim.Seeds;
@@ -304,28 +303,5 @@ class JournalTest {
     flushes.runAll();
     disk.crash();
     assertThat(values(Journal.open(disk, flushes, SMALL), 0, process.marks[0])).containsExactly(7);
-  }
-
-  /** A loop that runs every task immediately. */
-  private static final class DirectLoop implements Loop {
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
-
-    @Override
-    public boolean isCurrent() {
-      return true;
-    }
-
-    @Override
-    public void atTurnEnd(Runnable task) {
-      task.run();
-    }
-
-    @Override
-    public void schedule(long delayMs, Runnable task) {
-      task.run();
-    }
   }
 }

@@ -61,6 +61,26 @@ class SweepTest {
   }
 
   @Test
+  void logAheadOfBothStateFilesKeepsItsRank() {
+    assertCasePasses("journaled-killed:truncate:replica-states%:512");
+  }
+
+  @Test
+  void journalIsReplayedAfterLossOfBothMarks() {
+    assertCasePasses("journaled-rebooted:delete:%/unflushed");
+  }
+
+  private static void assertCasePasses(String name) {
+    var trace = new ByteArrayOutputStream();
+
+    SweepMain.run(List.of("--case", name), new PrintStream(trace, true, StandardCharsets.UTF_8));
+
+    assertThat(trace.toString(StandardCharsets.UTF_8))
+        .contains("without the election wait")
+        .endsWith(name + " passed\n");
+  }
+
+  @Test
   void flippedTimeIndexCausesNoWrongLookup() {
     assertNoViolation(new Sweep.Selection("flushed-killed", ".timeindex", "flip", 1));
   }

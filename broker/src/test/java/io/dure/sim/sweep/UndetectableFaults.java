@@ -9,6 +9,7 @@ import io.dure.sim.SimRng;
 import io.dure.sim.sweep.History.Ending;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -22,11 +23,14 @@ import java.util.stream.IntStream;
  *   <li>After an unclean stop, a log that bypasses the journal loses only bytes that were written
  *       in the last two seconds, as a torn write would.
  *   <li>After a reboot, the journal loses its last write, but no file.
+ *   <li>After a reboot, a log that acknowledged records from memory loses both copies of its mark.
  * </ol>
  */
 final class UndetectableFaults {
   /** The interval at which a replica stores its durable end, plus the duration of that write. */
   private static final long RECENT_MS = 2_100;
+
+  private static final String JOURNAL = "journal.";
 
   private UndetectableFaults() {}
 
@@ -39,7 +43,8 @@ final class UndetectableFaults {
         DiskCopy damaged = disk.copyWithUnflushed();
         yield isUnseenRollback(recording, fault)
             || isRecentLogEndLost(recording, fault, damaged)
-            || isLastJournalWriteLost(recording, fault, damaged);
+            || isLastJournalWriteLost(recording, fault, damaged)
+            || isMemoryMarkLost(recording, fault);
       }
     };
   }
@@ -55,27 +60,29 @@ final class UndetectableFaults {
     if (recording.history().ending() == Ending.STOPPED || fault.path().equals(Fault.WHOLE_DISK)) {
       return false;
     }
-    boolean bypassesJournal =
-        fault.path().startsWith(PartitionDirectories.METADATA)
-            || recording.history().workload() == Workload.FLUSHED
+    boolean allBypassJournal =
+        recording.history().workload() == Workload.FLUSHED
             || recording.history().workload() == Workload.DIRECT;
     DiskCopy intact = recording.forkDisk(VICTIM, new SimRng(0)).copyWithUnflushed();
     DiskCopy settled = recording.versions().at(recording.victimEndMs() - RECENT_MS);
     List<String> changed =
         intact.files().keySet().stream()
             .filter(Faults::isSegment)
+            .filter(name -> allBypassJournal || name.startsWith(PartitionDirectories.METADATA))
             .filter(name -> !keeps(new byte[0], bytesOf(intact, name), bytesOf(damaged, name)))
             .toList();
-    return bypassesJournal
-        && !changed.isEmpty()
-        && changed.stream()
-            .allMatch(name -> keeps(new byte[0], bytesOf(settled, name), bytesOf(damaged, name)));
+    Predicate<String> losesOnlyRecent =
+        name -> keeps(new byte[0], bytesOf(settled, name), bytesOf(damaged, name));
+    // A startup does not read the older segments, so zeros in them are found and repaired later.
+    return changed.stream().anyMatch(losesOnlyRecent)
+        && (fault.kind() == Fault.Kind.ZERO || changed.stream().allMatch(losesOnlyRecent));
   }
 
   private static boolean isLastJournalWriteLost(
       Recording recording, Fault fault, DiskCopy damaged) {
     if (recording.history().ending() != Ending.REBOOTED
-        || !damaged.files().containsKey(fault.path())) {
+        || !fault.path().startsWith(JOURNAL)
+        || fault.kind() == Fault.Kind.DELETE) {
       return false;
     }
     List<DiskVersions.Version> versions = recording.versions().all();
@@ -84,17 +91,22 @@ final class UndetectableFaults {
       DiskCopy after = versions.get(i).content();
       List<String> written =
           after.files().keySet().stream()
-              .filter(name -> name.startsWith("journal."))
+              .filter(name -> name.startsWith(JOURNAL))
               .filter(name -> !Arrays.equals(bytesOf(before, name), bytesOf(after, name)))
               .toList();
       if (!written.isEmpty()) {
-        String name = fault.path();
         return versions.get(i).timeMs() > recording.victimEndMs() - RECENT_MS
-            && written.contains(name)
-            && !keeps(bytesOf(before, name), bytesOf(after, name), bytesOf(damaged, name));
+            && written.stream()
+                .anyMatch(name ->
+                    !keeps(bytesOf(before, name), bytesOf(after, name), bytesOf(damaged, name)));
       }
     }
     return false;
+  }
+
+  private static boolean isMemoryMarkLost(Recording recording, Fault fault) {
+    return recording.history().equals(new History(Workload.REPLICATED, Ending.REBOOTED))
+        && fault.path().matches(".*/unflushed%|%/unflushed");
   }
 
   /**

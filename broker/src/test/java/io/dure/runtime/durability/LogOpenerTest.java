@@ -1,0 +1,106 @@
+package io.dure.runtime.durability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.log.PartitionLog;
+import io.dure.log.format.BatchSpan;
+import io.dure.log.format.LogFixture;
+import io.dure.log.settings.LogSettings;
+import io.dure.replication.ReplicaState;
+import io.dure.runtime.loop.ManualFlushes;
+import io.dure.runtime.settings.JournalSettings;
+import io.dure.runtime.storage.NewDirectories;
+import io.dure.runtime.storage.ReplicaStates;
+import io.dure.sim.SimDisk;
+import io.dure.sim.SimRng;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Tests the comparison of a log with its stored state and with the journal. */
+class LogOpenerTest {
+  private static final PartitionId ID = new PartitionId(new TopicId(new UUID(1, 2)), 0);
+  private static final String DIRECTORY = "t-0";
+  private static final int EPOCH = 4;
+
+  private final SimDisk disk = new SimDisk(new SimRng(1));
+  private final ManualFlushes flushes = new ManualFlushes();
+  private LogSettings settings = LogSettings.DEFAULT.withRecordsEpochs(true);
+
+  /** Opens the log as a new process does after a power failure. */
+  private OpenedLog restart(ReplicaState stored) {
+    disk.restore(disk.copy());
+    var opener =
+        new LogOpener(disk, ReplicaStates.open(disk, flushes), journal(), new NewDirectories(disk));
+    return opener.open(ID, DIRECTORY, settings, stored, 0);
+  }
+
+  private Journal journal() {
+    return Journal.open(disk, flushes, new JournalSettings(20_000, 1, 10_000));
+  }
+
+  private PartitionLog logWithOneFlushedRecord() {
+    PartitionLog log = restart(ReplicaState.INITIAL).log();
+    log.appendAsLeader(LogFixture.batch(1, 10, 0), EPOCH, 0);
+    log.flushRecords();
+    return log;
+  }
+
+  /** Writes a second record, which only the journal makes durable. The log has no mark. */
+  private void writeUnmarkedEntry(int epoch) {
+    PartitionLog log = logWithOneFlushedRecord();
+    log.appendAsLeader(LogFixture.batch(1, 10, 0), epoch, 0);
+    BatchSpan second = log.readSpan(1, 1_000, 2);
+    Journal journal = journal();
+    journal.add(ID, journal.newMark(), 2, List.of(second.bytes()), new DirectLoop(), _ -> {});
+    flushes.runAll();
+  }
+
+  @Test
+  void logAheadOfStoredStateReportsItsEpochAndIsNotExcluded() {
+    logWithOneFlushedRecord();
+
+    OpenedLog opened = restart(new ReplicaState(1, 1));
+
+    assertThat(opened.unjoinedEpoch()).hasValue(EPOCH);
+    assertThat(opened.loss()).isEmpty();
+    assertThat(restart(new ReplicaState(EPOCH, EPOCH)).unjoinedEpoch()).isEmpty();
+  }
+
+  @Test
+  void epochWithoutChecksumIsNotReported() {
+    settings = settings.withRecordsEpochs(false);
+    logWithOneFlushedRecord();
+    disk.flipBit(DIRECTORY + "/00000000000000000000.log", 15, 1);
+
+    OpenedLog opened = restart(new ReplicaState(EPOCH, EPOCH));
+
+    assertThat(opened.log().history().lastEpoch()).isGreaterThan(EPOCH);
+    assertThat(opened.unjoinedEpoch()).isEmpty();
+  }
+
+  @Test
+  void unmarkedEntryOfAdoptedEpochIsReplayedAndFlushed() {
+    writeUnmarkedEntry(EPOCH);
+
+    assertThat(restart(new ReplicaState(EPOCH, EPOCH)).log().endOffset()).isEqualTo(2);
+    assertThat(restart(new ReplicaState(EPOCH + 1, EPOCH)).log().endOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void unmarkedEntryIsNotReplayedInLaterEpoch() {
+    writeUnmarkedEntry(EPOCH);
+
+    assertThat(restart(new ReplicaState(EPOCH + 1, EPOCH + 1)).log().endOffset()).isEqualTo(1);
+  }
+
+  /** The entry may continue different records that were truncated together with it. */
+  @Test
+  void unmarkedEntryDoesNotStartEpoch() {
+    writeUnmarkedEntry(EPOCH + 1);
+
+    assertThat(restart(new ReplicaState(EPOCH, EPOCH)).log().endOffset()).isEqualTo(1);
+  }
+}
