@@ -7,4 +7,9 @@ package io.dure.base;
 public record PartitionId(TopicId topic, int index) {
   /** The only partition of the metadata log. */
   public static final PartitionId METADATA = new PartitionId(TopicId.METADATA, 0);
+
+  @Override
+  public String toString() {
+    return topic + "-" + index;
+  }
 }

@@ -2,14 +2,12 @@ package io.dure.cli.topic;
 
 import static io.dure.base.ProgramName.DURE;
 
-import io.dure.base.TopicId;
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.terminal.CommandException;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.common.Uuid;
 
 /** Looks up the deleted topics that a command refers to. */
 final class DeletedTopics {
@@ -25,7 +23,7 @@ final class DeletedTopics {
     ListDeletedTopics.Response response = admin.call(new ListDeletedTopics(Optional.of(name)));
     List<ListDeletedTopics.Topic> found =
         response.topics().stream()
-            .filter(it -> id.map(text(it.id())::equals).orElse(true))
+            .filter(it -> id.map(it.id().toString()::equals).orElse(true))
             .toList();
     if (found.isEmpty()) {
       throw new CommandException(
@@ -39,11 +37,5 @@ final class DeletedTopics {
                       .orElse(DURE + " topic deleted shows the topics that can be restored")));
     }
     return found;
-  }
-
-  /** Returns the ID as Kafka's tools print it. */
-  static String text(TopicId id) {
-    return new Uuid(id.value().getMostSignificantBits(), id.value().getLeastSignificantBits())
-        .toString();
   }
 }

@@ -44,7 +44,7 @@ final class TopicDeletedCommand implements Callable<Integer> {
   private static Object json(ListDeletedTopics.Topic topic) {
     return object(
         "name", topic.name(),
-        "id", DeletedTopics.text(topic.id()),
+        "id", topic.id().toString(),
         "partitions", topic.partitions(),
         "deleted", time(topic.deletedMs()),
         "until", time(topic.expiresMs()));
@@ -56,7 +56,7 @@ final class TopicDeletedCommand implements Callable<Integer> {
         Cell.of(topic.partitions()),
         Cell.of(time(topic.deletedMs())),
         Cell.of(time(topic.expiresMs())),
-        new Cell(DeletedTopics.text(topic.id()), Style.DIM));
+        new Cell(topic.id().toString(), Style.DIM));
   }
 
   private static String time(long ms) {

@@ -66,7 +66,7 @@ final class TopicRestoreCommand implements Callable<Integer>, RequiredAccess.Kno
     cluster.print(
         object(
             "restored", newName,
-            "id", DeletedTopics.text(topic.id()),
+            "id", topic.id().toString(),
             "partitions", topic.partitions()),
         "restored %s%s with %s%s"
             .formatted(

@@ -9,10 +9,7 @@ import io.dure.console.node.DeletedTopicAdmin;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
-import java.nio.ByteBuffer;
-import java.util.Base64;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Supplier;
 
 /** Lists, restores and erases deleted topics, with the permissions that the admin API requires. */
@@ -42,7 +39,7 @@ record DeletedTopicApi(
   private void write(JsonWriter json, ListDeletedTopics.Topic topic) {
     boolean mayPurge = mayWrite && shows(AclOperation.DELETE, topic);
     json.begin()
-        .put("id", idOf(topic))
+        .put("id", topic.id().toString())
         .put("name", topic.name())
         .put("partitions", topic.partitions())
         .put("deleted", topic.deletedMs())
@@ -81,21 +78,11 @@ record DeletedTopicApi(
   private ListDeletedTopics.Topic find(Query query) {
     String id = query.required("id");
     return admin.get().list().topics().stream()
-        .filter(topic -> idOf(topic).equals(id) && permissions.showsTopic(topic.name()))
+        .filter(topic -> topic.id().toString().equals(id) && permissions.showsTopic(topic.name()))
         .findFirst()
         .orElseThrow(() ->
             new ClusterClient.Rejected(
                 "the topic has been erased or restored, or you do not have permission to describe it"));
-  }
-
-  /** Returns the ID as the command line prints it. */
-  private static String idOf(ListDeletedTopics.Topic topic) {
-    UUID id = topic.id().value();
-    ByteBuffer bytes =
-        ByteBuffer.allocate(16)
-            .putLong(id.getMostSignificantBits())
-            .putLong(id.getLeastSignificantBits());
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
   }
 
   private static Response done(String topic) {

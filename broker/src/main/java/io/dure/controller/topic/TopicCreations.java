@@ -78,9 +78,7 @@ public final class TopicCreations {
     }
     if (context.image().topic(topic.id()).isPresent()) {
       return rejected(
-          topic,
-          WireError.INVALID_REQUEST,
-          "Topic ID " + topic.id().value() + " is already in use.");
+          topic, WireError.INVALID_REQUEST, "Topic ID " + topic.id() + " is already in use.");
     }
     return switch (replicasOf(topic)) {
       case Assignments.Outcome.Rejected(CommandResult.Result result) ->

@@ -18,7 +18,7 @@ import java.util.Optional;
  * </pre>
  */
 public final class RecoveryPointFiles {
-  private static final String NAME = "recovery-checkpoint-";
+  public static final String NAME = "recovery-checkpoint-";
   private static final long NONE = -1;
 
   private final Disk disk;

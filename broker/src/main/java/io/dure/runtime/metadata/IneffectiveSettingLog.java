@@ -43,7 +43,7 @@ final class IneffectiveSettingLog {
             Scope.TOPIC,
             set.key(),
             set.value(),
-            () -> "topic " + topicNames.apply(set.topic()).orElse(set.topic().value().toString()));
+            () -> "topic " + topicNames.apply(set.topic()).orElse(set.topic().toString()));
       } else if (record instanceof MetadataRecord.ConfigChanged set) {
         check(set.resource().kind().scope(), set.key(), set.value(), () -> name(set.resource()));
       }

@@ -5,6 +5,7 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.log.recovery.RecoveryPointFiles;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ public final class PartitionDirectories {
    * Deletes the leftovers of a deleted topic with the same name from the directory, or sets them
    * aside if they contain records, and returns the ID of that topic. A directory without a readable
    * {@code partition.metadata} is attributed to the partition if the partition is known to have had
-   * records.
+   * records. The remains of an interrupted first write are deleted without a warning.
    */
   public static Optional<TopicId> clearForTopic(
       Disk disk, String directory, TopicId topic, boolean heldRecords, long wallMs) {
@@ -93,7 +94,7 @@ public final class PartitionDirectories {
     if (existing.isEmpty() && heldRecords) {
       return Optional.empty(); // mark() rewrites the file
     }
-    if (holdsRecords(disk, directory)) {
+    if (holdsRecords(disk, directory) && !isInterruptedFirstWrite(disk, directory)) {
       StrayDirectories.setAside(
           disk, directory, wallMs, "its partition.metadata does not contain the topic ID " + topic);
     } else {
@@ -101,6 +102,18 @@ public final class PartitionDirectories {
       disk.flushDirectory("");
     }
     return existing;
+  }
+
+  /**
+   * Returns whether a power loss preceded the first flush of the directory, so that none of its
+   * records was acknowledged: the topic ID never reached the disk, and there is no recovery point.
+   */
+  private static boolean isInterruptedFirstWrite(Disk disk, String directory) {
+    String name = directory + "/" + MARK;
+    return disk.exists(name)
+        && text(disk, name).chars().allMatch(character -> character == 0)
+        && disk.list(directory).stream()
+            .noneMatch(file -> file.startsWith(RecoveryPointFiles.NAME));
   }
 
   private static boolean holdsRecords(Disk disk, String directory) {
@@ -209,11 +222,7 @@ public final class PartitionDirectories {
   }
 
   private static String markText(TopicId topic) {
-    ByteBuffer id = ByteBuffer.allocate(16);
-    id.putLong(topic.value().getMostSignificantBits());
-    id.putLong(topic.value().getLeastSignificantBits());
-    return "version: 0\ntopic_id: "
-        + Base64.getUrlEncoder().withoutPadding().encodeToString(id.array());
+    return "version: 0\ntopic_id: " + topic;
   }
 
   /** Like {@link #makeMarkDurable}, for the first flush after {@link #writeMark}. */

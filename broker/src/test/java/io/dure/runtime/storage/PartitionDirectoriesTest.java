@@ -3,13 +3,20 @@ package io.dure.runtime.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.DiskFile;
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.log.PartitionLog;
+import io.dure.log.format.LogFixture;
+import io.dure.log.settings.LogSettings;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the file that records the topic ID of a partition directory. */
 class PartitionDirectoriesTest {
@@ -32,5 +39,64 @@ class PartitionDirectoriesTest {
     PartitionDirectories.mark(disk, DIRECTORY, TOPIC);
 
     assertThat(disk.contents(FILE)).isEqualTo(whole);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 43})
+  void interruptedFirstWriteIsDeleted(int zeros) {
+    createWithRecords(new byte[zeros]);
+
+    PartitionDirectories.clearForTopic(disk, DIRECTORY, TOPIC, false, 0);
+
+    assertThat(disk.list("")).isEmpty();
+  }
+
+  @Test
+  void emptyFileIsAttributedToPartitionThatHeldRecords() {
+    createWithRecords(new byte[0]);
+
+    PartitionDirectories.clearForTopic(disk, DIRECTORY, TOPIC, true, 0);
+
+    assertThat(disk.list("")).containsExactly(DIRECTORY);
+  }
+
+  @Test
+  void flushedLogWithEmptyFileIsSetAside() {
+    createWithRecords(new byte[0]);
+    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT);
+    log.close();
+
+    PartitionDirectories.clearForTopic(disk, DIRECTORY, TOPIC, false, 0);
+
+    assertThat(StrayDirectories.list(disk)).hasSize(1);
+  }
+
+  @Test
+  void logWithCorruptFileIsSetAside() {
+    createWithRecords(new byte[] {0, 'x'});
+
+    PartitionDirectories.clearForTopic(disk, DIRECTORY, TOPIC, false, 0);
+
+    assertThat(StrayDirectories.list(disk)).hasSize(1);
+  }
+
+  @Test
+  void messagesShowTopicIdAsKafkaDoes() {
+    String id = new Uuid(1, 2).toString();
+
+    assertThat(TOPIC).hasToString(id);
+    assertThat(new PartitionId(TOPIC, 3)).hasToString(id + "-3");
+  }
+
+  private void createWithRecords(byte[] metadata) {
+    disk.createDirectory(DIRECTORY);
+    write(FILE, ByteBuffer.wrap(metadata));
+    write(DIRECTORY + "/00000000000000000000.log", LogFixture.batch(1, 10, 0).putInt(12, 0));
+  }
+
+  private void write(String name, ByteBuffer content) {
+    try (DiskFile file = disk.open(name)) {
+      file.write(0, content);
+    }
   }
 }
