@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * shutdown.
  *
  * <p>A log may rely on the journal while its directory contains a durable {@link UnflushedMark} to
- * that effect. Each mark has a unique number, and only entries with that number are valid. A
- * truncated log therefore uses a new mark, so that its earlier entries are not replayed.
+ * that effect. Each mark has a unique number, and only entries with that number are known to be
+ * valid. A truncated log therefore uses a new mark, so that its earlier entries are not replayed.
  *
  * <p>While none of the {@link JournalFiles} is free, entries are rejected and their logs must be
  * flushed. Callable from all event loops; only the running {@link FlushQueue} task writes, and

@@ -20,7 +20,8 @@ public final class SweepMain {
         --history TEXT  only histories whose name contains TEXT; a name is WORKLOAD-ENDING
                         workloads: journaled, flushed, direct, replicated, transactions, compaction
                         endings: killed, rebooted, idle, stopped, rejoined, diverged
-        --file TEXT     only files and directories whose path contains TEXT
+        --file TEXT     only files and directories whose path contains TEXT; % selects the
+                        groups of files that are damaged together, such as replica-states%
         --fault KIND    only none, zero, flip, header, truncate, delete, restore or cache
         --sample N      only one in N cases
         --threads N     the default is the number of processors

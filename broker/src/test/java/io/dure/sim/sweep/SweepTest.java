@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SweepTest {
   @Test
   void smallSampleHasNoViolation() {
-    assertSampleHasNoViolation(307);
+    assertSampleHasNoViolation(401);
   }
 
   @Test
@@ -34,7 +34,7 @@ class SweepTest {
     Sweep.run(new Sweep.Selection("", "", "", oneIn), 1, report);
 
     assertThat(report.failures()).isEmpty();
-    assertThat(report.caseCount()).isGreaterThan(10_000 / oneIn);
+    assertThat(report.caseCount()).isGreaterThan(20_000 / oneIn);
   }
 
   /** Verifies that the checks can fail, and that this fault is undetectable. */
