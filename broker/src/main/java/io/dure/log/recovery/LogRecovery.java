@@ -365,14 +365,12 @@ public final class LogRecovery {
       at += size;
     }
     long end = segment.sizeBytes();
+    boolean hasRemains = hasNonZero(file, end, fileBytes);
     boolean isDamaged =
         switch (verdict) {
           case DAMAGED -> true;
           case UNCONFIRMED -> false;
-          case VALID ->
-              end < fileBytes
-                  && hasNonZero(file, end, fileBytes)
-                  && !TornWrite.isTornWrite(file, end, history.end());
+          case VALID -> hasRemains && !TornWrite.isTornWrite(file, end, history.end());
         };
     if (isDamaged) {
       damaged(
@@ -380,7 +378,7 @@ public final class LogRecovery {
               .formatted(Segment.name(segment.base()), end, history.end()));
       damageQuarantine.quarantineTail(Segment.name(segment.base()), file, end);
     }
-    truncateTail(segment, file, fileBytes);
+    truncateTail(segment, file, fileBytes, hasRemains);
   }
 
   /**
@@ -434,11 +432,12 @@ public final class LogRecovery {
    * Truncates the file after the last valid batch. Preallocated zeros may be removed without a
    * flush; any other data must be removed durably before new records are appended.
    */
-  private static void truncateTail(Segment segment, DiskFile file, long fileBytes) {
+  private static void truncateTail(
+      Segment segment, DiskFile file, long fileBytes, boolean hasRemains) {
     long end = segment.sizeBytes();
     segment.allocated(end);
     if (end < fileBytes) {
-      if (hasNonZero(file, end, fileBytes)) {
+      if (hasRemains) {
         DurableTruncation.truncateSync(file, end);
       } else {
         file.resize(end);
