@@ -16,6 +16,7 @@ import io.dure.runtime.storage.ReplicaStates;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -48,14 +49,16 @@ class LogOpenerTest {
     return log;
   }
 
-  /** Writes a second record, which only the journal makes durable. The log has no mark. */
-  private void writeUnmarkedEntry(int epoch) {
+  /** Writes a second record, which only the journal makes durable. Returns the missing mark. */
+  private UnflushedMark writeUnmarkedEntry(int epoch) {
     PartitionLog log = logWithOneFlushedRecord();
     log.appendAsLeader(LogFixture.batch(1, 10, 0), epoch, 0);
     BatchSpan second = log.readSpan(1, 1_000, 2);
     Journal journal = journal();
-    journal.add(ID, journal.newMark(), 2, List.of(second.bytes()), new DirectLoop(), _ -> {});
+    long mark = journal.newMark();
+    journal.add(ID, mark, 2, List.of(second.bytes()), new DirectLoop(), _ -> {});
     flushes.runAll();
+    return new UnflushedMark(disk.bootId(), OptionalLong.of(mark));
   }
 
   @Test
@@ -79,6 +82,13 @@ class LogOpenerTest {
 
     assertThat(opened.log().history().lastEpoch()).isGreaterThan(EPOCH);
     assertThat(opened.unjoinedEpoch()).isEmpty();
+  }
+
+  @Test
+  void markedEntryStartsEpochEvenWithoutReboot() {
+    writeUnmarkedEntry(EPOCH + 1).write(disk, DIRECTORY);
+
+    assertThat(restart(new ReplicaState(EPOCH + 1, EPOCH + 1)).log().endOffset()).isEqualTo(2);
   }
 
   @Test
