@@ -17,15 +17,27 @@ final class BrokerRanking {
 
   record Pair(int most, int least) {}
 
+  /** A quick test that skips pairs without counting them as excluded. */
+  interface Filter {
+    boolean mayMove(int most, int least);
+  }
+
   private final List<Integer> brokers;
   private final IntToLongFunction load;
   private final IntToLongFunction tieBreak;
+  private final Filter filter;
   private final Set<Pair> excluded = new HashSet<>();
+
+  BrokerRanking(BrokerGroup group, IntToLongFunction load, IntToLongFunction tieBreak) {
+    this(group, load, tieBreak, (_, _) -> true);
+  }
 
   /**
    * @param tieBreak orders brokers with the same load; a larger value counts as more load
    */
-  BrokerRanking(BrokerGroup group, IntToLongFunction load, IntToLongFunction tieBreak) {
+  BrokerRanking(
+      BrokerGroup group, IntToLongFunction load, IntToLongFunction tieBreak, Filter filter) {
+    this.filter = filter;
     this.load = load;
     this.tieBreak = tieBreak;
     brokers = group.brokers();
@@ -36,20 +48,25 @@ final class BrokerRanking {
    * differs by more than {@code gap}.
    */
   @Nullable Pair next(long gap) {
-    if (excluded.isEmpty()) {
-      int most = extreme(1);
-      int least = extreme(-1);
-      return most >= 0 && isApart(most, least, gap) ? new Pair(most, least) : null;
-    }
     if (excluded.size() > MAX_EXCLUDED) {
       return null;
     }
+    int most = extreme(1);
+    int least = extreme(-1);
+    if (most < 0 || load.applyAsLong(most) - load.applyAsLong(least) <= gap) {
+      return null;
+    }
+    return excluded.isEmpty() && filter.mayMove(most, least) ? new Pair(most, least) : search(gap);
+  }
+
+  private @Nullable Pair search(long gap) {
     List<Integer> down = new ArrayList<>(brokers);
     down.sort((a, b) -> compare(b, a));
-    for (int most : down) {
-      for (int i = down.size() - 1; i >= 0 && isApart(most, down.get(i), gap); i--) {
-        Pair pair = new Pair(most, down.get(i));
-        if (!excluded.contains(pair)) {
+    long[] loads = down.stream().mapToLong(load::applyAsLong).toArray();
+    for (int most = 0; most < loads.length; most++) {
+      for (int least = loads.length - 1; loads[most] - loads[least] > gap; least--) {
+        Pair pair = new Pair(down.get(most), down.get(least));
+        if (filter.mayMove(pair.most, pair.least) && !excluded.contains(pair)) {
           return pair;
         }
       }
@@ -59,10 +76,6 @@ final class BrokerRanking {
 
   void exclude(Pair pair) {
     excluded.add(pair);
-  }
-
-  private boolean isApart(int most, int least, long gap) {
-    return load.applyAsLong(most) - load.applyAsLong(least) > gap;
   }
 
   private int extreme(int sign) {

@@ -6,10 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances disk usage if it is clearly uneven. A large replica is swapped with a small one so that
- * replica counts do not change, or is moved alone if its broker has one more replica than the
- * other. Small differences are ignored, because sizes change constantly and a move would cost more
- * than it gains. Exchanges that copy a lot of data for little gain are also skipped.
+ * Balances the disk usage of a group of brokers if it is clearly uneven. A large replica is swapped
+ * with a small one so that replica counts do not change, or is moved alone if its broker has one
+ * more replica than the other. Small differences are ignored, because sizes change constantly and a
+ * move would cost more than it gains. Exchanges that copy a lot of data for little gain are also
+ * skipped.
  */
 final class DiskUsageBalancer {
   /** The maximum number of broker pairs to try. Each pair costs a pass over all their replicas. */
@@ -28,6 +29,7 @@ final class DiskUsageBalancer {
   private static final int ALONE = -1;
 
   private final LayoutDraft draft;
+  private final BrokerGroup group;
 
   /**
    * The mean disk usage. Neither it nor {@link #toleranceBytes} is affected by the moves made here.
@@ -37,9 +39,10 @@ final class DiskUsageBalancer {
   private final long toleranceBytes;
   private final Map<Integer, int[]> bySize = new HashMap<>();
 
-  DiskUsageBalancer(LayoutDraft draft) {
+  DiskUsageBalancer(LayoutDraft draft, BrokerGroup group) {
+    this.group = group;
     this.draft = draft;
-    mean = draft.meanDisk();
+    mean = group.mean(draft::disk);
     toleranceBytes = draft.tolerance().aboveMean(mean);
   }
 
@@ -55,7 +58,7 @@ final class DiskUsageBalancer {
   /** Returns whether anything was moved. */
   boolean run() {
     boolean moved = false;
-    var brokerRanking = new BrokerRanking(draft.openBrokers(), draft::disk, draft::replicaCount);
+    var brokerRanking = new BrokerRanking(group, draft::disk, draft::replicaCount);
     for (int i = 0; i < MAX_PAIRS && !draft.isFull(); i++) {
       var pair = brokerRanking.next(toleranceBytes);
       if (pair == null || draft.disk(pair.most()) <= mean + toleranceBytes) {

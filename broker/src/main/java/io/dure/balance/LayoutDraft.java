@@ -20,6 +20,9 @@ import java.util.stream.IntStream;
 final class LayoutDraft {
   private static final int MAX_REASONS = 4;
 
+  /** Brokers without a rack share this index, but are treated as separate racks. */
+  private static final int NO_RACK = -1;
+
   private final Layout layout;
   private final ImbalanceTolerance imbalanceTolerance;
   private final int maxMoves;
@@ -32,7 +35,10 @@ final class LayoutDraft {
   private final List<BrokerGroup> leaderGroups;
 
   private final int[] topicOf;
-  private final int topics;
+
+  /** The first partition of each topic, followed by the number of partitions. */
+  private final int[] topicStart;
+
   private final int[][] before;
   private final int[][] replicas;
   private final int[] replicaCount;
@@ -41,9 +47,12 @@ final class LayoutDraft {
   private final long[] traffic;
   private final TopicBrokerCounts topicReplicaCount;
   private final TopicBrokerCounts topicLeaderCount;
+
+  /** The partitions of each broker in ascending order; {@link #replicaCount} entries are in use. */
   private final int[][] hosted;
-  private final int[] hostedCount;
+
   private final Map<Integer, List<Reason>> changed = new LinkedHashMap<>();
+  private long examined;
 
   LayoutDraft(Layout layout, ImbalanceTolerance imbalanceTolerance, int maxMoves) {
     this.layout = layout;
@@ -60,10 +69,8 @@ final class LayoutDraft {
       Layout.Broker broker = layout.brokers().get(b);
       indexes.put(broker.node(), b);
       open[b] = broker.brokerDuty() == BrokerDuty.OPEN;
-      // A broker without a rack is treated as a separate rack.
-      int alone = brokers + b;
       rack[b] =
-          broker.rack().map(name -> racks.computeIfAbsent(name, _ -> racks.size())).orElse(alone);
+          broker.rack().map(name -> racks.computeIfAbsent(name, _ -> racks.size())).orElse(NO_RACK);
     }
     openCount = (int) IntStream.range(0, brokers).filter(b -> open[b]).count();
     leaderGroups = openBy(b -> leaderRank[b]);
@@ -91,18 +98,19 @@ final class LayoutDraft {
       replicas[p] = on;
       all += on.length;
     }
-    topics = topic + 1;
+    topicStart =
+        IntStream.rangeClosed(0, partitions)
+            .filter(p -> p == 0 || p == partitions || topicOf[p] != topicOf[p - 1])
+            .toArray();
     topicReplicaCount = new TopicBrokerCounts(all);
     topicLeaderCount = new TopicBrokerCounts(partitions);
     hosted = new int[brokers][];
-    hostedCount = new int[brokers];
     for (int b = 0; b < brokers; b++) {
       hosted[b] = new int[replicaCount[b] + 8];
     }
     Arrays.fill(replicaCount, 0);
     for (int p = 0; p < partitions; p++) {
       for (int b : replicas[p]) {
-        count(p, b, 1);
         host(p, b);
       }
       countLead(p, 1);
@@ -128,6 +136,17 @@ final class LayoutDraft {
   /** Returns the open brokers, grouped by leader rank, best first. */
   List<BrokerGroup> leaderGroups() {
     return leaderGroups;
+  }
+
+  /** Returns the open brokers of each rack. */
+  List<BrokerGroup> rackGroups() {
+    return openBy(b -> rack[b]).stream()
+        .filter(group -> rack[group.brokers().getFirst()] != NO_RACK)
+        .toList();
+  }
+
+  int rackOf(int broker) {
+    return rack[broker];
   }
 
   int leaderRank(int broker) {
@@ -173,7 +192,12 @@ final class LayoutDraft {
   }
 
   int topics() {
-    return topics;
+    return topicStart.length - 1;
+  }
+
+  /** Returns the first partition of the topic. The last precedes the start of the next topic. */
+  int topicStart(int topic) {
+    return topicStart[topic];
   }
 
   int topicOf(int p) {
@@ -213,19 +237,6 @@ final class LayoutDraft {
     return traffic[broker];
   }
 
-  /** Returns the mean disk usage of the brokers that may be assigned replicas. */
-  double meanDisk() {
-    return mean(disk);
-  }
-
-  private double mean(long[] loads) {
-    long all = 0;
-    for (int b = 0; b < loads.length; b++) {
-      all += open[b] ? loads[b] : 0;
-    }
-    return (double) all / Math.max(1, openCount);
-  }
-
   ImbalanceTolerance tolerance() {
     return imbalanceTolerance;
   }
@@ -248,15 +259,21 @@ final class LayoutDraft {
 
   /** Returns the partitions that currently have a replica on the broker. */
   int[] hosted(int broker) {
-    int kept = 0;
-    int[] list = hosted[broker];
-    for (int i = 0; i < hostedCount[broker]; i++) {
-      if (isOn(list[i], broker)) {
-        list[kept++] = list[i];
-      }
-    }
-    hostedCount[broker] = kept;
-    return Arrays.copyOf(list, kept);
+    examined += replicaCount[broker];
+    return Arrays.copyOf(hosted[broker], replicaCount[broker]);
+  }
+
+  /** Returns the partitions of the topic that currently have a replica on the broker. */
+  int[] hosted(int broker, int topic) {
+    int from = insertionPoint(broker, topicStart[topic]);
+    int to = insertionPoint(broker, topicStart[topic + 1]);
+    examined += to - from;
+    return Arrays.copyOfRange(hosted[broker], from, to);
+  }
+
+  private int insertionPoint(int broker, int p) {
+    int at = Arrays.binarySearch(hosted[broker], 0, replicaCount[broker], p);
+    return at < 0 ? -at - 1 : at;
   }
 
   /** Returns the broker ID, for use in reasons. */
@@ -268,6 +285,7 @@ final class LayoutDraft {
 
   /** Returns whether the partition may be moved to balance the cluster. */
   boolean isFree(int p) {
+    examined++;
     return partition(p).hold() == Layout.Hold.FREE && isWithinBound(p);
   }
 
@@ -290,24 +308,24 @@ final class LayoutDraft {
    * not force the leader into a less preferred rack.
    */
   boolean fits(int p, int from, int to) {
-    if (!open[to] || isOn(p, to)) {
-      return false;
-    }
-    return (rack[to] == rack[from] || !sharesRack(p, from, to) || sharesRack(p, from, from))
-        && keepsLeaderRank(p, from, to);
+    return open[to] && !isOn(p, to) && fitsRack(p, from, to);
+  }
+
+  /**
+   * Returns the part of {@link #fits} that is the same for all brokers in the rack of {@code to}.
+   */
+  boolean fitsRack(int p, int from, int to) {
+    return (!sharesRack(p, from, to) || sharesRack(p, from, from)) && keepsLeaderRank(p, from, to);
   }
 
   private boolean keepsLeaderRank(int p, int from, int to) {
     return leaderRank[to] <= leaderRank[from] || bestLeaderRank(p, from) <= leaderRank[from];
   }
 
-  /**
-   * Returns whether a replica on {@code to} would share its rack with another replica, ignoring
-   * {@code without}.
-   */
+  /** Returns whether the rack of {@code to} has a replica other than that on {@code without}. */
   boolean sharesRack(int p, int without, int to) {
     for (int b : replicas[p]) {
-      if (b != without && b != to && rack[b] == rack[to]) {
+      if (b != without && rack[b] == rack[to] && rack[b] != NO_RACK) {
         return true;
       }
     }
@@ -387,13 +405,14 @@ final class LayoutDraft {
 
   private void set(int p, int[] now, Reason reason) {
     countLead(p, -1);
-    for (int b : replicas[p]) {
-      count(p, b, -1);
-    }
     int[] old = replicas[p];
+    for (int b : old) {
+      if (indexOf(now, b) < 0) {
+        unhost(p, b);
+      }
+    }
     replicas[p] = now;
     for (int b : now) {
-      count(p, b, 1);
       if (indexOf(old, b) < 0) {
         host(p, b);
       }
@@ -418,11 +437,22 @@ final class LayoutDraft {
     topicLeaderCount.add(topicOf[p], leader, more);
   }
 
+  /** Adds a replica to the broker's partitions and totals. */
   private void host(int p, int broker) {
-    if (hostedCount[broker] == hosted[broker].length) {
-      hosted[broker] = Arrays.copyOf(hosted[broker], hostedCount[broker] * 2);
+    int size = replicaCount[broker];
+    if (size == hosted[broker].length) {
+      hosted[broker] = Arrays.copyOf(hosted[broker], size * 2);
     }
-    hosted[broker][hostedCount[broker]++] = p;
+    int at = insertionPoint(broker, p);
+    System.arraycopy(hosted[broker], at, hosted[broker], at + 1, size - at);
+    hosted[broker][at] = p;
+    count(p, broker, 1);
+  }
+
+  private void unhost(int p, int broker) {
+    int at = insertionPoint(broker, p);
+    System.arraycopy(hosted[broker], at + 1, hosted[broker], at, replicaCount[broker] - at - 1);
+    count(p, broker, -1);
   }
 
   private static int indexOf(int[] list, int value) {
@@ -435,6 +465,11 @@ final class LayoutDraft {
   }
 
   // ---- result ----
+
+  /** Returns how many times a partition was considered for a move, as a measure of work. */
+  long examined() {
+    return examined;
+  }
 
   /**
    * Returns the moves of the partitions whose replicas have changed, in the order of their first

@@ -1,9 +1,16 @@
 package io.dure.balance;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Balances the preferred leaders of a group of brokers by reordering replicas, without copying
@@ -56,12 +63,14 @@ final class LeaderBalancer {
     while (found && !draft.isFull()) {
       found = false;
       int[] order = byLeaderCount();
+      // If a search fails, so does one from a less loaded broker that it has reached.
+      Set<Integer> searched = new HashSet<>();
       for (int i = 0; i < order.length && !found; i++) {
         int most = order[order.length - 1 - i];
         if (draft.leaderCount(most) - draft.leaderCount(order[0]) <= 1) {
           return;
         }
-        found = shift(most);
+        found = !searched.contains(most) && shift(most, searched);
       }
     }
   }
@@ -78,11 +87,14 @@ final class LeaderBalancer {
    * least two fewer partitions, possibly through other brokers. Each search reads all partitions of
    * the brokers, so it moves as many leaders as the source's surplus and the target's deficit
    * allow.
+   *
+   * @param searched receives the brokers that the search reaches
    */
-  private boolean shift(int most) {
+  private boolean shift(int most, Set<Integer> searched) {
     int[] via = new int[draft.brokers()];
     Arrays.fill(via, -1);
     List<Integer> reached = reachedFrom(most, via);
+    searched.addAll(reached);
     int share = reached.stream().mapToInt(draft::leaderCount).sum() / reached.size();
     Optional<Integer> nearest =
         reached.stream()
@@ -151,6 +163,7 @@ final class LeaderBalancer {
    */
   private boolean topics() {
     boolean found = false;
+    Map<Integer, Map<Integer, Deque<Integer>>> untried = new HashMap<>();
     for (int p = 0; p < draft.partitions() && !draft.isFull(); p++) {
       int from = draft.replicas(p)[0];
       if (!group.contains(from) || !draft.isFree(p)) {
@@ -158,7 +171,10 @@ final class LeaderBalancer {
       }
       for (int to : draft.replicas(p)) {
         if (group.contains(to) && draft.topicGap(p, from, to) >= 2) {
-          int back = draft.leaderCount(from) > draft.leaderCount(to) ? -1 : back(p, to, from);
+          int back =
+              draft.leaderCount(from) > draft.leaderCount(to)
+                  ? -1
+                  : back(untried.computeIfAbsent(to, this::ledByFollower).get(from), to, from);
           if (back != -2) {
             evenTopic(p, back, from, to);
             found = true;
@@ -170,17 +186,26 @@ final class LeaderBalancer {
     return found;
   }
 
+  /** Returns the partitions that the broker leads, by the brokers that have a replica of them. */
+  private Map<Integer, Deque<Integer>> ledByFollower(int leader) {
+    Map<Integer, Deque<Integer>> led = new HashMap<>();
+    for (int p : draft.hosted(leader)) {
+      int[] replicas = draft.replicas(p);
+      for (int i = 1; i < replicas.length && replicas[0] == leader; i++) {
+        led.computeIfAbsent(replicas[i], _ -> new ArrayDeque<>()).add(p);
+      }
+    }
+    return led;
+  }
+
   /**
-   * Returns a partition of another topic whose leader can move back, or -2 if there is no such
-   * partition.
+   * Returns a partition whose leader can move back without making its topic less even, or -2 if
+   * there is no such partition. Each candidate is tried once per pass, which keeps a pass linear.
    */
-  private int back(int p, int from, int to) {
-    for (int q : draft.hosted(from)) {
-      if (draft.replicas(q)[0] == from
-          && draft.topicOf(q) != draft.topicOf(p)
-          && draft.isFree(q)
-          && draft.isOn(q, to)
-          && draft.topicGap(q, from, to) >= 1) {
+  private int back(@Nullable Deque<Integer> candidates, int from, int to) {
+    while (candidates != null && !candidates.isEmpty()) {
+      int q = candidates.remove();
+      if (draft.replicas(q)[0] == from && draft.isFree(q) && draft.topicGap(q, from, to) >= 1) {
         return q;
       }
     }

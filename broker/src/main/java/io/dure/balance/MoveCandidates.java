@@ -22,7 +22,7 @@ final class MoveCandidates {
   private int plannedLeft;
   private int left;
 
-  private MoveCandidates(LayoutDraft draft, int broker, int[] partitions) {
+  MoveCandidates(LayoutDraft draft, int broker, int[] partitions) {
     this.draft = draft;
     this.broker = broker;
     planned = Arrays.stream(partitions).filter(p -> draft.isNew(p, broker)).toArray();
@@ -37,14 +37,8 @@ final class MoveCandidates {
     left = bySize.length;
   }
 
-  static MoveCandidates all(LayoutDraft draft, int broker) {
-    return new MoveCandidates(draft, broker, draft.hosted(broker));
-  }
-
-  static MoveCandidates ofTopic(LayoutDraft draft, int broker, int topic) {
-    int[] hosted = draft.hosted(broker);
-    return new MoveCandidates(
-        draft, broker, Arrays.stream(hosted).filter(p -> draft.topicOf(p) == topic).toArray());
+  boolean isEmpty() {
+    return plannedLeft + left == 0;
   }
 
   private long bytes(int p) {

@@ -30,7 +30,10 @@ public final class Planner {
    */
   public static List<Move> plan(
       Layout layout, ImbalanceTolerance imbalanceTolerance, int maxMoves) {
-    LayoutDraft draft = new LayoutDraft(layout, imbalanceTolerance, maxMoves);
+    return plan(new LayoutDraft(layout, imbalanceTolerance, maxMoves));
+  }
+
+  static List<Move> plan(LayoutDraft draft) {
     if (draft.openCount() == 0) {
       return List.of();
     }
@@ -38,13 +41,22 @@ public final class Planner {
     boolean changed = true;
     for (int turn = 0; turn < MAX_ROUNDS && changed && !draft.isFull(); turn++) {
       changed = new ReplicaCountBalancer(draft).run();
-      changed |= imbalanceTolerance.moves() && new DiskUsageBalancer(draft).run();
+      changed |= draft.tolerance().moves() && balanceDisks(draft);
       changed |= LeaderRackMoves.run(draft);
       for (BrokerGroup group : draft.leaderGroups()) {
         changed |= new LeaderBalancer(draft, group).run();
       }
     }
     return draft.moves();
+  }
+
+  /** Also balances each rack by itself, because a small rack is entirely above the overall mean. */
+  private static boolean balanceDisks(LayoutDraft draft) {
+    boolean changed = new DiskUsageBalancer(draft, draft.openBrokers()).run();
+    for (BrokerGroup rack : draft.rackGroups()) {
+      changed |= new DiskUsageBalancer(draft, rack).run();
+    }
+    return changed;
   }
 
   /**

@@ -1,11 +1,8 @@
 package io.dure.balance;
 
-import java.util.HashMap;
-import java.util.Map;
-
 /**
  * Balances replica counts so that brokers differ by at most one replica, in total and, where both
- * are possible, per topic.
+ * are possible, per topic. Where racks prevent this, the counts are even within each rack.
  *
  * <p>Every step either reduces the sum of squares of the brokers' total counts, or leaves it
  * unchanged and reduces that of one topic. The algorithm therefore terminates, and its result is
@@ -15,11 +12,14 @@ final class ReplicaCountBalancer {
   private static final int ANY_GAP = Integer.MIN_VALUE;
 
   private final LayoutDraft draft;
-  private final Map<Integer, MoveCandidates> candidates = new HashMap<>();
+  private final BrokerGroup open;
+  private final CandidateIndex candidates;
   private boolean moved;
 
   ReplicaCountBalancer(LayoutDraft draft) {
     this.draft = draft;
+    open = draft.openBrokers();
+    candidates = CandidateIndex.ofAll(draft);
   }
 
   /** Returns whether anything was moved. */
@@ -34,17 +34,10 @@ final class ReplicaCountBalancer {
 
   private void topics() {
     int[] counts = new int[draft.brokers()];
-    int first = 0;
-    while (first < draft.partitions() && !draft.isFull()) {
-      int topic = draft.topicOf(first);
-      int end = first;
-      while (end < draft.partitions() && draft.topicOf(end) == topic) {
-        end++;
-      }
-      if (isUneven(first, end, counts)) {
+    for (int topic = 0; topic < draft.topics() && !draft.isFull(); topic++) {
+      if (isUneven(draft.topicStart(topic), draft.topicStart(topic + 1), counts)) {
         topic(topic);
       }
-      first = end;
     }
   }
 
@@ -76,22 +69,25 @@ final class ReplicaCountBalancer {
   }
 
   private void topic(int topic) {
-    Map<Integer, MoveCandidates> offered = new HashMap<>();
+    var offered = CandidateIndex.ofTopic(draft, topic);
     var brokerRanking =
         new BrokerRanking(
-            draft.openBrokers(), b -> draft.topicReplicaCount(topic, b), draft::replicaCount);
+            open,
+            b -> draft.topicReplicaCount(topic, b),
+            draft::replicaCount,
+            (from, to) ->
+                !offered.of(from, to).isEmpty()
+                    && (draft.replicaCount(from) > draft.replicaCount(to)
+                        || hasCandidates(to, from)));
     for (var pair = brokerRanking.next(1);
         pair != null && !draft.isFull();
         pair = brokerRanking.next(1)) {
       int from = pair.most();
       int to = pair.least();
-      int p =
-          offered
-              .computeIfAbsent(from, b -> MoveCandidates.ofTopic(draft, b, topic))
-              .take(to, wantedBytes(to), 2, -1);
+      int p = offered.of(from, to).take(to, wantedBytes(to), 2, -1);
       if (p < 0
           || !(draft.replicaCount(from) > draft.replicaCount(to) || exchange(to, from, topic))) {
-        offered.remove(from); // a candidate taken for this pair may fit another pair
+        offered.invalidate(from); // a candidate taken for this pair may fit another pair
         brokerRanking.exclude(pair);
         continue;
       }
@@ -104,7 +100,7 @@ final class ReplicaCountBalancer {
               draft.brokerId(to),
               draft.topicReplicaCount(topic, to));
       move(p, from, to, reason);
-      offered.remove(to);
+      offered.invalidate(to);
     }
   }
 
@@ -112,7 +108,7 @@ final class ReplicaCountBalancer {
    * Moves a replica of another topic in the opposite direction, so that the total counts stay even.
    */
   private boolean exchange(int from, int to, int topic) {
-    int p = candidatesOf(from).take(to, wantedBytes(to), 1, topic);
+    int p = candidates.of(from, to).take(to, wantedBytes(to), 1, topic);
     if (p < 0) {
       return false;
     }
@@ -123,7 +119,8 @@ final class ReplicaCountBalancer {
   // ---- in total ----
 
   private void overall() {
-    var brokerRanking = new BrokerRanking(draft.openBrokers(), draft::replicaCount, draft::disk);
+    var brokerRanking =
+        new BrokerRanking(open, draft::replicaCount, draft::disk, this::hasCandidates);
     for (var pair = brokerRanking.next(1);
         pair != null && !draft.isFull();
         pair = brokerRanking.next(1)) {
@@ -131,7 +128,7 @@ final class ReplicaCountBalancer {
       int to = pair.least();
       int p = -1;
       for (int gap : new int[] {1, 0, ANY_GAP}) {
-        p = p >= 0 ? p : candidatesOf(from).take(to, wantedBytes(to), gap, -1);
+        p = p >= 0 ? p : candidates.of(from, to).take(to, wantedBytes(to), gap, -1);
       }
       if (p < 0) {
         brokerRanking.exclude(pair);
@@ -152,12 +149,12 @@ final class ReplicaCountBalancer {
 
   private void move(int p, int from, int to, Reason reason) {
     draft.replace(p, from, to, reason);
-    candidates.remove(to);
+    candidates.invalidate(to);
     moved = true;
   }
 
-  private MoveCandidates candidatesOf(int broker) {
-    return candidates.computeIfAbsent(broker, b -> MoveCandidates.all(draft, b));
+  private boolean hasCandidates(int from, int to) {
+    return !candidates.of(from, to).isEmpty();
   }
 
   /**
@@ -169,7 +166,7 @@ final class ReplicaCountBalancer {
     for (int b = 0; b < draft.brokers(); b++) {
       copies += draft.isOpen(b) ? draft.replicaCount(b) : 0;
     }
-    double mean = draft.meanDisk();
+    double mean = open.mean(draft::disk);
     long missing = Math.max(1, copies / draft.openCount() - draft.replicaCount(broker));
     long wanted = (long) mean - draft.tolerance().half().aboveMean(mean);
     return Math.max(0, wanted - draft.disk(broker)) / missing;

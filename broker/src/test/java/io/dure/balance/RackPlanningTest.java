@@ -13,8 +13,11 @@ import io.dure.sim.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the planner with leader racks and with racks of unequal size. */
 class RackPlanningTest {
@@ -38,6 +41,58 @@ class RackPlanningTest {
 
   private static List<Move> plan(Layout layout) {
     return Planner.plan(layout, ImbalanceTolerance.DEFAULT, ALL);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"34, 33, 33, 1000", "34, 33, 33, 100", "48, 48, 4, 100", "4, 3, 3, 100"})
+  void workIsLinearInReplicasIfRacksAreUnequal(int a, int b, int c, int partitionsPerTopic) {
+    Layout layout = onePerRack(20_000 / partitionsPerTopic, partitionsPerTopic, a, b, c);
+    for (Layout each : List.of(layout, withLeaderRacks(layout, "a", "b"))) {
+      var draft = new LayoutDraft(after(each, plan(each)), ImbalanceTolerance.DEFAULT, 100);
+      assertThat(Planner.plan(draft)).isEmpty();
+      assertThat(draft.examined()).isLessThan(10 * 60_000);
+    }
+  }
+
+  /** More pairs of brokers differ between the racks than the planner tries. */
+  @Test
+  void replicasAreBalancedWithinLargestRack() {
+    Layout even = onePerRack(1, 2_000, 50, 25, 25);
+    Layout layout = changed(even, p -> p.id().index() < 500 ? replaced(p, 1, 2) : p);
+    assertThat(replicas(layout)).startsWith(30, 50, 40);
+
+    assertThat(replicas(after(layout, plan(layout)))).isEqualTo(replicas(even));
+  }
+
+  /** The brokers of the small rack are always above the mean, and the others below it. */
+  @Test
+  void diskUsageIsBalancedWithinEachRack() {
+    Layout layout =
+        changed(
+            onePerRack(1, 48, 4, 4, 2),
+            p ->
+                new Layout.Partition(
+                    p.topic(),
+                    p.id(),
+                    p.replicas(),
+                    3,
+                    p.hold(),
+                    (p.id().index() % 2 == 0 ? 1_000 : 500) * MB,
+                    0));
+
+    long[] disk = Clusters.diskUsage(after(layout, plan(layout)));
+
+    assertThat(Math.max(disk[8], disk[9])).isLessThanOrEqualTo((disk[8] + disk[9]) / 2 * 12 / 10);
+    assertThat(Math.max(disk[0], disk[1])).isLessThanOrEqualTo((disk[8] + disk[9]) / 4 * 12 / 10);
+  }
+
+  private static Layout changed(Layout layout, UnaryOperator<Layout.Partition> change) {
+    return new Layout(layout.brokers(), layout.partitions().stream().map(change).toList());
+  }
+
+  private static Layout.Partition replaced(Layout.Partition p, int from, int to) {
+    var on = p.replicas().stream().map(node -> node.value() == from ? to : node.value());
+    return partition(0, p.id().index(), 0, on.toArray(Integer[]::new));
   }
 
   @Test
