@@ -83,6 +83,7 @@ public final class Checkup {
     checkup.quotas();
     checkup.unflushed();
     checkup.openAccess();
+    checkup.findings.addAll(RackCheck.of(observations));
     checkup.findings.addAll(MemoryCheck.of(observations.memory()));
     checkup.findings.addAll(QueueCheck.of(observations.queues()));
     checkup.findings.addAll(MirrorCheck.of(observations.mirrors()));
@@ -280,12 +281,6 @@ public final class Checkup {
    * first), and the brokers with out-of-sync replicas.
    */
   private static String[] partitionFacts(List<Partition> partitions) {
-    String named =
-        partitions.stream()
-            .map(Partition::name)
-            .sorted(Comparator.comparing(name -> name.startsWith("__")))
-            .limit(MAX_NAMES)
-            .collect(Collectors.joining(", "));
     Set<Integer> missing = new TreeSet<>();
     for (Partition partition : partitions) {
       partition.replicas().stream()
@@ -294,9 +289,19 @@ public final class Checkup {
     }
     return new String[] {
       "count", String.valueOf(partitions.size()),
-      "partitions", named + (partitions.size() > MAX_NAMES ? ", …" : ""),
+      "partitions", names(partitions),
       "brokers", numbers(List.copyOf(missing))
     };
+  }
+
+  /** Returns some of the partitions' names, those of user topics first. */
+  static String names(List<Partition> partitions) {
+    return partitions.stream()
+            .map(Partition::name)
+            .sorted(Comparator.comparing(name -> name.startsWith("__")))
+            .limit(MAX_NAMES)
+            .collect(Collectors.joining(", "))
+        + (partitions.size() > MAX_NAMES ? ", …" : "");
   }
 
   /**
@@ -437,13 +442,14 @@ public final class Checkup {
   private void distribution() {
     Map<Integer, Integer> replicaCounts = new HashMap<>();
     Set<String> single = new TreeSet<>();
+    Observations.Racks racks = observations.racks();
     int nonPreferredLeaders = 0;
     for (Partition partition : observations.partitions()) {
       partition.replicas().forEach(replica -> replicaCounts.merge(replica, 1, Integer::sum));
       if (partition.replicas().size() == 1) {
         single.add(partition.topic());
       }
-      int first = partition.replicas().getFirst();
+      int first = racks.leaders().preferredLeader(partition.replicas(), racks::of);
       if (partition.leader().isPresent()
           && partition.leader().get() != first
           && live.contains(first)

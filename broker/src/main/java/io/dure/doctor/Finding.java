@@ -56,6 +56,8 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     LEADERS_UNEVEN,
     BROKER_EMPTY,
     SINGLE_COPY,
+    RACK_HAS_MAJORITY,
+    LEADER_RACK_EMPTY,
     ACKNOWLEDGED_UNFLUSHED,
     OPEN_TO_ALL,
     CLIENT_THROTTLED,

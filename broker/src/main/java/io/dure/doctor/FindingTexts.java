@@ -295,6 +295,18 @@ public enum FindingTexts {
                   + " broker loses the partitions that it stores.",
               "Increase the replication factor to 3 with kafka-reassign-partitions.sh, or"
                   + " recreate the {count:topic|topics} with the default replication factor.");
+      case RACK_HAS_MAJORITY ->
+          new Text(
+              "Rack {rack} holds a majority of the replicas of {count} {count:partition|partitions}: {partitions}. If this rack fails, {count:the partition is|they are} unavailable, and acknowledged records may exist only there.",
+              "Run brokers in at least three racks (broker.rack), and the balancer spreads the replicas. Move manually assigned partitions with "
+                  + DURE
+                  + " topic reassign.");
+      case LEADER_RACK_EMPTY ->
+          new Text(
+              "leader.racks contains rack {rack}, but no broker is in that rack.",
+              "Start a broker with broker.rack={rack}, or change the list with "
+                  + DURE
+                  + " config set broker all leader.racks=RACKS.");
       case ACKNOWLEDGED_UNFLUSHED ->
           new Text(
               "{count} {count:topic acknowledges|topics acknowledge} records before they are"
@@ -570,6 +582,20 @@ public enum FindingTexts {
           new Text(
               "토픽 {count}개의 복제본이 하나뿐입니다: {topics}. 브로커가 손실되면 그" + " 브로커의 파티션도 손실됩니다.",
               "kafka-reassign-partitions.sh로 복제 팩터를 3으로 늘리거나, 기본" + " 복제 팩터로 토픽을 다시 만드세요.");
+      case RACK_HAS_MAJORITY ->
+          new Text(
+              "파티션 {count}개의 복제본 과반수가 랙 {rack}에 있습니다: {partitions}. 이 랙에 장애가"
+                  + " 발생하면 해당 파티션을 사용할 수 없고, 확인 응답된 레코드가 이 랙에만 있을 수 있습니다.",
+              "브로커를 세 개 이상의 랙(broker.rack)에서 실행하면 복제본이 자동으로 분산됩니다."
+                  + " 수동으로 할당한 파티션은 "
+                  + DURE
+                  + " topic reassign 명령으로 옮기세요.");
+      case LEADER_RACK_EMPTY ->
+          new Text(
+              "leader.racks에 랙 {rack}이(가) 있지만 이 랙에는 브로커가 없습니다.",
+              "broker.rack={rack} 설정으로 브로커를 시작하거나 "
+                  + DURE
+                  + " config set broker all leader.racks=RACKS 명령으로 목록을 변경하세요.");
       case ACKNOWLEDGED_UNFLUSHED ->
           new Text(
               "토픽 {count}개가 레코드를 디스크에 플러시하기 전에 확인 응답합니다:" + " {topics}.",

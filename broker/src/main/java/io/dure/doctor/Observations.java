@@ -1,5 +1,6 @@
 package io.dure.doctor;
 
+import io.dure.base.LeaderRacks;
 import io.dure.base.MemoryUse;
 import io.dure.base.MirrorProblem;
 import io.dure.base.QueueProblem;
@@ -29,7 +30,8 @@ public record Observations(
     Map<Integer, List<MemoryUse>> memory,
     boolean fromOutside,
     List<QueueProblem> queues,
-    List<MirrorProblem> mirrors) {
+    List<MirrorProblem> mirrors,
+    Racks racks) {
   public Observations {
     brokers = List.copyOf(brokers);
     partitions = List.copyOf(partitions);
@@ -39,7 +41,7 @@ public record Observations(
     mirrors = List.copyOf(mirrors);
   }
 
-  /** Creates observations without share groups and mirrors. */
+  /** Creates observations without share groups, mirrors and racks. */
   public Observations(
       List<Broker> brokers,
       List<Partition> partitions,
@@ -47,7 +49,24 @@ public record Observations(
       Map<Integer, List<QuotaWait>> waits,
       Map<Integer, List<MemoryUse>> memory,
       boolean fromOutside) {
-    this(brokers, partitions, quorum, waits, memory, fromOutside, List.of(), List.of());
+    this(brokers, partitions, quorum, waits, memory, fromOutside, List.of(), List.of(), Racks.NONE);
+  }
+
+  /**
+   * The racks of the cluster.
+   *
+   * @param byBroker the rack of each registered broker that has one
+   */
+  public record Racks(Map<Integer, String> byBroker, LeaderRacks leaders) {
+    public static final Racks NONE = new Racks(Map.of(), LeaderRacks.NONE);
+
+    public Racks {
+      byBroker = Map.copyOf(byBroker);
+    }
+
+    Optional<String> of(int broker) {
+      return Optional.ofNullable(byBroker.get(broker));
+    }
   }
 
   /**

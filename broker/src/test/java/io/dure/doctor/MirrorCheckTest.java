@@ -36,7 +36,8 @@ class MirrorCheckTest {
             Map.of(),
             false,
             List.of(),
-            MirrorProblems.of(mirror));
+            MirrorProblems.of(mirror),
+            Observations.Racks.NONE);
     List<Finding> findings = Checkup.of(observations);
     assertThat(findings)
         .allSatisfy(it ->

@@ -22,7 +22,8 @@ class QueueCheckTest {
             Map.of(),
             false,
             List.of(first, second, first),
-            List.of());
+            List.of(),
+            Observations.Racks.NONE);
 
     List<Finding> findings = Checkup.of(observations);
 

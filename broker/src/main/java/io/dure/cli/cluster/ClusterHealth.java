@@ -1,10 +1,13 @@
 package io.dure.cli.cluster;
 
+import io.dure.base.LeaderRacks;
 import io.dure.base.MemoryUse;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.ConnectionProbe;
 import io.dure.cli.client.Parallel;
 import io.dure.cli.client.RawMetadata;
+import io.dure.config.BalanceKeys;
+import io.dure.config.ValueType;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
 import io.dure.rpc.NodeStatus;
@@ -23,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -55,6 +59,7 @@ final class ClusterHealth {
   private final long timeoutMs;
   private final boolean fromOutside;
   private final Map<Integer, Long> reserves = new HashMap<>();
+  private LeaderRacks leaderRacks = LeaderRacks.NONE;
 
   ClusterHealth(
       Admin admin, NodeReports reports, ConnectionProbe path, long timeoutMs, boolean fromOutside) {
@@ -119,7 +124,10 @@ final class ClusterHealth {
         NodeReports.each(statuses, it -> it.memory().stream().sorted(BY_LABEL).toList()),
         fromOutside,
         statuses.values().stream().flatMap(it -> it.queues().stream()).toList(),
-        statuses.isEmpty() ? List.of() : reports.mirrorProblems());
+        statuses.isEmpty() ? List.of() : reports.mirrorProblems(),
+        new Observations.Racks(
+            nodes.stream().filter(Node::hasRack).collect(Collectors.toMap(Node::id, Node::rack)),
+            leaderRacks));
   }
 
   /**
@@ -138,6 +146,7 @@ final class ClusterHealth {
       try {
         Config config = each.getValue().get(timeoutMs, TimeUnit.MILLISECONDS);
         BrokerDisks.reserve(config).ifPresent(bytes -> reserves.put(each.getKey(), bytes));
+        leaderRacks = leaderRacks(config);
       } catch (ExecutionException e) {
         if (e.getCause() instanceof AuthorizationException) {
           throw e;
@@ -155,6 +164,13 @@ final class ClusterHealth {
                 "no response to DescribeConfigs within " + timeoutMs + " ms"));
       }
     }
+  }
+
+  private static LeaderRacks leaderRacks(Config config) {
+    return Optional.ofNullable(config.get(BalanceKeys.LEADER_RACKS.key()))
+        .map(ConfigEntry::value)
+        .map(value -> new LeaderRacks(ValueType.items(value)))
+        .orElse(LeaderRacks.NONE);
   }
 
   /** Returns the voters that have caught up recently, relative to the leader's timestamp. */

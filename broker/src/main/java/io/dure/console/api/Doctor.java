@@ -97,7 +97,12 @@ final class Doctor {
     Map<NodeId, NodeStatus> statuses = PeerConsoles.all(nodeView, DescribeNode::new);
     long halfWayMs = (nowMs + nodeView.wallMs()) / 2;
     List<Observations.Broker> brokers = new ArrayList<>();
+    Map<Integer, String> racks = new HashMap<>();
     for (BrokerImage broker : image.brokers()) {
+      broker
+          .rack()
+          .filter(_ -> !broker.controllerOnly())
+          .ifPresent(rack -> racks.put(broker.node().value(), rack));
       brokers.add(observe(broker, Optional.ofNullable(statuses.get(broker.node())), halfWayMs));
     }
     Map<Integer, List<QuotaWait>> waits = new HashMap<>();
@@ -116,7 +121,8 @@ final class Doctor {
         statuses.values().stream().flatMap(it -> it.queues().stream()).toList(),
         MirrorLookup.reports(nodeView, Optional.empty()).orElse(List.of()).stream()
             .flatMap(it -> MirrorProblems.of(it).stream())
-            .toList());
+            .toList(),
+        new Observations.Racks(racks, image.configs().leaderRacks()));
   }
 
   private static Observations.Broker observe(

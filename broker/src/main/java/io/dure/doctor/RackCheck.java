@@ -1,0 +1,71 @@
+package io.dure.doctor;
+
+import io.dure.doctor.Finding.Code;
+import io.dure.doctor.Finding.Severity;
+import io.dure.doctor.Observations.Partition;
+import io.dure.doctor.Observations.Racks;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Checks the placement of replicas in racks. The findings are notes, because a cluster in two racks
+ * may be intended.
+ */
+final class RackCheck {
+  private RackCheck() {}
+
+  static List<Finding> of(Observations observations) {
+    Racks racks = observations.racks();
+    Set<String> names = Set.copyOf(racks.byBroker().values());
+    List<Finding> findings = new ArrayList<>();
+    if (names.size() > 1) {
+      byMajorityRack(observations.partitions(), racks)
+          .forEach((rack, partitions) ->
+              findings.add(
+                  Finding.of(
+                      Code.RACK_HAS_MAJORITY,
+                      Severity.LOW,
+                      "rack",
+                      rack,
+                      "count",
+                      String.valueOf(partitions.size()),
+                      "partitions",
+                      Checkup.names(partitions))));
+    }
+    for (String rack : racks.leaders().names()) {
+      if (!names.contains(rack)) {
+        findings.add(Finding.of(Code.LEADER_RACK_EMPTY, Severity.LOW, "rack", rack));
+      }
+    }
+    return findings;
+  }
+
+  /**
+   * Ignores partitions that are being reassigned, and single replicas, which have their own
+   * finding.
+   */
+  private static Map<String, List<Partition>> byMajorityRack(
+      List<Partition> partitions, Racks racks) {
+    Map<String, List<Partition>> byRack = new TreeMap<>();
+    for (Partition partition : partitions) {
+      if (partition.replicas().size() > 1 && !partition.moving()) {
+        majorityRack(partition, racks)
+            .ifPresent(rack -> byRack.computeIfAbsent(rack, _ -> new ArrayList<>()).add(partition));
+      }
+    }
+    return byRack;
+  }
+
+  private static Optional<String> majorityRack(Partition partition, Racks racks) {
+    List<String> used =
+        partition.replicas().stream().flatMap(broker -> racks.of(broker).stream()).toList();
+    return used.stream()
+        .filter(rack -> Collections.frequency(used, rack) > partition.replicas().size() / 2)
+        .findFirst();
+  }
+}
