@@ -123,9 +123,10 @@ class PlannerPropertiesTest {
       // One replica per topic may have to move to balance the total counts.
       long slack = 100L * (1 + Clusters.topics(layout).size() / 2);
       assertThat(bytes).as("seed %d", seed).isLessThanOrEqualTo(bound + bound / 5 + slack);
+      // A truncated plan may also move one replica that the full plan leaves in place.
       assertThat(incrementalBytes)
           .as("incremental, seed %d", seed)
-          .isLessThanOrEqualTo(bound + bound / 5 + slack);
+          .isLessThanOrEqualTo(bound + bound / 5 + slack + 100);
     }
     System.out.printf("moved %d, lower bound %d, worst ratio %.2f%n", moved, least, worst);
     assertThat(moved).isLessThanOrEqualTo(least + least / 5);
