@@ -86,8 +86,14 @@ final class ElectionAttempt {
     deadlineMs += ms;
   }
 
-  /** Delays this node's candidacy, because another candidate would win. */
-  void backOff(int epoch, long nowMs) {
+  /**
+   * Delays this node's candidacy, because another candidate would win. If their pre-votes have
+   * crossed, the node with the higher ID gives up; otherwise both would vote for themselves.
+   */
+  void backOff(NodeId other, int epoch, long nowMs) {
+    if (candidateState instanceof CandidateState.PreVote && other.compareTo(self) < 0) {
+      abandon();
+    }
     postponeDeadlineTo(nowMs + candidateTimeoutMs(epoch));
   }
 

@@ -173,7 +173,7 @@ final class QuorumElection {
     boolean granted =
         request.epoch() > context.epoch() && mayVote() && mayVoteFor(from) && isUpToDate(request);
     if (granted) {
-      context.attempt.backOff(context.epoch(), context.nowMs());
+      context.attempt.backOff(from, context.epoch(), context.nowMs());
     }
     context.sendVote(from, granted ? request.epoch() : context.epoch(), true, granted);
   }
