@@ -270,6 +270,7 @@ public final class Controller {
       }
       case ControllerEvent.ShutdownRequested e -> active.controlledShutdowns.onShutdownRequested(e);
       case ControllerEvent.QuorumSettled e -> active.quorumVoterPlanner.onQuorumSettled(e.inSync());
+      case ControllerEvent.RoundTripMeasured e -> active.context.setRoundTripMs(e.ms());
       case ControllerEvent.BrokerGone e ->
           active.partitionElections.onLost(active.liveness.onGone(e.node()));
       case ControllerEvent.Tick e -> {

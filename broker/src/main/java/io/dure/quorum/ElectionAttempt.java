@@ -19,6 +19,7 @@ final class ElectionAttempt {
   private int ledEpoch;
   private long deadlineMs;
   private long resendAtMs;
+  private long roundTripMs;
 
   /**
    * @param epoch the newest epoch known to this node
@@ -47,6 +48,15 @@ final class ElectionAttempt {
   }
 
   // ---- timeouts ----
+
+  void setRoundTripMs(long ms) {
+    roundTripMs = ms;
+  }
+
+  /** Returns how long a round of votes may take, without backoff and jitter. */
+  long voteTimeoutMs() {
+    return Math.max(settings.candidateTimeoutMs(), 2 * roundTripMs);
+  }
 
   void setDeadline(long ms) {
     deadlineMs = ms;
@@ -77,7 +87,8 @@ final class ElectionAttempt {
    * long as a winner may need to become the leader.
    */
   void resetTimer(long timeoutMs, int epoch, long nowMs) {
-    long electingMs = settings.electionTimeoutMs() * backoffFactor(epoch);
+    long electingMs =
+        Math.max(settings.electionTimeoutMs(), voteTimeoutMs()) * backoffFactor(epoch);
     deadlineMs = nowMs + Math.max(timeoutMs, electingMs) + jitterMs(epoch);
   }
 
@@ -108,7 +119,7 @@ final class ElectionAttempt {
   }
 
   private long candidateTimeoutMs(int epoch) {
-    return settings.candidateTimeoutMs() * backoffFactor(epoch) + jitterMs(epoch);
+    return voteTimeoutMs() * backoffFactor(epoch) + jitterMs(epoch);
   }
 
   // ---- candidacy ----

@@ -92,7 +92,7 @@ final class LeadershipTransfer {
 
   private void sendTimeoutNow(NodeId voter) {
     requested.add(voter);
-    nextRequestMs = context.nowMs() + context.settings.candidateTimeoutMs();
+    nextRequestMs = context.nowMs() + context.attempt.voteTimeoutMs();
     context.liveness.onTransferRequested(endingEpoch);
     context.send(voter, new QuorumMessage.TimeoutNow(endingEpoch));
   }

@@ -132,6 +132,7 @@ public final class Quorum {
       case QuorumEvent.Persisted(QuorumState state) -> quorumElection.onPersisted(state);
       case QuorumEvent.PeerGone(NodeId peer) -> quorumElection.onPeerGone(peer);
       case QuorumEvent.PeerWithdrawn(NodeId peer) -> quorumElection.onPeerUnavailable(peer);
+      case QuorumEvent.RoundTripMeasured(long ms) -> context.attempt.setRoundTripMs(ms);
       case QuorumEvent.BrokersChanged(Set<NodeId> now) -> onBrokersChanged(now);
       case QuorumEvent.VotersAppended(VoterSets.Change change) -> onVotersAppended(change);
       case QuorumEvent.VotersKnown(List<NodeId> known, long end) -> voters.onSnapshot(known, end);

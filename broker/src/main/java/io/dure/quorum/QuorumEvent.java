@@ -30,6 +30,9 @@ public sealed interface QuorumEvent {
    */
   record PeerWithdrawn(NodeId peer) implements QuorumEvent {}
 
+  /** The current round-trip time to the most distant peer. */
+  record RoundTripMeasured(long ms) implements QuorumEvent {}
+
   /** All brokers. Brokers that are not voters replicate the metadata log as learners. */
   record BrokersChanged(Set<NodeId> brokers) implements QuorumEvent {
     public BrokersChanged {

@@ -10,7 +10,8 @@ import io.dure.base.Check;
  * @param electionJitterMs the maximum jitter, which varies by node and epoch so that voters rarely
  *     become candidates simultaneously
  * @param firstElectionMs how long a voter waits for a leader after startup
- * @param candidateTimeoutMs how long a candidate waits for a majority before it retries
+ * @param candidateTimeoutMs how long a candidate waits for a majority before it retries; extended
+ *     to two round trips
  * @param resendMs the interval at which a candidate resends its vote requests
  * @param takeoverStepMs if the leader is known to have exited, the additional delay of each
  *     subsequent voter in order

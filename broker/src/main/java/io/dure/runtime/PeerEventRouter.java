@@ -85,6 +85,10 @@ final class PeerEventRouter {
         metadataContext.peerLiveness().onDiskLowReported(from, m.diskLow());
         onMetadataLoop(() -> metadata.onAlive(from, m.process()));
       }
+      case PeerMessage.Ping m ->
+          onMetadataLoop(
+              () -> metadataContext.sender().send(from, new PeerMessage.Pong(m.sentMs())));
+      case PeerMessage.Pong m -> onMetadataLoop(() -> metadata.onPong(from, m));
       case PeerMessage.Stall _ -> {} // handled by the gate
     }
   }

@@ -175,6 +175,9 @@ public sealed interface ControllerEvent {
    */
   record ShutdownRequested(NodeId node, Incarnation incarnation) implements ControllerEvent {}
 
+  /** The current round-trip time to the most distant broker. */
+  record RoundTripMeasured(long ms) implements ControllerEvent {}
+
   /**
    * The last change of the metadata log's voters is committed, so the next change may be decided.
    *

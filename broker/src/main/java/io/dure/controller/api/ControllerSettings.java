@@ -10,7 +10,8 @@ import java.util.Map;
  * @param brokerTimeoutMs a broker that has sent nothing for this long is considered dead
  * @param maxTimeoutDoublings the maximum number of times that this timeout is doubled for a broker
  *     that was repeatedly fenced by mistake
- * @param fenceResendMs how long to wait for a broker's responses before the fence is resent
+ * @param fenceResendMs how long to wait for a broker's responses before the fence is resent; this
+ *     and the next timeout are extended to two round trips
  * @param leaderLostAfterMs after this time without a result, an election is shown to clients as "no
  *     leader"
  * @param preferredLeaderDelayMs how long a preferred leader must have been live and in sync before

@@ -441,10 +441,12 @@ public final class PartitionElections {
       return;
     }
     long nowMs = context.nowMs();
-    if (nowMs - partitionElection.requestedMs() >= context.settings().fenceResendMs() + graceMs) {
+    if (nowMs - partitionElection.requestedMs()
+        >= context.responseTimeoutMs(context.settings().fenceResendMs()) + graceMs) {
       requestMissingFences(partitionElection, partition.get());
     }
-    if (nowMs - partitionElection.startedMs() >= context.settings().leaderLostAfterMs() + graceMs
+    if (nowMs - partitionElection.startedMs()
+            >= context.responseTimeoutMs(context.settings().leaderLostAfterMs()) + graceMs
         && partition.get().leader().isPresent()) {
       context.enqueue(new MetadataRecord.LeaderLost(partition.get().id(), partition.get().epoch()));
     }
@@ -682,6 +684,7 @@ public final class PartitionElections {
   }
 
   private boolean isWithinPlannedWait(PartitionElection partitionElection) {
-    return context.nowMs() - partitionElection.waitStartMs() < PLANNED_WAIT_MS;
+    return context.nowMs() - partitionElection.waitStartMs()
+        < context.responseTimeoutMs(PLANNED_WAIT_MS);
   }
 }

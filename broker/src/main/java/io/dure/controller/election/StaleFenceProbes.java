@@ -92,7 +92,9 @@ final class StaleFenceProbes {
    * probes remain pending: an election may end before all replicas have responded.
    */
   Job resend(Set<PartitionId> beingElected) {
-    if (waiting.isEmpty() || context.nowMs() - requestedMs < context.settings().fenceResendMs()) {
+    if (waiting.isEmpty()
+        || context.nowMs() - requestedMs
+            < context.responseTimeoutMs(context.settings().fenceResendMs())) {
       return Job.NONE;
     }
     return Job.nested(

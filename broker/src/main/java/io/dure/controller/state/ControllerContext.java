@@ -57,6 +57,7 @@ public final class ControllerContext {
   private ClusterImage image;
   private long revision;
   private long nowMs;
+  private long roundTripMs;
 
   private List<ControllerEffect> effects = new ArrayList<>();
   private List<MetadataRecord> pending = new ArrayList<>();
@@ -118,6 +119,17 @@ public final class ControllerContext {
 
   public long nowMs() {
     return nowMs;
+  }
+
+  public void setRoundTripMs(long ms) {
+    roundTripMs = ms;
+  }
+
+  /**
+   * Returns a timeout for responses from brokers: {@code localMs}, but at least two round trips.
+   */
+  public long responseTimeoutMs(long localMs) {
+    return Math.max(localMs, 2 * roundTripMs);
   }
 
   public void advanceTo(long laterMs) {

@@ -68,6 +68,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
   private final CommittedMetadata committed;
   private final BrokerProcesses processes;
   private final MetadataFollowers followers = new MetadataFollowers();
+  private final RoundTrips roundTrips;
   private final CompletenessReporter completeness;
   private boolean stepping;
 
@@ -87,6 +88,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
       ControllerSettings controllerSettings,
       Consumer<ClusterImage> onPublished) {
     this.context = context;
+    this.roundTrips = new RoundTrips(context.sender()::send, context.peerLiveness()::reachable);
     var snapshots = new MetadataSnapshots(context.disk(), PartitionDirectories.METADATA);
     this.previousIncarnations =
         new PreviousIncarnations(context.settings().self(), context.states());
@@ -274,13 +276,19 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     processes.onAlive(from, process);
   }
 
+  public void onPong(NodeId from, PeerMessage.Pong pong) {
+    roundTrips.onPong(from, pong, context.clock().nowMs());
+  }
+
   public void onPeerConnected(NodeId peer) {
+    roundTrips.onPeerConnected(peer);
     processes.onPeerConnected(peer);
     snapshotter.onPeerConnected(peer);
     on(new QuorumEvent.ForReplica(new ReplicaEvent.PeerConnected(peer)));
   }
 
   public void onPeerGone(NodeId peer) {
+    roundTrips.onPeerGone(peer);
     processes.onPeerGone(peer);
     on(new QuorumEvent.PeerGone(peer));
   }
@@ -295,6 +303,10 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
       return;
     }
     long nowMs = context.clock().nowMs();
+    if (quorum.isVoter()) {
+      roundTrips.onTick(nowMs);
+      on(new QuorumEvent.RoundTripMeasured(roundTrips.longestMs()));
+    }
     on(new QuorumEvent.Tick(nowMs));
     rememberDurableEnd(nowMs);
     // The set of eligible voters is valid only at this moment. A controller that queues events
@@ -304,6 +316,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
       controller.submit(
           new ControllerEvent.BrokerContacted(self, context.settings().process(), nowMs));
       publishVoters();
+      controller.submit(new ControllerEvent.RoundTripMeasured(roundTrips.longestMs()));
       controller.submit(new ControllerEvent.Tick(nowMs));
     }
     published.onTick(nowMs, quorum.inContactSinceMs());

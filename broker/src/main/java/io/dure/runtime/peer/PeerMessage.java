@@ -239,4 +239,16 @@ public sealed interface PeerMessage {
    */
   @Id(18)
   record Stall(boolean withdrawn) implements PeerMessage {}
+
+  /**
+   * A voter to any node: measures the round trip.
+   *
+   * @param sentMs the time on the sender's monotonic clock
+   */
+  @Id(19)
+  record Ping(long sentMs) implements PeerMessage {}
+
+  /** The response to a {@link Ping}, which returns its time. */
+  @Id(20)
+  record Pong(long sentMs) implements PeerMessage {}
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that every message round-trips and that malformed input is rejected safely. */
 class PeerCodecTest {
-  private static final int KINDS = 23;
+  private static final int KINDS = 25;
 
   private final Random random = new Random(42);
 
@@ -179,6 +179,8 @@ class PeerCodecTest {
       case 21 -> new PeerMessage.Quorum(new QuorumMessage.TimeoutNow(epoch()));
       case 18 -> new PeerMessage.Stopping(new Incarnation(offset()));
       case 22 -> new PeerMessage.Stall(random.nextBoolean());
+      case 23 -> new PeerMessage.Ping(random.nextLong());
+      case 24 -> new PeerMessage.Pong(random.nextLong());
       default -> new PeerMessage.Heartbeat(uuid(), random.nextBoolean());
     };
   }

@@ -3,6 +3,7 @@ package io.dure.sim.sites;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.metadata.PartitionImage;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -65,8 +66,16 @@ final class DistantCluster {
     return client.controller().metadata().leader().orElseThrow();
   }
 
+  int controllerEpoch() {
+    return client.controller().metadata().epoch();
+  }
+
+  PartitionImage image(PartitionId partition) {
+    return client.controller().image().partition(partition).orElseThrow();
+  }
+
   NodeId leader(PartitionId partition) {
-    return client.controller().image().partition(partition).orElseThrow().leader().orElseThrow();
+    return image(partition).leader().orElseThrow();
   }
 
   /** Returns a partition that the controller leads, or one that another broker leads. */
