@@ -56,6 +56,26 @@ class BoundedStepsTest {
   }
 
   @Test
+  void largeTopicIsOneBatchButMostOfItsLeadersFollow() {
+    var topic = new Command.NewTopic(cluster.freshId(), "t", 3_000, 3, List.of(), Map.of(), false);
+
+    cluster.stepOnce(
+        new ControllerEvent.CommandReceived(
+            -1, new Command.CreateTopics(List.of(topic), false), 0));
+    assertThat(cluster.image.partitionCount()).isEqualTo(3_000);
+    assertThat(ledPartitions()).isEqualTo(SETTINGS.maxRecordsPerBatch());
+
+    cluster.step(new ControllerEvent.Resumed());
+    assertThat(ledPartitions()).isEqualTo(3_000);
+  }
+
+  private long ledPartitions() {
+    return cluster.image.topic("t").orElseThrow().partitions().stream()
+        .filter(partition -> partition.leader().isPresent())
+        .count();
+  }
+
+  @Test
   void smallFailoverNeedsNoFurtherStep() {
     cluster.create("t", 30, 3);
     cluster.step(new ControllerEvent.Tick(cluster.nowMs));

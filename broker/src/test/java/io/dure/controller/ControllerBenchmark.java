@@ -20,7 +20,7 @@ public final class ControllerBenchmark {
     }
     int perTopic = args.length == 0 ? 1_000 : Integer.parseInt(args[0]);
     Map<String, Costs> cold = run(perTopic);
-    Map<String, Costs> warm = Boolean.getBoolean("once") ? cold : run(perTopic);
+    Map<String, Costs> warm = run(perTopic);
     System.out.println(
         "| Scenario | Longest step, first run | Second run | All steps, second run |");
     System.out.println("|---|---|---|---|");

@@ -37,10 +37,9 @@ import java.util.stream.Stream;
  */
 final class LargeCluster {
   /**
-   * The cost of one step.
+   * The cost of one step of the controller, or of applying its records to the committed image.
    *
-   * @param cpuNs the thread's CPU time, including encoding and decoding the records and applying
-   *     them to the committed image
+   * @param cpuNs the thread's CPU time, including encoding or decoding the records
    */
   record Step(long cpuNs, int records, int fences) {}
 
@@ -191,24 +190,19 @@ final class LargeCluster {
   private void step(ControllerEvent event) {
     long startNs = THREADS.getCurrentThreadCpuTime();
     List<ControllerEffect> effects = controller.step(event);
-    ClusterImage before = image;
+    List<byte[]> encoded = new ArrayList<>();
     int fences = 0;
     for (ControllerEffect effect : effects) {
       if (effect instanceof ControllerEffect.Append append) {
-        List<MetadataRecord> stored =
-            append.records().stream()
-                .map(it -> MetadataCodec.decode(ByteBuffer.wrap(MetadataCodec.encode(it))))
-                .toList();
-        image = image.apply(stored, append.baseOffset() + stored.size());
+        append.records().forEach(record -> encoded.add(MetadataCodec.encode(record)));
       } else if (effect instanceof ControllerEffect.SendFence fence) {
         fences += fence.fences().size();
       }
     }
-    int records = (int) (image.endOffset() - before.endOffset());
-    List<PartitionImage> changed =
-        records == 0 ? List.of() : image.changedSince(before).changedPartitions();
-    observer.accept(new Step(THREADS.getCurrentThreadCpuTime() - startNs, records, fences));
-    changed.forEach(this::report);
+    observer.accept(new Step(THREADS.getCurrentThreadCpuTime() - startNs, encoded.size(), fences));
+    if (!encoded.isEmpty()) {
+      commit(encoded).forEach(this::report);
+    }
     for (ControllerEffect effect : effects) {
       if (effect instanceof ControllerEffect.Reply reply) {
         results.add(reply.commandResult());
@@ -219,6 +213,18 @@ final class LargeCluster {
         respond(fence);
       }
     }
+  }
+
+  /** Applies records, which takes a step of its own, and returns the partitions they change. */
+  private List<PartitionImage> commit(List<byte[]> encoded) {
+    long startNs = THREADS.getCurrentThreadCpuTime();
+    ClusterImage before = image;
+    List<MetadataRecord> records =
+        encoded.stream().map(it -> MetadataCodec.decode(ByteBuffer.wrap(it))).toList();
+    image = before.apply(records, before.endOffset() + records.size());
+    List<PartitionImage> changed = image.changedSince(before).changedPartitions();
+    observer.accept(new Step(THREADS.getCurrentThreadCpuTime() - startNs, records.size(), 0));
+    return changed;
   }
 
   /** Lets the leader report that its epoch is open and that all running members are in sync. */

@@ -25,7 +25,8 @@ import java.util.Map;
  * @param staticDefaults the node's static topic defaults, keyed by the name of the broker setting
  * @param maxPartitionsPerRequest the maximum number of partitions that one request may create
  * @param maxPartitions the maximum number of partitions in the cluster
- * @param maxRecordsPerBatch the maximum number of leader changes in one batch of metadata records
+ * @param maxRecordsPerBatch the maximum number of leader appointments in one batch of metadata
+ *     records
  * @param workPerStep the budget of a step, in units of about 0.1 µs of CPU time
  * @param balance the settings of the balancer, unless overridden in the metadata log
  * @param groups the limits for group overrides

@@ -89,6 +89,21 @@ public final class PartitionElections {
     lostScans = new BrokerScans(context, this::scanLost);
     liveScans = new BrokerScans(context, this::scanLive);
     tickPass = context.backlog().pass(Backlog.Lane.ELECTIONS, this::tickJob);
+    context.onPartitionsCreated(this::onCreated);
+  }
+
+  /** Appoints the first leaders for which the batch that created the partitions had no room. */
+  private void onCreated(List<PartitionId> partitions) {
+    context
+        .backlog()
+        .submit(
+            Backlog.Lane.ELECTIONS,
+            Job.forEach(
+                partitions,
+                id -> {
+                  context.backlog().spend(Work.LOOKUP);
+                  context.image().partition(id).ifPresent(this::electIfLeaderless);
+                }));
   }
 
   public void onQuorumWaited(ControllerEvent.QuorumWaited event) {

@@ -54,6 +54,7 @@ public final class ControllerContext {
   private final Backlog backlog;
   private final Map<String, String> namesByCanonical = new HashMap<>();
   private final Map<NodeId, Incarnation> stopping = new HashMap<>();
+  private Consumer<List<PartitionId>> onCreated = _ -> {};
   private ClusterImage image;
   private long revision;
   private long nowMs;
@@ -91,6 +92,11 @@ public final class ControllerContext {
             namesByCanonical.put(TopicNames.canonical(topic.name()), topic.name());
           }
         });
+  }
+
+  /** Sets the listener for the new partitions of each appended batch. */
+  public void onPartitionsCreated(Consumer<List<PartitionId>> listener) {
+    onCreated = listener;
   }
 
   public Backlog backlog() {
@@ -335,8 +341,15 @@ public final class ControllerContext {
     admission.onAppend(before, records);
     image = before.apply(records, baseOffset + records.size());
     revision++;
+    List<PartitionId> created = new ArrayList<>(0);
     for (MetadataRecord record : records) {
       index(record, before);
+      if (record instanceof MetadataRecord.PartitionCreated r) {
+        created.add(r.partition());
+      }
+    }
+    if (!created.isEmpty()) {
+      onCreated.accept(created);
     }
     removedReplicas.changed(records, before, image);
     effects.add(new ControllerEffect.Append(baseOffset, records));

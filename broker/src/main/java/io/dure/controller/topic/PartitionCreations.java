@@ -140,8 +140,10 @@ public final class PartitionCreations {
       } else if (requested > replicas.get(i).size()) {
         records.add(new MetadataRecord.ReplicationFactorRequested(id, requested));
       }
-      VotingSet votingSet = context.votingSet(topic.configs(), replicas.get(i));
-      records.addAll(PartitionElections.firstLeader(context.image(), id, votingSet));
+      if (i < context.settings().maxRecordsPerBatch()) { // as in TopicCreations
+        VotingSet votingSet = context.votingSet(topic.configs(), replicas.get(i));
+        records.addAll(PartitionElections.firstLeader(context.image(), id, votingSet));
+      }
     }
     return records;
   }

@@ -23,7 +23,8 @@ import java.util.TreeMap;
 
 /**
  * Creates topics, each in one atomic batch, with the checks and the error messages of Apache
- * Kafka's controller.
+ * Kafka's controller. The batch appoints a limited number of leaders, and {@link
+ * PartitionElections} appoints the others in later steps.
  */
 public final class TopicCreations {
   private final ControllerContext context;
@@ -223,9 +224,11 @@ public final class TopicCreations {
       if (manual) {
         records.add(new MetadataRecord.ManuallyAssigned(id, true));
       }
-      records.addAll(
-          PartitionElections.firstLeader(
-              context.image(), id, context.votingSet(overrides, replicas.get(i))));
+      if (i < context.settings().maxRecordsPerBatch()) {
+        records.addAll(
+            PartitionElections.firstLeader(
+                context.image(), id, context.votingSet(overrides, replicas.get(i))));
+      }
     }
     return records;
   }

@@ -612,6 +612,7 @@ class PartitionElectionsTest {
   @Test
   void largeFailoverUsesOneFencePerBrokerAndBatchedAppointments() {
     cluster.create("t", 6_000, 3);
+    cluster.step(new ControllerEvent.Resumed()); // a full budget
     cluster.fences.clear();
     cluster.batchSizes.clear();
 
