@@ -262,6 +262,36 @@ class DamagedDiskIT {
     clusterInUse = false;
   }
 
+  /** Both copies of a broker's stored epochs lose the election that its log has records of. */
+  @Test
+  void logAheadOfBothStateFilesOutranksStaleReplica() throws Exception {
+    Path directory = Files.createTempDirectory(home, "ahead");
+    try (ClusterFork cluster = ClusterFork.start(3, directory, "unclean.restart.wait.ms=0");
+        var records = new AcknowledgedRecords(cluster.bootstrap())) {
+      cluster.create("orders", List.of(1, 2, 3), Map.of());
+      records.write("orders", RECORDS);
+      Path states = cluster.data(2).resolve(REPLICA_STATES_FILE);
+      byte[] earlier = Files.readAllBytes(states);
+      cluster.broker(1).stop();
+      records.write("orders", RECORDS); // both other replicas have joined a later epoch
+      cluster.broker(1).restart();
+      assertRecovered(cluster, records);
+      cluster.broker(3).stop();
+      records.write("orders", RECORDS);
+      cluster.broker(1).kill();
+      cluster.broker(2).kill();
+      Files.write(states, earlier);
+      Files.write(states.resolveSibling(REPLICA_STATES_FILE + ".copy"), earlier);
+
+      cluster.broker(2).restart();
+      cluster.broker(3).restart();
+      records.write("orders", 1);
+      cluster.broker(1).restart();
+
+      assertRecovered(cluster, records);
+    }
+  }
+
   /**
    * Waits until these brokers elect a leader for the topic's partition, or until they have had
    * enough time to do so.
