@@ -87,6 +87,17 @@ class StalePlanTest {
   }
 
   @Test
+  void planIsDiscardedAfterLeaderRacksChanged() {
+    cluster.create("t", 12, 3);
+    cluster.register(4, "a");
+    cluster.planner = running::add;
+    cluster.advanceTime(3_000, 1, 2, 3, 4);
+    cluster.setForAllBrokers("leader.racks", "a");
+
+    assertThat(complete()).isEmpty();
+  }
+
+  @Test
   void planSkipsErasedTopic() {
     planForFourthBroker();
     cluster.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ByName("t"))));

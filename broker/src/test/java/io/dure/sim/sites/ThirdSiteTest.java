@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -52,6 +53,27 @@ class ThirdSiteTest {
     cluster.kill(NodeId.of(5));
     writeUntilLedIn(SITE_B);
 
+    assertNoRecordIsLost();
+  }
+
+  @Test
+  void otherSitesContinueWhileFirstIsCutOff() {
+    writeIntervalMs = 20;
+    start(4, 40);
+    prefer("b,a");
+    writeUntilLedIn(SITE_B);
+
+    for (int other : new int[] {1, 2, 5}) {
+      SITE_B.forEach(node -> cluster.disconnect(node, NodeId.of(other)));
+    }
+    writeUntilLedIn(SITE_A);
+    cluster.reconnectAll();
+    writeUntilLedIn(SITE_B);
+
+    assertNoRecordIsLost();
+  }
+
+  private void assertNoRecordIsLost() {
     for (PartitionId partition : partitions) {
       client.produceUntilCommitted(partition, "last");
       List<String> log = client.values(client.awaitLeader(partition), partition);
