@@ -144,8 +144,9 @@ public final class SimNode {
     this.rng = rng;
     this.disk = disk;
     this.clock = newClock();
+    long maxWaitUs = timeouts.quorum().electionTimeoutMs() * 1000 / 4;
     for (int i = 0; i < loopCount; i++) {
-      loops.add(new SimLoop(scheduler, this::beginTurn));
+      loops.add(new SimLoop(scheduler, () -> beginTurn(maxWaitUs)));
     }
     NodeSettings settings =
         tuning.apply(
@@ -214,8 +215,12 @@ public final class SimNode {
     return all.array();
   }
 
-  /** A turn that takes time also waits for the flushes that it performs itself. */
-  private LongSupplier beginTurn() {
+  /**
+   * A turn that takes time also waits for the flushes that it performs itself. That wait is
+   * limited, because the short timeouts do not adapt to slow disks; longer waits are injected as
+   * stalls.
+   */
+  private LongSupplier beginTurn(long maxWaitUs) {
     long flushes = disk.flushes();
     long writes = disk.writes();
     return () -> {
@@ -224,7 +229,10 @@ public final class SimNode {
         return SimLoop.BLOCKED;
       }
       long us = turnUs.getAsLong();
-      return us == 0 ? 0 : us + (disk.flushes() - flushes) * rng.between(100, maxFlushUs);
+      if (us == 0 || disk.flushes() == flushes) {
+        return us;
+      }
+      return us + Math.min(maxWaitUs, (disk.flushes() - flushes) * rng.between(100, maxFlushUs));
     };
   }
 
