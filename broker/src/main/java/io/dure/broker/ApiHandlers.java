@@ -188,7 +188,7 @@ public record ApiHandlers(
             new DeleteRecordsHandler(cluster, partitions, settings.staticDefaults()));
     // Topics and the cluster
     table
-        .on(ApiKeys.METADATA, new MetadataHandler(cluster, creation, settings))
+        .on(ApiKeys.METADATA, new MetadataHandler(cluster, creation, settings, broker.blocking()))
         .on(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(cluster))
         .on(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(cluster))
         .on(ApiKeys.CREATE_TOPICS, ForwardingHandler.of(new CreateTopicsApi(rng), cluster))

@@ -10,6 +10,7 @@ import io.dure.broker.request.BlockingHandler;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.Handler;
+import io.dure.broker.request.OffloadedHandler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.Authorization;
@@ -282,17 +283,7 @@ public final class Dispatcher implements RequestSink {
     /** Adds a handler that may block; it runs on the executor for blocking tasks. */
     public <Q extends ApiMessage, R extends ApiMessage> Builder blocking(
         ApiKeys api, BlockingHandler<Q, R> handler) {
-      Handler<Q, R> offloaded =
-          (request, context, reply) ->
-              blocking.execute(() -> {
-                try {
-                  reply.send(handler.handle(request, context));
-                } catch (RuntimeException e) {
-                  LOG.error("failed to handle {} request; closing the connection", api, e);
-                  reply.closeConnection("the handler for " + api + " failed: " + ErrorText.of(e));
-                }
-              });
-      return on(api, offloaded);
+      return on(api, new OffloadedHandler<>(api, blocking, handler));
     }
 
     /** Replaces each handler that has been added with one that wraps it. */

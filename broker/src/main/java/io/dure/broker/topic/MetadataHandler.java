@@ -1,11 +1,13 @@
 package io.dure.broker.topic;
 
 import io.dure.broker.request.Access;
+import io.dure.broker.request.BlockingHandler;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.MetadataLag;
+import io.dure.broker.request.OffloadedHandler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicCatalog;
@@ -20,12 +22,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Metadata (API key 3): returns the brokers, topics and partition leaders. Missing topics are
@@ -44,14 +48,24 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
  */
 public final class MetadataHandler implements Handler<MetadataRequestData, MetadataResponseData> {
   public static final int CREATION_WAIT_MS = 1_500;
+
+  /** A response with more partitions would occupy the event loop for several milliseconds. */
+  private static final int MAX_PARTITIONS_ON_LOOP = 5_000;
+
   private static final short FIRST_VERSION_WITH_NULL_FOR_ALL = 1;
   private static final short FIRST_VERSION_WITH_TOPIC_IDS = 12;
 
   private final Cluster cluster;
   private final TopicCreation creation;
   private final BrokerSettings settings;
+  private final Executor background;
 
-  public MetadataHandler(Cluster cluster, TopicCreation creation, BrokerSettings settings) {
+  /**
+   * @param background builds and encodes large responses
+   */
+  public MetadataHandler(
+      Cluster cluster, TopicCreation creation, BrokerSettings settings, Executor background) {
+    this.background = background;
     this.cluster = cluster;
     this.creation = creation;
     this.settings = settings;
@@ -69,7 +83,39 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
         cluster,
         context.loop(),
         image -> forbidden.stream().allMatch(name -> image.topic(name).isPresent()),
-        () -> create(missing, context, () -> reply.send(describe(request, context, forbidden))));
+        () -> create(missing, context, () -> respond(request, context, forbidden, reply)));
+  }
+
+  private void respond(
+      MetadataRequestData request,
+      RequestContext context,
+      Set<String> forbidden,
+      Reply<MetadataResponseData> reply) {
+    if (partitionCount(request, context.version()) <= MAX_PARTITIONS_ON_LOOP) {
+      reply.send(describe(request, context, forbidden));
+      return;
+    }
+    BlockingHandler<MetadataRequestData, MetadataResponseData> large =
+        (_, _) -> {
+          MetadataResponseData response = describe(request, context, forbidden);
+          context.loop().execute(context.allowance()::countTime);
+          return response;
+        };
+    new OffloadedHandler<>(ApiKeys.METADATA, background, large).handle(request, context, reply);
+  }
+
+  private long partitionCount(MetadataRequestData request, short version) {
+    ClusterImage image = cluster.image();
+    if (isAllTopics(request, version)) {
+      return image.partitionCount();
+    }
+    return request.topics().stream()
+        .flatMap(topic ->
+            topic.topicId().equals(Uuid.ZERO_UUID)
+                ? Optional.ofNullable(topic.name()).flatMap(image::topic).stream()
+                : image.topic(Ids.topic(topic.topicId())).stream())
+        .mapToLong(topic -> topic.partitions().size())
+        .sum();
   }
 
   private void create(Set<String> missing, RequestContext context, Runnable then) {

@@ -38,12 +38,13 @@ class MetadataHandlerTest {
   private static final int ALL_TOPIC_OPERATIONS = 3576;
 
   private final FakeCluster cluster = new FakeCluster();
+  private final List<Runnable> background = new ArrayList<>();
   private BrokerSettings settings = BrokerSettings.DEFAULT;
 
   private FakeReply<MetadataResponseData> send(MetadataRequestData request, int version) {
     var reply = new FakeReply<MetadataResponseData>(ApiKeys.METADATA, version);
     var creation = new TopicCreation(cluster, settings, new FakeRng());
-    new MetadataHandler(cluster, creation, settings)
+    new MetadataHandler(cluster, creation, settings, background::add)
         .handle(request, cluster.request(version), reply);
     cluster.loop.turn();
     return reply;
@@ -89,6 +90,22 @@ class MetadataHandlerTest {
     assertThat(send(named(), 0).get().topics()).hasSize(2);
     assertThat(send(named(), 1).get().topics()).isEmpty();
     assertThat(send(new MetadataRequestData().setTopics(null), 1).get().topics()).hasSize(2);
+  }
+
+  @Test
+  void largeResponseIsBuiltOffTheEventLoop() {
+    cluster.topic("small", 1);
+    TopicId large = cluster.topic("large", 5_001);
+    var byId = new MetadataRequestTopic().setName(null).setTopicId(Ids.wire(large));
+
+    for (MetadataRequestData request :
+        List.of(named("large"), named().setTopics(List.of(byId)), named().setTopics(null))) {
+      FakeReply<MetadataResponseData> reply = send(request, 13);
+      assertThat(reply.isOpen()).isTrue();
+      background.removeLast().run();
+      assertThat(reply.get().topics().find("large").partitions()).hasSize(5_001);
+    }
+    assertThat(only(send(named("small"), 13).get()).partitions()).hasSize(1);
   }
 
   @Test
