@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
       Mirroring.class,
       CommandLine.HelpCommand.class
     },
+    footer = "%nWithout clients: ./dev bench controller, and ./dev bench micro.",
     synopsisSubcommandLabel = "(compare | load | cost | mirror)")
 final class Main {
   static final Map<String, Object> ACKS_ALL = Map.of("acks", "all");
