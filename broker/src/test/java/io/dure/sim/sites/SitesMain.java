@@ -7,7 +7,7 @@ import java.util.stream.LongStream;
 
 /** Entry point of {@code ./dev sim --sites}: prints the table of {@code docs/sites.md}. */
 public final class SitesMain {
-  private static final int SEEDS = 9;
+  private static final int SEEDS = 25;
 
   private SitesMain() {}
 
