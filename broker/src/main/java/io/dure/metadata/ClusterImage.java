@@ -6,9 +6,11 @@ import io.dure.base.PartitionId;
 import io.dure.base.SortedTree;
 import io.dure.base.TopicId;
 import io.dure.security.AclSet;
+import java.util.AbstractCollection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -226,9 +228,22 @@ public final class ClusterImage {
 
   /** The deleted topics come first, so that a snapshot frees their names before they are reused. */
   private Collection<TopicImage> allTopics() {
-    return topics.hasDeleted()
-        ? Stream.concat(topics.deleted().stream(), topics.byName().values().stream()).toList()
-        : topics.byName().values();
+    Collection<TopicImage> live = topics.byName().values();
+    if (!topics.hasDeleted()) {
+      return live;
+    }
+    // A view, because a copy would make the first step of every scan linear in the topics.
+    return new AbstractCollection<>() {
+      @Override
+      public int size() {
+        return topics.byId().size();
+      }
+
+      @Override
+      public Iterator<TopicImage> iterator() {
+        return Stream.concat(topics.deleted().stream(), live.stream()).iterator();
+      }
+    };
   }
 
   public Optional<PartitionImage> partition(PartitionId id) {

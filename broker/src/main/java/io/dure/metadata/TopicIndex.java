@@ -15,18 +15,21 @@ import java.util.Optional;
  *     storage name. It is usually empty
  * @param partitions the number of partitions of all topics
  * @param deletedPartitions the number of partitions of the deleted topics
+ * @param heapBytes the {@link MetadataSize} of all topics
  */
 record TopicIndex(
     SortedTree<TopicId, TopicImage> byId,
     SortedTree<String, TopicImage> byName,
     SortedTree<String, TopicImage> displaced,
     int partitions,
-    int deletedPartitions) {
+    int deletedPartitions,
+    long heapBytes) {
   static final TopicIndex EMPTY =
       new TopicIndex(
           SortedTree.empty(Comparator.comparing(TopicId::value)),
           SortedTree.empty(Comparator.<String>naturalOrder()),
           SortedTree.empty(Comparator.<String>naturalOrder()),
+          0,
           0,
           0);
 
@@ -35,15 +38,15 @@ record TopicIndex(
    * earlier state must first be removed with {@link #without}.
    */
   TopicIndex with(TopicImage topic) {
-    int added =
-        topic.partitions().size()
-            - byId.get(topic.id()).map(it -> it.partitions().size()).orElse(0);
+    Optional<TopicImage> earlier = byId.get(topic.id());
+    int added = topic.partitions().size() - earlier.map(it -> it.partitions().size()).orElse(0);
     return new TopicIndex(
         byId.with(topic.id(), topic),
         topic.isDeleted() ? byName : byName.with(topic.name(), topic),
         isDisplaced(topic) ? displaced.with(topic.storageName(), topic) : displaced,
         partitions + added,
-        deletedPartitions + (topic.isDeleted() ? added : 0));
+        deletedPartitions + (topic.isDeleted() ? added : 0),
+        heapBytes + MetadataSize.of(topic) - earlier.map(MetadataSize::of).orElse(0L));
   }
 
   /** Removes a topic, given its state in this index. */
@@ -54,7 +57,8 @@ record TopicIndex(
         topic.isDeleted() ? byName : byName.without(topic.name()),
         isDisplaced(topic) ? displaced.without(topic.storageName()) : displaced,
         partitions - removed,
-        deletedPartitions - (topic.isDeleted() ? removed : 0));
+        deletedPartitions - (topic.isDeleted() ? removed : 0),
+        heapBytes - MetadataSize.of(topic));
   }
 
   private static boolean isDisplaced(TopicImage topic) {

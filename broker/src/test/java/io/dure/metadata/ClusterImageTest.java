@@ -64,6 +64,24 @@ class ClusterImageTest {
   }
 
   @Test
+  void sizeFollowsEveryChangeOfTheTopics() {
+    ClusterImage image = twoTopics();
+    for (MetadataRecord record :
+        List.of(
+            new MetadataRecord.PartitionCreated(new PartitionId(id(1), 3), List.of(ONE)),
+            new MetadataRecord.TopicConfigured(id(1), "retention.ms", Optional.of("5")),
+            new MetadataRecord.TopicRetained(id(1), 7),
+            new MetadataRecord.TopicRestored(id(1), "restored"),
+            new MetadataRecord.TopicDeleted(id(1)))) {
+      image = image.apply(List.of(record), image.endOffset() + 1);
+
+      assertThat(MetadataSize.of(image))
+          .as("%s", record)
+          .isEqualTo(image.topics().stream().mapToLong(MetadataSize::of).sum());
+    }
+  }
+
+  @Test
   void snapshotPreservesSettingsAndFeatureLevels() {
     ClusterImage image =
         twoTopics()

@@ -7,6 +7,7 @@ import io.dure.base.NodeId;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MetadataSize;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.wire.WireError;

@@ -1,8 +1,8 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.MemoryShare;
-import io.dure.controller.state.MetadataSize;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.MetadataSize;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;

@@ -16,7 +16,6 @@ import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Restarts a cluster whose metadata log takes many steps to apply. */
@@ -31,10 +30,9 @@ class CommitApplierTest {
                   ReplicaSettings.DEFAULT,
                   SimNode.Timeouts.SHORT.controller()));
   private final SimClient client = new SimClient(cluster);
-  private ClusterImage before;
+  private final ClusterImage before;
 
-  @BeforeEach
-  void restartWithLongLog() {
+  CommitApplierTest() {
     cluster.startAll();
     client.awaitServing();
     for (int i = 0; i < RECORDS; i++) {

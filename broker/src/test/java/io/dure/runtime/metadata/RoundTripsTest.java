@@ -7,7 +7,6 @@ import io.dure.runtime.peer.PeerMessage;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RoundTripsTest {
@@ -18,8 +17,7 @@ class RoundTripsTest {
   private final RoundTrips roundTrips = new RoundTrips((_, _) -> {}, reachable::contains);
   private long nowMs;
 
-  @BeforeEach
-  void connect() {
+  RoundTripsTest() {
     reachable.forEach(roundTrips::onPeerConnected);
   }
 

@@ -1,16 +1,8 @@
-package io.dure.controller.state;
+package io.dure.metadata;
 
 import io.dure.base.HeapSize;
 import io.dure.base.MirrorOptions;
 import io.dure.base.TopicId;
-import io.dure.metadata.ClusterImage;
-import io.dure.metadata.ConfigResource;
-import io.dure.metadata.MetadataRecord;
-import io.dure.metadata.MirrorImage;
-import io.dure.metadata.MirroredTopic;
-import io.dure.metadata.MirrorsImage;
-import io.dure.metadata.QuotaEntity;
-import io.dure.metadata.TopicImage;
 import io.dure.security.Acl;
 import io.dure.security.ScramCredential;
 import java.util.HashSet;
@@ -39,14 +31,11 @@ public final class MetadataSize {
   private MetadataSize() {}
 
   /**
-   * Returns the size of an image. The running time is linear in the number of topics, ACLs and
-   * other entries.
+   * Returns the size of an image, including its deleted topics. The running time is linear in the
+   * number of ACLs and other entries, but not of topics.
    */
   public static long of(ClusterImage image) {
-    long bytes = 0;
-    for (TopicImage topic : image.topics()) {
-      bytes += of(topic);
-    }
+    long bytes = image.topicIndex().heapBytes();
     for (ConfigResource.Kind kind : ConfigResource.Kind.values()) {
       for (String name : image.configs().names(kind)) {
         bytes += ofConfigs(name, image.configs().of(new ConfigResource(kind, name)));
@@ -96,7 +85,7 @@ public final class MetadataSize {
         + ofConfigs("", mirror.source().settings());
   }
 
-  static long of(TopicImage topic) {
+  public static long of(TopicImage topic) {
     return TOPIC_BYTES
         + (long) topic.partitions().size() * PARTITION_BYTES
         + ofText(topic.name())
@@ -108,7 +97,7 @@ public final class MetadataSize {
    * Returns an upper bound on how much these records increase the size of the image; negative if it
    * shrinks.
    */
-  static long growth(ClusterImage image, List<MetadataRecord> records) {
+  public static long growth(ClusterImage image, List<MetadataRecord> records) {
     Set<TopicId> mirrored = new HashSet<>();
     for (MetadataRecord record : records) {
       if (record instanceof MetadataRecord.MirroredTopicChanged changed) {
