@@ -164,6 +164,7 @@ class LeaderRacksTest {
     cluster.reportInSync("t", 0, 5, 3);
     prefer("a,b");
     cluster.advanceTime(4_000, 1, 2, 3, 4, 5);
+    assertThat(cluster.fenceSentTo(5, id)).contains(1);
     cluster.respondToFence(5, id, 1, 0, 10);
     cluster.respondToFence(3, id, 1, 0, 10);
 
