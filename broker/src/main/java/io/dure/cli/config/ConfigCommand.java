@@ -318,11 +318,12 @@ public final class ConfigCommand {
     List<String> known = ConfigView.read(admin, example).stream().map(ConfigView::key).toList();
     for (AlterConfigOp change : changes) {
       String key = change.configEntry().name();
-      // A broker describes a setting for one listener only after it has been set.
-      boolean isForListener =
-          key.startsWith(Setting.LISTENER_PREFIX)
+      // A broker describes a setting for one listener only after it has been set. After a
+      // downgrade, it does not describe the settings of this release, which must then be removed.
+      boolean mayBeUndescribed =
+          (key.startsWith(Setting.LISTENER_PREFIX) || change.opType() == OpType.DELETE)
               && Settings.find(target.kind().scope(), key).isPresent();
-      if (!known.contains(key) && !isForListener) {
+      if (!known.contains(key) && !mayBeUndescribed) {
         List<String> similar = SettingText.similar(key, known);
         String suggestion =
             similar.isEmpty() ? "" : " (did you mean " + String.join(", ", similar) + "?)";
