@@ -11,9 +11,11 @@ import io.dure.runtime.storage.WritesLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,12 +66,12 @@ class OutlivingWritesTest {
     }
   }
 
-  private static CompletableFuture<FileDisk> beginBlockedOpen(Path directory) throws IOException {
+  private static CompletableFuture<FileDisk> beginBlockedOpen(Path directory) {
     CompletableFuture<FileDisk> open =
         CompletableFuture.supplyAsync(() -> FileDisk.open(directory));
-    while (!open.isDone() && !isWaitingForLock()) {
-      Thread.yield();
-    }
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> open.isDone() || isWaitingForLock());
     assertThat(open).isNotDone();
     return open;
   }
