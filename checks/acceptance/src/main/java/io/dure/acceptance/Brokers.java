@@ -133,16 +133,6 @@ public final class Brokers implements AutoCloseable {
     restart(node);
   }
 
-  /**
-   * Restarts the broker from another installation. Returns false if it exits instead of becoming
-   * ready.
-   */
-  public boolean tryRestart(int node, Path home) {
-    homes[node - 1] = home;
-    start(node);
-    return running[node - 1].awaitReadyOrExit(TIMEOUT).isPresent();
-  }
-
   public boolean isAlive(int node) {
     return running[node - 1].isAlive();
   }

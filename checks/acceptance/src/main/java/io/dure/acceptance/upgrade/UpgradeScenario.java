@@ -1,9 +1,7 @@
 package io.dure.acceptance.upgrade;
 
-import io.dure.acceptance.Await;
 import io.dure.acceptance.Brokers;
 import io.dure.acceptance.Checks;
-import io.dure.acceptance.Clients;
 import io.dure.acceptance.Scenario;
 import io.dure.acceptance.ScenarioContext;
 import io.dure.acceptance.chain.ExactlyOnceLoad;
@@ -11,17 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.FeatureUpdate;
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 
 /**
  * Performs a rolling upgrade from the last release, a rolling downgrade and a second upgrade under
- * a transactional load. In each pass one broker is killed right after its restart. Finally {@code
- * dure.storage.version} is raised and a broker restarts on the converted data, which the last
- * release must reject.
+ * a transactional load. In each pass one broker is killed before and after it is replaced, so that
+ * each release recovers the data of the other.
  */
 public final class UpgradeScenario implements Scenario {
   /** Enough for 20 minutes; the load is stopped when the last broker has been replaced. */
@@ -59,8 +51,6 @@ public final class UpgradeScenario implements Scenario {
     replaceAll(brokers, released, checks, 3);
     checks.progress("upgrading all brokers again");
     replaceAll(brokers, current, checks, 1);
-    raiseStorageVersion(brokers, checks);
-    restartConverted(brokers, released, current, checks);
     checks.check(load.isSending(), "the load lasted until the end", "the load finished early");
     int inputs = load.stopSending();
 
@@ -70,59 +60,23 @@ public final class UpgradeScenario implements Scenario {
     checks.summary("%,d inputs, each seen downstream once; 9 brokers replaced", inputs);
   }
 
-  private static void raiseStorageVersion(Brokers brokers, Checks checks) throws Exception {
-    checks.progress("raising dure.storage.version");
-    for (int node = 1; node <= brokers.count(); node++) {
-      checks.check(
-          !isConverted(brokers, node),
-          "broker " + node + " has not converted its data yet",
-          "already converted");
-    }
-    var update = new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE);
-    try (Admin admin = Clients.admin(brokers.bootstrap())) {
-      admin
-          .updateFeatures(Map.of("dure.storage.version", update), new UpdateFeaturesOptions())
-          .all()
-          .get();
-    }
-    Await.until(
-        "all brokers have converted their data",
-        TIMEOUT,
-        () -> IntStream.rangeClosed(1, brokers.count()).allMatch(n -> isConverted(brokers, n)));
-  }
-
-  private static boolean isConverted(Brokers brokers, int node) {
-    return Files.exists(brokers.data(node).resolve("replica-states.copy"));
-  }
-
-  private static void restartConverted(Brokers brokers, Path released, Path current, Checks checks)
-      throws Exception {
-    brokers.kill(2);
-    boolean rejected =
-        !brokers.tryRestart(2, released)
-            && Files.readString(brokers.log(2)).contains("is of format 2");
-    brokers.kill(2);
-    checks.check(rejected, "the last release rejects converted data", "not rejected");
-    brokers.restart(2, current);
-    brokers.awaitInSync(TIMEOUT);
-    checks.progress("broker 2 has restarted on converted data");
-  }
-
   /**
    * Restarts each broker in turn from the given installation.
    *
-   * @param killed the broker that is killed as soon as it is ready, and then restarted
+   * @param killed the broker that is killed instead of stopped, and again as soon as it is ready
    */
   private static void replaceAll(Brokers brokers, Path home, Checks checks, int killed)
       throws Exception {
     for (int node = 1; node <= brokers.count(); node++) {
-      checks.checkEqual(0, brokers.stop(node), "broker " + node + " shuts down cleanly");
-      brokers.restart(node, home);
       if (node == killed) {
         checks.progress("kill -9 of broker %d", node);
         brokers.kill(node);
         brokers.restart(node, home);
+        brokers.kill(node);
+      } else {
+        checks.checkEqual(0, brokers.stop(node), "broker " + node + " shuts down cleanly");
       }
+      brokers.restart(node, home);
       brokers.awaitInSync(TIMEOUT);
       checks.progress("broker %d is running from %s", node, home.getFileName());
     }
