@@ -65,6 +65,22 @@ class ReleasedDataIT {
   }
 
   @Test
+  void dataOfReleaseWithStorageVersionOneIsReadable() throws Exception {
+    extract("e10bb8d3");
+    int port = FreePorts.next();
+    String address = "127.0.0.1:" + port;
+    BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
+    try {
+      check(broker, address, "e10bb8d3");
+      FeatureSampleData.check(address);
+      assertThat(broker.stop()).isZero();
+      assertThat(directory.resolve("data.log")).content().doesNotContain("corrupt");
+    } finally {
+      broker.kill();
+    }
+  }
+
+  @Test
   @Tag("soak")
   void upgradedClusterRejectsShareConsumersUntilFeatureIsRaised() throws Exception {
     extract("e4e672d3");

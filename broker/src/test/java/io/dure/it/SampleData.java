@@ -2,6 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,8 @@ import org.awaitility.Awaitility;
  * committed, an aborted and an open transaction, settings, and the offsets of both group types.
  *
  * <p>The main method stores the data with a released version, kills the broker, and archives its
- * data directory for {@link ReleasedDataIT}: {@code SampleData DURE_DIRECTORY PORT ARCHIVE}.
+ * data directory for {@link ReleasedDataIT}: {@code SampleData DURE_DIRECTORY PORT ARCHIVE}. The
+ * source of its mirror listens on the next port.
  */
 final class SampleData {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -51,31 +53,38 @@ final class SampleData {
 
   public static void main(String[] args) throws Exception {
     Path directory = Files.createTempDirectory("released-");
-    Process broker =
-        new ProcessBuilder(
-                args[0] + "/dure",
-                "start",
-                "--node",
-                "1",
-                "--listen",
-                "127.0.0.1:" + args[1],
-                "--console",
-                "off",
-                "--data",
-                directory.resolve("data").toString())
-            .redirectError(directory.resolve("log").toFile())
-            .start();
+    String address = "127.0.0.1:" + args[1];
+    String sourceAddress = "127.0.0.1:" + (Integer.parseInt(args[1]) + 1);
+    Process broker = start(args[0], address, directory.resolve("data"));
+    Process source = start(args[0], sourceAddress, directory.resolve("source"));
     try {
-      store("127.0.0.1:" + args[1]);
-      NewerSampleData.store("127.0.0.1:" + args[1]);
+      store(address);
+      FeatureSampleData.store(address, sourceAddress);
+      NewerSampleData.store(address);
     } finally {
-      broker.toHandle().destroyForcibly();
-      broker.waitFor();
+      broker.destroyForcibly().waitFor();
+      source.destroyForcibly().waitFor();
     }
     new ProcessBuilder("tar", "--sparse", "-czf", args[2], "-C", directory.toString(), "data")
         .inheritIO()
         .start()
         .waitFor();
+  }
+
+  private static Process start(String home, String address, Path data) throws IOException {
+    return new ProcessBuilder(
+            home + "/dure",
+            "start",
+            "--node",
+            "1",
+            "--listen",
+            address,
+            "--console",
+            "off",
+            "--data",
+            data.toString())
+        .redirectError(Path.of(data + ".log").toFile())
+        .start();
   }
 
   // ---- storing ----
