@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Translates admin requests between this node and a node of the previous release. */
+/** Translates admin requests between this node and a node of release e4e672d3. */
 final class AdminPeerRequests {
   private AdminPeerRequests() {}
 
@@ -25,8 +25,8 @@ final class AdminPeerRequests {
   }
 
   /**
-   * Translates a relayed request. The previous release forwards requests for another node's
-   * resources itself, so a relay needs no separate format.
+   * Translates a relayed request. Release e4e672d3 forwards requests for another node's resources
+   * itself, so a relay needs no separate format.
    */
   static Translation outgoing(Relay relay) {
     return translate(

@@ -28,7 +28,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Translates admin requests to the {@link AdminResources} that the previous release serves. */
+/** Translates admin requests to the {@link AdminResources} that release e4e672d3 serves. */
 public final class AdminResourceClient implements EarlierAdminApi {
   /** The last version without tagged fields, so that clients and nodes get the same response. */
   private static final short VERSION = 3;

@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 
 /**
- * Writes admin responses as the previous release did: as read-only settings of DescribeConfigs
+ * Writes admin responses as release e4e672d3 did: as read-only settings of DescribeConfigs
  * resources of type 0. {@link AdminResourceClient} reads them.
  *
  * <pre>

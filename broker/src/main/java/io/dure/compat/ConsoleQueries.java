@@ -30,8 +30,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Translates between typed requests and the text queries of the previous release's console. A query
- * is a name followed by URL parameters; an empty string means no response. {@link ConsoleTexts}
+ * Translates between typed requests and the text queries of release e4e672d3's console. A query is
+ * a name followed by URL parameters; an empty string means no response. {@link ConsoleTexts}
  * converts the responses that are not passed through unchanged.
  */
 final class ConsoleQueries {
@@ -135,8 +135,8 @@ final class ConsoleQueries {
   }
 
   /**
-   * Translates an outgoing request. A response that cannot be parsed is treated as missing; the
-   * previous release formats numbers in its system locale.
+   * Translates an outgoing request. A response that cannot be parsed is treated as missing; release
+   * e4e672d3 formats numbers in its system locale.
    */
   private static <R> Translation toOld(
       TypedRequest<R> request, String query, Function<String, R> read) {

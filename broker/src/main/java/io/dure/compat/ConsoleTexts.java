@@ -29,8 +29,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Encodes and decodes the responses to {@link ConsoleQueries} in the format of the previous
- * release.
+ * Encodes and decodes the responses to {@link ConsoleQueries} in the format of release e4e672d3.
  */
 final class ConsoleTexts {
   private static final Pattern ACL =
@@ -134,8 +133,8 @@ final class ConsoleTexts {
   }
 
   /**
-   * Encodes the denials. The previous release displays this text unchanged, so each denial includes
-   * a command.
+   * Encodes the denials. Release e4e672d3 displays this text unchanged, so each denial includes a
+   * command.
    */
   static String write(Denials.Response response) {
     var json = new JsonWriter().beginArray();

@@ -43,7 +43,7 @@ final class Protocol10Requests {
 
   private Protocol10Requests() {}
 
-  /** Translates an encoded typed request for a node of the previous release. */
+  /** Translates an encoded typed request for a node of release e4e672d3. */
   static Translation outgoing(ByteBuffer typed) {
     TypedRequest<?> request = RequestCodec.decode(typed);
     return switch (request) {
@@ -77,7 +77,7 @@ final class Protocol10Requests {
     };
   }
 
-  /** Translates a request from a node of the previous release. */
+  /** Translates a request from a node of release e4e672d3. */
   static Translation incoming(ByteBuffer old) {
     if (old.equals(textRequest(CONSOLE, StatusText.VITALS))) {
       // A node always describes itself, regardless of the node ID in the request.
@@ -128,8 +128,8 @@ final class Protocol10Requests {
   }
 
   /**
-   * Translates an outgoing request that the previous release does not support. It is sent as an
-   * empty console query, because that release logs a warning for an unknown key.
+   * Translates an outgoing request that release e4e672d3 does not support. It is sent as an empty
+   * console query, because that release logs a warning for an unknown key.
    */
   static Translation unsupported() {
     return new Translation(textRequest(CONSOLE, ""), _ -> Optional.empty());

@@ -8,8 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Maps the reason for a partition move, which the previous release sends as English text, to its
- * code.
+ * Maps the reason for a partition move, which release e4e672d3 sends as English text, to its code.
  */
 final class ReasonText {
   private static final Map<String, Pattern> PATTERNS =

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Encodes and decodes a {@link NodeStatus} in the format of the previous release's console query
+ * Encodes and decodes a {@link NodeStatus} in the format of release e4e672d3's console query
  * {@value #VITALS}.
  */
 final class StatusText {

@@ -33,7 +33,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
-/** Tests the admin requests of the previous release, both as a client and as a server. */
+/** Tests the admin requests of release e4e672d3, both as a client and as a server. */
 class AdminResourcesTest {
   private static final NodeId SELF = NodeId.of(1);
   private static final short VERSION = 3;
@@ -194,8 +194,8 @@ class AdminResourcesTest {
   }
 
   /**
-   * Returns the report as it is read from the legacy format. Only the previous release's reason
-   * texts are mapped back to codes; the current texts are passed through unchanged.
+   * Returns the report as it is read from the legacy format. Only release e4e672d3's reason texts
+   * are mapped back to codes; the current texts are passed through unchanged.
    */
   private static BalanceReport withReasonsAsText(BalanceReport report) {
     return new BalanceReport(
@@ -231,9 +231,7 @@ class AdminResourcesTest {
     }
   }
 
-  /**
-   * Returns the text that the previous release sends for a reason with the values 1, 2, 3, 4, 5.
-   */
+  /** Returns the text that release e4e672d3 sends for a reason with the values 1, 2, 3, 4, 5. */
   private static String previousReleaseText(Reason.Code code) {
     return switch (code) {
       case LOST -> "broker 1 is dead: its copies are made on others";
@@ -242,7 +240,7 @@ class AdminResourcesTest {
           "broker 1 is to be emptied: no other broker is left for its copy";
       case COPIES_MISSING -> "1 of the 2 copies that are wanted are there";
       case RACK -> "two copies are in rack 1 while another rack has none";
-      case LEADER_RACK -> throw new AssertionError("unknown to the previous release");
+      case LEADER_RACK -> throw new AssertionError("unknown to release e4e672d3");
       case TOPIC_UNEVEN -> "of 1 broker 2 has 3 copies and broker 4 has 5";
       case TOPIC_EXCHANGE ->
           "in exchange for a copy of another topic, of which broker 1 has too many";

@@ -80,7 +80,7 @@ public record LeaderPages(
     return suspects.values().stream().flatMap(List::stream).map(Part::partition).sorted().toList();
   }
 
-  /** Requests an empty range. The previous release does not respond to an empty list of parts. */
+  /** Requests an empty range. Release e4e672d3 does not respond to an empty list of parts. */
   private static Records probe(Records asked, List<Part> parts) {
     var empty =
         new Part(

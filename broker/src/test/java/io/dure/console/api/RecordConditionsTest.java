@@ -126,7 +126,7 @@ class RecordConditionsTest {
     return request instanceof Search || (request instanceof Records page && page.parts().isEmpty());
   }
 
-  /** Returns the cluster with one broker that responds like the previous release. */
+  /** Returns the cluster with one broker that responds like release e4e672d3. */
   private NodeView withoutSearchOn(NodeId old) {
     return (NodeView)
         Proxy.newProxyInstance(
