@@ -2,6 +2,7 @@ package io.dure.runtime.stall;
 
 import io.dure.runtime.peer.PeerMessage;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Decides when a node with a stalled loop or disk withdraws from the cluster, and when it returns.
@@ -42,7 +43,7 @@ public final class Withdrawal {
   private final StallDetector detector;
   private final Host host;
   private volatile Optional<String> reason = Optional.empty();
-  private volatile long count;
+  private final AtomicLong count = new AtomicLong();
   private int repeats;
   private long stalledMs;
   private long returnedMs = Long.MIN_VALUE / 2;
@@ -60,7 +61,7 @@ public final class Withdrawal {
 
   /** Returns the number of withdrawals of this process. */
   public long count() {
-    return count;
+    return count.get();
   }
 
   public void check(long nowMs) {
@@ -91,7 +92,7 @@ public final class Withdrawal {
   private void withdraw(String cause, long nowMs) {
     repeats = nowMs - returnedMs > STABLE_MS ? 0 : Math.min(repeats + 1, PROBATION_MS.length - 1);
     reason = Optional.of(cause);
-    count = count + 1;
+    count.incrementAndGet();
     host.onWithdrawn();
   }
 }
