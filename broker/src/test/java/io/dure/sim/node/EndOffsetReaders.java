@@ -89,7 +89,7 @@ final class EndOffsetReaders {
       partitions.read(
           partition,
           request,
-          Runnable::run,
+          this::afterTurn,
           outcome -> {
             if (!hasNoNewLosses(partition, lossesBefore)) {
               return;
@@ -113,7 +113,7 @@ final class EndOffsetReaders {
         partition,
         new Locate.Latest(Isolation.READ_UNCOMMITTED),
         -1,
-        Runnable::run,
+        this::afterTurn,
         outcome -> {
           if (outcome instanceof LocateOutcome.Found found
               && hasNoNewLosses(partition, lossesBefore)) {
@@ -124,6 +124,11 @@ final class EndOffsetReaders {
             reported.merge(partition, found.offset(), Math::max);
           }
         });
+  }
+
+  /** A permitted loss is observed only after the turn in which the new leader may respond. */
+  private void afterTurn(Runnable response) {
+    scheduler.afterUs(1, response);
   }
 
   private boolean hasNoNewLosses(PartitionId partition, int lossesBefore) {
