@@ -76,6 +76,13 @@ class StalledDiskIT {
         load.awaitMore(records / 2);
         int leader = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
         int stalled = controller ? leader : 1 + leader % 3;
+        cluster
+            .broker(stalled)
+            .logTail()
+            .lines()
+            .filter(line -> line.contains("io_uring"))
+            .limit(1)
+            .forEach(System.out::println);
         load.startWindow();
         try (var _ = devices.get(stalled - 1).freeze();
             Admin healthy =
