@@ -90,8 +90,10 @@ class StalledDiskIT {
           Awaitility.await()
               .atMost(TIMEOUT)
               .until(() -> cluster.broker(stalled).logTail().contains("this broker withdraws"));
+          Awaitility.await()
+              .atMost(TIMEOUT)
+              .until(() -> partitions(healthy).stream().allMatch(each -> isLed(each, stalled)));
           load.awaitMore(records);
-          assertThat(partitions(healthy)).allMatch(each -> each.leader().id() != stalled);
         }
         Awaitility.await()
             .atMost(TIMEOUT)
@@ -114,6 +116,10 @@ class StalledDiskIT {
     Files.createSymbolicLink(
         directory.resolve("node" + node), Files.createDirectory(inner.path().resolve("data")));
     return outer;
+  }
+
+  private static boolean isLed(TopicPartitionInfo partition, int notBy) {
+    return partition.leader() != null && partition.leader().id() != notBy;
   }
 
   private static List<TopicPartitionInfo> partitions(Admin admin) throws Exception {
