@@ -15,8 +15,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import org.awaitility.Awaitility;
 
 /**
  * An ext4 file system on a loop device, which can discard all data that is only in the page cache.
@@ -114,9 +116,10 @@ record LoopVolume(Path image, Path path) implements AutoCloseable {
     return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature);
   }
 
+  /** The kernel closes the files of a killed process's {@code io_uring} only after its exit. */
   @Override
-  public void close() throws InterruptedException {
-    run("umount", path.toString());
+  public void close() {
+    Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> run("umount", path.toString()));
   }
 
   private static boolean run(String... command) throws InterruptedException {

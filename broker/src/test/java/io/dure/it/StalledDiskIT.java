@@ -33,10 +33,8 @@ class StalledDiskIT {
   private final ArrayDeque<LoopVolume> mounted = new ArrayDeque<>();
 
   @AfterEach
-  void unmount() throws InterruptedException {
-    for (LoopVolume volume : mounted) {
-      volume.close();
-    }
+  void unmount() {
+    mounted.forEach(LoopVolume::close);
   }
 
   @Test
