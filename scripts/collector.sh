@@ -10,8 +10,17 @@
 # shellcheck disable=SC2034 # the caller reads COLLECTOR
 select_collector() {
   COLLECTOR=
+  collector_options="${DURE_JVM_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}"
+  for collector_option in $collector_options; do
+    case "$collector_option" in
+      @* | -XX:VMOptionsFile=*)
+        collector_option=${collector_option#@}
+        collector_options="$collector_options $(sed 's/#.*//' "${collector_option#-XX:VMOptionsFile=}" 2> /dev/null || true)"
+        ;;
+    esac
+  done
   for collector_name in Serial Parallel G1 Z Shenandoah Epsilon; do
-    case "${DURE_JVM_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
+    case "$collector_options" in
       *"-XX:+Use${collector_name}GC"*) return 0 ;;
     esac
   done

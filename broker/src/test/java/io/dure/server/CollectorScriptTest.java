@@ -26,6 +26,9 @@ class CollectorScriptTest {
     "broker, 2, 800000 100000, , '', -XX:+UseSerialGC",
     "broker, 2, , , -XX:ActiveProcessorCount=64 -ea, -XX:MaxGCPauseMillis=50",
     "broker, 2, , , -Xmx1g -XX:+UseZGC, ''",
+    "broker, 2, , , -ea @DIRECTORY/zgc, ''",
+    "broker, 2, , , -XX:VMOptionsFile=DIRECTORY/zgc, ''",
+    "broker, 2, , , @DIRECTORY/missing, -XX:+UseSerialGC",
     "command, 64, , , '', -XX:+UseSerialGC",
     "command, 64, , , -XX:+UseG1GC, ''"
   })
@@ -50,7 +53,8 @@ class CollectorScriptTest {
             .formatted(processors);
     var shell = new ProcessBuilder("/bin/sh", "-euc", script, program, cgroup.toString());
     shell.environment().clear();
-    shell.environment().put("DURE_JVM_OPTS", options);
+    Files.writeString(cgroup.resolve("zgc"), "-Xmx1g\n-XX:+UseZGC\n");
+    shell.environment().put("DURE_JVM_OPTS", options.replace("DIRECTORY", cgroup.toString()));
 
     Process process = shell.redirectErrorStream(true).start();
 
