@@ -24,7 +24,7 @@ final class Shutdown {
 
   /**
    * @param node empty while the broker is starting
-   * @param closeActions the actions to run, in order, after the node is closed
+   * @param closeActions the actions to run, in order, if the node was closed in time
    */
   Shutdown(Supplier<Optional<Node>> node, FatalErrors fatalErrors, List<Runnable> closeActions) {
     this.node = node;
@@ -37,8 +37,9 @@ final class Shutdown {
     handOver();
     fatalErrors.ignore();
     boolean clean = close();
-    closeActions.forEach(Runnable::run);
-    if (!clean) {
+    if (clean) {
+      closeActions.forEach(Runnable::run);
+    } else {
       log.warn("shutdown did not complete within {} ms", CLOSE_TIMEOUT_MS);
     }
     Runtime.getRuntime().halt(clean ? 0 : 1);
@@ -47,6 +48,7 @@ final class Shutdown {
   private void handOver() {
     var done = new CountDownLatch(1);
     node.get()
+        .filter(here -> here.withdrawal().reason().isEmpty())
         .ifPresentOrElse(
             here -> here.handOver(HAND_OVER_TIMEOUT_MS, done::countDown), done::countDown);
     try {
