@@ -54,9 +54,7 @@ final class Watchdog implements AutoCloseable {
         if (withdrawnChecks == 0) {
           logger.execute(() ->
               log.warn(
-                  "{}; this broker withdraws, and the others take over its partitions until it"
-                      + " responds again. Check the disk",
-                  reason.get()));
+                  "{}. The other brokers take over its partitions. Check the disk", reason.get()));
         }
         if (withdrawnChecks++ % CHECKS_PER_DISCONNECT == 0) {
           disconnectClients.run();

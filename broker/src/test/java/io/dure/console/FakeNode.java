@@ -212,6 +212,11 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   }
 
   @Override
+  public boolean isWithdrawn() {
+    return false;
+  }
+
+  @Override
   public List<String> waitsFor() {
     return waitsFor;
   }

@@ -2,6 +2,10 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +69,11 @@ class StalledDiskIT {
     List<LoopVolume> devices = List.of(mountData(1), mountData(2), mountData(3));
     try (var cluster =
             ClusterFork.start(
-                3, directory, "num.network.threads=" + loops, "log.io.uring.enable=" + ioUring);
+                3,
+                directory,
+                "num.network.threads=" + loops,
+                "log.io.uring.enable=" + ioUring,
+                "console=127.0.0.1:0");
         Admin admin = cluster.admin()) {
       admin.createTopics(List.of(new NewTopic("t", PARTITIONS, (short) 3))).all().get();
       var load = new SteadyLoad(cluster.bootstrap(), Map.of(), "t", PARTITIONS, 15, 100 << 10);
@@ -87,7 +95,11 @@ class StalledDiskIT {
                 Admin.create(Map.of("bootstrap.servers", cluster.address(1 + stalled % 3)))) {
           Awaitility.await()
               .atMost(TIMEOUT)
-              .until(() -> cluster.broker(stalled).logTail().contains("this broker withdraws"));
+              .until(() -> cluster.broker(stalled).logTail().contains("this broker has withdrawn"));
+          assertThat(metrics(cluster.broker(stalled)))
+              .containsPattern("dure_withdrawals_total [1-9]")
+              .contains("dure_ready 0")
+              .doesNotContain("dure_partitions_offline");
           Awaitility.await()
               .atMost(TIMEOUT)
               .until(() -> partitions(healthy).stream().allMatch(each -> isLed(each, stalled)));
@@ -114,6 +126,12 @@ class StalledDiskIT {
     Files.createSymbolicLink(
         directory.resolve("node" + node), Files.createDirectory(inner.path().resolve("data")));
     return outer;
+  }
+
+  private static String metrics(BrokerFork broker) throws IOException {
+    try (InputStream page = URI.create(broker.console() + "/metrics").toURL().openStream()) {
+      return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   private static boolean isLed(TopicPartitionInfo partition, int notBy) {

@@ -51,6 +51,11 @@ public final class VisibleNode implements NodeView {
   }
 
   @Override
+  public boolean isWithdrawn() {
+    return node.isWithdrawn();
+  }
+
+  @Override
   public List<String> waitsFor() {
     return node.waitsFor();
   }

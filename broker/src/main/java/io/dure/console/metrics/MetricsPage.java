@@ -63,13 +63,18 @@ public final class MetricsPage implements Page {
         "dure_throttled_seconds",
         "Time that clients were throttled by quotas",
         nodeView.throttled());
-    partitions(page, nodeView.image());
-    metadata(page);
-    machine(page);
+    page.gauge(
+        "dure_ready",
+        "1 if this broker is serving clients, otherwise 0",
+        nodeView.waitsFor().isEmpty() ? 1 : 0);
     memory(page, nodeView.memory());
-    groups(page);
-    if (nodeView.quorum().filter(NodeView.Quorum::controllerHere).isPresent()) {
-      MirrorLookup.reports(nodeView, Optional.empty()).ifPresent(it -> MirrorMetrics.add(page, it));
+    // A withdrawn broker has outdated metadata, and its event loops and disk may not respond.
+    if (!nodeView.isWithdrawn()) {
+      partitions(page, nodeView.image());
+      metadata(page);
+      machine(page);
+      groups(page);
+      mirrors(page);
     }
     var bytes = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(bytes, page.all());
@@ -188,11 +193,13 @@ public final class MetricsPage implements Page {
     page.gauge("dure_brokers", "Registered brokers in the cluster", image.brokers().size());
   }
 
+  private void mirrors(Series page) {
+    if (nodeView.quorum().filter(NodeView.Quorum::controllerHere).isPresent()) {
+      MirrorLookup.reports(nodeView, Optional.empty()).ifPresent(it -> MirrorMetrics.add(page, it));
+    }
+  }
+
   private void metadata(Series page) {
-    page.gauge(
-        "dure_ready",
-        "1 if this broker is serving clients, otherwise 0",
-        nodeView.waitsFor().isEmpty() ? 1 : 0);
     nodeView
         .quorum()
         .ifPresent(quorum -> {

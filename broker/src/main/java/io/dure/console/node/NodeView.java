@@ -30,6 +30,9 @@ public interface NodeView {
    */
   List<String> waitsFor();
 
+  /** Returns whether this broker has withdrawn, so that its event loops may not respond. */
+  boolean isWithdrawn();
+
   /**
    * Returns this broker's view of the metadata quorum, or empty until it has joined the cluster.
    */

@@ -54,7 +54,7 @@ public final class Withdrawal {
     this.host = host;
   }
 
-  /** Returns the cause if the node is withdrawn. */
+  /** Describes the cause and the condition for a return, if the node is withdrawn. */
   public Optional<String> reason() {
     return reason;
   }
@@ -91,7 +91,10 @@ public final class Withdrawal {
 
   private void withdraw(String cause, long nowMs) {
     repeats = nowMs - returnedMs > STABLE_MS ? 0 : Math.min(repeats + 1, PROBATION_MS.length - 1);
-    reason = Optional.of(cause);
+    reason =
+        Optional.of(
+            "this broker has withdrawn because %s; it returns once it has had no delay for %d s"
+                .formatted(cause, PROBATION_MS[repeats] / 1000));
     count.incrementAndGet();
     host.onWithdrawn();
   }

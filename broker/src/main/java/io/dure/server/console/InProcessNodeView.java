@@ -102,7 +102,7 @@ public final class InProcessNodeView implements NodeView {
     }
     Optional<String> stall = here.get().withdrawal().reason();
     if (stall.isPresent()) {
-      return List.of("this broker has withdrawn until its disk responds again: " + stall.get());
+      return List.of(stall.get());
     }
     List<String> missing = new ArrayList<>();
     MetadataStatus status = here.get().metadata();
@@ -136,6 +136,11 @@ public final class InProcessNodeView implements NodeView {
                 "only %d of %d replicas have been opened so far"
                     .formatted(held, assignedReplicas)));
     return missing;
+  }
+
+  @Override
+  public boolean isWithdrawn() {
+    return node.get().flatMap(here -> here.withdrawal().reason()).isPresent();
   }
 
   private static List<Integer> numbers(List<NodeId> nodes) {
@@ -201,16 +206,18 @@ public final class InProcessNodeView implements NodeView {
       EventLoop loop = loops.get(i);
       SocketLoop sockets = socketLoops.get(i);
       tasks += loop.posted();
-      LoopQuery.<RequestMetrics>run(done ->
-              loop.execute(() -> {
-                RequestMetrics copy = RequestMetrics.none();
-                copy.add(sockets.traffic());
-                done.accept(copy);
-              }))
-          .ifPresent(response -> lastTraffic.put(loop, response));
+      if (!isWithdrawn()) {
+        LoopQuery.<RequestMetrics>run(done ->
+                loop.execute(() -> {
+                  RequestMetrics copy = RequestMetrics.none();
+                  copy.add(sockets.traffic());
+                  done.accept(copy);
+                }))
+            .ifPresent(response -> lastTraffic.put(loop, response));
+      }
       Optional.ofNullable(lastTraffic.get(loop)).ifPresent(requestMetrics::add);
     }
-    PartitionMetrics partitions = partitions();
+    PartitionMetrics partitions = isWithdrawn() ? lastPartitions : partitions();
     return new NodeMetrics(
         byName(requestMetrics),
         requestMetrics.inBytes(),

@@ -67,7 +67,10 @@ class WithdrawalTest implements ThreadActivity, Withdrawal.Host {
   void blockedLoopIsAnnouncedAsSlowBeforeTheWithdrawal() {
     assertThat(untilChange(() -> turns[0]++)).isEqualTo(1_600);
 
-    assertThat(withdrawal.reason()).contains("event loop 1 has been blocked for 1500 ms");
+    assertThat(withdrawal.reason())
+        .get()
+        .asString()
+        .contains("event loop 1 has been blocked for 1500 ms", "for 2 s");
     assertThat(announced.getFirst().withdrawn()).isFalse();
     assertThat(announced.getLast().withdrawn()).isTrue();
   }
@@ -76,7 +79,10 @@ class WithdrawalTest implements ThreadActivity, Withdrawal.Host {
   void loopThatUsesTheProcessorGetsMoreTime() {
     assertThat(untilChange(() -> cpuMs += 10)).isEqualTo(8_100);
 
-    assertThat(withdrawal.reason()).contains("event loop 0 has been busy for 8000 ms");
+    assertThat(withdrawal.reason())
+        .get()
+        .asString()
+        .contains("event loop 0 has been busy for 8000 ms");
     assertThat(announced).as("the first loop cannot send").isEmpty();
   }
 
