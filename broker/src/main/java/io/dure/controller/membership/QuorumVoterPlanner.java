@@ -18,7 +18,10 @@ import java.util.Set;
  * four, and five for five or more, in different racks where possible. Makes one change at a time,
  * adds a voter before it removes one, and never leaves the new voter set without an in-sync
  * majority. An offline voter is replaced after a grace period if another broker is available; the
- * number of voters decreases only with the number of brokers.
+ * number of voters depends only on the members and their racks, not on which of them are live.
+ *
+ * <p>No rack keeps a majority of the voters if the brokers are in at least three racks. A cluster
+ * has three voters instead of five if that is the only way to achieve this.
  */
 public final class QuorumVoterPlanner {
   private static final long VOTER_GRACE_MS = 60_000;
@@ -64,7 +67,17 @@ public final class QuorumVoterPlanner {
     Set<NodeId> members = new HashSet<>(context.image().voters());
     context.image().brokers().forEach(broker -> members.add(broker.node()));
     members.removeIf(node -> !isMember(node));
-    return members.size() >= 5 ? 5 : members.size() >= 3 ? 3 : 1;
+    return members.size() >= 5 && !racksRequireThreeVoters(members)
+        ? 5
+        : members.size() >= 3 ? 3 : 1;
+  }
+
+  /** Returns whether one rack would hold a majority of any five voters, but not of three. */
+  private boolean racksRequireThreeVoters(Set<NodeId> members) {
+    Map<String, Integer> sizes = new HashMap<>();
+    members.forEach(node -> rack(node).ifPresent(rack -> sizes.merge(rack, 1, Integer::sum)));
+    int beyondTwoPerRack = sizes.values().stream().mapToInt(size -> Math.max(0, size - 2)).sum();
+    return sizes.size() >= 3 && members.size() - beyondTwoPerRack < 5;
   }
 
   private boolean isStaying(BrokerImage broker) {
@@ -100,13 +113,12 @@ public final class QuorumVoterPlanner {
   // ---- adding a voter ----
 
   private Optional<List<NodeId>> withVoterAdded(List<NodeId> voters, Set<NodeId> inSync) {
-    if (voters.stream().filter(this::isHealthy).count() >= target()) {
-      return Optional.empty();
-    }
+    boolean isVoterMissing = voters.stream().filter(this::isHealthy).count() < target();
     return context.image().brokers().stream()
         .filter(broker -> broker.live() && isStaying(broker))
         .map(BrokerImage::node)
         .filter(node -> inSync.contains(node) && !voters.contains(node))
+        .filter(node -> isVoterMissing || relievesMajorityRack(node, voters, inSync))
         .min(
             Comparator.comparingLong((NodeId node) -> votersInSameRack(node, voters))
                 .thenComparing(Comparator.naturalOrder()))
@@ -115,6 +127,19 @@ public final class QuorumVoterPlanner {
           next.add(added);
           return next;
         });
+  }
+
+  /**
+   * Returns whether the node can take the place of a voter in a rack that holds a majority, without
+   * giving its own rack one. All voters must be in sync, because the removal that follows would
+   * otherwise choose a lagging voter.
+   */
+  private boolean relievesMajorityRack(NodeId node, List<NodeId> voters, Set<NodeId> inSync) {
+    int minority = voters.size() / 2;
+    return inSync.containsAll(voters)
+        && rack(node).isPresent()
+        && votersInSameRack(node, voters) < minority
+        && voters.stream().anyMatch(voter -> votersInSameRack(voter, voters) >= minority);
   }
 
   /** Returns the number of other healthy voters in the node's rack; 0 for a node without a rack. */

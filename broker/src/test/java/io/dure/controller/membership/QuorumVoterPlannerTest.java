@@ -79,6 +79,72 @@ class QuorumVoterPlannerTest {
     return all;
   }
 
+  /** Returns brokers 1, 2, ... in the racks that the letters name, followed by other records. */
+  private static MetadataRecord[] inRacks(String racks, MetadataRecord... others) {
+    var all = new ArrayList<MetadataRecord>();
+    for (int i = 0; i < racks.length(); i++) {
+      all.add(registered(i + 1, racks.substring(i, i + 1)));
+    }
+    all.addAll(List.of(others));
+    return all.toArray(MetadataRecord[]::new);
+  }
+
+  private void passGracePeriod() {
+    nowMs += 1_001;
+    controller.step(new ControllerEvent.BrokerContacted(node(1), new UUID(0, 1), nowMs));
+  }
+
+  @Test
+  void threeVotersAreUsedIfOneRackWouldHoldThreeOfFive() {
+    lead(nodes(1, 2, 3, 4, 5), inRacks("abcaa"));
+
+    assertThat(settled(1, 2, 3, 4, 5)).containsExactly(nodes(1, 2, 3, 4));
+    assertThat(settled(1, 2, 3, 4, 5)).containsExactly(nodes(1, 2, 3));
+    assertThat(settled(1, 2, 3, 4, 5)).isEmpty();
+  }
+
+  @Test
+  void fiveVotersRemainIfThreeWouldBeNoBetter() {
+    for (String racks : List.of("abcab", "abcda", "aaabb", "aaaab", "aaaaa", "aaa")) {
+      lead(nodes(1, 2, 3, 4, 5), inRacks(racks));
+      assertThat(settled(1, 2, 3, 4, 5)).as(racks).isEmpty();
+    }
+  }
+
+  @Test
+  void voterOfMajorityRackIsReplacedByBrokerOfAnotherRack() {
+    lead(nodes(1, 2, 3), inRacks("aabc"));
+    assertThat(settled(1, 2, 3)).isEmpty();
+    assertThat(settled(1, 2, 4)).isEmpty();
+    assertThat(settled(1, 2, 3, 4)).containsExactly(nodes(1, 2, 3, 4));
+    assertThat(settled(1, 2, 3, 4)).containsExactly(nodes(1, 3, 4));
+    assertThat(settled(1, 2, 3, 4)).isEmpty();
+
+    lead(nodes(1, 2, 3, 4, 5), inRacks("aaabcb"));
+    assertThat(settled(1, 2, 3, 4, 5, 6)).containsExactly(nodes(1, 2, 3, 4, 5, 6));
+    assertThat(settled(1, 2, 3, 4, 5, 6)).containsExactly(nodes(1, 2, 4, 5, 6));
+    assertThat(settled(1, 2, 3, 4, 5, 6)).isEmpty();
+  }
+
+  @Test
+  void votersAreNotExchangedBetweenTwoRacks() {
+    lead(nodes(1, 2, 3), inRacks("aabb"));
+    assertThat(settled(1, 2, 3, 4)).isEmpty();
+
+    lead(nodes(1), inRacks("ab"));
+    assertThat(settled(1, 2)).isEmpty();
+  }
+
+  @Test
+  void offlineBrokerDoesNotChangeNumberOfVoters() {
+    var fenced = new MetadataRecord.BrokerFenced(node(5), new Incarnation(5));
+    lead(nodes(1, 2, 3, 4, 5), inRacks("abcab", fenced));
+
+    assertThat(settled(1, 2, 3, 4)).isEmpty();
+    passGracePeriod();
+    assertThat(settled(1, 2, 3, 4)).isEmpty();
+  }
+
   @Test
   void twoBrokersHaveOneVoterAndThreeHaveThree() {
     lead(nodes(1), brokers(2));
@@ -131,8 +197,7 @@ class QuorumVoterPlannerTest {
     lead(nodes(1, 2, 3), all);
 
     assertThat(settled(1, 3, 4)).isEmpty();
-    nowMs += 1_001;
-    controller.step(new ControllerEvent.BrokerContacted(node(1), new UUID(0, 1), nowMs));
+    passGracePeriod();
     assertThat(settled(1, 3, 4)).containsExactly(nodes(1, 2, 3, 4));
     assertThat(settled(1, 3, 4)).containsExactly(nodes(1, 3, 4));
     assertThat(settled(1, 3, 4)).isEmpty();
