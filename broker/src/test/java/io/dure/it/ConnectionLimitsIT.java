@@ -72,6 +72,47 @@ class ConnectionLimitsIT {
   }
 
   @Test
+  void overrideAtStartupEndsALockout() throws Exception {
+    String perIp = "max.connections.per.ip";
+    String overrides = perIp + ".overrides";
+    try (var cluster = ClusterFork.start(1, directory)) {
+      int port = cluster.port(1);
+      try (Admin admin = cluster.admin()) {
+        set(admin, overrides, "127.0.0.9:50");
+        set(admin, perIp, "0");
+      }
+      await().atMost(SOON).until(() -> !isServed("127.0.0.1", port));
+
+      cluster.broker(1).stop();
+      cluster.broker(1).restart(List.of("-c", overrides + "=127.0.0.1:100"));
+      cluster.broker(1).awaitReady();
+
+      assertThat(isServed("127.0.0.2", port)).isFalse();
+      assertThat(isServed("127.0.0.1", port)).isTrue();
+      try (Admin admin = cluster.admin()) {
+        set(admin, perIp, "100");
+      }
+      await().atMost(SOON).until(() -> isServed("127.0.0.2", port));
+    }
+  }
+
+  @Test
+  void limitOfZeroIsNotAppliedIfNoOverrideResolves() throws Exception {
+    try (var cluster = ClusterFork.start(1, directory);
+        Admin admin = cluster.admin()) {
+      // A malformed IPv6 address fails without a DNS query.
+      set(admin, "max.connections.per.ip.overrides", "1:::2:50");
+      set(admin, "max.connections.per.ip", "0");
+
+      await()
+          .atMost(SOON)
+          .until(() ->
+              Files.readString(directory.resolve("node1.log")).contains("keeping the previous"));
+      assertThat(isServed("127.0.0.1", cluster.port(1))).isTrue();
+    }
+  }
+
+  @Test
   void limitsChangeAtRuntime() throws Exception {
     int outside = FreePorts.next();
     try (var cluster =

@@ -24,6 +24,12 @@ import org.slf4j.LoggerFactory;
 final class ClientLimits {
   private static final Logger LOG = LoggerFactory.getLogger(ClientLimits.class);
 
+  /**
+   * The connections that dynamic limits cannot take from an address in the startup overrides, so
+   * that an administrator who is locked out can restart a broker and correct the limits.
+   */
+  private static final int ADMIN_CONNECTIONS = 10;
+
   private final Config config;
   private final List<Listener> listeners;
   private final ConnectionRate brokerRate;
@@ -74,12 +80,34 @@ final class ClientLimits {
     });
     unknown.forEach(
         key -> LOG.warn("{} has no effect on this broker, which has no such listener", key));
+    applyPerAddress(dynamic);
+  }
+
+  private void applyPerAddress(Map<String, String> dynamic) {
     int perAddress = effective(NetworkKeys.MAX_CONNECTIONS_PER_IP, dynamic);
-    Map<String, Integer> overrides = effective(NetworkKeys.MAX_CONNECTIONS_OVERRIDES, dynamic);
-    NetworkKeys.lockout(perAddress, overrides)
-        .ifPresentOrElse(
-            reason -> LOG.warn("keeping the previous connection limits per address: {}", reason),
-            () -> listeners.getFirst().setMaxPerAddress(perAddress, resolve(overrides)));
+    Map<InetAddress, Integer> overrides =
+        resolve(effective(NetworkKeys.MAX_CONNECTIONS_OVERRIDES, dynamic));
+    if (perAddress == 0 && overrides.isEmpty() && !dynamic.isEmpty()) {
+      LOG.warn(
+          "keeping the previous connection limits per address: max.connections.per.ip=0 would"
+              + " reject every client, because max.connections.per.ip.overrides has no address");
+      return;
+    }
+    if (NetworkKeys.MAX_CONNECTIONS_OVERRIDES.in(dynamic).isPresent()) {
+      resolve(config.getOrDefault(NetworkKeys.MAX_CONNECTIONS_OVERRIDES))
+          .forEach((address, atStartup) -> {
+            int minimum = Math.min(atStartup, ADMIN_CONNECTIONS);
+            if (overrides.getOrDefault(address, perAddress) < minimum) {
+              LOG.warn(
+                  "admitting {} connections from {} despite the dynamic limits, because the"
+                      + " address is in max.connections.per.ip.overrides at startup",
+                  minimum,
+                  address.getHostAddress());
+              overrides.put(address, minimum);
+            }
+          });
+    }
+    listeners.getFirst().setMaxPerAddress(perAddress, overrides);
   }
 
   private <T> T effective(Setting<T> setting, Map<String, String> dynamic) {
