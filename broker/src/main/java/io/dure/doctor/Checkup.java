@@ -178,6 +178,9 @@ public final class Checkup {
   }
 
   private void links() {
+    if (observations.quorum().filter(quorum -> quorum.leader().isEmpty()).isPresent()) {
+      return; // without a controller, failed brokers remain listed as live
+    }
     Map<Integer, Map<Integer, Long>> unheard = new HashMap<>();
     observations
         .brokers()

@@ -354,6 +354,14 @@ class CheckupTest {
   }
 
   @Test
+  void linksAreNotReportedWithoutController() {
+    reportLinks(3, Map.of(1, 33_000L));
+    quorum = Optional.of(new Quorum(Optional.empty(), List.of(), Map.of()));
+
+    assertThat(onlyFinding().code()).isEqualTo(Code.NO_CONTROLLER);
+  }
+
+  @Test
   void negativeClockSkewIsReported() {
     brokers.set(0, brokerWith(new Disk("/data", 1_000, 500, false), -2_500, 4));
 

@@ -360,7 +360,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
 
   private MetadataStatus currentStatus() {
     return new MetadataStatus(
-        published.leader(),
+        quorum.hasLostContactWithLeader() ? Optional.empty() : published.leader(),
         published.leaderEpoch(),
         controller.isActive(),
         highWatermark(),

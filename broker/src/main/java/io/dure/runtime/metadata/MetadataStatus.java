@@ -9,7 +9,8 @@ import java.util.Set;
 /**
  * This node's view of the metadata quorum, for DescribeQuorum and diagnostics.
  *
- * @param leader the leader of {@code epoch}, if known
+ * @param leader the leader of {@code epoch}, if known. Empty after two election timeouts without
+ *     its heartbeats, because a leader that resigns does not notify its followers
  * @param controllerHere whether this node is the leader and its controller is active
  * @param highWatermark the end offset (exclusive) of the records known to be committed
  * @param end the end offset (exclusive) of the local metadata log

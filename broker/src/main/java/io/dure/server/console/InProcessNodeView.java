@@ -161,8 +161,8 @@ public final class InProcessNodeView implements NodeView {
   }
 
   /**
-   * Returns the leader of the metadata log, if this broker is connected to it. A follower remembers
-   * the last leader until a new one is elected, even if it has failed.
+   * Returns the leader of the metadata log, if this broker is connected to it. A follower reports
+   * the last leader for two election timeouts, even if it has failed.
    */
   private static Optional<NodeId> reachableLeader(Node here) {
     return here.metadata().leader().filter(here::reachable);
