@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,30 @@ class LeaderRacksIT {
                   .containsOnlyOnce("\"code\":\"RACK_HAS_MAJORITY\"")
                   .contains("\"rack\":\"a\"")
                   .doesNotContain("LEADERS_UNEVEN"));
+    }
+  }
+
+  @Test
+  void partitionFailsOverWhenRackWithMostBrokersIsLost(@TempDir Path directory) throws Exception {
+    try (var cluster = ClusterFork.start(3, directory, "broker.rack=a")) {
+      cluster.join(directory, "broker.rack=b");
+      cluster.join(directory, "broker.rack=c");
+      cluster.create("t", List.of(1, 4, 5), Map.of());
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.address(4)))) {
+        await()
+            .atMost(Duration.ofSeconds(60))
+            .untilAsserted(() ->
+                assertThat(admin.describeMetadataQuorum().quorumInfo().get().voters())
+                    .extracting(QuorumInfo.ReplicaState::replicaId)
+                    .hasSize(3)
+                    .contains(4, 5));
+      }
+
+      List.of(1, 2, 3).forEach(node -> cluster.broker(node).kill());
+
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.address(4)))) {
+        await().atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> leader(admin) >= 4);
+      }
     }
   }
 
