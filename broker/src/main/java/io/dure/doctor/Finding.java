@@ -57,6 +57,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     BROKER_EMPTY,
     SINGLE_COPY,
     RACK_HAS_MAJORITY,
+    RACK_HAS_VOTER_MAJORITY,
     LEADER_RACK_EMPTY,
     ACKNOWLEDGED_UNFLUSHED,
     OPEN_TO_ALL,

@@ -127,7 +127,9 @@ public enum FindingTexts {
       case BROKER_AWAY ->
           new Text(
               "Broker {broker} ({address}) is offline.",
-              "Restart it with its data directory, and it will catch up automatically. If it"
+              "If it is still running, it may have withdrawn because of a stalled disk. Its log and"
+                  + " /health/ready then show this, and it returns by itself when the disk responds."
+                  + " Otherwise, restart it with its data directory, and it will catch up automatically. If it"
                   + " is permanently lost, "
                   + DURE
                   + " broker decommission {broker} moves its replicas to other brokers.");
@@ -298,9 +300,13 @@ public enum FindingTexts {
       case RACK_HAS_MAJORITY ->
           new Text(
               "Rack {rack} holds a majority of the replicas of {count} {count:partition|partitions}: {partitions}. If this rack fails, {count:the partition is|they are} unavailable, and acknowledged records may exist only there.",
-              "Run brokers in at least three racks (broker.rack), and the balancer spreads the replicas. Move manually assigned partitions with "
+              "The balancer spreads the replicas if the other racks (broker.rack) have enough brokers: three replicas need three racks, and five also need three brokers outside the largest rack. Add brokers or reduce the replication factor. Move manually assigned partitions with "
                   + DURE
                   + " topic reassign.");
+      case RACK_HAS_VOTER_MAJORITY ->
+          new Text(
+              "Rack {rack} holds a majority of the voters of the metadata quorum. If this rack fails, the cluster has no controller, and partitions cannot fail over.",
+              "The controller spreads the voters automatically when brokers in at least three racks (broker.rack) are online and in sync.");
       case LEADER_RACK_EMPTY ->
           new Text(
               "leader.racks contains rack {rack}, but no broker is in that rack.",
@@ -441,7 +447,9 @@ public enum FindingTexts {
       case BROKER_AWAY ->
           new Text(
               "브로커 {broker}({address})이(가) 오프라인입니다.",
-              "기존 데이터 디렉터리로 다시 시작하면 자동으로 동기화됩니다. 영구적으로 손실되었다면 "
+              "아직 실행 중이라면 디스크가 응답하지 않아 스스로 물러난 것일 수 있습니다. 이 경우 브로커의 로그와"
+                  + " /health/ready에 표시되며, 디스크가 응답하면 자동으로 복귀합니다. 그렇지 않으면"
+                  + " 기존 데이터 디렉터리로 다시 시작하세요. 자동으로 동기화됩니다. 영구적으로 손실되었다면 "
                   + DURE
                   + " broker decommission {broker} 명령으로 복제본을 다른 브로커로"
                   + " 옮기세요.");
@@ -586,10 +594,16 @@ public enum FindingTexts {
           new Text(
               "파티션 {count}개의 복제본 과반수가 랙 {rack}에 있습니다: {partitions}. 이 랙에 장애가"
                   + " 발생하면 해당 파티션을 사용할 수 없고, 확인 응답된 레코드가 이 랙에만 있을 수 있습니다.",
-              "브로커를 세 개 이상의 랙(broker.rack)에서 실행하면 복제본이 자동으로 분산됩니다."
+              "다른 랙(broker.rack)에 브로커가 충분하면 복제본이 자동으로 분산됩니다. 복제본이 3개이면 랙이"
+                  + " 3개 필요하고, 5개이면 가장 큰 랙 밖에 브로커도 3개 있어야 합니다. 브로커를 추가하거나"
+                  + " 복제본 수를 줄이세요."
                   + " 수동으로 할당한 파티션은 "
                   + DURE
                   + " topic reassign 명령으로 옮기세요.");
+      case RACK_HAS_VOTER_MAJORITY ->
+          new Text(
+              "메타데이터 쿼럼의 투표자 과반수가 랙 {rack}에 있습니다. 이 랙에 장애가 발생하면" + " 컨트롤러가 없어 파티션의 리더를 교체할 수 없습니다.",
+              "세 개 이상의 랙(broker.rack)에서 브로커가 실행 중이고 동기화되어 있으면 컨트롤러가" + " 투표자를 자동으로 분산합니다.");
       case LEADER_RACK_EMPTY ->
           new Text(
               "leader.racks에 랙 {rack}이(가) 있지만 이 랙에는 브로커가 없습니다.",

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks the placement of replicas in racks. The findings are notes, because a cluster in two racks
- * may be intended.
+ * Checks the placement of replicas and voters in racks. The findings are notes, because a cluster
+ * in two racks may be intended.
  */
 final class RackCheck {
   private RackCheck() {}
@@ -36,6 +36,13 @@ final class RackCheck {
                       String.valueOf(partitions.size()),
                       "partitions",
                       Checkup.names(partitions))));
+      observations
+          .quorum()
+          .map(Observations.Quorum::voters)
+          .filter(voters -> voters.size() > 1)
+          .flatMap(voters -> majorityRack(voters, racks))
+          .ifPresent(rack ->
+              findings.add(Finding.of(Code.RACK_HAS_VOTER_MAJORITY, Severity.LOW, "rack", rack)));
     }
     for (String rack : racks.leaders().names()) {
       if (!names.contains(rack)) {
@@ -54,18 +61,17 @@ final class RackCheck {
     Map<String, List<Partition>> byRack = new TreeMap<>();
     for (Partition partition : partitions) {
       if (partition.replicas().size() > 1 && !partition.moving()) {
-        majorityRack(partition, racks)
+        majorityRack(partition.replicas(), racks)
             .ifPresent(rack -> byRack.computeIfAbsent(rack, _ -> new ArrayList<>()).add(partition));
       }
     }
     return byRack;
   }
 
-  private static Optional<String> majorityRack(Partition partition, Racks racks) {
-    List<String> used =
-        partition.replicas().stream().flatMap(broker -> racks.of(broker).stream()).toList();
+  private static Optional<String> majorityRack(List<Integer> brokers, Racks racks) {
+    List<String> used = brokers.stream().flatMap(broker -> racks.of(broker).stream()).toList();
     return used.stream()
-        .filter(rack -> Collections.frequency(used, rack) > partition.replicas().size() / 2)
+        .filter(rack -> Collections.frequency(used, rack) > brokers.size() / 2)
         .findFirst();
   }
 }

@@ -7,6 +7,7 @@ import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
 import io.dure.doctor.Observations.Partition;
+import io.dure.doctor.Observations.Quorum;
 import io.dure.doctor.Observations.Racks;
 import io.dure.doctor.Observations.Reachability;
 import java.util.List;
@@ -34,6 +35,19 @@ class RackCheckTest {
 
   private static List<Finding> check(
       Map<Integer, String> racks, List<String> leaderRacks, Partition... partitions) {
+    return check(racks, leaderRacks, Optional.empty(), partitions);
+  }
+
+  private static List<Finding> checkVoters(Map<Integer, String> racks, Integer... voters) {
+    return check(
+        racks, List.of(), Optional.of(new Quorum(Optional.of(1), List.of(voters), Map.of())));
+  }
+
+  private static List<Finding> check(
+      Map<Integer, String> racks,
+      List<String> leaderRacks,
+      Optional<Quorum> quorum,
+      Partition... partitions) {
     List<Broker> brokers =
         IntStream.rangeClosed(1, 5)
             .mapToObj(id ->
@@ -50,7 +64,7 @@ class RackCheckTest {
         new Observations(
             brokers,
             List.of(partitions),
-            Optional.empty(),
+            quorum,
             Map.of(),
             Map.of(),
             true,
@@ -92,6 +106,14 @@ class RackCheckTest {
                 "t-1"));
     assertThat(FindingTexts.ENGLISH.description(findings.getLast()))
         .startsWith("Rack b holds a majority of the replicas of 1 partition: t-1.");
+  }
+
+  @Test
+  void rackWithMajorityOfVotersIsReported() {
+    assertThat(checkVoters(Map.of(1, "a", 2, "b", 3, "c", 4, "a", 5, "a"), 1, 2, 3, 4, 5))
+        .containsExactly(Finding.of(Code.RACK_HAS_VOTER_MAJORITY, Severity.LOW, "rack", "a"));
+    assertThat(checkVoters(THREE_RACKS, 1, 2, 3, 4, 5)).isEmpty();
+    assertThat(checkVoters(Map.of(1, "a", 2, "a", 3, "a"), 1, 2, 3)).isEmpty();
   }
 
   @Test
