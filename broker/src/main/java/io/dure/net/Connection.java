@@ -528,7 +528,9 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
 
   @Override
   public void rejectFrame(int announcedBytes) {
-    if (FirstBytes.isTls(announcedBytes)) {
+    if (slot.excess().isPresent() && peer.isEmpty() && FirstBytes.isTls(announcedBytes)) {
+      close(""); // logs the limit; the commands probe for TLS after a connection was closed
+    } else if (FirstBytes.isTls(announcedBytes)) {
       reject(
           ("the client uses TLS, but this listener does not; set security.protocol=%s on the"
                       + " client, or")

@@ -302,6 +302,7 @@ public final class ClusterOptions {
    */
   private Optional<String> reachableAddress() {
     boolean slow = false;
+    Optional<String> closed = Optional.empty();
     Optional<String> nonKafkaAddress = Optional.empty();
     for (String address : bootstrap().split(",")) {
       int colon = address.lastIndexOf(':');
@@ -313,6 +314,8 @@ public final class ClusterOptions {
           return Optional.of(address);
         }
         case Result.Unresponsive _ -> slow = true;
+        case Result.Closed end ->
+            closed = Optional.of(address + ": " + ConnectionProbe.describe(end));
         case Result.NotKafka _ -> nonKafkaAddress = Optional.of(address);
         case Result.NeedsTls _ ->
             throw new CommandException(
@@ -332,6 +335,11 @@ public final class ClusterOptions {
     }
     if (slow) {
       return Optional.empty();
+    }
+    if (closed.isPresent()) {
+      throw new CommandException(
+          "%s%nThe broker's log shows the cause. To recover from a lockout, see docs/quotas.md."
+              .formatted(closed.get()));
     }
     if (nonKafkaAddress.isPresent()) {
       throw new CommandException(

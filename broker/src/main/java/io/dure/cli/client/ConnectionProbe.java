@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -29,6 +30,11 @@ public final class ConnectionProbe {
   private static final byte[] TLS_HELLO = {0x16, 3, 1, 0, 5, 1, 0, 0, 1, 0};
 
   private static final int TLS_ALERT = 0x15;
+
+  private static final String CLOSED =
+      "the connection was closed without a response; a broker does this at a connection limit"
+          + " (max.connections, max.connections.per.ip) and while it has withdrawn, for example"
+          + " because of a stalled disk";
 
   private final ClientSockets sockets;
 
@@ -48,6 +54,9 @@ public final class ConnectionProbe {
 
     /** The server accepts the connection but does not respond. */
     record Unresponsive(String reason) implements Result {}
+
+    /** The server accepts the connection and closes it without a response. */
+    record Closed() implements Result {}
 
     record NotKafka() implements Result {}
 
@@ -89,6 +98,7 @@ public final class ConnectionProbe {
     return switch (end) {
       case Result.Unresponsive _ when !sockets.isTls() && isWeb(target) -> new Result.NotKafka();
       case Result.NotKafka _ when !sockets.isTls() && isTls(target) -> new Result.NeedsTls();
+      case Result.Closed _ when !sockets.isTls() && isTls(target) -> new Result.NeedsTls();
       default -> end;
     };
   }
@@ -114,6 +124,9 @@ public final class ConnectionProbe {
       return sendApiVersions(socket, timeoutMs);
     } catch (SSLException e) {
       return new Result.TlsFailed(String.valueOf(e.getMessage()));
+    } catch (SocketException e) {
+      // A server that closes a connection with unread data resets it.
+      return new Result.Closed();
     } catch (IOException e) {
       return new Result.Unresponsive(String.valueOf(e.getMessage()));
     }
@@ -129,7 +142,9 @@ public final class ConnectionProbe {
       return new Result.Kafka(ClientSockets.certificateExpiryMs(socket));
     } catch (SocketTimeoutException e) {
       return new Result.Unresponsive("no response within " + timeoutMs + " ms");
-    } catch (EOFException | KafkaExchange.NotKafkaException e) {
+    } catch (EOFException e) {
+      return new Result.Closed();
+    } catch (KafkaExchange.NotKafkaException e) {
       return new Result.NotKafka();
     }
   }
@@ -163,6 +178,7 @@ public final class ConnectionProbe {
       case Result.Unresolved _ -> found(Code.BOOTSTRAP_UNRESOLVED, address, "");
       case Result.Rejected rejected -> found(Code.BOOTSTRAP_REFUSED, address, rejected.reason());
       case Result.Unresponsive silent -> found(Code.METADATA_SILENT, address, silent.reason());
+      case Result.Closed _ -> found(Code.METADATA_SILENT, address, CLOSED);
       case Result.NotKafka _ -> found(Code.BOOTSTRAP_NOT_KAFKA, address, "");
       case Result.NeedsTls _ -> found(Code.BOOTSTRAP_NEEDS_TLS, address, "");
       case Result.TlsFailed failed -> found(Code.BOOTSTRAP_TLS_FAILED, address, failed.reason());
@@ -181,7 +197,8 @@ public final class ConnectionProbe {
       case Result.Rejected rejected -> new Reachability.Unreachable(rejected.reason());
       case Result.Unresponsive silent -> new Reachability.Unreachable(silent.reason());
       case Result.NotKafka _ -> new Reachability.WrongServer("it does not use the Kafka protocol");
-      case Result.NeedsTls _, Result.TlsFailed _ -> new Reachability.Unreachable(describe(end));
+      case Result.Closed _, Result.NeedsTls _, Result.TlsFailed _ ->
+          new Reachability.Unreachable(describe(end));
     };
   }
 
@@ -192,6 +209,7 @@ public final class ConnectionProbe {
       case Result.Unresolved _ -> "cannot resolve the host name";
       case Result.Rejected rejected -> rejected.reason();
       case Result.Unresponsive silent -> silent.reason();
+      case Result.Closed _ -> CLOSED;
       case Result.NotKafka _ -> "not a Kafka port";
       case Result.NeedsTls _ -> "requires TLS; see --command-config";
       case Result.TlsFailed failed -> "TLS handshake failed: " + failed.reason();
