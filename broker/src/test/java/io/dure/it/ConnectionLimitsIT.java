@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -89,9 +90,8 @@ class ConnectionLimitsIT {
 
       assertThat(isServed("127.0.0.2", port)).isFalse();
       assertThat(isServed("127.0.0.1", port)).isTrue();
-      try (Admin admin = cluster.admin()) {
-        set(admin, perIp, "100");
-      }
+      assertThat(dure(cluster, "config unset broker all " + perIp + " " + overrides).status())
+          .isZero();
       await().atMost(SOON).until(() -> isServed("127.0.0.2", port));
     }
   }
@@ -109,6 +109,41 @@ class ConnectionLimitsIT {
           .until(() ->
               Files.readString(directory.resolve("node1.log")).contains("keeping the previous"));
       assertThat(isServed("127.0.0.1", cluster.port(1))).isTrue();
+    }
+  }
+
+  private static DureProcess.Result dure(ClusterFork cluster, String arguments) throws Exception {
+    List<String> command = new ArrayList<>(Launcher.command());
+    command.addAll(List.of((arguments + " -b " + cluster.bootstrap()).split(" ")));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    return DureProcess.awaitResult(process, arguments, 60);
+  }
+
+  @Test
+  void commandsNameTheCausesOfAClosedConnection() throws Exception {
+    try (var cluster =
+        ClusterFork.start(1, directory, "max.connections.per.ip.overrides=127.0.0.1:0")) {
+      for (String command : List.of("status", "doctor --language en")) {
+        DureProcess.Result result = dure(cluster, command);
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.out())
+            .contains("without a response", "max.connections.per.ip", "stalled disk")
+            .doesNotContain("not a Kafka port");
+      }
+      assertThat(Files.readString(directory.resolve("node1.log")))
+          .contains("rejecting new connections from 127.0.0.1")
+          .doesNotContain("uses TLS");
+    }
+  }
+
+  @Test
+  void settingForAnUnknownListenerIsReported() throws Exception {
+    try (var cluster = ClusterFork.start(1, directory)) {
+      String set = "config set broker all listener.name.%s.max.connection.creation.rate=1000";
+
+      assertThat(dure(cluster, set.formatted("nosuch")).out()).contains("has no effect");
+      assertThat(dure(cluster, set.formatted("plaintext")).out()).doesNotContain("warning");
     }
   }
 

@@ -13,16 +13,19 @@ import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.config.NodeKeys;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.security.AclOperation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -210,14 +213,14 @@ public final class ConfigCommand {
     public Integer call() throws Exception {
       ConfigTarget target = ConfigTarget.of(kind, name);
       List<AlterConfigOp> changes = arguments().stream().map(this::change).toList();
-      alter(cluster, target, changes);
-      List<String> warnings =
-          SettingWarnings.print(
-              target.kind().scope(),
-              changes.stream()
-                  .filter(change -> change.opType() == OpType.SET)
-                  .map(change -> change.configEntry().name())
-                  .toList());
+      Example example = alter(cluster, target, changes);
+      List<String> keys =
+          changes.stream()
+              .filter(change -> change.opType() == OpType.SET)
+              .map(change -> change.configEntry().name())
+              .toList();
+      List<String> warnings = new ArrayList<>(SettingWarnings.print(target.kind().scope(), keys));
+      warnings.addAll(SettingWarnings.print(example.unknownListeners(keys)));
       cluster.print(
           object("target", target.toString(), verb(), arguments(), "warnings", warnings),
           verb() + " for " + target + ": " + String.join(" ", arguments()));
@@ -288,12 +291,42 @@ public final class ConfigCommand {
     }
   }
 
-  private static void alter(
+  /** The settings of the target before a change; for all brokers, those of one broker. */
+  private record Example(ConfigTarget target, List<ConfigView> views) {
+    static Example read(Admin admin, ConfigTarget target) throws Exception {
+      boolean allBrokers = target.kind() == ConfigTarget.Kind.BROKER && target.name().isEmpty();
+      ConfigTarget example =
+          allBrokers
+              ? ConfigTarget.example(ConfigTarget.Kind.BROKER, admin).orElse(target)
+              : target;
+      return new Example(example, ConfigView.read(admin, example));
+    }
+
+    /** Returns a warning for each key that names a listener that the broker does not have. */
+    List<String> unknownListeners(List<String> keys) {
+      List<String> prefixes =
+          views.stream()
+              .filter(view -> view.key().equals(NodeKeys.LISTENERS.key()))
+              .flatMap(view -> Stream.of(view.value().toLowerCase(Locale.ROOT).split(",")))
+              .map(listener -> listener.contains("://") ? listener.split("://")[0] : "plaintext")
+              .map(name -> Setting.LISTENER_PREFIX + name.strip() + ".")
+              .toList();
+      return keys.stream()
+          .filter(key -> key.startsWith(Setting.LISTENER_PREFIX))
+          .filter(key -> prefixes.stream().noneMatch(key::startsWith))
+          .map(key -> "%s has no effect on %s, which has no such listener".formatted(key, target))
+          .toList();
+    }
+  }
+
+  private static Example alter(
       ClusterOptions cluster, ConfigTarget target, List<AlterConfigOp> changes) throws Exception {
     try (Admin admin = cluster.majorityAdmin()) {
       // Unknown targets and keys are reported before anything is changed.
-      requireKnown(admin, target, changes);
+      Example example = Example.read(admin, target);
+      requireKnown(example, changes);
       admin.incrementalAlterConfigs(Map.of(target.resource(), changes)).all().get();
+      return example;
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof InvalidConfigurationException
           || failure.getCause() instanceof InvalidRequestException) {
@@ -310,12 +343,9 @@ public final class ConfigCommand {
     }
   }
 
-  private static void requireKnown(Admin admin, ConfigTarget target, List<AlterConfigOp> changes)
-      throws Exception {
-    boolean allBrokers = target.kind() == ConfigTarget.Kind.BROKER && target.name().isEmpty();
-    ConfigTarget example =
-        allBrokers ? ConfigTarget.example(ConfigTarget.Kind.BROKER, admin).orElse(target) : target;
-    List<String> known = ConfigView.read(admin, example).stream().map(ConfigView::key).toList();
+  private static void requireKnown(Example example, List<AlterConfigOp> changes) {
+    ConfigTarget target = example.target();
+    List<String> known = example.views().stream().map(ConfigView::key).toList();
     for (AlterConfigOp change : changes) {
       String key = change.configEntry().name();
       // A broker describes a setting for one listener only after it has been set. After a

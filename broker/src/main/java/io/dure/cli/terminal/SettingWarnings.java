@@ -12,11 +12,15 @@ public final class SettingWarnings {
 
   /** Prints the warnings on standard error, and returns them for the JSON output. */
   public static List<String> print(Scope scope, Collection<String> keys) {
-    List<String> warnings =
+    return print(
         keys.stream()
             .distinct()
             .flatMap(key -> Settings.find(scope, key).flatMap(Setting::warning).stream())
-            .toList();
+            .toList());
+  }
+
+  /** Prints the given warnings on standard error, and returns them. */
+  public static List<String> print(List<String> warnings) {
     warnings.forEach(warning -> TerminalOutput.standardError().line("warning: " + warning));
     return warnings;
   }
