@@ -94,20 +94,30 @@ final class ClientLimits {
       return;
     }
     if (NetworkKeys.MAX_CONNECTIONS_OVERRIDES.in(dynamic).isPresent()) {
-      resolve(config.getOrDefault(NetworkKeys.MAX_CONNECTIONS_OVERRIDES))
-          .forEach((address, atStartup) -> {
-            int minimum = Math.min(atStartup, ADMIN_CONNECTIONS);
-            if (overrides.getOrDefault(address, perAddress) < minimum) {
-              LOG.warn(
-                  "admitting {} connections from {} despite the dynamic limits, because the"
-                      + " address is in max.connections.per.ip.overrides at startup",
-                  minimum,
-                  address.getHostAddress());
-              overrides.put(address, minimum);
-            }
-          });
+      keepAdmitted(
+          resolve(config.getOrDefault(NetworkKeys.MAX_CONNECTIONS_OVERRIDES)),
+          perAddress,
+          overrides);
     }
     listeners.getFirst().setMaxPerAddress(perAddress, overrides);
+  }
+
+  /**
+   * Raises {@code overrides} for the addresses of the startup overrides that would be locked out.
+   */
+  static void keepAdmitted(
+      Map<InetAddress, Integer> atStartup, int perAddress, Map<InetAddress, Integer> overrides) {
+    atStartup.forEach((address, limit) -> {
+      int minimum = Math.min(limit, ADMIN_CONNECTIONS);
+      if (overrides.getOrDefault(address, perAddress) < minimum) {
+        LOG.warn(
+            "admitting {} connections from {} despite the dynamic limits, because the"
+                + " address is in max.connections.per.ip.overrides at startup",
+            minimum,
+            address.getHostAddress());
+        overrides.put(address, minimum);
+      }
+    });
   }
 
   private <T> T effective(Setting<T> setting, Map<String, String> dynamic) {
